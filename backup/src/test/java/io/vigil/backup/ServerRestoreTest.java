@@ -7,6 +7,7 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.backup.capture.Recording;
 import io.vigil.core.acl.PortableUsers;
+import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.observe.InfoFields;
@@ -352,5 +353,17 @@ class ServerRestoreTest {
               "FT.SEARCH", "a", "*=>[KNN 5 @v $q]", "PARAMS", "2", "q", probe, "DIALECT", "2"));
     }
     return replies;
+  }
+
+  @Test
+  void anIndexThatArrivedAsRecordsInTheStreamIsRestored() throws IOException {
+    feed.writeWords(
+        List.of(
+            "PING",
+            IndexRecord.PREFIX + "D" + "\0".repeat(8) + "\5\tFT.CREATE\1i\6SCHEMA\1t\3TAG\0\0"));
+    feed.write("HSET k t a");
+    feed.write("PING " + IndexRecord.PREFIX + "E");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(client.call("FT.SEARCH", "i", "@t:{a}").elements()).hasSize(3);
   }
 }

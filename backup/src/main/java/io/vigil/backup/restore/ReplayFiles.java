@@ -1,9 +1,12 @@
 package io.vigil.backup.restore;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.vigil.backup.archive.Archive;
 import io.vigil.backup.archive.Chunk;
 import io.vigil.backup.archive.CommandScanner;
 import io.vigil.backup.archive.Interval;
+import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
@@ -173,7 +176,11 @@ final class ReplayFiles {
         length -= head.length();
         if (head.equalsIgnoreCase(PING)) {
           String rest = LargeValue.text(in.readNBytes(Math.toIntExact(length)));
-          apply(SharedRecord.parse(rest.substring(rest.indexOf('\n') + 1, rest.length() - 2)));
+          String text = rest.substring(rest.indexOf('\n') + 1, rest.length() - 2);
+          apply(SharedRecord.parse(text));
+          if (text.startsWith(IndexRecord.PREFIX)) {
+            out.write((head + rest).getBytes(ISO_8859_1));
+          }
           length = 0;
         }
       }

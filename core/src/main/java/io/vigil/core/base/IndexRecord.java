@@ -30,7 +30,7 @@ public final class IndexRecord {
   /** Redis's own definitions, whose first byte is the RDB opcode of module data. */
   public static final byte REDIS = (byte) 247;
 
-  private static final String PREFIX = FIELD + ":";
+  public static final String PREFIX = FIELD + ":";
 
   private IndexRecord() {}
 

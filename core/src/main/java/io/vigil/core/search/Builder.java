@@ -75,9 +75,14 @@ final class Builder {
         && !env.hasBug(PlantedBug.INDEX_ORDER_NOT_SENT);
   }
 
+  private boolean owesReport(SearchIndex index) {
+    return index.build.isUnreported && guides(index);
+  }
+
   private List<SearchIndex> pending() {
     return search.all().stream()
-        .filter(index -> !index.build.isComplete() && !index.build.isRestoring())
+        .filter(
+            index -> (!index.build.isComplete() || owesReport(index)) && !index.build.isRestoring())
         .filter(index -> propagation.isPrimary() || !index.build.followsPrimary())
         .filter(
             index ->
@@ -95,6 +100,11 @@ final class Builder {
     }
     SearchIndex index = pending.get(Math.floorMod(turn++, pending.size()));
     Build build = index.build;
+    if (owesReport(index)) {
+      send(build.takeOver(), 0);
+      wake();
+      return;
+    }
     uncommitted.removeIf(
         offset -> !propagation.isPrimary() || offset > node.offset() || node.isCommitted(offset));
     Search.Room room = build.isThrough() ? Search.Room.FREE : node.makeRoom();
@@ -116,16 +126,21 @@ final class Builder {
     }
     long tookNanos = env.clock().monotonicNanos() - startNanos;
     if (guides(index) && (!keys.isEmpty() || build.isComplete())) {
-      propagation.also(0, Arguments.of(IndexRecord.command(build.report(keys))));
-      propagation.flushOutsideUnit();
-      uncommitted.add(node.offset());
-      node.changed(tookNanos);
+      send(build.report(keys), tookNanos);
     }
+    build.isUnreported |= index.hasHnsw() && !guides(index);
     if (build.lacksMemory()) {
       // A large key can take long to turn out too large again.
       build.retryAtNanos = startNanos + Math.max(RETRY_NANOS, 50 * tookNanos);
     }
     wake();
+  }
+
+  private void send(byte[] report, long tookNanos) {
+    propagation.also(0, Arguments.of(IndexRecord.command(report)));
+    propagation.flushOutsideUnit();
+    uncommitted.add(node.offset());
+    node.changed(tookNanos);
   }
 
   private List<byte[]> work(SearchIndex index, long endNanos) {

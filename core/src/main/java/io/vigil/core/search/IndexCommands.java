@@ -178,13 +178,7 @@ final class IndexCommands {
       // Any deletions come as commands of their own.
       drop(call, search.lookUp(call.text(1)));
     } else if (deletesKeys) {
-      call.slicedReads()
-          .run(
-              call,
-              0,
-              () ->
-                  new IndexJob(
-                      this::findForDeletion, (first, index, slice) -> new Deletion(index)));
+      call.slicedReads().run(call, 0, () -> deletion(findForDeletion(call)));
     } else if (call.count() == 2
         || (call.count() == 3 && (call.is(2, "KEEPDOCS") || call.is(2, "")))) {
       drop(call, search.find(call, 1));
@@ -200,6 +194,18 @@ final class IndexCommands {
       call.rewrite(Arguments.of("FT.DROPINDEX", index.schema().name()));
     }
     done(call);
+  }
+
+  private IndexJob deletion(SearchIndex index) {
+    return new IndexJob(
+        this::findForDeletion,
+        (call, current, slice) -> {
+          if (current != index) {
+            throw new CommandError(
+                "ERR the deletion has stopped, because the name now means another index");
+          }
+          return new Deletion(index);
+        });
   }
 
   private SearchIndex findForDeletion(DataInvocation call) {

@@ -5,6 +5,7 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.CommandFlag.READONLY;
 
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.command.data.SlicedReads;
 import io.vigil.core.search.index.SearchIndex;
 import io.vigil.core.search.query.AggregateJob;
 import io.vigil.core.search.query.IndexJob;
@@ -13,6 +14,7 @@ import io.vigil.core.search.query.TagValuesJob;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
+import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import java.util.List;
@@ -41,12 +43,7 @@ final class QueryCommands {
                 READONLY)
             .arguments(index, query, options)
             .complexity("O(N log N) for N matches")
-            .handler(
-                (DataInvocation call) ->
-                    run(
-                        call,
-                        (first, found, slice) ->
-                            new AggregateJob(first, found, slice, search.cursors))),
+            .handler((DataInvocation call) -> run(call, this::aggregation)),
         declare("ft.tagvals", 3, "Lists the distinct tags of a field.", READONLY)
             .arguments(index, arg("field", Type.STRING))
             .complexity("O(N) for N tags")
@@ -60,6 +57,21 @@ final class QueryCommands {
 
   private void run(DataInvocation call, IndexJob.Factory factory) {
     call.slicedReads().run(call, 0, () -> new IndexJob(this::findWhole, factory));
+  }
+
+  private AggregateJob aggregation(
+      DataInvocation call, SearchIndex index, SlicedReads.Slice slice) {
+    return new AggregateJob(
+        call,
+        index,
+        slice,
+        search.cursors,
+        reader -> {
+          if (!index.isLive()) {
+            throw new CommandError("The index was dropped while the cursor was idle");
+          }
+          Search.requireRights(reader, index.schema(), KeyFlag.ACCESS);
+        });
   }
 
   private SearchIndex findWhole(DataInvocation call) {

@@ -7,6 +7,7 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.schema.RedisDefinitionsTest;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,5 +67,30 @@ class RedisSearchPrimaryTest extends PlayedPrimary {
     tester.world().runTurns();
     assertThat(tester.node().stream().offset()).isEqualTo(writes.length());
     assertThat(lastLink().isReadingPaused()).isFalse();
+  }
+
+  @Test
+  void afterAPromotionItsReplicasGetEveryKeyOfAnUnfinishedBuild() {
+    IntStream.range(1000, 4000)
+        .forEach(key -> lastLink().sendRaw(encode("HSET key" + key + " w " + key)));
+    lastLink()
+        .arrives(
+            encode(
+                "FT._CREATEIFNX two SCHEMA w VECTOR HNSW 8 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2"
+                    + " EF_CONSTRUCTION 9"));
+    long offset = tester.node().stream().offset();
+    tester
+        .world()
+        .schedule(0, () -> tester.client().arrives(encode("FT.INFO two;REPLICAOF NO ONE")));
+    tester.world().advanceMs(300);
+    assertThat(tester.client().takeText())
+        .contains("indexing\r\n:1")
+        .doesNotContain("num_docs\r\n:0");
+    TestClient replica = tester.connect();
+    replica.send("PSYNC", ID, Long.toString(offset + 1)).pump();
+    assertThat(replica.takeText())
+        .startsWith("+CONTINUE")
+        .contains("vigil-index:B\3idx\2")
+        .contains(IntStream.range(1000, 4000).mapToObj(key -> "key" + key).toList());
   }
 }

@@ -3,14 +3,17 @@ package io.vigil.core.search;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.resp.Reply;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Random documents for one schema, and shorthands for the tests of indexes. */
 final class Corpus {
@@ -93,5 +96,16 @@ final class Corpus {
   void verify() {
     assertThat(run("FT.INFO i")).contains("+indexing\r\n:0");
     tester.node().keyspace().verify();
+  }
+
+  List<String> records() {
+    KeyIndexes.Snapshot snapshot = tester.node().keyspace().indexes().snapshot();
+    List<String> records =
+        Stream.generate(snapshot::next)
+            .takeWhile(Objects::nonNull)
+            .map(each -> new String(each, ISO_8859_1))
+            .toList();
+    snapshot.close();
+    return records;
   }
 }

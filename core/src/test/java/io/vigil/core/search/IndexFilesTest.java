@@ -1,18 +1,14 @@
 package io.vigil.core.search;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Quote;
-import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,24 +75,13 @@ class IndexFilesTest {
     assertThat(restart(first, "").fill(0, 2).count("*")).isEqualTo(2);
   }
 
-  private static List<String> records(Corpus corpus) {
-    KeyIndexes.Snapshot snapshot = corpus.tester.node().keyspace().indexes().snapshot();
-    List<String> records =
-        Stream.generate(snapshot::next)
-            .takeWhile(Objects::nonNull)
-            .map(each -> new String(each, ISO_8859_1))
-            .toList();
-    snapshot.close();
-    return records;
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {600, 590, 100})
   void aRestoreSurvivesARestartAndMissingKeys(int keys) {
     Corpus source = new Corpus(new CommandTester()).fill(0, 600);
     source.create("");
     Corpus target = new Corpus(new CommandTester());
-    for (String record : records(source)) {
+    for (String record : source.records()) {
       assertThat(target.tester.text("FT._RESTORE", record)).isEqualTo("+OK\r\n");
       target.run("SAVE");
       target = restart(target, "");
@@ -112,7 +97,7 @@ class IndexFilesTest {
   void damagedRecordsAreRefusedOrRebuilt() {
     Corpus corpus = new Corpus(new CommandTester()).fill(0, 30);
     corpus.create("");
-    List<String> records = records(corpus);
+    List<String> records = corpus.records();
     Random random = new Random(3);
     for (int round = 0; round < 300; round++) {
       corpus.run("FLUSHDB");
@@ -138,7 +123,7 @@ class IndexFilesTest {
         "FT.CREATE i SKIPINITIALSCAN SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC IP");
     corpus.run("HSET a v AAAA");
     corpus.run("HSET b v BBBB");
-    List<String> records = new ArrayList<>(records(corpus));
+    List<String> records = new ArrayList<>(corpus.records());
     records.set(0, records.getFirst().substring(9));
     assertThat(records.stream().map(Quote::of).collect(Collectors.joining(" ")))
         .isEqualTo(

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.resp.Reply;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +20,10 @@ class IndexUpkeepTest {
   private final Corpus corpus = new Corpus(tester);
 
   @Test
-  void everyWriteReachesTheIndex() {
+  void everyWriteReachesTheIndexAndReplaysToTheSameGraph() {
+    tester.configure("appendonly", "yes");
+    tester.world().advanceMs(200);
+    corpus.run("HIMPORT PREPARE set v");
     corpus.create("");
     corpus.run("FT.CREATE j ON JSON SCHEMA $.a AS a NUMERIC $..s AS s TEXT $.b AS b TAG");
     String[] commands =
@@ -32,11 +37,12 @@ class IndexUpkeepTest {
         JSON.SET K $ {"a":[1,1,N],"s":"cats","b":true};JSON.SET K $ {"a":[],"o":{"s":"B"}};\
         JSON.ARRAPPEND K $.a N;JSON.ARRPOP K $.a;JSON.TOGGLE K $.b;JSON.STRAPPEND K $.s "x";\
         JSON.DEL K $.a[0];JSON.DEL K;JSON.CLEAR K;JSON.NUMINCRBY K $.a[*] 1;JSON.MERGE K $ {"b":3};\
-        JSON.MSET K $ {"a":N} K $ {"b":"x"};FT.SEARCH i *;FT.SEARCH j cat\
+        JSON.MSET K $ {"a":N} K $ {"b":"x"};HIMPORT SET K set V;\
+        HSETEX K PXAT 1 FIELDS 1 v V;HSETEX K PX N FIELDS 1 v V;FT.SEARCH i *;FT.SEARCH j cat\
         """
             .split(";");
     Random random = corpus.random;
-    var placeholder = Pattern.compile("\\b[KNB]\\b");
+    var placeholder = Pattern.compile("\\b[KNBV]\\b");
     for (int i = 0; i < 6000; i++) {
       if (i % 4 == 0) {
         tester.text(corpus.write(random.nextInt(12)));
@@ -49,6 +55,7 @@ class IndexUpkeepTest {
                       switch (found.group()) {
                         case "K" -> "d" + random.nextInt(20);
                         case "N" -> "" + (1 + random.nextInt(60));
+                        case "V" -> "A".repeat(32);
                         default -> "x".repeat(9000);
                       });
       assertThat(corpus.run(command)).isNotEmpty().doesNotContain("unknown", "syntax");
@@ -56,6 +63,12 @@ class IndexUpkeepTest {
       assertThatCode(tester.node().keyspace()::verify)
           .as("%.80s", command)
           .doesNotThrowAnyException();
+      if (i % 200 == 0) {
+        List<String> replayed =
+            new Corpus(new CommandTester("appendonly yes", tester.disk().copy())).records();
+        assertThat(replayed)
+            .containsAll(corpus.records().stream().filter(each -> each.startsWith("N")).toList());
+      }
     }
   }
 
@@ -179,5 +192,24 @@ class IndexUpkeepTest {
     corpus.fill(0, 12).run("FT.DROPINDEX j");
     assertThat(corpus.fill(12, 30).count("*")).isEqualTo(30);
     corpus.verify();
+  }
+
+  @Test
+  void aCursorEndsWithItsIndexOrItsUsersRights() {
+    corpus.fill(0, 9).create("");
+    Reply first = tester.run("FT.AGGREGATE i * WITHCURSOR COUNT 1".split(" "));
+    String read = "FT.CURSOR READ i " + first.elements().getLast().asText();
+    corpus.run("ACL SETUSER default resetkeys");
+    assertThat(corpus.run(read)).startsWith("-NOPERM");
+    corpus.run("FLUSHALL");
+    assertThat(corpus.run(read)).contains("dropped");
+  }
+
+  @Test
+  void manyCostlyPathsInOneRowAreRefused() {
+    corpus.run("FT.CREATE j ON JSON SCHEMA $.a AS a TAG");
+    corpus.run("JSON.SET k $ [" + "[1],".repeat(5000) + "1]");
+    String paths = IntStream.range(0, 500).mapToObj(i -> " $..z" + i).collect(Collectors.joining());
+    assertThat(corpus.run("FT.SEARCH j * RETURN 500" + paths)).contains("cost limit");
   }
 }

@@ -8,6 +8,8 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Queries that take many slices, while other clients write. */
@@ -160,5 +162,33 @@ class SlicedQueryTest {
     corpus.run("FT.AGGREGATE i * GROUPBY 1 @w");
     tester.world().eachLookTakes(0);
     assertThat(corpus.run("SLOWLOG GET")).containsOnlyOnce("FT.AGGREGATE");
+  }
+
+  @Test
+  void aDeletionStopsIfItsAliasMoves() {
+    create();
+    List.of("HSET other t x", "FT.CREATE j PREFIX 1 other SCHEMA t TAG", "FT.ALIASADD a i")
+        .forEach(corpus::run);
+    Reply reply =
+        query(
+            "FT.DROPINDEX a DD".split(" "),
+            () -> {
+              write("HSET", "other", "t", "x");
+              write("FT.ALIASUPDATE", "a", "j");
+            });
+    assertThat(reply.toString()).contains("another index");
+    assertThat(corpus.run("FT.SEARCH j * LIMIT 0 0")).contains(":1");
+  }
+
+  @Test
+  void aQueryThatWritersOutrunFails() {
+    create();
+    String costly =
+        IntStream.range(0, 1000).mapToObj(i -> "*x" + i + "*").collect(Collectors.joining("|"));
+    Reply reply =
+        query(
+            new String[] {"FT.SEARCH", "i", costly},
+            () -> IntStream.range(0, 30).forEach(key -> write("HINCRBY", "d" + key, "n", "1")));
+    assertThat(reply.toString()).contains("TRYAGAIN");
   }
 }

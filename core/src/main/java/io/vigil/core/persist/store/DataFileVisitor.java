@@ -20,6 +20,10 @@ public abstract class DataFileVisitor implements RdbVisitor {
     this.facts = new FileFacts(log, nowMs);
   }
 
+  public final boolean hasIndexes() {
+    return data.hasIndexes();
+  }
+
   /** What is known of the file so far. */
   public final FileFacts facts() {
     return facts;

@@ -782,13 +782,15 @@ public final class ReplicaSide implements SyncTarget {
    * address, must not take the last copy with it. Only an order to follow it says otherwise.
    */
   @Override
-  public boolean refuses(String offeredId, long keys) {
+  public boolean refuses(String offeredId, long keys, boolean hasIndexes) {
     boolean unrelated =
         heldId != null
             && !offeredId.equals(ReplicationStream.NO_ID)
             && !offeredId.equals(heldId)
             && !offeredId.equals(heldSecondId);
-    if (keys > 0 || group.comparesLogs() || !unrelated || dataSet.isEmpty()) {
+    // An application may create its indexes again on a primary that has lost the keys.
+    boolean losesNothing = dataSet.isEmpty() || (hasIndexes && dataSet.size() == 0);
+    if (keys > 0 || group.comparesLogs() || !unrelated || losesNothing) {
       return false;
     }
     refusedSync = RefusedSync.EMPTY_PRIMARY;

@@ -161,7 +161,7 @@ final class FileLoad {
 
   private void besideEnded(Exception failure) {
     if (failure == null) {
-      if (side.refuses(id, visitor.facts().keysLoaded())) {
+      if (side.refuses(id, visitor.facts().keysLoaded(), visitor.hasIndexes())) {
         discard();
         over = true;
         outcome.refused();

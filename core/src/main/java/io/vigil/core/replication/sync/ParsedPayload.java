@@ -99,7 +99,7 @@ final class ParsedPayload extends PayloadReceiver {
           receivedBytes,
           "the RDB ends after " + receivedBytes + " of " + length + " bytes");
     }
-    if (side.refuses(id, visitor.facts().keysLoaded())) {
+    if (side.refuses(id, visitor.facts().keysLoaded(), visitor.hasIndexes())) {
       link.payloadRefused();
       return part;
     }

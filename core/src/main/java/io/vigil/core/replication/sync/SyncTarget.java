@@ -15,7 +15,7 @@ public interface SyncTarget {
   Store store();
 
   /** True if data of history {@code id} that have arrived whole must not replace the old. */
-  boolean refuses(String id, long keys);
+  boolean refuses(String id, long keys, boolean hasIndexes);
 
   /** Runs {@code action} once what the sync would destroy has been saved. */
   void whenKept(Runnable action);

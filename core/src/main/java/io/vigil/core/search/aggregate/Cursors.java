@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * One node's open cursors, and FT.CURSOR. A cursor holds finished rows, so later writes do not
@@ -32,6 +33,7 @@ public final class Cursors {
     long id;
     String index;
     String user;
+    Consumer<DataInvocation> guard;
     Results results;
     int count;
     long maxIdleMs;
@@ -65,8 +67,17 @@ public final class Cursors {
     }
   }
 
-  /** Replies with the first rows and the id. A count or time of 0 means the default. */
-  public void open(DataInvocation call, String index, Results results, int count, long maxIdleMs) {
+  /**
+   * Replies with the first rows and the id. A count or time of 0 means the default. {@code guard}
+   * throws if a later read is not allowed.
+   */
+  public void open(
+      DataInvocation call,
+      String index,
+      Consumer<DataInvocation> guard,
+      Results results,
+      int count,
+      long maxIdleMs) {
     Cursor cursor = new Cursor();
     cursor.count = count > 0 ? count : DEFAULT_COUNT;
     if (results.remaining() > cursor.count && count(index) >= MAX_PER_INDEX) {
@@ -77,6 +88,7 @@ public final class Cursors {
       cursor.id = call.services().env().entropy().nextLong() & ID_MASK;
     }
     cursor.index = index;
+    cursor.guard = guard;
     cursor.user = call.session().identity().name();
     cursor.results = results;
     cursor.maxIdleMs = maxIdleMs > 0 ? Math.min(maxIdleMs, MAX_IDLE_MS) : MAX_IDLE_MS;
@@ -143,6 +155,7 @@ public final class Cursors {
     if (cursor == null) {
       throw new CommandError("Cursor not found, id: " + call.text(3));
     }
+    cursor.guard.accept(call);
     if (cursor.results.protocol() != call.reply().protocol()) {
       throw new CommandError("ERR the cursor was opened with RESP" + cursor.results.protocol());
     }

@@ -13,6 +13,11 @@ import java.util.List;
 public final class Build {
   private static final int KEYS_PER_SCAN = 16;
 
+  // What a report says of the build.
+  private static final int RUNNING = 0;
+  private static final int COMPLETE = 1;
+  private static final int FINISH_ALONE = 2;
+
   /** Keys that existed before SKIPINITIALSCAN are left out until they are written. */
   boolean isPartial;
 
@@ -30,6 +35,9 @@ public final class Build {
   /** When to try again while it lacks memory. */
   public long retryAtNanos = Long.MIN_VALUE;
 
+  /** Whether it has taken steps as a replica, of which no other node knows. */
+  public boolean isUnreported;
+
   private final SearchIndex index;
   private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
   private int nextDocument;
@@ -39,7 +47,7 @@ public final class Build {
   private boolean lacksMemory;
 
   /** The node has missed a key of its own accord, so no primary will send it. */
-  private boolean repairs;
+  boolean repairs;
 
   Build(SearchIndex index) {
     this.index = index;
@@ -80,6 +88,7 @@ public final class Build {
   /** Starts over on all keys. */
   public void begin() {
     isPartial = false;
+    isUnreported = false;
     isGuided = false;
     needsScan = index.database().size() > 0;
     isScanned = false;
@@ -125,6 +134,7 @@ public final class Build {
     lacksMemory = !index.tryUpdate(key);
     if (!lacksMemory) {
       done.add(queue.remove());
+      repairs &= !isComplete();
     }
     return index.workUnits() - before;
   }
@@ -145,26 +155,38 @@ public final class Build {
     isScanned = cursor == 0;
     scannedKeys += keys.size();
     for (byte[] key : keys) {
-      if (index.covers(key, 0, key.length) && index.record(key) != 0) {
+      if (index.covers(key) && index.record(key) != 0) {
         queue.add(key);
       }
     }
   }
 
+  /** After a promotion. The replicas rely on getting every key of a scan. */
+  public byte[] takeOver() {
+    if (needsScan) {
+      begin();
+    }
+    return report(List.of());
+  }
+
   /** The record that makes replicas index the same keys. */
   public byte[] report(List<byte[]> keys) {
     isGuided = true;
-    RecordWriter out = new RecordWriter(IndexRecord.PROGRESS, index).number(isComplete() ? 1 : 0);
+    RecordWriter out =
+        new RecordWriter(IndexRecord.PROGRESS, index)
+            .number(!isComplete() ? RUNNING : isUnreported ? FINISH_ALONE : COMPLETE);
+    isUnreported = false;
     keys.forEach(out::bytes);
     return out.toBytes();
   }
 
   /** Applies the primary's {@link #report}. */
-  void follow(List<byte[]> keys, boolean isLast) {
+  void follow(List<byte[]> keys, long status) {
+    repairs |= status == FINISH_ALONE && !isComplete();
     isGuided = true;
     scannedKeys += keys.size();
     keys.forEach(index::update);
-    if (isLast && !repairs) {
+    if (status == COMPLETE && !repairs) {
       finish();
       isGuided = isComplete();
     }

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The indexes and aliases of one dataset. */
@@ -62,8 +63,9 @@ public final class Catalog implements KeyIndexes {
     return aliases.size();
   }
 
-  List<String> aliasesOf(SearchIndex index) {
-    return aliases.keySet().stream().filter(alias -> aliased(alias) == index).toList();
+  Map<String, List<String>> aliasesByIndex() {
+    return aliases.keySet().stream()
+        .collect(Collectors.groupingBy(aliases::get, TreeMap::new, Collectors.toList()));
   }
 
   /** Null removes it. */
@@ -84,7 +86,7 @@ public final class Catalog implements KeyIndexes {
     if (replaced != null) {
       retire(replaced);
     }
-    for (String prefix : schema.prefixes()) {
+    for (String prefix : index.prefixes) {
       byPrefix.computeIfAbsent(prefix, any -> new ArrayList<>()).add(index);
       prefixLengths.set(prefix.length());
     }
@@ -93,14 +95,14 @@ public final class Catalog implements KeyIndexes {
   }
 
   public void drop(SearchIndex index) {
-    aliasesOf(index).forEach(aliases::remove);
+    aliases.values().removeIf(index.schema().name()::equals);
     indexes.remove(index.schema().name());
     retire(index);
   }
 
   private void retire(SearchIndex index) {
     index.drop();
-    for (String prefix : index.schema().prefixes()) {
+    for (String prefix : index.prefixes) {
       byPrefix.get(prefix).remove(index);
       byPrefix.remove(prefix, List.of());
     }
@@ -118,7 +120,6 @@ public final class Catalog implements KeyIndexes {
     Build build = create(old.schema()).build;
     build.begin();
     build.isGuided = old.build.isGuided;
-    build.wasComplete = old.build.wasComplete;
   }
 
   @Override
@@ -178,9 +179,12 @@ public final class Catalog implements KeyIndexes {
 
   @Override
   public void loaded() {
+    List<SearchIndex> saved = all();
     endRestore();
-    for (SearchIndex index : all()) {
-      index.build.isGuided &= index.build.isComplete() || !index.build.wasComplete;
+    for (SearchIndex index : saved) {
+      Build build = named(index.schema().name()).build;
+      // The primary sends only what its own copy lacks.
+      build.repairs = !build.isComplete() && (index.build.wasComplete || build != index.build);
     }
   }
 
@@ -199,6 +203,7 @@ public final class Catalog implements KeyIndexes {
   public void moveTo(KeyIndexes successor) {
     Catalog next = (Catalog) successor;
     next.aliases.putAll(aliases);
+    aliases.clear();
     for (SearchIndex index : all()) {
       next.rebuild(index);
       drop(index);

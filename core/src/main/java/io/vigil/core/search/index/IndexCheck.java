@@ -23,7 +23,7 @@ final class IndexCheck {
     List<byte[]> keys = new ArrayList<>();
     index.database().keys().forEach(record -> keys.add(index.database().key(record)));
     for (byte[] key : keys) {
-      Extraction found = index.covers(key, 0, key.length) ? index.extract(key) : null;
+      Extraction found = index.covers(key) ? index.extract(key) : null;
       if (found != null && found.lacksRoom) {
         return;
       }

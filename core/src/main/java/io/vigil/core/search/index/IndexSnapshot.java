@@ -7,6 +7,7 @@ import io.vigil.core.vector.Graph;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 
@@ -32,6 +33,7 @@ final class IndexSnapshot implements KeyIndexes.Snapshot {
       Supplier<RecordWriter> head, int count, ObjIntConsumer<RecordWriter> item) {}
 
   IndexSnapshot(Catalog catalog, Runnable closed) {
+    Map<String, List<String>> aliases = catalog.aliasesByIndex();
     for (SearchIndex index : catalog.all()) {
       Build build = index.build;
       int flags =
@@ -43,7 +45,7 @@ final class IndexSnapshot implements KeyIndexes.Snapshot {
       add(
           new RecordWriter(IndexRecord.DEFINITION, index)
               .texts(index.schema().toArguments())
-              .texts(catalog.aliasesOf(index))
+              .texts(aliases.getOrDefault(index.schema().name(), List.of()))
               .number(flags));
       if (build.isPartial || index.hasHnsw()) {
         freeze(index);

@@ -62,9 +62,9 @@ public final class RecordReader {
       case IndexRecord.END -> catalog.endRestore();
       case IndexRecord.PROGRESS -> {
         SearchIndex index = catalog.named(text());
-        boolean isLast = number() == 1;
+        long status = number();
         if (index != null) { // A writable replica may have dropped it.
-          index.build.follow(rest(index, 1), isLast);
+          index.build.follow(rest(index, 1), status);
         }
       }
       default -> throw RdbException.corrupt("unknown kind of search index record");
@@ -138,7 +138,7 @@ public final class RecordReader {
     List<byte[]> strings = new ArrayList<>();
     while (input.offset() < record.length) {
       byte[] string = bytes();
-      require(strings.size() % stride != 0 || index.covers(string, 0, string.length));
+      require(strings.size() % stride != 0 || index.covers(string));
       strings.add(string);
     }
     return strings;

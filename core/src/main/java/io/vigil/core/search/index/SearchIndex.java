@@ -12,14 +12,15 @@ import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.search.schema.Field;
 import io.vigil.core.search.schema.Schema;
+import io.vigil.core.search.schema.SchemaParser;
 import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.structure.SortedPairs;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DocumentType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /**
  * One index. Its postings are a function of the keyspace. Its HNSW graphs also depend on the order
@@ -36,7 +37,9 @@ public final class SearchIndex extends Structure {
   private final Storage storage = new Storage();
   private final DataType type;
   private final Kernels kernels;
-  private final byte[][] prefixes;
+
+  /** None starts with another. */
+  final TreeSet<String> prefixes = new TreeSet<>();
 
   /** By field plus one, for {@link Entry#EXPIRY}; null where a field has no ranges. */
   private final List<SortedPairs> ranges = new ArrayList<>();
@@ -55,8 +58,11 @@ public final class SearchIndex extends Structure {
     super(contents);
     this.type = type;
     this.kernels = kernels;
-    prefixes =
-        schema.prefixes().stream().map(each -> each.getBytes(ISO_8859_1)).toArray(byte[][]::new);
+    for (String prefix : new TreeSet<>(schema.prefixes())) {
+      if (prefixes.isEmpty() || !prefix.startsWith(prefixes.last())) {
+        prefixes.add(prefix);
+      }
+    }
     documents = new Documents(records().allocator, records().hasher(), storage);
     terms = new Terms(records().allocator, records().hasher(), storage);
     ranges.add(newRanges());
@@ -165,14 +171,11 @@ public final class SearchIndex extends Structure {
 
   // ---- Following the keyspace
 
-  boolean covers(byte[] key, int offset, int length) {
-    for (byte[] prefix : prefixes) {
-      if (prefix.length <= length
-          && Arrays.equals(prefix, 0, prefix.length, key, offset, offset + prefix.length)) {
-        return true;
-      }
-    }
-    return false;
+  boolean covers(byte[] key) {
+    String start =
+        new String(key, 0, Math.min(key.length, SchemaParser.MAX_NAME_BYTES), ISO_8859_1);
+    String prefix = prefixes.floor(start);
+    return prefix != null && start.startsWith(prefix);
   }
 
   /** The record of a key if it has the indexed type, or 0. */

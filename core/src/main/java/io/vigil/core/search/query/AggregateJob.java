@@ -11,12 +11,14 @@ import io.vigil.core.search.query.Ranking.Hit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** FT.AGGREGATE. Rows enter the pipeline by key or KNN distance, so every node gives one answer. */
 public final class AggregateJob extends QueryJob implements Meter {
   private static final String SCORE = "__score";
 
   private final Cursors cursors;
+  private final Consumer<DataInvocation> cursorGuard;
   private final Pipeline pipeline;
   private final List<Column> inputs = new ArrayList<>();
   private boolean addsScores;
@@ -25,9 +27,15 @@ public final class AggregateJob extends QueryJob implements Meter {
   private long maxIdleMs;
   private boolean wantsMore = true;
 
-  public AggregateJob(DataInvocation call, SearchIndex index, Slice slice, Cursors cursors) {
+  public AggregateJob(
+      DataInvocation call,
+      SearchIndex index,
+      Slice slice,
+      Cursors cursors,
+      Consumer<DataInvocation> cursorGuard) {
     super(index, slice);
     this.cursors = cursors;
+    this.cursorGuard = cursorGuard;
     // The steps need the query's names, and the query needs the PARAMS that follow them.
     Request request = new Request(call.arguments(), index.schema());
     List<Integer> steps = new ArrayList<>();
@@ -114,7 +122,8 @@ public final class AggregateJob extends QueryJob implements Meter {
     }
     slice.releaseAll();
     if (hasCursor) {
-      cursors.open(call, index.schema().name(), pipeline.results(), cursorCount, maxIdleMs);
+      cursors.open(
+          call, index.schema().name(), cursorGuard, pipeline.results(), cursorCount, maxIdleMs);
     } else {
       pipeline.results().write(call.reply(), Integer.MAX_VALUE);
     }

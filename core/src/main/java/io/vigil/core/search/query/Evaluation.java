@@ -27,7 +27,10 @@ import java.util.function.Supplier;
 /** Turns a query into clauses, and holds what they share. */
 final class Evaluation {
   /** One document cannot be interrupted, so this bounds how long other clients wait. */
-  private static final long MAX_DOCUMENT_UNITS = 1_000_000;
+  static final long MAX_DOCUMENT_UNITS = 1_000_000;
+
+  static final CommandError TOO_COSTLY =
+      new CommandError("ERR the query exceeds the cost limit for one document");
 
   final SearchIndex index;
   final Documents documents;
@@ -77,7 +80,7 @@ final class Evaluation {
     slice.spend(count);
     units += count;
     if (units > limitUnits) {
-      throw new CommandError("ERR the query exceeds the cost limit for one document");
+      throw TOO_COSTLY;
     }
   }
 

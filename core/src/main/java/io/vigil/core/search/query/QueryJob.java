@@ -26,6 +26,9 @@ abstract class QueryJob implements SlicedReads.Job {
   private boolean isRead;
   private int columns;
 
+  /** The JSONPaths among them that may visit a whole document. */
+  private int searchingPaths;
+
   /** A value of a document: a String, a Double, or null if it has none. */
   interface Column {
     Object of(int document, long record);
@@ -105,8 +108,20 @@ abstract class QueryJob implements SlicedReads.Job {
     boolean isPath = !index.schema().isJson() || name.startsWith("$");
     DocumentType.Path path =
         field >= 0 ? index.path(field) : isPath ? index.documentType().path(name) : null;
-    return (document, record) ->
-        path == null ? null : counted(path.text(call, index.database(), record));
+    if (path == null) {
+      return (document, record) -> null;
+    }
+    searchingPaths += path.isSingle() ? 0 : 1;
+    return (document, record) -> {
+      if (!path.isSingle()) {
+        long units = index.database().usage().memoryUsageBytes(record) / 4;
+        slice.spend(units);
+        if (units * (searchingPaths - 1) > Evaluation.MAX_DOCUMENT_UNITS) {
+          throw Evaluation.TOO_COSTLY;
+        }
+      }
+      return counted(path.text(call, index.database(), record));
+    };
   }
 
   /** The same, with a NUMERIC field as a Double. */

@@ -23,6 +23,7 @@ final class Selection implements Documents.Watcher {
   /** What a slice may spend on top, to keep up with the writers. */
   private static final int CATCH_UP_UNITS = 100_000;
 
+  private static final int MAX_SLICES_BEHIND = 200;
   private static final int CHANGE_BYTES = 128;
   private static final CommandError OVERTAKEN =
       new CommandError("TRYAGAIN The matching keys changed faster than the query could read them");
@@ -40,6 +41,8 @@ final class Selection implements Documents.Watcher {
   private final LinkedHashSet<Integer> retests = new LinkedHashSet<>();
   private int chargedChanges;
   private boolean isWatching;
+  private boolean isWritten;
+  private int slicesBehind;
   private boolean isSearched;
 
   /** Keys that have expired here, but that only a primary may delete. */
@@ -179,6 +182,11 @@ final class Selection implements Documents.Watcher {
       offer(document);
       slice.extend(SlicedReads.SLICE_UNITS);
     }
+    slicesBehind = retests.isEmpty() ? 0 : slicesBehind + (isWritten ? 1 : 0);
+    isWritten = false;
+    if (slicesBehind > MAX_SLICES_BEHIND) {
+      throw OVERTAKEN;
+    }
     return retests.isEmpty();
   }
 
@@ -264,6 +272,7 @@ final class Selection implements Documents.Watcher {
     versions.merge(document, isSearched ? 0 : 1, Integer::sum);
     if (!isSearched) {
       retests.add(document);
+      isWritten = true;
     }
   }
 

@@ -25,6 +25,7 @@ class TermClause implements Clause {
   private int[] ids;
 
   private long version = -1;
+  private long estimate = -1;
 
   TermClause(Evaluation evaluation, int space, List<Pattern> any) {
     this.evaluation = evaluation;
@@ -96,6 +97,11 @@ class TermClause implements Clause {
 
   @Override
   public final long estimate() {
+    estimate = estimate < 0 ? Math.max(0, count()) : estimate;
+    return estimate;
+  }
+
+  private long count() {
     long[] sum = {0};
     for (int id : ids()) {
       sum[0] += terms.frequency(id);

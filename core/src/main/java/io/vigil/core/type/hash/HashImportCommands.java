@@ -113,10 +113,15 @@ final class HashImportCommands {
       effect.add(field);
       effect.add(value);
     }
-    hash.attach(key, 0, key.length, Database.NO_DEADLINE);
     if (old != 0) {
+      // An index must go through the same steps as those of the replicas.
+      if (call.keyspace().hasIndexes()) {
+        database.delete(words, 2);
+        call.modified(2);
+      }
       call.alsoPropagate(DEL, key);
     }
+    hash.attach(key, 0, key.length, Database.NO_DEADLINE);
     call.alsoPropagate(effect.toArray(byte[][]::new));
     call.preventPropagation();
     call.modified(2);

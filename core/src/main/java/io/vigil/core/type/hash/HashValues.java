@@ -335,7 +335,11 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
     }
     return deadlineMs == Database.NO_DEADLINE
         ? forgetDeadlines(current)
-        : at(database.expiry().noteFieldDeadline(current, deadlineMs));
+        : at(
+            database
+                .expiry()
+                .noteFieldDeadline(
+                    current, isBig(current) ? table(current).earliestDeadlineMs() : deadlineMs));
   }
 
   /**

@@ -10,6 +10,7 @@ import io.vigil.core.search.schema.Schemas;
 import io.vigil.core.spec.CommandError;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
