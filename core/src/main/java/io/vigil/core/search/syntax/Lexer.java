@@ -19,7 +19,7 @@ final class Lexer {
   private static final int LONGEST_NUMBER = 400;
 
   /** Parsing cannot be interrupted, so this bounds how long other clients wait. */
-  static final int MAX_TOKENS = 4 * QueryParser.MAX_TERMS;
+  static final int MAX_TOKENS = 8 * QueryParser.MAX_TERMS;
 
   enum Kind {
     /** Also a number. */

@@ -27,10 +27,10 @@ import java.util.TreeMap;
  */
 public final class QueryParser {
   /** Counts a parameter each time it is used. */
-  public static final int MAX_BYTES = 1 << 20;
+  public static final int MAX_BYTES = 256 * 1024;
 
   /** Words, tags, filters, text field names, and the operators {@code - ~ *}. */
-  public static final int MAX_TERMS = 16_384;
+  public static final int MAX_TERMS = 4096;
 
   public static final int MAX_DEPTH = 128;
 

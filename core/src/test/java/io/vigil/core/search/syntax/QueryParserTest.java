@@ -31,7 +31,7 @@ class QueryParserTest {
           "nan",
           "\377\377\377\177",
           "big",
-          "x".repeat(600_000));
+          "x".repeat(150_000));
 
   private static Query parse(int dialect, String text) {
     return QueryParser.parse(
