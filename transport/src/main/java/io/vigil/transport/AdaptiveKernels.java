@@ -19,6 +19,7 @@ final class AdaptiveKernels implements Kernels {
   /** The trial takes a minute at most: a busy machine compiles late. */
   private static final int ROUNDS = 250;
 
+  private final ThreadLocal<Kernels> scalars = ThreadLocal.withInitial(Kernels::newScalar);
   private final Choice dot = new Choice((k, a, bytes) -> k.dot(a, 0, a, 64, bytes));
   private final Choice squares = new Choice((k, a, bytes) -> k.squaredDistance(a, 0, a, 64, bytes));
   private final Choice dotBytes = new Choice((k, a, bytes) -> k.dotBytes(a, 0, a, 64, bytes));
@@ -35,7 +36,7 @@ final class AdaptiveKernels implements Kernels {
     double run(Kernels kernels, byte[] array, int bytes);
   }
 
-  private static final class Choice {
+  private final class Choice {
     private final Sample sample;
     private volatile Kernels faster;
     private long demand;
@@ -56,13 +57,13 @@ final class AdaptiveKernels implements Kernels {
             .start(() -> loadSimd().ifPresent(this::tryOut));
       }
       demand += bytes;
-      return SCALAR;
+      return scalars.get();
     }
 
     private void tryOut(Kernels simd) {
       long scalarNanos = Long.MAX_VALUE;
       for (int round = 0; round < ROUNDS; round++) {
-        scalarNanos = Math.min(scalarNanos, time(SCALAR));
+        scalarNanos = Math.min(scalarNanos, time(scalars.get()));
         if (time(simd) < scalarNanos && round > 10) {
           faster = simd;
           return;

@@ -46,6 +46,7 @@ class KernelsTest {
   static final class Comparison {
     public static void main(String[] arguments) {
       Kernels simd = AdaptiveKernels.loadSimd().orElseThrow();
+      Kernels scalar = Kernels.newScalar();
       Rng rng = new Rng(1);
       byte[] data = new byte[1 << 16];
       ByteBuffer floats = ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN);
@@ -58,7 +59,7 @@ class KernelsTest {
         int a = 4 * rng.nextInt(15_000);
         int b = 4 * rng.nextInt(15_000);
         int bytes = rng.nextInt(1700);
-        if (!results(simd, data, a, b, bytes).equals(results(Kernels.SCALAR, data, a, b, bytes))) {
+        if (!results(simd, data, a, b, bytes).equals(results(scalar, data, a, b, bytes))) {
           throw new AssertionError("differs in round " + round);
         }
       }

@@ -6,13 +6,18 @@ package io.vigil.core.env;
  * as {@link #SCALAR}.
  */
 public interface Kernels {
-  Kernels SCALAR = new ScalarKernels();
+  Kernels SCALAR = new ScalarKernels(0);
 
   /** Floats are summed in lanes over whole strides. The sum of the rest is added last. */
   int LANES = 8;
 
   int STRIDE_BYTES = LANES * Float.BYTES;
   int BATCH = 4;
+
+  /** As {@link #SCALAR} for one thread, which lets it reuse its buffers. */
+  static Kernels newScalar() {
+    return new ScalarKernels(1024);
+  }
 
   float dot(byte[] a, int aAt, byte[] b, int bAt, int bytes);
 

@@ -99,8 +99,7 @@ final class Query {
     return distance / 2 <= epsilon;
   }
 
-  void reply(DataInvocation call, Collection<Hit> hits) {
-    ReplyWriter reply = call.reply();
+  void reply(ReplyWriter reply, Collection<Hit> hits) {
     int extras = (withScores ? 1 : 0) + (withAttributes ? 1 : 0);
     boolean isMap = extras > 0 && reply.protocol() == 3;
     long size = Math.min(count, hits.size());
@@ -116,7 +115,7 @@ final class Query {
         reply.array(2);
       }
       if (withScores) {
-        call.replyDouble(Math.clamp(1 - hit.distance / 2.0, 0, 1));
+        Syntax.replyDouble(reply, Math.clamp(1 - hit.distance / 2.0, 0, 1));
       }
       if (withAttributes) {
         set.elements.replyAttributes(hit.node, reply);

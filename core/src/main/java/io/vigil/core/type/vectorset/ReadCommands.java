@@ -147,7 +147,7 @@ final class ReadCommands {
     if (call.count() == 3) {
       reply.array(set.shape.dimension());
       for (float component : vector.decode()) {
-        call.replyDouble(component);
+        Syntax.replyDouble(reply, component);
       }
       return;
     }
@@ -155,9 +155,9 @@ final class ReadCommands {
     reply.array(hasRange ? 4 : 3);
     reply.simple(set.shape.encodingName());
     reply.bulk(vector.probe().bytes(), 0, set.shape.componentBytes());
-    call.replyDouble(vector.norm());
+    Syntax.replyDouble(reply, vector.norm());
     if (hasRange) {
-      call.replyDouble(vector.range());
+      Syntax.replyDouble(reply, vector.range());
     }
   }
 
@@ -193,7 +193,7 @@ final class ReadCommands {
       for (int link : links) {
         set.elements.name(link).writeTo(reply);
         if (withScores) {
-          call.replyDouble(1 - set.graph.distance(probe, link) / 2);
+          Syntax.replyDouble(reply, 1 - set.graph.distance(probe, link) / 2);
         }
       }
     }

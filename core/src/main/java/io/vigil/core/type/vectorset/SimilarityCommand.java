@@ -62,7 +62,7 @@ final class SimilarityCommand implements SlicedReads.Job {
       query = new Query(call, set);
       List<Query.Hit> found = query.isExact ? null : searchGraph(set.graph);
       if (found != null) {
-        query.reply(call, found);
+        query.reply(call.reply(), found);
         return true;
       }
       scan = new ExactScan(query);
@@ -70,7 +70,7 @@ final class SimilarityCommand implements SlicedReads.Job {
     }
     boolean isDone = scan.step(slice);
     if (isDone) {
-      query.reply(call, scan.hits());
+      query.reply(call.reply(), scan.hits());
     }
     return isDone;
   }

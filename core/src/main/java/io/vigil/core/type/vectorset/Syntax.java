@@ -5,8 +5,10 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.BriefDouble;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandError;
@@ -68,6 +70,11 @@ final class Syntax {
             + vector.length
             + " but set has "
             + shape.dimension());
+  }
+
+  /** With the digits of Redis 8, whichever version the server reports. */
+  static void replyDouble(ReplyWriter reply, double value) {
+    reply.doubleText(BriefDouble.text(value));
   }
 
   boolean hasMore() {
