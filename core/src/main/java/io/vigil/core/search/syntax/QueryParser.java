@@ -100,7 +100,7 @@ public final class QueryParser {
 
   /** The same as {@code @field:[bounds]}, for the options FILTER and GEOFILTER. */
   public static Query filter(String field, String bounds, Schema schema) {
-    QueryOptions strict = new QueryOptions(2, Map.of(), false, false, -1, false, null);
+    QueryOptions strict = new QueryOptions(2, new TreeMap<>(), false, false, -1, false, null);
     QueryParser parser = new QueryParser(bounds, schema, strict);
     Query filter = parser.bracketed(new Token(Kind.FIELD, field, Pattern.Kind.EXACT, 0));
     parser.lexer.expect(Kind.END);
