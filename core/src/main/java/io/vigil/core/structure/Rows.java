@@ -116,13 +116,6 @@ public final class Rows {
     }
   }
 
-  public void swap(int one, int other) {
-    byte[] kept = new byte[rowBytes];
-    pages.copyOut(writable(one), kept, 0, rowBytes);
-    pages.copy(writable(other), address(one), rowBytes);
-    pages.copyIn(kept, 0, address(other), rowBytes);
-  }
-
   private int blockBytes(int block) {
     return block == 0 ? firstBlockRows * rowBytes : rowBytes << shift;
   }

@@ -5,8 +5,8 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.BriefDouble;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.ArgumentSpec;
@@ -74,7 +74,7 @@ final class Syntax {
 
   /** With the digits of Redis 8, whichever version the server reports. */
   static void replyDouble(ReplyWriter reply, double value) {
-    reply.doubleText(BriefDouble.text(value));
+    reply.doubleText(RedisVersion.V8.doubleText(value));
   }
 
   boolean hasMore() {
