@@ -23,6 +23,7 @@ final class Builder {
   /** Clients' writes commit behind these steps, which the replicas must repeat. */
   private static final int MAX_UNCOMMITTED_STEPS = 8;
 
+  private static final int INLINE_KEYS = 5_000;
   private static final long RETRY_NANOS = 50_000_000;
 
   private final Search search;
@@ -44,7 +45,8 @@ final class Builder {
   /** Follows FT.CREATE and FT.ALTER. A small database is indexed within the command. */
   void begin(DataInvocation call, SearchIndex index) {
     if (!call.origin().mustObey() || !index.hasHnsw()) {
-      List<byte[]> keys = work(index, Long.MAX_VALUE);
+      List<byte[]> keys =
+          index.database().size() > INLINE_KEYS ? List.of() : work(index, Long.MAX_VALUE);
       if (index.build.isThrough()) {
         index.build.finish();
       }

@@ -24,6 +24,7 @@ final class Selection implements Documents.Watcher {
   private static final int CATCH_UP_UNITS = 100_000;
 
   private static final int MAX_SLICES_BEHIND = 200;
+  private static final int PAGE_ROWS = 1_000;
   private static final int CHANGE_BYTES = 128;
   private static final CommandError OVERTAKEN =
       new CommandError("TRYAGAIN The matching keys changed faster than the query could read them");
@@ -128,7 +129,9 @@ final class Selection implements Documents.Watcher {
             nearest == null || order == null
                 ? null
                 : new Ranking(evaluation, Long.MAX_VALUE, order.reversesText(), this::isCurrent);
-        slice.extend(CATCH_UP_UNITS); // An ordinary page is then read at the same moment.
+        if (Math.min(total, wanted) <= PAGE_ROWS) {
+          slice.extend(CATCH_UP_UNITS); // An ordinary page is then read at the same moment.
+        }
       }
     }
     return reordered == null || reorder();

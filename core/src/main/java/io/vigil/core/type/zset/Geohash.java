@@ -1,5 +1,6 @@
 package io.vigil.core.type.zset;
 
+import io.vigil.core.base.Earth;
 import java.util.List;
 
 /**
@@ -12,7 +13,7 @@ import java.util.List;
 record Geohash(long bits, int step) {
   static final int PLACE_STEP = 26;
   static final double MAX_LONGITUDE = 180;
-  static final double MAX_LATITUDE = 85.05112878;
+  static final double MAX_LATITUDE = Earth.MAX_LATITUDE;
 
   private static final long EVEN_BITS = 0x5555555555555555L;
   private static final String ALPHABET = "0123456789bcdefghjkmnpqrstuvwxyz";
