@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Vector sets against Redis 8: replies, payloads and replication. */
+@Tag("slow")
 @Tag("peer")
 class VectorSetIT {
   /** A word with slashes is a choice, @ a new vector, and # an element. */
