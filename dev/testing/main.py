@@ -157,6 +157,10 @@ def main() -> int:
         return 1
     built = time.monotonic()
 
+    if not options.all:
+        # A fresh clone lacks these, so a fast test that uses one must also fail where they are installed.
+        os.environ["REDIS8_BIN"] = os.environ["VALKEY9_BIN"] = "/only-in-the-slow-tier"
+
     with nullcontext() if options.all else cheap_servers():
         # Chosen again, with the class paths of this build.
         tests = [job for job in choose_jobs(options, isolated) if job.kind != "static"]
