@@ -33,6 +33,7 @@ public final class Aftermath implements AfterCommand {
   private final Keyspace keyspace;
   private final StepTimes times;
   private long preImagesSeen;
+  private long indexWorkSeen;
   private ReplyGate gate;
 
   private long changes;
@@ -66,7 +67,7 @@ public final class Aftermath implements AfterCommand {
     if (durationNanos > COSTLY_NANOS
         && (keyspace.hasIndexes() || invocation.spec().module() == BundledModule.VECTORSET)) {
       invocation.services().sessions().costlyNanos += durationNanos;
-      saves.indexingNanos += invocation.dirtyCount() > 0 ? durationNanos : 0;
+      saves.indexingNanos += hasIndexed(invocation) ? durationNanos : 0;
     }
     if (invocation.origin() == Origin.LOADING) {
       return;
@@ -93,6 +94,14 @@ public final class Aftermath implements AfterCommand {
     } else {
       propagation.flushOneByOne();
     }
+  }
+
+  /** Also true if only a cheap command since the last call has updated an index. */
+  private boolean hasIndexed(DataInvocation invocation) {
+    long before = indexWorkSeen;
+    indexWorkSeen = keyspace.hasIndexes() ? keyspace.indexes().workUnits() : 0;
+    return invocation.dirtyCount() > 0
+        && (indexWorkSeen != before || invocation.spec().module() == BundledModule.VECTORSET);
   }
 
   /** Propagates the effects of a command that was blocked. */

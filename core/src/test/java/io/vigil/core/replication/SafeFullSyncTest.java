@@ -2,6 +2,7 @@ package io.vigil.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -337,6 +338,30 @@ class SafeFullSyncTest extends PlayedPrimary {
       assertThat(get("a")).isEqualTo("$-1\r\n");
       assertThat(tester.text("INFO", "replication")).contains("vigil_full_sync_refused:none\r\n");
     }
+  }
+
+  @Test
+  void anIndexNeitherStandsForLostKeysNorIsLostItself() {
+    CommandTester primary = new CommandTester();
+    primary.run("FT.CREATE i SCHEMA t TAG".split(" "));
+    primary.run("SAVE");
+    String indexOnly = new String(primary.disk().bytes("dump.rdb"), StandardCharsets.ISO_8859_1);
+    for (String load : new String[] {"disabled", "swapdb"}) {
+      assertThat(refuses(load, snapshot("a", "1"), indexOnly)).isTrue();
+      assertThat(refuses(load, indexOnly, snapshot())).isTrue();
+      assertThat(refuses(load, indexOnly, indexOnly)).isFalse();
+    }
+  }
+
+  private boolean refuses(String load, String held, String offered) {
+    start();
+    tester.configure("repl-diskless-load", load);
+    follow();
+    handshake();
+    lastLink().sendRaw("+FULLRESYNC " + ID + " 0\r\n$EOF:" + MARK + "\r\n" + held + MARK);
+    lastLink().pump();
+    reconnectTo(offered);
+    return tester.node().stream().id().equals(ID);
   }
 
   @Test

@@ -150,4 +150,17 @@ class IndexFilesTest {
     corpus.tester.world().advanceMs(5000);
     assertThat(corpus.run("INFO persistence")).contains(rewrites + "\r");
   }
+
+  @ParameterizedTest
+  @CsvSource({"d,true", "other,false"})
+  void onlyIndexedWritesBringARewriteForward(String key, boolean isRewritten) {
+    Corpus corpus = new Corpus(new CommandTester("appendonly yes"));
+    corpus.run("FT.CREATE i PREFIX 1 d SCHEMA t TAG");
+    TestClient writer = corpus.tester.connect();
+    corpus.tester.world().eachLookTakes(4_000_000_000L);
+    writer.arrives(TestClient.encode("HSET", key, "t", "x"));
+    corpus.tester.world().eachLookTakes(0);
+    corpus.tester.world().advanceMs(1000);
+    assertThat(!corpus.run("INFO persistence").contains("aof_rewrites:0")).isEqualTo(isRewritten);
+  }
 }

@@ -81,7 +81,8 @@ public final class Catalog implements KeyIndexes {
             .filter(each -> each.valueType().redisName().equals(typeName))
             .findFirst()
             .orElseThrow();
-    SearchIndex index = new SearchIndex(contents, schema, type, env.host().kernels());
+    SearchIndex index =
+        new SearchIndex(contents, schema, type, contents.keyspace.settings().kernels);
     SearchIndex replaced = indexes.put(schema.name(), index);
     if (replaced != null) {
       retire(replaced);
