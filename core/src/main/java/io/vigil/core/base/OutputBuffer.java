@@ -189,6 +189,13 @@ public final class OutputBuffer {
     return discarding;
   }
 
+  /** An empty buffer on the same pool, for bytes that will be moved to this one. */
+  public OutputBuffer newStaging() {
+    OutputBuffer staging = new OutputBuffer(pool);
+    staging.largeFromBytes = UNPOOLED_LARGE_FROM_BYTES;
+    return staging;
+  }
+
   /** A buffer that forgets what is written to it and stays empty. */
   public static OutputBuffer discarding() {
     return new OutputBuffer(new BlockPool(1), true);

@@ -7,13 +7,15 @@ import io.vigil.core.resp.ReplyWriter;
 
 /** The elements of a reply, encoded over several slices before their number is known. */
 final class StagedReply {
-  private final OutputBuffer buffer = new OutputBuffer();
-  final ReplyWriter out = new ReplyWriter(buffer);
+  private final OutputBuffer buffer;
+  final ReplyWriter out;
   private final Slice slice;
   private long heldBytes;
 
   StagedReply(DataInvocation call, Slice slice) {
     this.slice = slice;
+    buffer = call.reply().output().newStaging();
+    out = new ReplyWriter(buffer);
     out.protocol(call.reply().protocol());
   }
 
