@@ -132,7 +132,7 @@ final class Layers {
   }
 
   int degree(int node, int level) {
-    return rank(address(node, level), level, NONE);
+    return rank(address(node, level), level, Integer.MAX_VALUE);
   }
 
   boolean hasRoom(int node, int level) {
@@ -147,18 +147,38 @@ final class Layers {
 
   /** How many links sort before {@code node}. NONE sorts last. */
   private int rank(long address, int level, int node) {
-    int rank = 0;
-    while (rank < capacity(level)
-        && Integer.compareUnsigned(pages.getInt(address + 4L * rank), node) < 0) {
-      rank++;
+    int low = 0;
+    for (int high = capacity(level); low < high; ) {
+      int middle = (low + high) >>> 1;
+      int link = pages.getInt(address + 4L * middle);
+      if (link != NONE && link < node) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
     }
-    return rank;
+    return low;
   }
 
   /** Both nodes must have room, and no link yet. */
   void link(int one, int other, int level) {
     insert(one, level, other);
     insert(other, level, one);
+  }
+
+  /** Links the last node to an earlier one. False if either is full, or they have that link. */
+  boolean linkLast(int earlier, int level) {
+    int last = count() - 1;
+    long address = levels[level].writable(row(earlier, level)) + LINKS;
+    int rank = rank(address, level, last);
+    if (rank == capacity(level)
+        || pages.getInt(address + 4L * rank) != NONE
+        || !hasRoom(last, level)) {
+      return false;
+    }
+    pages.putInt(address + 4L * rank, last);
+    insert(last, level, earlier);
+    return true;
   }
 
   void unlink(int one, int other, int level) {

@@ -107,12 +107,13 @@ final class Linker {
     }
     int[] links = layers.links(node, level);
     work -= links.length;
-    vectors.prefetch(links, links.length);
+    float[] lengths = new float[links.length];
+    vectors.measure(vectors.get(node), links, links.length, lengths, new Vectors.Batch());
     marks.reset(layers.count());
     LongHeap longest = new LongHeap(links.length);
-    for (int link : links) {
-      marks.add(link);
-      longest.push(Neighbors.pair(vectors.distance(node, link), link));
+    for (int i = 0; i < links.length; i++) {
+      marks.add(links[i]);
+      longest.push(Neighbors.pair(lengths[i], links[i]));
     }
     while (longest.size() > 0 && Neighbors.distanceOf(longest.top()) >= least) {
       int link = (int) longest.pop();

@@ -6,6 +6,7 @@ import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Rows;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
@@ -72,10 +73,13 @@ final class Vectors {
       }
     }
     double scale = squares == 0 ? 1 : 1 / Math.sqrt(squares);
-    byte[] bytes = new byte[componentBytes];
-    for (int i = 0; i < dimension; i++) {
-      FLOAT.set(bytes, i * Float.BYTES, (float) (vector[i] * scale));
+    float[] scaled = new float[dimension];
+    for (int i = 0; i < scaled.length; i++) {
+      scaled[i] = (float) (vector[i] * scale);
     }
+    // A load runs this before it is optimized, when only a bulk copy is fast.
+    byte[] bytes = new byte[componentBytes];
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(scaled);
     return new Probe(bytes);
   }
 
@@ -137,7 +141,7 @@ final class Vectors {
    * Reads each vector's cache lines, so that the misses overlap. For a long one the first line is
    * enough: the CPU fetches the others faster by itself.
    */
-  void prefetch(int[] nodes, int count) {
+  private void prefetch(int[] nodes, int count) {
     int last = rowBytes(0) <= PREFETCH_BYTES ? rowBytes(0) - 1 : 0;
     int sum = 0;
     for (int i = 0; i < count; i++) {
@@ -153,7 +157,14 @@ final class Vectors {
 
   /** Without a branch on any result in between, the CPU overlaps one distance with the next. */
   void measure(Probe probe, int[] nodes, int count, float[] into, Batch batch) {
-    prefetch(nodes, count);
+    // A batch of long floats overlaps its cache misses by itself.
+    if (encoding != Encoding.FLOAT32 || componentBytes <= PREFETCH_BYTES) {
+      prefetch(nodes, count);
+    }
+    if (encoding == Encoding.Q8 && segments.length == 1) {
+      measureQuantized(probe.bytes(), nodes, count, into);
+      return;
+    }
     int i = 0;
     if (encoding == Encoding.FLOAT32 && componentBytes >= CACHE_LINE_BYTES) {
       for (; i < count - 1; i += Kernels.BATCH) {
@@ -163,6 +174,24 @@ final class Vectors {
     for (; i < count; i++) {
       into[i] = distance(probe, nodes[i]);
     }
+  }
+
+  /**
+   * The default of vector sets, whose kernel is so short that finding each row twice would show.
+   */
+  private void measureQuantized(byte[] probe, int[] nodes, int count, float[] into) {
+    float range = (float) FLOAT.get(probe, dimension);
+    for (int i = 0; i < count; i++) {
+      long address = segments[0].address(nodes[i]);
+      byte[] page = pages.array(address);
+      int at = Pages.index(address);
+      into[i] =
+          quantizedDistance(
+              (float) kernels.dotBytes(probe, 0, page, at, dimension),
+              range,
+              (float) FLOAT.get(page, at + dimension));
+    }
+    distances += count;
   }
 
   /** Working space for {@link #measure}. It refers to pages, so it must not outlive a search. */
@@ -246,14 +275,21 @@ final class Vectors {
     distances++;
     float distance = (float) sum;
     if (encoding == Encoding.Q8) {
-      float cosine = distance * (otherRange / 127 * (range(node) / 127));
-      distance = cosine > 1 ? 0 : cosine < -1 ? 2 : 1 - cosine;
+      return quantizedDistance(distance, otherRange, range(node));
     } else if (encoding == Encoding.BINARY) {
       distance = distance * 2 / dimension;
     } else if (metric != Metric.L2) {
       distance = 1 - distance;
     }
     return Float.isNaN(distance) ? Float.POSITIVE_INFINITY : distance;
+  }
+
+  private static float quantizedDistance(float dot, float range, float otherRange) {
+    float cosine = dot * (range / 127 * (otherRange / 127));
+    if (Float.isNaN(cosine)) {
+      return Float.POSITIVE_INFINITY;
+    }
+    return cosine > 1 ? 0 : cosine < -1 ? 2 : 1 - cosine;
   }
 
   private float range(int node) {

@@ -8,6 +8,8 @@ import io.vigil.core.env.Kernels;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.SlabPool;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -235,5 +237,35 @@ class GraphTest {
     add(random(32768), graph);
     graph.remove(400);
     assertThat(graph.distances() * graph.nanosPerDistance()).isLessThan(45_000_000);
+  }
+
+  /** In a rolling upgrade, two releases apply the same writes and must give the same answers. */
+  @ParameterizedTest
+  @CsvSource({
+    "FLOAT32, 20, -2057045810",
+    "FLOAT32, 300, 1080022238",
+    "Q8, 300, 960662787",
+    "Q8, 3100, 1443135751",
+    "BINARY, 128, -2061308484"
+  })
+  void theSameChangesGiveTheSameLinksInEveryRelease(Encoding encoding, int dimension, int digest) {
+    Graph graph = new Graph(allocator, Kernels.SCALAR, dimension, encoding, 4);
+    for (int i = 0; i < 300; i++) {
+      ByteBuffer vector =
+          ByteBuffer.allocate(encoding.bytes(dimension)).order(ByteOrder.LITTLE_ENDIAN);
+      vector.asFloatBuffer().put(random(vector.capacity() / Float.BYTES));
+      if (encoding == Encoding.Q8) {
+        vector.putFloat(dimension, 0.02f + i * 1e-5f);
+      }
+      graph.add(i, rng.nextLong(), new Probe(vector.array()), 20);
+      if (i % 4 == 3) {
+        graph.remove(rng.nextInt(graph.count()));
+      }
+    }
+    assertThat(shape(graph.current()).hashCode()).isEqualTo(digest);
+    Neighbors found = graph.search(graph.vector(0), 20, null, 1000);
+    for (int i = 0; i < 20; i++) {
+      assertThat(found.distance(i)).isEqualTo(graph.distance(graph.vector(0), found.node(i)));
+    }
   }
 }

@@ -85,7 +85,10 @@ final class NameIndex {
       return adopt(node, LEFT, NONE);
     }
     int side = sideOf(tree, name);
-    return balance(adopt(tree, side, insert(child(tree, side), node, name)));
+    int child = child(tree, side);
+    int height = height(child);
+    int grown = insert(child, node, name);
+    return grown == child && height(grown) == height ? tree : balance(adopt(tree, side, grown));
   }
 
   /** A null name stands for the first node. */
