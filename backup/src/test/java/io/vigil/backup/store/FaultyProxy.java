@@ -87,9 +87,7 @@ final class FaultyProxy implements AutoCloseable {
       Fault fault = planned == null ? afterPlan : planned;
       if (fault != Fault.STALL) {
         try (client) {
-          Matcher length = LENGTH.matcher(header);
-          byte[] body = in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
-          client.getOutputStream().write(respond(header, body, fault));
+          client.getOutputStream().write(respond(header, readBody(header, in), fault));
         }
       }
     } catch (IOException e) {
@@ -98,15 +96,27 @@ final class FaultyProxy implements AutoCloseable {
   }
 
   static String readHeader(InputStream in) throws IOException {
-    StringBuilder header = new StringBuilder();
-    while (header.indexOf("\r\n\r\n", header.length() - 4) < 0) {
+    return readThrough("\r\n\r\n", in);
+  }
+
+  private static byte[] readBody(String header, InputStream in) throws IOException {
+    if (header.contains("\r\nTransfer-Encoding: chunked")) {
+      return readThrough("0\r\n\r\n", in).getBytes(ISO_8859_1);
+    }
+    Matcher length = LENGTH.matcher(header);
+    return in.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
+  }
+
+  private static String readThrough(String end, InputStream in) throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (text.indexOf(end, text.length() - end.length()) < 0) {
       int next = in.read();
       if (next < 0) {
         throw new EOFException();
       }
-      header.append((char) next);
+      text.append((char) next);
     }
-    return header.toString();
+    return text.toString();
   }
 
   private byte[] respond(String header, byte[] body, Fault fault) throws IOException {
@@ -125,7 +135,10 @@ final class FaultyProxy implements AutoCloseable {
       if (fault == Fault.CUT_REQUEST) {
         server.shutdownOutput();
       }
-      byte[] response = server.getInputStream().readAllBytes();
+      // SeaweedFS sometimes leaves the connection open after its response.
+      InputStream in = new BufferedInputStream(server.getInputStream());
+      String head = readHeader(in);
+      byte[] response = (head + new String(readBody(head, in), ISO_8859_1)).getBytes(ISO_8859_1);
       return switch (fault) {
         case CUT_REQUEST, LOSE_RESPONSE -> new byte[0];
         case CUT_RESPONSE -> Arrays.copyOf(response, response.length * 3 / 4);
