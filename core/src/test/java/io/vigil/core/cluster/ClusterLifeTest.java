@@ -187,6 +187,33 @@ final class ClusterLifeTest {
     assertThat(replica.self().configEpoch()).isZero();
   }
 
+  @Test
+  void aDelayedMessageDoesNotUndoAPromotion() {
+    net.form(3, 4);
+    Member winner = member(3);
+    Member sibling = member(6);
+    Cluster speaker = winner.cluster;
+    BusMessage delayed =
+        speaker
+            .membership
+            .outbox()
+            .message(BusMessage.Type.PING, 0, new Greeting(List.of(), Extensions.NONE));
+    member(0).stop();
+    speaker.roles.takeOver();
+    net.passMs(200);
+    assertThat(sibling.followed).isEqualTo(winner.host + ":7000");
+
+    sibling.cluster.claims.learnRole(sibling.view(winner), delayed.header());
+    sibling.cluster.claims.leaveReplica();
+    assertThat(sibling.view(winner).slotCount()).isEqualTo(winner.self().slotCount());
+    assertThat(sibling.followed).isEqualTo(winner.host + ":7000");
+
+    // This late, it means that the winner has restarted with an outdated nodes.conf.
+    net.passMs(TestNet.TIMEOUT_MS);
+    sibling.cluster.claims.learnRole(sibling.view(winner), delayed.header());
+    assertThat(sibling.view(winner).isReplica()).isTrue();
+  }
+
   // ---- who is gone
 
   @Test

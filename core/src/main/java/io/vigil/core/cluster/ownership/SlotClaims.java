@@ -202,6 +202,7 @@ public final class SlotClaims {
     }
     if (node.isReplica()) {
       map.lead(node);
+      node.promotedMs(context.nowMs());
     }
     node.configEpoch(claim.configEpoch());
     context.changed();
@@ -268,6 +269,7 @@ public final class SlotClaims {
     if (header.primary() == null) {
       if (!sender.isPrimary()) {
         map.lead(sender);
+        sender.promotedMs(context.nowMs());
         context.changed();
       }
       return;
@@ -292,16 +294,16 @@ public final class SlotClaims {
   }
 
   /**
-   * True if a primary claims to follow its own replica under an older epoch. Either the message was
-   * delayed, or the sender restarted with an outdated nodes.conf and that replica will correct it.
+   * True if a primary's claim to be a replica, under an older epoch, is to be ignored. Just after a
+   * promotion, the news has overtaken the message. Later, the sender has restarted with an outdated
+   * nodes.conf, which the named node corrects if it is the sender's replica.
    */
   private boolean predatesPromotion(ClusterNode sender, Header header) {
     ClusterNode named = map.find(header.primary());
+    boolean isRecent = sender.promotedMs() > context.nowMs() - context.timeoutMs();
     return sender.slotCount() > 0
         && header.configEpoch() < sender.configEpoch()
-        && named != null
-        && named.primary() == sender
-        && !named.isDoubted();
+        && (isRecent || (named != null && named.primary() == sender && !named.isDoubted()));
   }
 
   public void compareSlots(ClusterNode sender, Header header) {

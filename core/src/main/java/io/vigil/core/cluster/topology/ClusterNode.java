@@ -67,6 +67,7 @@ public final class ClusterNode {
   long pingSentMs = NEVER;
   long pongReceivedMs = NEVER;
   long dataReceivedMs = NEVER;
+  private long promotedMs = NEVER;
   long failedMs = NEVER;
 
   /** When this node last voted for one of its replicas. */
@@ -335,6 +336,15 @@ public final class ClusterNode {
 
   public void dataReceivedMs(long value) {
     dataReceivedMs = value;
+  }
+
+  /** When the news came that this replica had become a primary. */
+  public long promotedMs() {
+    return promotedMs;
+  }
+
+  public void promotedMs(long value) {
+    promotedMs = value;
   }
 
   public long failedMs() {
