@@ -420,7 +420,12 @@ final class Candidate implements State {
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
       node.elected(node.manager.relocated(wonView()).inEpoch(epoch), leaseEndsMs);
     } else if (isSplit()) {
+      int rank = rivalsAhead.size();
       withdraw();
+      if (node.manager.nominatesItself()) {
+        // Random pauses are long, and often end on the same tick.
+        notBeforeMs = node.nowMs() + node.timing.turnMs(node.random(), rank);
+      }
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
       catchUp(furthestAhead());
     }

@@ -54,6 +54,30 @@ class GroupElectionTest {
   }
 
   @Test
+  void aSplitVoteIsSettledInTheNextEpoch() {
+    OneLineGroup group = OneLineGroup.start(scenario, 3);
+    long splits = 0;
+    for (int round = 0; round < 20; round++) {
+      SimMachine old = group.primary();
+      long before = epoch(old);
+      old.kill();
+      group.others(old).forEach(node -> OneLineGroup.consensus(node).nominate());
+      scenario.await(
+          "a winner",
+          170,
+          () ->
+              group.others(old).stream()
+                  .anyMatch(node -> OneLineGroup.consensus(node).leadership() != null));
+      long attempts = epoch(group.awaitSuccessor(old, 400)) - before;
+      assertThat(attempts).isBetween(1L, 2L);
+      splits += attempts - 1;
+      old.start();
+      group.awaitWhole();
+    }
+    assertThat(splits).isPositive();
+  }
+
+  @Test
   void aKilledPrimaryWhoseNameVanishesIsReplacedAsFast() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     group.primary().require("SET", "key", "value");
