@@ -44,7 +44,8 @@ final class IsolationIncidents {
     in.primaryFailsNow();
     long durationMs = in.downAfterMs + in.between(500, 2_000);
     in.scenario.partition(sentinels, List.of(in.primary), durationMs);
-    in.scenario.awaitLog("+try-failover", 10_000);
+    // A Sentinel that has voted in an earlier incident waits twice the failover timeout.
+    in.scenario.awaitAnyLog(List.of("+try-failover", "Next failover delay"), 10_000);
     in.workload.burst(300);
     in.scenario.run(durationMs);
   }

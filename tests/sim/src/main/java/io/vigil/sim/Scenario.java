@@ -185,10 +185,15 @@ final class Scenario {
 
   /** Runs until any process logs a line with this prefix. */
   void awaitLog(String prefix, long timeoutMs) {
+    awaitAnyLog(List.of(prefix), timeoutMs);
+  }
+
+  void awaitAnyLog(List<String> prefixes, long timeoutMs) {
     boolean[] seen = new boolean[1];
-    BiConsumer<SimMachine, String> listener = (_, line) -> seen[0] |= line.startsWith(prefix);
+    BiConsumer<SimMachine, String> listener =
+        (_, line) -> seen[0] |= prefixes.stream().anyMatch(line::startsWith);
     onLog(listener);
-    await(prefix, timeoutMs, () -> seen[0]);
+    await(String.join(" or ", prefixes), timeoutMs, () -> seen[0]);
     logListeners.remove(listener);
   }
 
