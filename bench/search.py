@@ -20,8 +20,8 @@ def main() -> None:
     parser.add_argument("--embeddings", default=ROOT / "target/embeddings", help="from bench/embeddings/make")
     parser.add_argument("--vectors", type=int, default=20_000, help="in each graph; the next 500 are the queries")
     parser.add_argument("--keys", type=int, default=1_000_000, help="of the tag and stall rows")
-    parser.add_argument("--rounds", type=int, default=3, help="of each query, after the warm-up")
-    parser.add_argument("--port", type=int, default=PORT, help="the first of three")
+    parser.add_argument("--rounds", type=int, default=7, help="of each query, after the warm-up")
+    parser.add_argument("--port", type=int, default=PORT, help="the first of six")
     for name, program in ("vigil", "bin/vigil-server"), ("redis", ".build/packages/redis-server/bin/redis-server"):
         parser.add_argument(f"--{name}", default=str(ROOT / program), help="server command")
     args = parser.parse_args()

@@ -15,6 +15,7 @@ DIMENSION, QUERIES, K = 384, 500, 10
 M, EF_CONSTRUCTION = 16, 200
 EFS = [10, 20, 40, 100]
 RECALL = 0.95
+INSERTS_PER_TURN, LOADS = 1000, 3
 
 
 class Library:
@@ -56,7 +57,7 @@ class Store:
 
     def __init__(self, cleanup: ExitStack, build: Build, port: int, kind: str) -> None:
         self.cleanup, self.build, self.kind = cleanup, build, kind
-        self.server = start(cleanup, build, port)
+        self.empty = self.server = start(cleanup, build, port)
 
     def reset(self) -> None:
         pipelined(self.server, [["FLUSHALL", "SYNC"]])
@@ -87,12 +88,11 @@ class Store:
 
     def load_s(self, query: np.ndarray) -> float:
         """From the start of a new process to its first answer, less the start time of an empty one."""
-        old = self.server
-        pipelined(old, [["SAVE"]])
-        old.kill()
-        self.server = start(self.cleanup, self.build, old.port, "--dir", old.dir)
+        pipelined(self.server, [["SAVE"]])
+        self.server.kill()
+        self.server = start(self.cleanup, self.build, self.empty.port, "--dir", self.empty.dir)
         self.nearest(query, K)
-        return time.perf_counter() - self.server.started - old.ready_s
+        return time.perf_counter() - self.server.started - self.empty.ready_s
 
 
 def recalls(subject: Library | Store, vectors: np.ndarray, queries: np.ndarray) -> list[float]:
@@ -108,31 +108,42 @@ def query_us(subject: Library | Store, queries: np.ndarray, ef: int) -> float:
     return (subject.cpu_s() - before) / len(queries) * 1e6
 
 
-def measure(subject: Library | Store, vectors: np.ndarray, queries: np.ndarray, rounds: int) -> list[str]:
+def measure(subject: Library | Store, vectors: np.ndarray, queries: np.ndarray, rounds: int) -> Iterator[list[str]]:
+    """Yields no cells at the end of each turn, and the row last."""
     count = len(vectors)
     subject.reset()
     empty = subject.memory()
     subject.put(range(count // 5), vectors[:count // 5])  # The warm-up.
     subject.reset()
 
-    cpu, began = subject.cpu_s(), time.perf_counter()
-    subject.put(range(count), vectors)
-    subject.nearest(queries[:1], K)  # Waits for any indexing in the background.
-    insert_us, build_s = (subject.cpu_s() - cpu) / count * 1e6, time.perf_counter() - began
+    insert_us = build_s = 0.0
+    for first in range(0, count, INSERTS_PER_TURN):
+        yield []
+        turn = slice(first, first + INSERTS_PER_TURN)
+        cpu, began = subject.cpu_s(), time.perf_counter()
+        subject.put(range(count)[turn], vectors[turn])
+        insert_us += (subject.cpu_s() - cpu) / count * 1e6
+        build_s += time.perf_counter() - began
+    yield []
     memory = (subject.memory() - empty) / count
 
     for _ in range(count // QUERIES):
         subject.nearest(queries, K)  # The warm-up.
     fresh = recalls(subject, vectors, queries)
-    costs = [statistics.median(query_us(subject, queries, ef) for _ in range(rounds)) for ef in EFS]
+    samples = []
+    for _ in range(rounds):
+        yield []
+        samples.append([query_us(subject, queries, ef) for ef in EFS])
+    costs = np.median(samples, axis=0)
+    yield []
 
     # Every second key gets the vector of another.
     replaced = vectors.copy()
     replaced[::2] = np.random.default_rng(1).permutation(vectors[::2])
     subject.put(range(0, count, 2), replaced[::2])
     worn = recalls(subject, replaced, queries)
-    load_s = subject.load_s(queries[:1])
-    return [
+    load_s = statistics.median(subject.load_s(queries[:1]) for _ in range(LOADS))
+    yield [
         *(" / ".join(f"{recall:.3f}" for recall in each) for each in (fresh, worn)),
         " / ".join(f"{cost:.0f}" for cost in costs), f"{np.interp(RECALL, fresh, costs, right=np.nan):.0f}",
         f"{insert_us:.0f}", f"{memory:.0f}", f"{build_s:.1f}", f"{load_s:.2f}",
@@ -146,8 +157,12 @@ def vector_rows(args: argparse.Namespace) -> Iterator[list[str]]:
     embeddings = np.fromfile(args.embeddings, "<f4", needed * DIMENSION).reshape(needed, DIMENSION)
     yield [f"{args.vectors:,} vectors", "Recall at EF " + " / ".join(map(str, EFS)), "After replacing half", "Query CPU, µs",
            f"At recall {RECALL}", "Insert CPU, µs", "Bytes per vector", "Build, s", "Load, s"]
-    for name in args.subjects:
-        program, _, kind = name.partition("-")
-        with ExitStack() as cleanup:
-            subject = Store(cleanup, args.builds[program], args.port, kind) if kind else Library(args.vectors)
-            yield [name, *measure(subject, embeddings[:args.vectors], embeddings[args.vectors:], args.rounds)]
+    with ExitStack() as cleanup:
+        def turns(port: int, name: str) -> Iterator[list[str]]:
+            program, _, kind = name.partition("-")
+            subject = Store(cleanup, args.builds[program], port, kind) if kind else Library(args.vectors)
+            yield from measure(subject, embeddings[:args.vectors], embeddings[args.vectors:], args.rounds)
+
+        # The machine's speed drifts, so the subjects take turns.
+        *_, rows = zip(*(turns(port, name) for port, name in enumerate(args.subjects, args.port)), strict=True)
+    yield from ([name, *cells] for name, cells in zip(args.subjects, rows, strict=True))
