@@ -381,6 +381,10 @@ final class Candidate implements State {
   }
 
   private void withdraw() {
+    withdraw(false);
+  }
+
+  private void withdraw(boolean takesTurns) {
     if (epoch != 0) {
       node.timing.attemptFailed();
     }
@@ -388,7 +392,8 @@ final class Candidate implements State {
     proposal = null;
     recovery = null;
     votes.clear();
-    notBeforeMs = node.nowMs() + node.timing.backoffMs(node.random(), rivalsAhead.size());
+    notBeforeMs =
+        node.nowMs() + node.timing.backoffMs(node.random(), rivalsAhead.size(), takesTurns);
     rivalsAhead.clear();
   }
 
@@ -420,12 +425,7 @@ final class Candidate implements State {
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
       node.elected(node.manager.relocated(wonView()).inEpoch(epoch), leaseEndsMs);
     } else if (isSplit()) {
-      int rank = rivalsAhead.size();
-      withdraw();
-      if (node.manager.nominatesItself()) {
-        // Random pauses are long, and often end on the same tick.
-        notBeforeMs = node.nowMs() + node.timing.turnMs(node.random(), rank);
-      }
+      withdraw(node.manager.nominatesItself());
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
       catchUp(furthestAhead());
     }

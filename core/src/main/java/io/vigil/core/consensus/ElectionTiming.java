@@ -111,9 +111,13 @@ final class ElectionTiming {
 
   /**
    * The pause before the next attempt. Candidates collide for as long as an fsync takes, so each
-   * also leaves that time to the rivals that rank before it.
+   * also leaves that time to the rivals that rank before it. After a split vote, a self-managed
+   * group takes turns, since random pauses often end on the same tick.
    */
-  long backoffMs(Rng random, int rivalsAhead) {
+  long backoffMs(Rng random, int rivalsAhead, boolean takesTurns) {
+    if (takesTurns) {
+      return turnMs(random, rivalsAhead);
+    }
     return 2 * stepMs() * rivalsAhead
         + random.nextLong(Math.max(3 * POLL_MS, stepMs()) << doublings());
   }
