@@ -327,10 +327,18 @@ public final class Graph {
 
   /** Links the last node to an earlier one on one of its levels. False if that is impossible. */
   boolean linkSaved(int earlier, int level) {
-    return earlier >= 0
-        && earlier < count() - 1
-        && (level == 0 || level(earlier) >= level)
-        && layers.linkLast(earlier, level);
+    int node = count() - 1;
+    boolean possible =
+        earlier >= 0
+            && earlier < node
+            && (level == 0 || level(earlier) >= level)
+            && layers.hasRoom(node, level)
+            && layers.hasRoom(earlier, level)
+            && !layers.areLinked(node, earlier, level);
+    if (possible) {
+      layers.link(node, earlier, level);
+    }
+    return possible;
   }
 
   /**

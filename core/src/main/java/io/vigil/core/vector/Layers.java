@@ -166,21 +166,6 @@ final class Layers {
     insert(other, level, one);
   }
 
-  /** Links the last node to an earlier one. False if either is full, or they have that link. */
-  boolean linkLast(int earlier, int level) {
-    int last = count() - 1;
-    long address = levels[level].writable(row(earlier, level)) + LINKS;
-    int rank = rank(address, level, last);
-    if (rank == capacity(level)
-        || pages.getInt(address + 4L * rank) != NONE
-        || !hasRoom(last, level)) {
-      return false;
-    }
-    pages.putInt(address + 4L * rank, last);
-    insert(last, level, earlier);
-    return true;
-  }
-
   void unlink(int one, int other, int level) {
     delete(one, level, other);
     delete(other, level, one);
