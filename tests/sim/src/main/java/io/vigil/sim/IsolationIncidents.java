@@ -15,6 +15,9 @@ final class IsolationIncidents {
       return got
       """;
 
+  /** After a vote, a Sentinel starts no failover for twice its {@code failover-timeout}. */
+  private static final long RETRY_DELAY_MS = 20_000;
+
   private IsolationIncidents() {}
 
   static void primaryResumesDuringPromotion(IncidentContext in) {
@@ -40,14 +43,22 @@ final class IsolationIncidents {
   }
 
   private static void loseSight(IncidentContext in, List<SimMachine> sentinels) {
+    if (sentinels.stream().anyMatch(IsolationIncidents::hasVotedInVain)) {
+      in.scenario.run(RETRY_DELAY_MS);
+    }
     delayPromotion(in);
     in.primaryFailsNow();
     long durationMs = in.downAfterMs + in.between(500, 2_000);
     in.scenario.partition(sentinels, List.of(in.primary), durationMs);
-    // A Sentinel that has voted in an earlier incident waits twice the failover timeout.
-    in.scenario.awaitAnyLog(List.of("+try-failover", "Next failover delay"), 10_000);
+    in.scenario.awaitLog("+try-failover", 10_000);
     in.workload.burst(300);
     in.scenario.run(durationMs);
+  }
+
+  private static boolean hasVotedInVain(SimMachine sentinel) {
+    return sentinel.log().reversed().stream()
+        .takeWhile(line -> !line.contains("+switch-master"))
+        .anyMatch(line -> line.contains("+vote-for-leader"));
   }
 
   /** Widens the window between the choice of a replica and its promotion. */

@@ -185,15 +185,10 @@ final class Scenario {
 
   /** Runs until any process logs a line with this prefix. */
   void awaitLog(String prefix, long timeoutMs) {
-    awaitAnyLog(List.of(prefix), timeoutMs);
-  }
-
-  void awaitAnyLog(List<String> prefixes, long timeoutMs) {
     boolean[] seen = new boolean[1];
-    BiConsumer<SimMachine, String> listener =
-        (_, line) -> seen[0] |= prefixes.stream().anyMatch(line::startsWith);
+    BiConsumer<SimMachine, String> listener = (_, line) -> seen[0] |= line.startsWith(prefix);
     onLog(listener);
-    await(String.join(" or ", prefixes), timeoutMs, () -> seen[0]);
+    await(prefix, timeoutMs, () -> seen[0]);
     logListeners.remove(listener);
   }
 
