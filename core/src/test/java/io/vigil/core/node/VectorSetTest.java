@@ -141,6 +141,26 @@ class VectorSetTest {
   }
 
   @Test
+  void aScanThatWritersOutrunFails() {
+    List<String> names = Stream.iterate(0, i -> i + 1).limit(60).map(i -> "e" + i).toList();
+    names.forEach(name -> run("VADD k " + vector() + " " + name + " SETATTR {\"n\":1}"));
+    TestClient reader = node.connect();
+    node.world().mostTurns(0);
+    reader.arrives(TestClient.encode(("VSIM k " + vector() + " TRUTH" + SLOW_FILTER).split(" ")));
+    String reply = "";
+    for (int round = 2; round < 1000 && reply.isEmpty(); round++) {
+      node.world().mostTurns(0);
+      for (String name : names) {
+        run("VSETATTR k " + name + " {\"n\":" + round + "}");
+      }
+      node.world().mostTurns(1);
+      node.world().runTurns();
+      reply = reader.takeText();
+    }
+    assertThat(reply).startsWith("-TRYAGAIN");
+  }
+
+  @Test
   void aCostlyFilterGivesEveryMatchOrAnError() {
     fill("k", 3000);
     String query = "VSIM k ELE e0" + SLOW_FILTER + "%1000==7";

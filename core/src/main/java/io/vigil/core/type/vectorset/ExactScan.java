@@ -1,6 +1,7 @@
 package io.vigil.core.type.vectorset;
 
 import io.vigil.core.command.data.SlicedReads;
+import io.vigil.core.spec.CommandError;
 import io.vigil.core.vector.Graph;
 import java.util.BitSet;
 import java.util.Collection;
@@ -15,6 +16,9 @@ final class ExactScan {
   private static final int NANOS_PER_UNIT = 50;
   private static final int UNITS_PER_HIT = 16;
   private static final int HIT_BYTES = 128;
+  private static final int MAX_PASSES = 8;
+  private static final CommandError OVERTAKEN =
+      new CommandError("TRYAGAIN The elements changed faster than the query could read them");
 
   private final Query query;
   private final BitSet seen = new BitSet();
@@ -22,6 +26,9 @@ final class ExactScan {
   private final TreeMap<Integer, Query.Hit> byNode = new TreeMap<>();
   private int next;
   private int mostHits;
+
+  /** How many more elements may change after they were seen, so that the scan ends. */
+  private long repeatsLeft;
 
   /** More than the query asks for, to replace hits that are removed. */
   private long capacity;
@@ -32,10 +39,12 @@ final class ExactScan {
   ExactScan(Query query) {
     this.query = query;
     this.capacity = query.count + 16L;
+    this.repeatsLeft = (long) MAX_PASSES * query.set.graph.count();
   }
 
   /** The node has changed, is new or is gone. */
   void forget(int node) {
+    repeatsLeft -= seen.get(node) ? 1 : 0;
     seen.clear(node);
     next = Math.min(next, node);
     Query.Hit hit = byNode.remove(node);
@@ -49,6 +58,9 @@ final class ExactScan {
     Graph graph = query.set.graph;
     for (next = seen.nextClearBit(next); next < graph.count(); next = seen.nextClearBit(next)) {
       if (slice.isSpent()) {
+        if (repeatsLeft < 0) {
+          throw OVERTAKEN;
+        }
         return false;
       }
       seen.set(next);
