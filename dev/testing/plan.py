@@ -13,6 +13,12 @@ KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration"
 TEST_CLASS = r".*(Test|Tests|IT)"
 ISOLATE = str(Path("dev/isolate").absolute())
 
+# With its slow tests, the simulator would come close to one job's time limit.
+SIMULATOR_PARTS = {
+    "sim seeds": ["--exclude-classname=(?!.*SimulatorTest).*"],
+    "sim scenarios": ["--exclude-classname=.*SimulatorTest.*"],
+}
+
 
 def static_jobs(with_peers: bool) -> Iterator[Job]:
     """Java's own checks (format, Error Prone, warnings) are part of the build."""
@@ -29,9 +35,11 @@ def junit_jobs(excluded_tags: list[str], isolated: bool) -> Iterator[Job]:
         module = directory.name
         if module != "it":
             kind = {"arch": "architecture", "sim": "simulator"}.get(module, "unit")
-            command = junit_command(directory, module, "--scan-classpath=target/test-classes", excluded_tags)
             load = WAITS if isolated and module in ("embed", "junit") else COMPUTES
-            yield Job(kind, module, [ISOLATE, *command] if isolated else command, load, str(directory))
+            parts = SIMULATOR_PARTS if module == "sim" and "slow" not in excluded_tags else {module: []}
+            for part, filters in parts.items():
+                command = junit_command(directory, part, "--scan-classpath=target/test-classes", excluded_tags) + filters
+                yield Job(kind, part, [ISOLATE, *command] if isolated else command, load, str(directory))
             continue
         for source in sorted(sources.rglob("*.java")):
             class_tags = re.findall(r'^@Tag\("(\w+)"\)', source.read_text(encoding="utf-8"), re.M)
