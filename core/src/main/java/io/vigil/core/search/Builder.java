@@ -118,6 +118,9 @@ final class Builder {
       env.timers().schedule(1, this::step);
       return;
     }
+    if (index.hasHnsw() && !guides(index)) {
+      build.stepsAlone();
+    }
     long startNanos = env.clock().monotonicNanos();
     List<byte[]> keys = List.of();
     if (build.isThrough()) {
@@ -130,7 +133,7 @@ final class Builder {
     if (guides(index) && (!keys.isEmpty() || build.isComplete())) {
       send(build.report(keys), tookNanos);
     }
-    build.isUnreported |= index.hasHnsw() && !guides(index);
+
     if (build.lacksMemory()) {
       // A large key can take long to turn out too large again.
       build.retryAtNanos = startNanos + Math.max(RETRY_NANOS, 50 * tookNanos);

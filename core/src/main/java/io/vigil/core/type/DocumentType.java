@@ -29,6 +29,11 @@ public interface DocumentType {
     /** Reads what is stored, whatever the time. Returns false if the path has no value. */
     boolean read(Database database, long record, Sink sink);
 
+    /** True if {@link #read} finds a value that clients no longer see. */
+    default boolean isExpired(Database database, long record) {
+      return false;
+    }
+
     /** The first value as a client gets it, or null. */
     String text(DataInvocation call, Database database, long record);
   }

@@ -93,4 +93,12 @@ class RedisSearchPrimaryTest extends PlayedPrimary {
         .contains("vigil-index:B\3idx\2")
         .contains(IntStream.range(1000, 4000).mapToObj(key -> "key" + key).toList());
   }
+
+  @Test
+  void itWarnsOfItsOwnGraphOnceItFollowsAnotherNodesOrder() {
+    assertThat(tester.world().logged()).noneMatch(line -> line.contains("built alone"));
+    lastLink().sendRaw(encode("PING vigil-index:B\3idx\2"));
+    tester.world().advanceMs(500);
+    assertThat(tester.world().logged()).filteredOn(line -> line.contains("built alone")).hasSize(1);
+  }
 }

@@ -9,10 +9,14 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Indexes follow every way in which a key can change. */
 class IndexUpkeepTest {
@@ -85,6 +89,46 @@ class IndexUpkeepTest {
     tester.world().passMs(6);
     assertThat(corpus.count("*")).isEqualTo(1);
     assertThat(corpus.run("DBSIZE")).isEqualTo(":2\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"t", "n", "w", "v"})
+  void aNodeThatMayNotDeleteAnExpiredFieldAnswersAsIfItHad(String field) {
+    corpus.fill(0, 6).create("");
+    corpus.run("HSET d2 large " + "x".repeat(1000));
+    corpus.run("HPEXPIRE d1 5 FIELDS 1 " + field);
+    corpus.run("HPEXPIRE d2 5 FIELDS 1 " + field);
+    Supplier<List<String>> answers =
+        () ->
+            Stream.of(
+                    "@t:{t*}",
+                    "ismissing(@t)",
+                    "@n:[0 inf]",
+                    "runs",
+                    "-runs",
+                    "unknown",
+                    "*",
+                    "*=>[KNN 6 @v $q]",
+                    "@v:[VECTOR_RANGE 9 $q]")
+                .map(
+                    query ->
+                        tester.text(
+                            ("FT.SEARCH;i;"
+                                    + query
+                                    + ";NOCONTENT;SORTBY;n;DIALECT;2;PARAMS;2;q;"
+                                    + "\0".repeat(32))
+                                .split(";")))
+                .toList();
+    List<String> before = answers.get();
+    corpus.run("CLIENT PAUSE 1000 WRITE");
+    tester.world().passMs(6);
+    List<String> hidden = answers.get();
+    assertThat(corpus.run("INFO stats")).contains("expired_subkeys:0");
+    corpus.run("CLIENT UNPAUSE");
+    assertThat(hidden)
+        .isEqualTo(answers.get())
+        .isNotEqualTo(before)
+        .allMatch(each -> each.startsWith("*"));
   }
 
   @Test

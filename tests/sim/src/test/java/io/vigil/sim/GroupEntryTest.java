@@ -97,6 +97,27 @@ final class GroupEntryTest {
 
   // ---- a live primary
 
+  /** This gives all nodes the HNSW graphs that the relay has built. */
+  @Test
+  void theNodesCopyARelayAndThenContinueFromTheOldServer() {
+    SimMachine old = scenario.server(OLD, NO_DELAY);
+    old.require("SET", "kept", "yes");
+    SimMachine relay = scenario.server("10.0.2.2", NO_DELAY, FOLLOWS_OLD);
+    awaitLinks(List.of(relay));
+    for (int i = 0; i < 3; i++) {
+      SimMachine next = group.add(LINE, "replicaof " + relay.address() + " 6379");
+      awaitLinks(List.of(next));
+      old.call("APPEND", "kept", "!");
+      next.require("REPLICAOF", OLD, "6379");
+    }
+    relay.kill();
+    scenario.run(2_000);
+    old.require("FAILOVER", "TO", group.node(1).address(), "6379");
+
+    assertThat(group.awaitWhole().primary().call("GET", "kept")).isEqualTo("yes!!!");
+    assertThat(old.info("sync_full")).isEqualTo("1");
+  }
+
   @Test
   void aSentinelGroupMovesInAndBackUnderWrites() {
     SimMachine old = scenario.server(OLD, NO_DELAY);

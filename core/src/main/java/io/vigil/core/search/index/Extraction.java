@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -73,11 +74,19 @@ final class Extraction implements DocumentType.Sink {
     Occurrences stem;
   }
 
-  Extraction(Schema schema, List<DocumentType.Path> paths, Database database, long record) {
+  Extraction(
+      Schema schema,
+      List<DocumentType.Path> paths,
+      Database database,
+      long record,
+      IntPredicate skipsField) {
     this.schema = schema;
     keyspace = database.keyspace();
     vectors = new float[paths.size()][];
     for (; fieldIndex < paths.size() && !lacksRoom; fieldIndex++) {
+      if (skipsField.test(fieldIndex)) {
+        continue;
+      }
       field = schema.fields().get(fieldIndex);
       try {
         readField(paths.get(fieldIndex), database, record);

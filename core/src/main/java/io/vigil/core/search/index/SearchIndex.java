@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * One index. Its postings are a function of the keyspace. Its HNSW graphs also depend on the order
@@ -49,7 +50,7 @@ public final class SearchIndex extends Structure {
   private boolean isDropped;
   private long workUnits;
   private long heapBytes;
-  private String loggedProblem;
+  private final TreeSet<String> loggedProblems = new TreeSet<>();
   private String lastFailure = "N/A";
   private String lastFailedKey = "N/A";
 
@@ -188,7 +189,11 @@ public final class SearchIndex extends Structure {
   /** Null if the key is no document. */
   Extraction extract(byte[] key) {
     long record = record(key);
-    return record == 0 ? null : new Extraction(schema, paths, database(), record);
+    return record == 0 ? null : extract(record, field -> false);
+  }
+
+  Extraction extract(long record, IntPredicate skipsField) {
+    return new Extraction(schema, paths, database(), record, skipsField);
   }
 
   /** As {@link #tryUpdate}; without memory, queries fail until a build has caught up. */
@@ -282,18 +287,28 @@ public final class SearchIndex extends Structure {
 
   /** A periodic task. Also charges the directories of its blocks, which are on the heap. */
   public void maintain(Log log) {
-    String problem =
-        build.lacksMemory()
-            ? "lacks memory, so its queries fail"
-            : documents.failures() > 0 ? "leaves out keys that have an invalid field" : null;
-    if (problem != null && !problem.equals(loggedProblem)) {
-      loggedProblem = problem;
-      log.warning("The search index " + Quote.of(schema.name()) + " " + problem + ". See FT.INFO.");
+    if (build.lacksMemory()) {
+      warn(log, "lacks memory, so its queries fail. See FT.INFO.");
+    }
+    if (documents.failures() > 0) {
+      warn(log, "leaves out keys that have an invalid field. See FT.INFO.");
+    }
+    if (build.hasDiverged && build.isComplete()) {
+      warn(
+          log,
+          "has a graph that this node built alone, so other nodes can give other HNSW answers. To"
+              + " align them, create the index again.");
     }
     documents.releaseSome();
     long bytes = (storage.bytes() - vectorBytes()) / 64 + vectorBytes() / 512;
     chargeObjects(bytes - heapBytes);
     heapBytes = bytes;
+  }
+
+  private void warn(Log log, String problem) {
+    if (loggedProblems.add(problem)) {
+      log.warning("The search index " + Quote.of(schema.name()) + " " + problem);
+    }
   }
 
   @Override

@@ -10,7 +10,7 @@ import io.vigil.core.vector.Graph;
 /** The vectors of one field: a graph whose labels are documents, and the node of each document. */
 public final class VectorField {
   public final Graph graph;
-  final int field;
+  public final int field;
   final boolean isHnsw;
 
   /** True while saved nodes arrive, whose links have not been checked. */

@@ -6,6 +6,7 @@ import io.vigil.core.base.Earth;
 import io.vigil.core.command.data.SlicedReads.Slice;
 import io.vigil.core.search.index.Documents;
 import io.vigil.core.search.index.Entry;
+import io.vigil.core.search.index.ExpiredFields;
 import io.vigil.core.search.index.GeoPoint;
 import io.vigil.core.search.index.PairCursor;
 import io.vigil.core.search.index.SearchIndex;
@@ -46,7 +47,11 @@ final class Evaluation {
   /** Whether HNSW graphs are left aside. */
   boolean isExact;
 
+  /** Whether keys or fields have expired here that only a primary may delete. */
+  boolean hidesExpired;
+
   final Slice slice;
+  private final ExpiredFields expired;
   private long units;
   private int occurrences;
   private long limitUnits = Long.MAX_VALUE;
@@ -72,6 +77,7 @@ final class Evaluation {
     this.index = index;
     this.slice = slice;
     documents = index.documents;
+    expired = new ExpiredFields(index, this::spend);
     documentCount = documents.size();
     averageLength = Math.max(documents.averageLength(), Double.MIN_NORMAL);
   }
@@ -93,13 +99,21 @@ final class Evaluation {
     if (!documents.isIndexed(document)) {
       return Clause.NO_MATCH;
     }
-    Entry entry = documents.entry(document);
+    Entry entry = entry(document);
     spend(3 + entry.bytes() / 512);
     limitUnits = units + MAX_DOCUMENT_UNITS;
     double score = clause.score(document, entry);
     score = score < 0 ? score : scoring.normalize(score, entry, this);
     limitUnits = Long.MAX_VALUE;
     return score;
+  }
+
+  Entry entry(int document) {
+    return hidesExpired ? expired.liveEntry(document) : documents.entry(document);
+  }
+
+  boolean isExpired(int document, int field) {
+    return hidesExpired && expired.contains(document, field);
   }
 
   int fieldOf(Entry entry, int occurrence) {
@@ -142,11 +156,7 @@ final class Evaluation {
       case Query.Word word -> new WordClause(this, word);
       case Query.Near near -> near(near);
       case Query.Tags tags -> new TermClause(this, tags.field(), tags.patterns());
-      case Query.Missing missing ->
-          new TermClause(
-              this,
-              Terms.MISSING,
-              List.of(Pattern.exact(index.schema().fields().get(missing.field()).name())));
+      case Query.Missing missing -> missing(missing.field());
       case Query.Range range ->
           numbers(
               range.field(),
@@ -223,6 +233,20 @@ final class Evaluation {
     return estimate > 4L * documentCount
         ? scanning(scorer)
         : new Composed(estimate, () -> Source.chain(parts, Clause::candidates), scorer);
+  }
+
+  private Clause missing(int field) {
+    Pattern name = Pattern.exact(index.schema().fields().get(field).name());
+    Clause due =
+        numbers(
+            Entry.EXPIRY, Long.MIN_VALUE, index.database().keyspace().wallMs() - 1, time -> true);
+    return or(
+        List.of(
+            new TermClause(this, Terms.MISSING, List.of(name)),
+            new Composed(
+                due.estimate(),
+                due::candidates,
+                (document, entry) -> isExpired(document, field) ? 0 : Clause.NO_MATCH)));
   }
 
   private Clause near(Query.Near near) {

@@ -57,7 +57,7 @@ abstract class QueryJob implements SlicedReads.Job {
   public final boolean step(DataInvocation current, Slice same) {
     call = current;
     ExpiryMode mode = call.keyspace().expiryMode();
-    selection.hidesExpired =
+    selection.evaluation.hidesExpired =
         mode != ExpiryMode.DELETE && mode != ExpiryMode.KEEP && IndexJob.firstExpired(index) >= 0;
     if (selection.search()) {
       while (!isRead && !slice.isSpent()) {

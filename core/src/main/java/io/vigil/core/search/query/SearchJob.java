@@ -133,7 +133,7 @@ public final class SearchJob extends QueryJob {
       public Hit hit(int document, int version, double score) {
         if (isInEntry) {
           return new Hit(
-              firstNumber(index.documents.entry(document), field), null, document, version);
+              firstNumber(selection.evaluation.entry(document), field), null, document, version);
         }
         return switch (sortKey.of(document, distance == null ? record(document) : 0)) {
           case Double number ->

@@ -46,9 +46,6 @@ final class Selection implements Documents.Watcher {
   private int slicesBehind;
   private boolean isSearched;
 
-  /** Keys that have expired here, but that only a primary may delete. */
-  boolean hidesExpired;
-
   private Order order;
   private long wanted;
   private Source source;
@@ -97,7 +94,7 @@ final class Selection implements Documents.Watcher {
   /** {@link Clause#NO_MATCH} for a document that does not match now. */
   double score(int document) {
     double score = evaluation.score(clause, document);
-    if (score >= 0 && hidesExpired) {
+    if (score >= 0 && evaluation.hidesExpired) {
       byte[] key = evaluation.documents.key(document);
       slice.spend(6);
       return evaluation.index.database().peek(key, 0, key.length) == 0 ? Clause.NO_MATCH : score;
@@ -151,7 +148,7 @@ final class Selection implements Documents.Watcher {
             order != null && order.reversesText(),
             this::isCurrent);
     if (nearest != null) {
-      boolean acceptsAll = nearest.filter() instanceof Query.All && !hidesExpired;
+      boolean acceptsAll = nearest.filter() instanceof Query.All && !evaluation.hidesExpired;
       source =
           nearest.k() == 0
               ? sink -> true

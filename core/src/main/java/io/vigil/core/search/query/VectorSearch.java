@@ -40,7 +40,9 @@ final class VectorSearch {
   float distance(int document) {
     int node = field.nodeOf(document);
     evaluation.spend(distanceUnits);
-    return node < 0 ? Float.NaN : field.graph.distance(probe, node);
+    return node < 0 || evaluation.isExpired(document, field.field)
+        ? Float.NaN
+        : field.graph.distance(probe, node);
   }
 
   /**

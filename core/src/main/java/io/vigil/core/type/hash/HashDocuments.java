@@ -35,6 +35,13 @@ final class HashDocuments implements DocumentType {
       }
 
       @Override
+      public boolean isExpired(Database database, long record) {
+        HashValues hashes = HashValues.of(database);
+        return hashes.get(record, field, 0, field.length) == null
+            && hashes.stored(record, field) != null;
+      }
+
+      @Override
       public String text(DataInvocation call, Database database, long record) {
         Item value = HashValues.of(database).get(record, field, 0, field.length);
         if (value == null) {
