@@ -54,7 +54,7 @@ final class StandaloneMode extends NodeMode {
   @Override
   public boolean awaitsSuccessor() {
     return node.role().isReplica()
-        ? !node.replica().isConnected()
+        ? !node.replica().isConnected() || node.replication.handOver.holdsClients()
         : node.primary().replicaCount() > 0;
   }
 

@@ -120,6 +120,11 @@ public final class HandOver {
     return node.sessions.exclusive().isActive();
   }
 
+  /** True while this former primary holds its clients until they can find its successor. */
+  public boolean holdsClients() {
+    return node.roleSwitch.holdsClients();
+  }
+
   /** If this former primary still holds its clients, disconnects them within {@code delayMs}. */
   public void releaseClientsWithin(long delayMs) {
     node.roleSwitch.releaseClientsWithin(delayMs);

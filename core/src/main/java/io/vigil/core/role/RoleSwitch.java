@@ -112,7 +112,7 @@ final class RoleSwitch {
   }
 
   /** True while a former primary holds its clients until they can find its successor. */
-  private boolean holdsClients() {
+  boolean holdsClients() {
     return handingOver && timer != null && role.isReplica();
   }
 
