@@ -3,6 +3,7 @@ package io.vigil.it;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisURI;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -64,7 +65,10 @@ final class ListJobQueue implements JobQueue {
     group.sentinelPorts().forEach(port -> uri.withSentinel("127.0.0.1", port));
     RedisClient client = RedisClient.create(uri.build());
     var pushes = client.connect().sync();
-    var pops = client.connect().sync();
+    var blocking = client.connect();
+    // After its timeout, Lettuce leaves BRPOP blocked on the server and discards the next job.
+    blocking.setTimeout(Duration.ofHours(1));
+    var pops = blocking.sync();
     return new ListJobQueue(
         "Lettuce",
         job -> pushes.lpush("lettuce", job),
