@@ -30,7 +30,6 @@ assemble() {
   printf '%s\n%s\n' "$dist" "$jdk" > target/built.new
   touch -r "$started" target/built.new
   mv target/built.new target/built
-  "$jdk/bin/java" -cp "$dist/server.jar" dev/Train.java "$dist"
   # shellcheck disable=SC2012 # the names are ours: dates
   for old in $(ls -d target/vigil/* | head -n -3); do rm -r "$old"; done
 }
