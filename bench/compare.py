@@ -28,7 +28,7 @@ from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate,
 from servers import Server
 from shards import move_rows, other_shard_rows, own_shard_rows, shard_pipeline_rows
 
-PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.3.0", "a1f0ea21"
+PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.4.0", "428a2dec"
 CPU = "CPU per command, µs"
 PIPELINED = "set", "get", "incr", "lpush", "hset", "sadd", "zadd"
 

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 enum PreviousRelease {
   RELEASE_0_1_0("a59095c7"),
   RELEASE_0_2_0("55527b6a"),
-  RELEASE_0_3_0("a1f0ea21");
+  RELEASE_0_3_0("a1f0ea21"),
+  RELEASE_0_4_0("428a2dec");
 
   private final String commit;
 
