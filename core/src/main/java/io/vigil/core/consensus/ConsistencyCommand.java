@@ -10,6 +10,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,6 +34,7 @@ public final class ConsistencyCommand {
 
   public CommandSpec spec() {
     return declare("consistency", -2)
+        .routing(Routing.THIS_NODE)
         .summary("Manages the voters of a strongly consistent group.")
         .container(
             change("accept-loss", 2)

@@ -13,78 +13,24 @@ import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Subscriptions;
+import io.vigil.core.spec.ChannelUse;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
-import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Which commands a replica runs itself. ADR 16 lists them. */
+/** Applies a command's {@link Routing} on a replica. */
 final class Routes {
-  /** Besides the reads of keys, what READONLY makes local. */
-  private static final List<String> ALSO_LOCAL =
-      List.of(
-          "client|list",
-          "client|kill",
-          "client|unblock",
-          "monitor",
-          "acl|log",
-          "acl|list",
-          "acl|users",
-          "acl|getuser",
-          "acl|dryrun",
-          "time");
-
   private final CommandTable table;
   private final ConfigRegistry config;
-  private Route[] byId;
 
   Routes(CommandTable table, ConfigRegistry config) {
     this.table = table;
     this.config = config;
-  }
-
-  /** The table is complete only after this object has been made. */
-  private Route declared(Command command) {
-    if (byId == null) {
-      byId = table.all().stream().map(Routes::classify).toArray(Route[]::new);
-    }
-    return byId[command.id()];
-  }
-
-  private static Route classify(Command command) {
-    return switch (command.fullName()) {
-      case "ping", "echo", "quit" -> Route.PROBE;
-      case "migrate" -> Route.UNREPEATABLE;
-      case "acl|setuser", "acl|deluser", "script|load", "script|flush" -> Route.WRITE;
-      case "acl|whoami", "acl|list", "acl|users", "acl|getuser", "acl|dryrun", "acl|log", "time" ->
-          Route.EITHER;
-      case "monitor", "client|kill", "client|unblock" -> Route.READ;
-      case "client|reply", "client|tracking", "client|caching" -> Route.READ;
-      case "shards|status", "shards|await" -> Route.READ;
-      case "client|pause", "client|unpause" -> Route.LOCAL;
-      default -> classify(command.spec());
-    };
-  }
-
-  private static Route classify(CommandSpec spec) {
-    if (spec.has(CommandFlag.READONLY)) {
-      return Route.READ;
-    }
-    if (spec.has(CommandFlag.WRITE)
-        || spec.has(CommandFlag.MAY_REPLICATE)
-        || spec.has(CommandFlag.RUNS_SCRIPT)
-        || spec.has(CommandFlag.RUNS_QUEUE)) {
-      return Route.WRITE;
-    }
-    return switch (spec.group()) {
-      case SERVER, CLUSTER, SENTINEL -> Route.LOCAL;
-      case CONNECTION -> Route.EITHER;
-      default -> Route.READ;
-    };
   }
 
   Route of(Session session, Arguments arguments) {
@@ -99,23 +45,32 @@ final class Routes {
           ? Route.READ
           : Route.PROBE;
     }
-    CommandSpec spec = command.spec();
     if (session.isSubscribed()
         || session.isMonitor()
         || (session.needsAuthentication() && !logsIn(command, arguments))) {
       return Route.LOCAL;
     }
-    Route route = declared(command);
-    if (session.isReadOnly() && readsCopy(command, route)) {
+    Routing routing = command.routing();
+    if (session.isReadOnly()
+        && (routing.isLocalIfReadOnly() || command.spec().has(CommandFlag.READONLY))) {
       return Route.LOCAL_READ;
     }
-    if (route == Route.LOCAL) {
-      return ofLocal(session, command, arguments);
+    if (routing.kind() == Routing.Kind.RESET) {
+      session.readOnly(false);
     }
-    if (spec.has(CommandFlag.BARRIER)) {
-      return ofBarrier(session, command, arguments, route);
-    }
-    return route;
+    return switch (routing.node()) {
+      case PRIMARY ->
+          routing.kind() == Routing.Kind.SUBSCRIPTION
+                  && subscribesToSentinelEvent(command.spec(), arguments)
+              ? Route.LOCAL_READ
+              : Route.toPrimary(command);
+      case PRIMARY_IF_ANY -> Route.EITHER;
+      case PRIMARY_ONCE_USED -> Route.PROBE;
+      case PRIMARY_FOR_CLIENTS -> namesLinks(arguments) ? Route.LOCAL : Route.toPrimary(command);
+      case BY_DIRECTIVE -> byDirective(session, command, arguments);
+      case BY_LIBRARY -> insistsOnPrimary(session) ? Route.READ : Route.LOCAL;
+      case RECEIVER, RECEIVER_ONLY -> Route.LOCAL;
+    };
   }
 
   private static boolean logsIn(Command command, Arguments arguments) {
@@ -124,47 +79,30 @@ final class Routes {
             && IntStream.range(2, arguments.count()).anyMatch(i -> arguments.is(i, "AUTH")));
   }
 
-  private static boolean readsCopy(Command command, Route route) {
-    return command.spec().has(CommandFlag.READONLY)
-        || (route == Route.READ && command.spec().group() == CommandGroup.SCRIPTING)
-        || (route != Route.WRITE && ALSO_LOCAL.contains(command.fullName()));
-  }
-
-  private Route ofLocal(Session session, Command command, Arguments arguments) {
-    return switch (command.fullName()) {
-      case "config|set" -> areGroupWide(arguments, 2) ? Route.WRITE : Route.LOCAL;
-      case "config|get" ->
-          areGroupWide(arguments, 1) && !session.isReadOnly() ? Route.EITHER : Route.LOCAL;
-      case "info", "role" -> insistsOnPrimary(session) ? Route.READ : Route.LOCAL;
-      default -> Route.LOCAL;
-    };
-  }
-
-  private static Route ofBarrier(
-      Session session, Command command, Arguments arguments, Route route) {
-    switch (command.fullName()) {
-      case "subscribe", "psubscribe" -> {
-        for (int i = 1; i < arguments.count(); i++) {
-          if (SentinelFacade.isEvent(arguments.text(i, Byte.MAX_VALUE))) {
-            return Route.LOCAL_READ;
-          }
-        }
-      }
-      case "client|kill" -> {
-        for (int i = 2; i + 1 < arguments.count(); i += 2) {
-          ClientType type =
-              arguments.is(i, "TYPE") ? ClientType.named(arguments.text(i + 1)) : null;
-          if (type != null
-              ? !type.isClient()
-              : arguments.is(i, "TYPE") && arguments.is(i + 1, "PRIMARY")) {
-            return Route.LOCAL;
-          }
-        }
-      }
-      case "reset" -> session.readOnly(false);
-      default -> {}
+  private Route byDirective(Session session, Command command, Arguments arguments) {
+    if (command.effect() != Routing.Effect.NONE) {
+      return areGroupWide(arguments, 2) ? Route.WRITE : Route.LOCAL;
     }
-    return route;
+    return areGroupWide(arguments, 1) && !session.isReadOnly() ? Route.EITHER : Route.LOCAL;
+  }
+
+  private static boolean subscribesToSentinelEvent(CommandSpec spec, Arguments arguments) {
+    return spec.channels() != ChannelUse.NONE
+        && spec.keys().isEmpty() // Shard channels are declared like keys.
+        && IntStream.range(1, arguments.count())
+            .anyMatch(i -> SentinelFacade.isEvent(arguments.text(i, Byte.MAX_VALUE)));
+  }
+
+  private static boolean namesLinks(Arguments arguments) {
+    for (int i = 2; i + 1 < arguments.count(); i += 2) {
+      if (arguments.is(i, "TYPE")) {
+        ClientType type = ClientType.named(arguments.text(i + 1));
+        if (type != null ? !type.isClient() : arguments.is(i + 1, "PRIMARY")) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private boolean areGroupWide(Arguments arguments, int step) {
@@ -191,16 +129,17 @@ final class Routes {
 
   /** The error for a relayed command that the primary must not run, or null. */
   String objection(Command command, Arguments arguments, boolean fromNode) {
-    if (!command.spec().has(CommandFlag.ADMIN) || declared(command) != Route.LOCAL) {
+    if (!command.spec().has(CommandFlag.ADMIN)) {
       return null;
     }
     String name = command.fullName();
     boolean refused =
-        switch (name) {
-          case "sync", "psync", "replconf", "shutdown" -> true;
-          case "config|set" -> fromNode && !areGroupWide(arguments, 2);
-          case "config|get" -> false;
-          default -> fromNode;
+        switch (command.routing().node()) {
+          case RECEIVER_ONLY -> true;
+          case RECEIVER, BY_LIBRARY -> fromNode;
+          case BY_DIRECTIVE ->
+              fromNode && command.effect() != Routing.Effect.NONE && !areGroupWide(arguments, 2);
+          case PRIMARY, PRIMARY_IF_ANY, PRIMARY_ONCE_USED, PRIMARY_FOR_CLIENTS -> false;
         };
     return refused
         ? "ERR '" + name + "' concerns a single node: send it to that node, outside MULTI"

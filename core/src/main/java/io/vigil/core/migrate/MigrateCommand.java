@@ -30,6 +30,8 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -95,6 +97,11 @@ public final class MigrateCommand {
 
   /** The command. */
   public CommandSpec spec() {
+    return declaration().handler(this::migrate);
+  }
+
+  /** Without a handler, as a proxy needs it. */
+  public static CommandSpec.Builder declaration() {
     ArgumentSpec authentication =
         oneOf(
                 "authentication",
@@ -105,6 +112,7 @@ public final class MigrateCommand {
                     .optional())
             .optional();
     return command("migrate")
+        .routing(Routing.ONE_SLOT.withEffect(Effect.UNRECORDED))
         .group(CommandGroup.GENERIC)
         .since("2.6.0")
         .arity(-6)
@@ -132,8 +140,7 @@ public final class MigrateCommand {
         .summary("Moves keys to another server.")
         .complexity(
             "The cost of DUMP and DEL on the source and RESTORE on the target for each"
-                + " key, plus the transfer")
-        .handler(this::migrate);
+                + " key, plus the transfer");
   }
 
   /** What was asked for. */
@@ -227,7 +234,7 @@ public final class MigrateCommand {
   }
 
   /** The key in its place, or those behind KEYS, which passwords before it may look like. */
-  public static boolean findKeys(Arguments words, int base, KeyPositions result) {
+  private static boolean findKeys(Arguments words, int base, KeyPositions result) {
     int flags = KeyFlag.RW.mask() | KeyFlag.ACCESS.mask() | KeyFlag.DELETE.mask();
     for (int i = base + 6; i < words.count(); i++) {
       if (words.is(i, "AUTH")) {

@@ -16,11 +16,9 @@ import io.vigil.core.router.Router;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
-import io.vigil.core.spec.CommandFlag;
-import io.vigil.core.spec.CommandGroup;
-import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Identity;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -29,10 +27,6 @@ import java.util.stream.IntStream;
 /** Runs every command of its clients on the primary, which also authenticates them. */
 public final class Proxy implements Relay.Site, Router.Home {
   private static final long TICK_MS = 250;
-
-  /** The reply table does not cover their effects, and a new primary must not repeat them. */
-  private static final List<String> UNREPEATABLE =
-      List.of("MIGRATE", "FAILOVER", "SENTINEL", "REPLICAOF", "SLAVEOF", "DEBUG");
 
   private final Env env;
   private final Settings settings;
@@ -202,23 +196,17 @@ public final class Proxy implements Relay.Site, Router.Home {
 
   @Override
   public Route route(Session session, Arguments arguments) {
-    Command command = commands.findTop(arguments, 0);
-    if (command == null && UNREPEATABLE.stream().anyMatch(name -> arguments.is(0, name))) {
-      return Route.UNREPEATABLE;
-    }
     if (session.client() != null) {
       return router.route(arguments);
     }
-    if (command == null) {
-      return Route.WRITE;
-    }
-    CommandSpec spec = command.spec();
-    if (spec.has(CommandFlag.NO_AUTH) && session.attachment() instanceof Channel channel) {
+    Command command = commands.find(arguments, 0);
+    if (command != null
+        && command.routing().kind() == Routing.Kind.LOGIN
+        && session.attachment() instanceof Channel channel) {
       channel.hasSentLogin |=
           IntStream.range(0, arguments.count()).anyMatch(i -> arguments.is(i, "AUTH"));
     }
-    boolean reads = spec.has(CommandFlag.READONLY) || spec.group() == CommandGroup.CONNECTION;
-    return reads ? Route.READ : Route.WRITE;
+    return Route.toPrimary(command);
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Routing;
+
 /** Where a command runs. Inside a transaction, every command goes to the primary. */
 public enum Route {
   /** In this process, once the client's earlier commands have been answered. */
@@ -15,5 +19,21 @@ public enum Route {
   /** On the primary, which records its reply if it has an effect. */
   WRITE,
   /** On the primary, with effects that no record covers. It is never sent twice. */
-  UNREPEATABLE
+  UNREPEATABLE;
+
+  /** Of a command that the primary runs. Null, an unknown command, counts as a write. */
+  public static Route toPrimary(Command command) {
+    if (command == null) {
+      return WRITE;
+    }
+    return switch (command.effect()) {
+      // No flag tells whether such a command changes its node.
+      case NONE ->
+          command.routing().kind() == Routing.Kind.NODE && !command.spec().has(CommandFlag.READONLY)
+              ? WRITE
+              : READ;
+      case RECORDED -> WRITE;
+      case UNRECORDED -> UNREPEATABLE;
+    };
+  }
 }

@@ -18,6 +18,7 @@ import io.vigil.core.spec.Origin;
 import io.vigil.core.spec.ReplconfVerbs;
 import io.vigil.core.spec.ReplconfVerbs.Right;
 import io.vigil.core.spec.ReplconfVerbs.Verb;
+import io.vigil.core.spec.Routing;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
@@ -75,6 +76,7 @@ final class ReplconfCommand {
 
   CommandSpec spec() {
     return command("replconf")
+        .routing(Routing.LINK)
         .group(CommandGroup.SERVER)
         .since("3.0.0")
         .arity(-1)

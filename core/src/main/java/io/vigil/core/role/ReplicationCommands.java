@@ -35,6 +35,9 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.ReplconfVerbs;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
+import io.vigil.core.spec.Routing.Node;
 import java.util.List;
 
 /**
@@ -90,6 +93,7 @@ public final class ReplicationCommands {
 
   private CommandSpec psyncSpec() {
     return command("psync")
+        .routing(Routing.LINK)
         .group(CommandGroup.SERVER)
         .since("2.8.0")
         .arity(-3)
@@ -191,6 +195,7 @@ public final class ReplicationCommands {
 
   private CommandSpec syncSpec() {
     return command("sync")
+        .routing(Routing.LINK)
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(1)
@@ -214,6 +219,7 @@ public final class ReplicationCommands {
   private CommandSpec replicaofSpec(String name, String since) {
     CommandSpec.Builder spec =
         command(name)
+            .routing(Routing.THIS_NODE_ONCE)
             .group(CommandGroup.SERVER)
             .since(since)
             .arity(3)
@@ -293,6 +299,7 @@ public final class ReplicationCommands {
 
   private CommandSpec roleSpec() {
     return command("role")
+        .routing(Routing.THIS_NODE.on(Node.BY_LIBRARY))
         .group(CommandGroup.SERVER)
         .since("2.8.12")
         .arity(1)
@@ -331,6 +338,7 @@ public final class ReplicationCommands {
 
   private CommandSpec waitSpec() {
     return command("wait")
+        .routing(Routing.of(Kind.WAIT))
         .group(CommandGroup.GENERIC)
         .since("3.0.0")
         .arity(3)
@@ -392,6 +400,7 @@ public final class ReplicationCommands {
 
   private CommandSpec waitAofSpec() {
     return command("waitaof")
+        .routing(Routing.of(Kind.WAIT))
         .group(CommandGroup.GENERIC)
         .since("7.2.0")
         .arity(4)
@@ -459,6 +468,7 @@ public final class ReplicationCommands {
 
   private CommandSpec failoverSpec() {
     return command("failover")
+        .routing(Routing.THIS_NODE_ONCE)
         .group(CommandGroup.SERVER)
         .since("6.2.0")
         .arity(-1)

@@ -6,6 +6,7 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

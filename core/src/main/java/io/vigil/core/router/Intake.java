@@ -10,6 +10,7 @@ import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.Locale;
 
 /** Turns a client's commands into requests, and keeps what one command means for the next. */

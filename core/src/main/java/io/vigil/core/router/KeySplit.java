@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -9,6 +9,7 @@ import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayDeque;
 
 /**

@@ -2,6 +2,7 @@ package io.vigil.core.router;
 
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.Routing.Kind;
 
 /** One command of a client, from when it is read until its reply has been passed on. */
 final class Request extends Exchange {

@@ -15,6 +15,7 @@ import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /**

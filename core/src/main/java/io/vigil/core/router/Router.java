@@ -16,10 +16,10 @@ import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
-import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.KeyPositions;
 import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -69,7 +69,6 @@ public final class Router implements CommandRunner {
   private final Set<Long> sharedScripts = new HashSet<>();
 
   private CommandRunner inner;
-  private Kind[] kinds;
   private long unownedSinceMs = Long.MAX_VALUE;
   private boolean stepScheduled;
   private Timer timer;
@@ -249,10 +248,7 @@ public final class Router implements CommandRunner {
   }
 
   Kind kindOf(Command command) {
-    if (kinds == null) { // The table is complete only after this object has been made.
-      kinds = commands.all().stream().map(Kind::of).toArray(Kind[]::new);
-    }
-    return kinds[command.id()];
+    return command.routing().kind();
   }
 
   /** Where the first key is; 0 if there is none. */
@@ -275,15 +271,7 @@ public final class Router implements CommandRunner {
       boolean harmless = isOwnWord(words, LocalSlots.SCRIPT) || isOwnWord(words, Relay.REFUSED);
       return harmless ? Route.READ : Route.WRITE;
     }
-    if (command.spec().has(CommandFlag.READONLY)) {
-      return Route.READ;
-    }
-    return switch (kindOf(command)) {
-      case KEYED -> command.fullName().equals("migrate") ? Route.UNREPEATABLE : Route.WRITE;
-      case EVAL, BLOCKING, MSET, COUNTING, FLUSHDB, FLUSHALL, FIRST, SHARED, EXEC -> Route.WRITE;
-      case NODE, LINK -> Route.WRITE;
-      default -> Route.READ;
-    };
+    return Route.toPrimary(command);
   }
 
   private static boolean isOwnWord(Arguments command, String word) {

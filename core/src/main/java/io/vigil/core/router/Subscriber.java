@@ -5,6 +5,7 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.session.Subscriptions;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;

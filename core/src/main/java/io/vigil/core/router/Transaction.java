@@ -2,6 +2,7 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.relay.Relay;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.List;
 

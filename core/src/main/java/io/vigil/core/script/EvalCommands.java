@@ -21,6 +21,8 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeySpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /** EVAL and its like. */
@@ -65,6 +67,7 @@ final class EvalCommands {
 
   private CommandSpec eval() {
     return runner("eval", "2.6.0", "script")
+        .routing(Routing.of(Kind.EVAL))
         .flags(MAY_REPLICATE)
         .keys(writtenKeys().notes(ANY_USE + "RW and UPDATE"))
         .flagFinder(this::flagsOfSource)
@@ -74,6 +77,7 @@ final class EvalCommands {
 
   private CommandSpec evalSha() {
     return runner("evalsha", "2.6.0", "sha1")
+        .routing(Routing.ONE_SLOT)
         .flags(MAY_REPLICATE)
         .keys(writtenKeys())
         .flagFinder(this::flagsOfDigest)
@@ -83,6 +87,7 @@ final class EvalCommands {
 
   private CommandSpec evalReadOnly() {
     return runner("eval_ro", "7.0.0", "script")
+        .routing(Routing.of(Kind.EVAL))
         .flags(READONLY)
         .keys(readKeys().notes(ANY_USE + "RO and ACCESS"))
         .flagFinder(this::flagsOfSource)
@@ -92,6 +97,7 @@ final class EvalCommands {
 
   private CommandSpec evalShaReadOnly() {
     return runner("evalsha_ro", "7.0.0", "sha1")
+        .routing(Routing.ONE_SLOT)
         .flags(READONLY)
         .keys(readKeys())
         .flagFinder(this::flagsOfDigest)

@@ -27,6 +27,8 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,11 +50,13 @@ final class FunctionCommands {
   List<CommandSpec> all() {
     return List.of(
         call("fcall")
+            .routing(Routing.ONE_SLOT)
             .flags(MAY_REPLICATE)
             .keys(EvalCommands.writtenKeys().notes(ANY_USE + "RW and UPDATE"))
             .summary("Calls a function.")
             .handler((DataInvocation in) -> call(in, false)),
         call("fcall_ro")
+            .routing(Routing.ONE_SLOT)
             .flags(READONLY)
             .keys(EvalCommands.readKeys().notes(ANY_USE + "RO and ACCESS"))
             .summary("Calls a read-only function.")
@@ -98,6 +102,7 @@ final class FunctionCommands {
 
   private CommandSpec function() {
     return command("function")
+        .routing(Routing.FIRST_GROUP.localIfReadOnly())
         .group(CommandGroup.SCRIPTING)
         .since("7.0.0")
         .arity(-2)
@@ -116,6 +121,7 @@ final class FunctionCommands {
 
   private static CommandSpec.Builder changing(String name, int arity) {
     return sub(name, arity)
+        .routing(Routing.SHARED_STATE)
         .flags(NOSCRIPT, WRITE)
         .tips("request_policy:all_shards", "response_policy:all_succeeded");
   }
@@ -234,6 +240,7 @@ final class FunctionCommands {
 
   private CommandSpec kill() {
     return sub("kill", 2)
+        .routing(Routing.of(Kind.INTERRUPT).localIfReadOnly())
         .flags(NOSCRIPT, ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
         .summary("Kills the running function unless it has written data.")

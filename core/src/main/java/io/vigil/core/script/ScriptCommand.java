@@ -16,6 +16,8 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /** SCRIPT: the cache, and the script that runs. */
@@ -28,6 +30,7 @@ final class ScriptCommand {
 
   CommandSpec script() {
     return command("script")
+        .routing(Routing.FIRST_GROUP.localIfReadOnly())
         .group(CommandGroup.SCRIPTING)
         .since("2.6.0")
         .arity(-2)
@@ -47,6 +50,7 @@ final class ScriptCommand {
 
   private CommandSpec debug() {
     return command("debug")
+        .routing(Routing.of(Kind.SCRIPT_DEBUG).localIfReadOnly())
         .group(CommandGroup.SCRIPTING)
         .since("3.2.0")
         .arity(3)
@@ -76,6 +80,7 @@ final class ScriptCommand {
 
   private CommandSpec load() {
     return sub("load", 3)
+        .routing(Routing.SHARED_STATE)
         .flags(STALE)
         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
         .arguments(arg("script", STRING))
@@ -131,6 +136,7 @@ final class ScriptCommand {
 
   private CommandSpec flush() {
     return sub("flush", -2)
+        .routing(Routing.SHARED_STATE)
         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
         .history("6.2.0", "Accepts ASYNC and SYNC.")
         .arguments(
@@ -151,6 +157,7 @@ final class ScriptCommand {
 
   private CommandSpec kill() {
     return sub("kill", 2)
+        .routing(Routing.of(Kind.INTERRUPT).localIfReadOnly())
         .flags(ALLOW_BUSY)
         .tips("request_policy:all_shards", "response_policy:one_succeeded")
         .summary("Kills the running script unless it has written data.")

@@ -101,10 +101,20 @@ public final class Scripting {
 
   /** The commands on scripts. */
   public List<CommandSpec> commands(LibraryPayload payload) {
+    return commands(this, functions, payload);
+  }
+
+  /** For a proxy, which routes these commands and cannot run them. */
+  public static List<CommandSpec> declarations() {
+    return commands(null, null, null);
+  }
+
+  private static List<CommandSpec> commands(
+      Scripting scripting, Functions functions, LibraryPayload payload) {
     List<CommandSpec> commands = new ArrayList<>();
-    commands.addAll(new EvalCommands(this).all());
-    commands.add(new ScriptCommand(this).script());
-    commands.addAll(new FunctionCommands(this, functions, payload).all());
+    commands.addAll(new EvalCommands(scripting).all());
+    commands.add(new ScriptCommand(scripting).script());
+    commands.addAll(new FunctionCommands(scripting, functions, payload).all());
     return commands;
   }
 

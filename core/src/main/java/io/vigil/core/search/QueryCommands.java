@@ -17,6 +17,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** The commands that read indexes. */
@@ -33,6 +34,7 @@ final class QueryCommands {
     ArgumentSpec options = arg("option", Type.STRING).optional().multiple();
     return List.of(
         declare("ft.search", -3, "Returns the documents that match a query.", READONLY)
+            .routing(Routing.QUERY)
             .arguments(index, query, options)
             .complexity("O(N) for N documents that match the rarest condition")
             .handler((DataInvocation call) -> run(call, SearchJob::new)),
@@ -41,10 +43,12 @@ final class QueryCommands {
                 -3,
                 "Groups, transforms and sorts the matches of a query.",
                 READONLY)
+            .routing(Routing.QUERY)
             .arguments(index, query, options)
             .complexity("O(N log N) for N matches")
             .handler((DataInvocation call) -> run(call, this::aggregation)),
         declare("ft.tagvals", 3, "Lists the distinct tags of a field.", READONLY)
+            .routing(Routing.QUERY)
             .arguments(index, arg("field", Type.STRING))
             .complexity("O(N) for N tags")
             .handler((DataInvocation call) -> run(call, TagValuesJob::new)),

@@ -20,15 +20,13 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.DataTypes;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A node's search: its commands, and its way to the indexes of the present dataset. */
 public final class Search implements KeyIndexes.Factory {
-  public static final String SPREAD =
-      "ERR search indexes are not supported on a spread database: they need database 0, so"
-          + " vigil-shards-database must name another";
 
   private static final CommandError DENIED =
       new CommandError("NOPERM User does not have the required permissions to query the index");
@@ -207,12 +205,13 @@ public final class Search implements KeyIndexes.Factory {
   static void requireWholeDatabase(DataInvocation call, boolean isSpread) {
     call.refuseInCluster("ERR search indexes are not supported in Cluster mode");
     if (isSpread) {
-      throw new CommandError(SPREAD);
+      throw new CommandError(BundledModule.SEARCH_IS_SPREAD);
     }
   }
 
   static CommandSpec.Builder declare(String name, int arity, String summary, CommandFlag... flags) {
     return CommandSpec.command(name)
+        .routing(Routing.FIRST_GROUP)
         .module(BundledModule.SEARCH)
         .since("1.0.0")
         .arity(arity)

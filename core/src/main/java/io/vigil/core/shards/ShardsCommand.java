@@ -15,6 +15,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -39,6 +40,7 @@ record ShardsCommand(Shards node) {
 
   CommandSpec spec() {
     return declare("shards", -2)
+        .routing(Routing.FIRST_GROUP)
         .summary("Manages the shards of a deployment.")
         .container(
             change("accept-loss", 3)
@@ -50,6 +52,7 @@ record ShardsCommand(Shards node) {
                 .summary("Waits until all shards have the shared state.")
                 .handler(this::await),
             declare("help", 2)
+                .routing(Routing.THIS_NODE)
                 .flags(CommandFlag.LOADING, CommandFlag.STALE)
                 .summary("Lists the subcommands.")
                 .handler((Invocation in) -> Help.reply(in, HELP)),

@@ -29,6 +29,7 @@ import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
 import io.vigil.core.spec.KeySpec;
 import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.list.ListBuilder;
 import io.vigil.core.type.list.ListValues;
@@ -102,6 +103,7 @@ public final class SortCommands {
 
   static final CommandSpec SORT =
       command("sort")
+          .routing(Routing.ONE_SLOT.spanningSlotsIf(words -> !staysInSlot(words)))
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(-2)
@@ -117,6 +119,7 @@ public final class SortCommands {
 
   static final CommandSpec SORT_RO =
       command("sort_ro")
+          .routing(Routing.ONE_SLOT.spanningSlotsIf(words -> !staysInSlot(words)))
           .group(CommandGroup.GENERIC)
           .since("7.0.0")
           .arity(-2)
@@ -175,7 +178,7 @@ public final class SortCommands {
   }
 
   /** True if the BY and GET patterns lead only to keys in the slot of the sorted key. */
-  public static boolean staysInSlot(Arguments words) {
+  private static boolean staysInSlot(Arguments words) {
     for (int i = 2; i + 1 < words.count(); i++) {
       if (words.is(i, "STORE")) {
         i++;

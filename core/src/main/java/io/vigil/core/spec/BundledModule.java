@@ -11,6 +11,10 @@ public enum BundledModule {
   /** The release whose behaviour they have, 8.8.0, as MODULE LIST reports it. */
   public static final int VERSION = 80800;
 
+  public static final String SEARCH_IS_SPREAD =
+      "ERR search indexes are not supported on a spread database: they need database 0, so"
+          + " vigil-shards-database must name another";
+
   private final String wireName;
 
   BundledModule(String wireName) {

@@ -11,7 +11,14 @@ import java.util.Locale;
  * statistics are kept.
  */
 public final class Command {
+  private static final long CHANGES_DATA =
+      CommandFlag.WRITE.mask()
+          | CommandFlag.MAY_REPLICATE.mask()
+          | CommandFlag.RUNS_SCRIPT.mask()
+          | CommandFlag.RUNS_QUEUE.mask();
+
   private final CommandSpec spec;
+  private final Routing routing;
   private final Command parent;
   private final int id;
   private final String fullName;
@@ -21,6 +28,7 @@ public final class Command {
     this.spec = spec;
     this.parent = parent;
     this.id = id;
+    this.routing = spec.routing() == null && parent != null ? parent.routing : spec.routing();
     this.fullName = parent == null ? spec.name() : parent.fullName + "|" + spec.name();
   }
 
@@ -30,6 +38,19 @@ public final class Command {
 
   public CommandSpec spec() {
     return spec;
+  }
+
+  /** Its own, or else its container's. Only a Sentinel has commands without one. */
+  public Routing routing() {
+    return routing;
+  }
+
+  /** As its routing declares, or else as its flags show. */
+  public Routing.Effect effect() {
+    boolean changesData = (spec.flags() & CHANGES_DATA) != 0 && !spec.has(CommandFlag.READONLY);
+    return changesData && routing.effect() == Routing.Effect.NONE
+        ? Routing.Effect.RECORDED
+        : routing.effect();
   }
 
   /** The container, or null. */

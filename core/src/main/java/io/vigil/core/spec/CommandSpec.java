@@ -39,6 +39,7 @@ public final class CommandSpec {
   private final int growingKey;
   private final KeyRange keyRange;
   private final ChannelUse channels;
+  private final Routing routing;
   private final boolean namesKeys;
   private final FlagFinder flagFinder;
   private final List<ArgumentSpec> arguments;
@@ -88,6 +89,8 @@ public final class CommandSpec {
         keyFinder != null
             || actualKeys != null
             || keys.stream().anyMatch(key -> !key.has(KeyFlag.NOT_KEY));
+    routing =
+        builder.routing == null && namesKeys && hasOneKey() ? Routing.ONE_SLOT : builder.routing;
     flagFinder = builder.flagFinder;
     arguments = List.copyOf(builder.arguments);
     tips = List.copyOf(builder.tips);
@@ -120,6 +123,7 @@ public final class CommandSpec {
     growingKey = original.growingKey;
     keyRange = original.keyRange;
     channels = original.channels;
+    routing = original.routing;
     namesKeys = original.namesKeys;
     this.flagFinder = flagFinder;
     arguments = original.arguments;
@@ -257,6 +261,11 @@ public final class CommandSpec {
     return keyRange.isOneKey() && actualKeys == null && Math.abs(arity) > keyRange.first();
   }
 
+  /** Null for a subcommand that has its container's; see {@link Command#routing}. */
+  public Routing routing() {
+    return routing;
+  }
+
   /** Which words are channels. */
   public ChannelUse channels() {
     return channels;
@@ -329,6 +338,7 @@ public final class CommandSpec {
     private Growth growth;
     private int growingKey;
     private ChannelUse channels = ChannelUse.NONE;
+    private Routing routing;
     private FlagFinder flagFinder;
     private final List<ArgumentSpec> arguments = new ArrayList<>();
     private final List<String> tips = new ArrayList<>();
@@ -412,6 +422,12 @@ public final class CommandSpec {
      */
     public Builder keyFinder(KeySpec.KeyFinder finder) {
       keyFinder = finder;
+      return this;
+    }
+
+    /** Required, except with exactly one key or in a container that has a routing. */
+    public Builder routing(Routing value) {
+      routing = value;
       return this;
     }
 

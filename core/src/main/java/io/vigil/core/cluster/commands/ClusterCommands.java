@@ -35,6 +35,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Handler;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -120,6 +121,7 @@ public final class ClusterCommands {
             slots()));
     CommandSpec container =
         command("cluster")
+            .routing(Routing.THIS_NODE)
             .group(CommandGroup.CLUSTER)
             .since("3.0.0")
             .arity(-2)
@@ -135,6 +137,7 @@ public final class ClusterCommands {
 
   private CommandSpec asking() {
     return command("asking")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.CLUSTER)
         .since("3.0.0")
         .arity(1)

@@ -17,6 +17,8 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +62,7 @@ final class ClusterScanCommand {
 
   CommandSpec spec() {
     return command("clusterscan")
+        .routing(Routing.of(Kind.NODE))
         .group(CommandGroup.CLUSTER)
         .since("9.1.0")
         .arity(-2)

@@ -13,6 +13,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
@@ -31,6 +32,7 @@ final class FlushSlotCommand {
 
   CommandSpec spec() {
     return command("flushslot")
+        .routing(Routing.FIRST_GROUP)
         .group(CommandGroup.CLUSTER)
         .since("9.0.0")
         .arity(-3)

@@ -16,6 +16,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.BitSet;
 
 /** What a Redis 8 primary propagates while CLUSTER MIGRATION moves slots to or from it. */
@@ -26,6 +27,7 @@ final class RedisSlotMigration {
   static CommandSpec trimSlots(
       ClusterContext context, SlotMigrations migrations, ClusterCommands common) {
     return command("trimslots")
+        .routing(Routing.FIRST_GROUP)
         .group(CommandGroup.SERVER)
         .since("8.4.0")
         .arity(-5)

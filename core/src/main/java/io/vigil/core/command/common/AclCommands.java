@@ -25,6 +25,8 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Denial;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,6 +74,7 @@ public final class AclCommands {
 
   private static final CommandSpec SETUSER =
       admin("setuser", -3)
+          .routing(Routing.SHARED_STATE)
           .flags(BARRIER)
           .history("6.2.0", "Accepts channel patterns.")
           .history("7.0.0", "Accepts selectors and read or write key patterns.")
@@ -97,6 +100,7 @@ public final class AclCommands {
 
   private static final CommandSpec DELUSER =
       admin("deluser", -3)
+          .routing(Routing.SHARED_STATE)
           .flags(BARRIER)
           .arguments(arg("username", STRING).multiple())
           .summary("Removes users and closes their connections.")
@@ -114,6 +118,7 @@ public final class AclCommands {
 
   private static final CommandSpec GETUSER =
       admin("getuser", 3)
+          .routing(Routing.OWN_SHARD.localIfReadOnly())
           .history("6.2.0", "Returns patterns of channels.")
           .history(
               "7.0.0", "Returns selectors, and keys and channels as the rules that allow them.")
@@ -167,6 +172,7 @@ public final class AclCommands {
 
   private static final CommandSpec LIST =
       admin("list", 2)
+          .routing(Routing.OWN_SHARD.localIfReadOnly())
           .summary("Lists all users and their rules in ACL file format.")
           .complexity("O(N) for N users")
           .handler(AclCommands::list);
@@ -179,6 +185,7 @@ public final class AclCommands {
 
   private static final CommandSpec USERS =
       admin("users", 2)
+          .routing(Routing.OWN_SHARD.localIfReadOnly())
           .summary("Lists all user names.")
           .complexity("O(N) for N users")
           .handler(AclCommands::users);
@@ -191,6 +198,7 @@ public final class AclCommands {
 
   private static final CommandSpec WHOAMI =
       sub("whoami", 2)
+          .routing(Routing.OWN_SHARD)
           .summary("Returns the user that this connection is authenticated as.")
           .complexity("O(1)")
           .handler((Invocation in) -> in.reply().bulk(in.session().identity().name()));
@@ -231,6 +239,7 @@ public final class AclCommands {
 
   private static final CommandSpec DRYRUN =
       admin("dryrun", -4)
+          .routing(Routing.OWN_SHARD.localIfReadOnly())
           .since("7.0.0")
           .arguments(
               arg("username", STRING),
@@ -299,6 +308,7 @@ public final class AclCommands {
 
   private static final CommandSpec LOG =
       admin("log", -2)
+          .routing(Routing.FIRST_GROUP.on(Node.PRIMARY_IF_ANY).localIfReadOnly())
           .flags(SPANS_GROUP)
           .arguments(oneOf("operation", arg("count", INTEGER), flag("reset", "RESET")).optional())
           .summary("Lists recent ACL denials and authentication failures.")
@@ -437,6 +447,7 @@ public final class AclCommands {
 
   public static final CommandSpec ACL =
       command("acl")
+          .routing(Routing.THIS_NODE)
           .group(CommandGroup.SERVER)
           .since("6.0.0")
           .arity(-2)

@@ -27,6 +27,9 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
+import io.vigil.core.spec.Routing.Node;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -57,6 +60,7 @@ public final class ClientCommands {
 
   private static final CommandSpec ID =
       sub("id", "5.0.0", 2)
+          .routing(Routing.of(Kind.CLIENT_ID).on(Node.PRIMARY_IF_ANY))
           .summary("Returns this connection's client ID.")
           .complexity("O(1)")
           .handler((Invocation in) -> in.reply().integer(in.session().id()));
@@ -88,6 +92,7 @@ public final class ClientCommands {
 
   private static final CommandSpec SETNAME =
       sub("setname", "2.6.9", 3)
+          .routing(Routing.CONNECTION)
           .arguments(arg("connection-name", STRING))
           .summary("Sets the name of this connection.")
           .complexity("O(1)")
@@ -100,6 +105,7 @@ public final class ClientCommands {
 
   private static final CommandSpec REPLY =
       sub("reply", "3.2.0", 3)
+          .routing(Routing.of(Kind.REPLY))
           .flags(BARRIER)
           .arguments(
               oneOf("on_off_skip", flag("on", "ON"), flag("off", "OFF"), flag("skip", "SKIP")))
@@ -140,6 +146,7 @@ public final class ClientCommands {
 
   private static final CommandSpec NO_EVICT =
       toggle(admin("no-evict", "7.0.0", 3))
+          .routing(Routing.CONNECTION)
           .summary("Sets whether this connection is exempt from client eviction.")
           .handler(ClientCommands::noEvict);
 
@@ -150,6 +157,7 @@ public final class ClientCommands {
 
   private static final CommandSpec NO_TOUCH =
       toggle(sub("no-touch", "7.2.0", 3))
+          .routing(Routing.CONNECTION)
           .summary("Sets whether this connection's commands update LRU and LFU metadata.")
           .handler(ClientCommands::noTouch);
 
@@ -160,6 +168,7 @@ public final class ClientCommands {
 
   private static final CommandSpec IMPORT_SOURCE =
       toggle(sub("import-source", "8.1.0", 3))
+          .routing(Routing.CONNECTION)
           .summary("Marks this connection as the source of a data import.")
           .handler(ClientCommands::importSource);
 
@@ -174,6 +183,7 @@ public final class ClientCommands {
   /** Of what Valkey's clients claim, only redirect means something; the rest is for later. */
   private static final CommandSpec CAPA =
       sub("capa", "8.0.0", -3)
+          .routing(Routing.CONNECTION)
           .arguments(arg("capability", STRING).multiple())
           .summary("Declares client capabilities, such as support for redirects.")
           .complexity("O(1)")
@@ -190,6 +200,7 @@ public final class ClientCommands {
 
   private static final CommandSpec SETINFO =
       sub("setinfo", "7.2.0", 4)
+          .routing(Routing.CONNECTION)
           .tips("request_policy:all_nodes", "response_policy:all_succeeded")
           .arguments(
               oneOf(
@@ -215,6 +226,7 @@ public final class ClientCommands {
 
   private static final CommandSpec LIST =
       admin("list", "2.4.0", -2)
+          .routing(Routing.FIRST_GROUP.on(Node.PRIMARY_IF_ANY).localIfReadOnly())
           .flags(TELLS_OF_INPUT, CommandFlag.SPANS_GROUP)
           .tips("nondeterministic_output")
           .history("2.8.12", "Returns the `id` of each client.")
@@ -253,6 +265,7 @@ public final class ClientCommands {
 
   private static final CommandSpec KILL =
       admin("kill", "2.4.0", -3)
+          .routing(Routing.FIRST_GROUP.on(Node.PRIMARY_FOR_CLIENTS).localIfReadOnly())
           .flags(BARRIER, CommandFlag.SPANS_GROUP)
           .history("2.8.12", "Accepts filters.")
           .history("2.8.12", "Takes `ID`.")
@@ -323,6 +336,7 @@ public final class ClientCommands {
 
   private static final CommandSpec UNBLOCK =
       admin("unblock", "5.0.0", -3)
+          .routing(Routing.of(Kind.INTERRUPT).localIfReadOnly())
           .arguments(
               arg("client-id", INTEGER),
               oneOf("timeout_error", flag("timeout", "TIMEOUT"), flag("error", "ERROR")).optional())
@@ -355,6 +369,7 @@ public final class ClientCommands {
 
   private static final CommandSpec PAUSE =
       admin("pause", "2.9.50", -3)
+          .routing(Routing.THIS_NODE)
           .flags(BARRIER)
           .history("6.2.0", "Accepts a mode; `WRITE` pauses only writes.")
           .arguments(
@@ -399,6 +414,7 @@ public final class ClientCommands {
 
   private static final CommandSpec UNPAUSE =
       admin("unpause", "6.2.0", 2)
+          .routing(Routing.THIS_NODE)
           .summary("Resumes paused clients.")
           .complexity("O(N) for N paused clients")
           .handler(ClientCommands::unpause);
@@ -522,6 +538,7 @@ public final class ClientCommands {
 
   private static CommandSpec client(List<CommandSpec> subcommands) {
     return command("client")
+        .routing(Routing.of(Kind.ANY).on(Node.PRIMARY_IF_ANY))
         .group(CommandGroup.CONNECTION)
         .since("2.4.0")
         .arity(-2)

@@ -17,6 +17,8 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,7 @@ public final class ConfigCommands {
   /** CONFIG with its subcommands. */
   public CommandSpec config() {
     return command("config")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("2.0.0")
         .arity(-2)
@@ -55,6 +58,7 @@ public final class ConfigCommands {
 
   private CommandSpec get() {
     return sub("get", "2.0.0", -3)
+        .routing(Routing.THIS_NODE.on(Node.BY_DIRECTIVE))
         .history("7.0.0", "Accepts several patterns in one call.")
         .arguments(block("parameter", arg("parameter", STRING)).multiple())
         .summary("Returns the configuration parameters that match names or patterns.")
@@ -78,6 +82,7 @@ public final class ConfigCommands {
 
   private CommandSpec set() {
     return sub("set", "2.0.0", -4)
+        .routing(Routing.SHARED_STATE.on(Node.BY_DIRECTIVE))
         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
         .history("7.0.0", "Accepts several settings in one call.")
         .arguments(

@@ -29,6 +29,9 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
+import io.vigil.core.spec.Routing.Node;
 import java.util.List;
 
 /**
@@ -48,6 +51,7 @@ public final class ConnectionCommands {
 
   public static final CommandSpec AUTH =
       command("auth")
+          .routing(Routing.of(Kind.LOGIN).on(Node.PRIMARY_IF_ANY))
           .group(CommandGroup.CONNECTION)
           .since("1.0.0")
           .arity(-2)
@@ -85,6 +89,7 @@ public final class ConnectionCommands {
 
   public static final CommandSpec HELLO =
       command("hello")
+          .routing(Routing.of(Kind.LOGIN).on(Node.PRIMARY_IF_ANY))
           .group(CommandGroup.CONNECTION)
           .since("6.0.0")
           .arity(-1)
@@ -211,6 +216,7 @@ public final class ConnectionCommands {
 
   public static final CommandSpec PING =
       command("ping")
+          .routing(Routing.of(Kind.ANY).on(Node.PRIMARY_ONCE_USED))
           .group(CommandGroup.CONNECTION)
           .since("1.0.0")
           .arity(-1)
@@ -249,6 +255,7 @@ public final class ConnectionCommands {
 
   public static final CommandSpec ECHO =
       command("echo")
+          .routing(Routing.of(Kind.ANY).on(Node.PRIMARY_ONCE_USED))
           .group(CommandGroup.CONNECTION)
           .since("1.0.0")
           .arity(2)
@@ -265,6 +272,7 @@ public final class ConnectionCommands {
 
   public static final CommandSpec SELECT =
       command("select")
+          .routing(Routing.CONNECTION)
           .group(CommandGroup.CONNECTION)
           .since("1.0.0")
           .arity(2)
@@ -299,6 +307,7 @@ public final class ConnectionCommands {
 
   private static CommandSpec.Builder ofCluster(String name) {
     return command(name)
+        .routing(Routing.CONNECTION.on(Node.RECEIVER))
         .group(CommandGroup.CLUSTER)
         .since("3.0.0")
         .arity(1)
@@ -319,6 +328,7 @@ public final class ConnectionCommands {
 
   public static final CommandSpec RESET =
       command("reset")
+          .routing(Routing.of(Kind.RESET).on(Node.PRIMARY_IF_ANY))
           .group(CommandGroup.CONNECTION)
           .since("6.2.0")
           .arity(1)
@@ -363,6 +373,7 @@ public final class ConnectionCommands {
 
   public static final CommandSpec QUIT =
       command("quit")
+          .routing(Routing.of(Kind.QUIT).on(Node.PRIMARY_ONCE_USED))
           .group(CommandGroup.CONNECTION)
           .since("1.0.0")
           .arity(-1)

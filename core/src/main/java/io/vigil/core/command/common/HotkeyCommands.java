@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
@@ -43,6 +44,7 @@ public final class HotkeyCommands {
   /** The one command of this file. */
   public CommandSpec hotkeys() {
     return command("hotkeys")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("8.6.0")
         .arity(-2)

@@ -24,6 +24,8 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -243,6 +245,7 @@ public final class IntrospectionCommands {
 
   public static final CommandSpec COMMAND =
       command("command")
+          .routing(Routing.THIS_NODE)
           .group(CommandGroup.SERVER)
           .since("2.8.13")
           .arity(-1)
@@ -256,6 +259,7 @@ public final class IntrospectionCommands {
 
   public static final CommandSpec MONITOR =
       command("monitor")
+          .routing(Routing.of(Kind.MONITOR).localIfReadOnly())
           .group(CommandGroup.SERVER)
           .since("1.0.0")
           .arity(1)
@@ -278,6 +282,7 @@ public final class IntrospectionCommands {
 
   public static final CommandSpec TIME =
       command("time")
+          .routing(Routing.OWN_SHARD.localIfReadOnly())
           .group(CommandGroup.SERVER)
           .since("2.6.0")
           .arity(1)

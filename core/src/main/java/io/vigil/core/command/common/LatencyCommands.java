@@ -17,6 +17,7 @@ import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.Map;
 
@@ -35,6 +36,7 @@ public final class LatencyCommands {
   /** LATENCY with its subcommands. */
   public CommandSpec latency() {
     return command("latency")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("2.8.13")
         .arity(-2)

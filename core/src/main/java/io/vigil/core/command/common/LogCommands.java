@@ -16,6 +16,7 @@ import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /**
@@ -101,6 +102,7 @@ public final class LogCommands {
 
   private CommandSpec slowLog() {
     return command("slowlog")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("2.2.12")
         .arity(-2)
@@ -164,6 +166,7 @@ public final class LogCommands {
 
   private CommandSpec commandLog() {
     return command("commandlog")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("8.1.0")
         .arity(-2)

@@ -17,6 +17,7 @@ import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.Arrays;
 import java.util.List;
 
@@ -41,6 +42,7 @@ public final class ModuleCommands {
   /** MODULE with its subcommands. */
   public CommandSpec module() {
     return command("module")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("4.0.0")
         .arity(-2)

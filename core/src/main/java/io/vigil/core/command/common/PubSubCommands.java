@@ -25,6 +25,8 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -48,6 +50,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec SUBSCRIBE =
       command("subscribe")
+          .routing(Routing.of(Kind.SUBSCRIPTION))
           .group(CommandGroup.PUBSUB)
           .since("2.0.0")
           .arity(-2)
@@ -60,6 +63,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec PSUBSCRIBE =
       command("psubscribe")
+          .routing(Routing.of(Kind.SUBSCRIPTION))
           .group(CommandGroup.PUBSUB)
           .since("2.0.0")
           .arity(-2)
@@ -72,6 +76,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec SSUBSCRIBE =
       command("ssubscribe")
+          .routing(Routing.of(Kind.SUBSCRIPTION))
           .group(CommandGroup.PUBSUB)
           .since("7.0.0")
           .arity(-2)
@@ -91,6 +96,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec UNSUBSCRIBE =
       command("unsubscribe")
+          .routing(Routing.of(Kind.SUBSCRIPTION))
           .group(CommandGroup.PUBSUB)
           .since("2.0.0")
           .arity(-1)
@@ -102,6 +108,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec PUNSUBSCRIBE =
       command("punsubscribe")
+          .routing(Routing.of(Kind.SUBSCRIPTION))
           .group(CommandGroup.PUBSUB)
           .since("2.0.0")
           .arity(-1)
@@ -113,6 +120,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec SUNSUBSCRIBE =
       command("sunsubscribe")
+          .routing(Routing.of(Kind.SUBSCRIPTION))
           .group(CommandGroup.PUBSUB)
           .since("7.0.0")
           .arity(-1)
@@ -136,6 +144,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec PUBLISH =
       command("publish")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.PUBSUB)
           .since("2.0.0")
           .arity(3)
@@ -173,6 +182,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec SPUBLISH =
       command("spublish")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.PUBSUB)
           .since("7.0.0")
           .arity(3)
@@ -302,6 +312,7 @@ public final class PubSubCommands {
 
   public static final CommandSpec PUBSUB_CONTAINER =
       command("pubsub")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.PUBSUB)
           .since("2.8.0")
           .arity(-2)

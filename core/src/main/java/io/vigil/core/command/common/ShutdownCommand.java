@@ -15,6 +15,8 @@ import io.vigil.core.session.Exclusive;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Node;
 
 /** SHUTDOWN. */
 public final class ShutdownCommand {
@@ -22,6 +24,7 @@ public final class ShutdownCommand {
 
   public static final CommandSpec SHUTDOWN =
       command("shutdown")
+          .routing(Routing.THIS_NODE.on(Node.RECEIVER_ONLY))
           .group(CommandGroup.SERVER)
           .since("1.0.0")
           .arity(-1)

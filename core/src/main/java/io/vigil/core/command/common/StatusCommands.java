@@ -12,6 +12,8 @@ import io.vigil.core.observe.Observations;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Node;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +37,7 @@ public final class StatusCommands {
 
   private static CommandSpec.Builder infoDeclaration() {
     return command("info")
+        .routing(Routing.THIS_NODE.on(Node.BY_LIBRARY))
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(-1)

@@ -12,6 +12,8 @@ import io.vigil.core.session.CacheMode;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +33,7 @@ final class TrackingCommands {
 
   static final CommandSpec TRACKING =
       ClientCommands.sub("tracking", "6.0.0", -3)
+          .routing(Routing.of(Kind.TRACKING))
           .arguments(
               oneOf("status", flag("on", "ON"), flag("off", "OFF")),
               arg("client-id", INTEGER).token("REDIRECT").optional(),
@@ -149,6 +152,7 @@ final class TrackingCommands {
 
   static final CommandSpec CACHING =
       ClientCommands.sub("caching", "6.0.0", 3)
+          .routing(Routing.of(Kind.CACHING))
           .arguments(oneOf("mode", flag("yes", "YES"), flag("no", "NO")))
           .summary("Sets whether the next command's keys are tracked for client-side caching.")
           .complexity("O(1)")

@@ -22,6 +22,8 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /**
@@ -47,6 +49,7 @@ public final class TransactionCommands {
 
   public static final CommandSpec MULTI =
       transaction("multi", "1.2.0", 1)
+          .routing(Routing.of(Kind.MULTI))
           .flags(FAST, ALLOW_BUSY, BARRIER, NOT_QUEUED)
           .summary("Begins a transaction.")
           .complexity("O(1)")
@@ -62,6 +65,7 @@ public final class TransactionCommands {
 
   public static final CommandSpec EXEC =
       transaction("exec", "1.2.0", 1)
+          .routing(Routing.of(Kind.EXEC))
           .flags(SKIP_SLOWLOG, NOT_QUEUED, RUNS_QUEUE, NOT_PROPAGATED)
           .summary("Executes the queued transaction atomically.")
           .complexity("The sum of the queued commands")
@@ -95,6 +99,7 @@ public final class TransactionCommands {
 
   public static final CommandSpec DISCARD =
       transaction("discard", "2.0.0", 1)
+          .routing(Routing.of(Kind.DISCARD))
           .flags(FAST, ALLOW_BUSY, NOT_QUEUED)
           .summary("Aborts the queued transaction.")
           .complexity("O(N) for N commands queued")
@@ -110,6 +115,7 @@ public final class TransactionCommands {
 
   public static final CommandSpec WATCH =
       transaction("watch", "2.2.0", -2)
+          .routing(Routing.of(Kind.WATCH))
           .flags(FAST, ALLOW_BUSY, NOT_QUEUED)
           .keys(key(1).range(-1, 1, 0).ro())
           .arguments(keyArg("key").multiple())
@@ -135,6 +141,7 @@ public final class TransactionCommands {
 
   public static final CommandSpec UNWATCH =
       transaction("unwatch", "2.2.0", 1)
+          .routing(Routing.of(Kind.UNWATCH))
           .flags(FAST, ALLOW_BUSY)
           .summary("Stops watching all keys.")
           .complexity("O(1)")

@@ -25,6 +25,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Handler;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -98,6 +99,7 @@ public final class SentinelFacade {
             .handler(this::failover));
     subcommands.addAll(refusals());
     return command("sentinel")
+        .routing(Routing.THIS_NODE_ONCE)
         .group(CommandGroup.SENTINEL)
         .since("2.8.4")
         .arity(-2)

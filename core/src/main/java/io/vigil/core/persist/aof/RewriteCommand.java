@@ -9,6 +9,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 
 /** BGREWRITEAOF of one node. */
 public final class RewriteCommand {
@@ -21,6 +22,7 @@ public final class RewriteCommand {
   /** The declaration. */
   public CommandSpec spec() {
     return command("bgrewriteaof")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(1)

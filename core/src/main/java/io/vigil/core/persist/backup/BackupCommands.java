@@ -10,6 +10,7 @@ import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** BACKUP: a {@link Backup} from START to CLEANUP. */
@@ -23,6 +24,7 @@ public final class BackupCommands {
   /** The one command of this file. */
   public CommandSpec backup() {
     return command("backup")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("8.10.0")
         .arity(-2)

@@ -23,6 +23,7 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.DataTypes;
 
 /**
@@ -57,6 +58,7 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
 
   public static CommandSpec spec(DataTypes types) {
     return command("restore-parts")
+        .routing(Routing.ONE_SLOT)
         .group(CommandGroup.SERVER)
         .since("8.0.0")
         .arity(-3)

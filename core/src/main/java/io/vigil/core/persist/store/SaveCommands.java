@@ -16,6 +16,7 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** SAVE, BGSAVE and LASTSAVE of one node. */
@@ -36,6 +37,7 @@ public final class SaveCommands {
 
   private CommandSpec saveSpec() {
     return command("save")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(1)
@@ -57,6 +59,7 @@ public final class SaveCommands {
 
   private CommandSpec backgroundSaveSpec() {
     return command("bgsave")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(-1)
@@ -112,6 +115,7 @@ public final class SaveCommands {
 
   private CommandSpec lastSaveSpec() {
     return command("lastsave")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(1)

@@ -9,6 +9,7 @@ import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -118,6 +119,7 @@ public final class Cursors {
     ArgumentSpec count =
         ArgumentSpec.arg("read_size", ArgumentSpec.Type.INTEGER).token("COUNT").optional();
     return declare("FT.CURSOR", -2, "Reads or deletes the cursor of an aggregation.")
+        .routing(Routing.QUERY)
         .container(
             declare("READ", -4, "Returns the next rows of a cursor.")
                 .flags(CommandFlag.READONLY)

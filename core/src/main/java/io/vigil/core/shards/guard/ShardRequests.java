@@ -16,8 +16,8 @@ import io.vigil.core.spec.CommandContext;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
+import io.vigil.core.spec.Routing;
 import java.util.BitSet;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -25,9 +25,6 @@ import java.util.function.Consumer;
  * stand for, so that those commands' rights and guards apply.
  */
 public final class ShardRequests implements CommandRunner {
-  private static final List<String> PARTS =
-      List.of("keys", "dbsize", "randomkey", "scan", "flushdb", "flushall");
-
   private static final byte[] DEL = Ascii.bytes("DEL");
 
   private final CommandRunner core;
@@ -73,7 +70,7 @@ public final class ShardRequests implements CommandRunner {
   }
 
   private static boolean coversKeyspace(Command command) {
-    return command != null && PARTS.contains(command.fullName());
+    return command != null && command.routing().kind().coversKeyspace();
   }
 
   private void runAs(Session session, Arguments sent, Arguments command) {
@@ -107,10 +104,13 @@ public final class ShardRequests implements CommandRunner {
   }
 
   public CommandSpec adapt(CommandSpec spec) {
-    return switch (spec.name()) {
-      case "keys", "dbsize", "randomkey", "scan" -> spec.withHandler(in -> runInPart(spec, in));
-      case "flushdb", "flushall" -> spec.withHandler(in -> flush(spec, (DataInvocation) in));
-      case "eval", "eval_ro" -> spec.withHandler(in -> runOrCache(spec, (DataInvocation) in));
+    if (spec.routing() == null) {
+      return spec;
+    }
+    return switch (spec.routing().kind()) {
+      case KEYS, DBSIZE, RANDOMKEY, SCAN -> spec.withHandler(in -> runInPart(spec, in));
+      case FLUSHDB, FLUSHALL -> spec.withHandler(in -> flush(spec, (DataInvocation) in));
+      case EVAL -> spec.withHandler(in -> runOrCache(spec, (DataInvocation) in));
       default -> spec;
     };
   }
@@ -133,7 +133,8 @@ public final class ShardRequests implements CommandRunner {
     boolean hasMode = in.count() == 2 && (in.is(1, "SYNC") || in.is(1, "ASYNC"));
     // In another database, the guard has not checked the slots of FLUSHDB.
     if ((in.count() > 1 && !hasMode)
-        || (spec.name().equals("flushdb") && in.databaseIndex() != spreadDatabase)) {
+        || (spec.routing().kind() == Routing.Kind.FLUSHDB
+            && in.databaseIndex() != spreadDatabase)) {
       throw CommandError.SYNTAX;
     }
     SlotKeys keys = in.keyspace().database(spreadDatabase).slotKeys();

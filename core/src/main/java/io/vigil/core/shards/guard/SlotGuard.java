@@ -18,14 +18,14 @@ import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.script.ScriptSlots;
-import io.vigil.core.search.Search;
 import io.vigil.core.session.Session;
-import io.vigil.core.shards.guard.Placement.Kind;
 import io.vigil.core.spec.BundledModule;
+import io.vigil.core.spec.ChannelUse;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Refusal;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -85,7 +85,7 @@ public final class SlotGuard {
     this.requests = requests;
     this.cluster = cluster;
     this.reviewBlocked = reviewBlocked;
-    placement = new Placement(services.table(), slots.database(), keyspace.databaseCount());
+    placement = new Placement(slots.database(), keyspace.databaseCount());
     keyspace.unservedSlots(unserved);
     findUnserved();
     slots.listen(this::slotsChanged);
@@ -97,17 +97,19 @@ public final class SlotGuard {
   /** Null if the command may run here now. */
   public Refusal check(Invocation in) {
     Session session = in.session();
-    Kind kind = placement.kind(in.command());
-    if (kind == Kind.ONE_KEY && !session.inTransaction()) {
-      return admit(in, placement.of(in.command(), in.arguments(), session.database()));
+    Kind kind = in.command().routing().kind();
+    if (in.spec().channels() != ChannelUse.NONE) {
+      return session.isClusterClient() ? checkChannels(in, kind) : null;
     }
-    return switch (kind) {
-      case KEYLESS -> null;
-      case SUBSCRIBE -> session.isClusterClient() && !namesOnlyEvents(in) ? SUBSCRIBER : null;
-      case SHARD_CHANNELS -> session.isClusterClient() ? checkChannels(in) : null;
-      case EXEC -> checkTransaction(in);
-      default -> session.inTransaction() ? checkQueued(in, kind) : checkAlone(in, kind);
-    };
+    if (kind == Kind.EXEC) {
+      return checkTransaction(in);
+    }
+    if (session.inTransaction()) {
+      return checkQueued(in, kind);
+    }
+    return in.spec().hasOneKey()
+        ? admit(in, placement.of(in.command(), in.arguments(), session.database()))
+        : checkAlone(in, kind);
   }
 
   private Refusal checkAlone(Invocation in, Kind kind) {
@@ -116,7 +118,7 @@ public final class SlotGuard {
     if (place == ALL_SLOTS) {
       return checkKeyspace(in);
     }
-    if (kind == Kind.SPLIT && place == SEVERAL_SLOTS && (!session.isClusterClient() || isAlone())) {
+    if (kind.splitsByKey() && place == SEVERAL_SLOTS && (!session.isClusterClient() || isAlone())) {
       place =
           unserved.isEmpty() ? NOWHERE : placement.anyIn(unserved, in.command(), in.arguments());
     } else if (kind == Kind.WATCH) {
@@ -171,7 +173,10 @@ public final class SlotGuard {
     return (flushes ? !slots.held().isEmpty() : part.intersects(slots.held())) ? await(in) : null;
   }
 
-  private Refusal checkChannels(Invocation in) {
+  private Refusal checkChannels(Invocation in, Kind kind) {
+    if (in.spec().keys().isEmpty()) { // Only shard channels are declared like keys.
+      return kind == Kind.SUBSCRIPTION && !namesOnlyEvents(in) ? SUBSCRIBER : null;
+    }
     int place = placement.ofKeys(in.command(), in.arguments());
     return place >= 0 && slots.owns(place) ? null : admit(in, place);
   }
@@ -218,7 +223,7 @@ public final class SlotGuard {
       return null;
     }
     if (command.spec().module() == BundledModule.SEARCH) {
-      return Search.SPREAD;
+      return BundledModule.SEARCH_IS_SPREAD;
     }
     return switch (place) {
       case ALL_SLOTS ->

@@ -18,6 +18,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,6 +161,7 @@ final class HashImportCommands {
 
   static final CommandSpec HIMPORT =
       command("himport")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.HASH)
           .since("8.10.0")
           .arity(-2)

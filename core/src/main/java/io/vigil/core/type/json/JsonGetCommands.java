@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -189,6 +190,7 @@ final class JsonGetCommands {
 
   static final CommandSpec MGET =
       Request.declare("json.mget", -3, "1.0.0", CommandFlag.READONLY)
+          .routing(Routing.ONE_SLOT)
           .keys(key(1).ro().notes("The key containing the JSON document"))
           .actualKeys(JsonGetCommands::findKeys)
           .arguments(Request.KEY.multiple(), Request.PATH)

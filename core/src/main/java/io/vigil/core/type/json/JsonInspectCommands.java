@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -165,6 +166,7 @@ final class JsonInspectCommands {
 
   static final CommandSpec DEBUG =
       Request.declare("json.debug", -2, "1.0.0", CommandFlag.READONLY)
+          .routing(Routing.ONE_SLOT)
           .actualKeys(JsonInspectCommands::findKey)
           .arguments(
               oneOf(

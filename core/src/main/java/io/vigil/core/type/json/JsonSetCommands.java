@@ -10,6 +10,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -97,6 +98,7 @@ final class JsonSetCommands {
 
   static final CommandSpec MSET =
       Request.declare("json.mset", -4, "2.6.0", CommandFlag.WRITE, CommandFlag.DENYOOM)
+          .routing(Routing.ONE_SLOT)
           .keys(key(1).range(-1, 3, 0).rw())
           .arguments(block("triplet", Request.KEY, Request.PATH, Request.VALUE).multiple())
           .summary("Sets values in several JSON documents.")

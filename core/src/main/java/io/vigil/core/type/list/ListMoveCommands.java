@@ -18,6 +18,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /**
@@ -56,6 +57,7 @@ final class ListMoveCommands {
 
   static final CommandSpec LMOVE =
       command("lmove")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.LIST)
           .since("6.2.0")
           .arity(5)
@@ -109,6 +111,7 @@ final class ListMoveCommands {
 
   static final CommandSpec RPOPLPUSH =
       command("rpoplpush")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.LIST)
           .since("1.2.0")
           .arity(3)
@@ -131,6 +134,7 @@ final class ListMoveCommands {
 
   static final CommandSpec BLMOVE =
       command("blmove")
+          .routing(Routing.blocking(-1))
           .group(CommandGroup.LIST)
           .since("6.2.0")
           .arity(6)
@@ -176,6 +180,7 @@ final class ListMoveCommands {
 
   static final CommandSpec BRPOPLPUSH =
       command("brpoplpush")
+          .routing(Routing.blocking(-1))
           .group(CommandGroup.LIST)
           .since("2.2.0")
           .arity(4)
@@ -194,6 +199,7 @@ final class ListMoveCommands {
 
   static final CommandSpec BLPOP =
       command("blpop")
+          .routing(Routing.blocking(-1))
           .group(CommandGroup.LIST)
           .since("2.0.0")
           .arity(-3)
@@ -226,6 +232,7 @@ final class ListMoveCommands {
 
   static final CommandSpec BRPOP =
       command("brpop")
+          .routing(Routing.blocking(-1))
           .group(CommandGroup.LIST)
           .since("2.0.0")
           .arity(-3)
@@ -240,6 +247,7 @@ final class ListMoveCommands {
 
   static final CommandSpec LMPOP =
       command("lmpop")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.LIST)
           .since("7.0.0")
           .arity(-4)
@@ -307,6 +315,7 @@ final class ListMoveCommands {
 
   static final CommandSpec BLMPOP =
       command("blmpop")
+          .routing(Routing.blocking(1))
           .group(CommandGroup.LIST)
           .since("7.0.0")
           .arity(-5)

@@ -19,6 +19,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -99,6 +100,7 @@ final class ListMoveManyCommands {
 
   static final CommandSpec LMOVEM =
       command("lmovem")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.LIST)
           .since("8.10.0")
           .arity(-5)
@@ -123,6 +125,7 @@ final class ListMoveManyCommands {
 
   static final CommandSpec BLMOVEM =
       command("blmovem")
+          .routing(Routing.blocking(5))
           .group(CommandGroup.LIST)
           .since("8.10.0")
           .arity(-6)

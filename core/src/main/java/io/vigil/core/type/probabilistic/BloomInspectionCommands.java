@@ -14,6 +14,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeySpec;
+import io.vigil.core.spec.Routing;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -128,6 +129,7 @@ final class BloomInspectionCommands {
 
   static final CommandSpec DEBUG =
       Sketches.declare("bf.debug", BLOOM, -1)
+          .routing(Routing.ONE_SLOT)
           .flags(READONLY, FAST)
           .keys(KeySpec.key(1).rw().access().update())
           .arguments(keyArg("key"))

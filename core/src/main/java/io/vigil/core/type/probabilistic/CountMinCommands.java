@@ -16,6 +16,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -168,6 +169,7 @@ final class CountMinCommands {
 
   static final CommandSpec MERGE =
       Sketches.writing("cms.merge", CMS, -4)
+          .routing(Routing.ONE_SLOT)
           .actualKeys(CountMinCommands::findKeys)
           .arguments(
               keyArg("destination"),

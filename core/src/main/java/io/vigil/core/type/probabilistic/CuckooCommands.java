@@ -18,6 +18,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeySpec;
+import io.vigil.core.spec.Routing;
 import java.util.Arrays;
 import java.util.List;
 
@@ -330,6 +331,7 @@ final class CuckooCommands {
   /** Redis declares it read-only. It does write, so the guards treat it as a write. */
   static final CommandSpec COMPACT =
       Sketches.declare("cf.compact", CUCKOO, -1)
+          .routing(Routing.ONE_SLOT)
           .flags(READONLY, FAST, MAY_REPLICATE)
           .flagFinder((words, flags) -> flags & ~READONLY.mask() | WRITE.mask())
           .keys(KeySpec.key(1).rw().access().update())

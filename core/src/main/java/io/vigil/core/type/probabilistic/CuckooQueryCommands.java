@@ -12,6 +12,7 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeySpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.Locale;
 
@@ -112,6 +113,7 @@ final class CuckooQueryCommands {
 
   static final CommandSpec DEBUG =
       Sketches.declare("cf.debug", CUCKOO, -1)
+          .routing(Routing.ONE_SLOT)
           .flags(READONLY, FAST)
           .keys(KeySpec.key(1).rw().access().update())
           .arguments(keyArg("key"))

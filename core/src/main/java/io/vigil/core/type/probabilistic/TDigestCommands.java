@@ -14,6 +14,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeySpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -172,6 +173,7 @@ final class TDigestCommands {
 
   static final CommandSpec MERGE =
       Sketches.writing("tdigest.merge", TDIGEST, -4)
+          .routing(Routing.ONE_SLOT)
           .keys(KeySpec.key(2).keynum(0, 1, 1).ro())
           .arguments(
               keyArg("destination"),

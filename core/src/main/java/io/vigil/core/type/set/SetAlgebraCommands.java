@@ -17,6 +17,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.List;
 
@@ -226,6 +227,7 @@ final class SetAlgebraCommands {
 
   static final CommandSpec SINTER =
       command("sinter")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(-2)
@@ -240,6 +242,7 @@ final class SetAlgebraCommands {
 
   static final CommandSpec SINTERSTORE =
       command("sinterstore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(-3)
@@ -254,6 +257,7 @@ final class SetAlgebraCommands {
 
   static final CommandSpec SUNION =
       command("sunion")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(-2)
@@ -268,6 +272,7 @@ final class SetAlgebraCommands {
 
   static final CommandSpec SUNIONSTORE =
       command("sunionstore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(-3)
@@ -282,6 +287,7 @@ final class SetAlgebraCommands {
 
   static final CommandSpec SDIFF =
       command("sdiff")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(-2)
@@ -296,6 +302,7 @@ final class SetAlgebraCommands {
 
   static final CommandSpec SDIFFSTORE =
       command("sdiffstore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(-3)

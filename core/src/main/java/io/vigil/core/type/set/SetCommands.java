@@ -14,6 +14,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -104,6 +105,7 @@ final class SetCommands {
 
   static final CommandSpec SMOVE =
       command("smove")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(4)

@@ -15,6 +15,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.structure.HyperLogLog;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.List;
@@ -84,6 +85,7 @@ final class SetCountCommands {
 
   static final CommandSpec SINTERCARD =
       counting("sintercard", "7.0.0")
+          .routing(Routing.ONE_SLOT)
           .arguments(
               arg("numkeys", Type.INTEGER),
               keyArg("key").multiple(),
@@ -105,6 +107,7 @@ final class SetCountCommands {
 
   static final CommandSpec SDIFFCARD =
       counting("sdiffcard", "8.10.0")
+          .routing(Routing.ONE_SLOT)
           .arguments(
               arg("numkeys", Type.INTEGER),
               keyArg("key").multiple(),
@@ -141,6 +144,7 @@ final class SetCountCommands {
 
   static final CommandSpec SUNIONCARD =
       counting("sunioncard", "8.10.0")
+          .routing(Routing.ONE_SLOT)
           .arguments(
               arg("numkeys", Type.INTEGER),
               keyArg("key").multiple(),

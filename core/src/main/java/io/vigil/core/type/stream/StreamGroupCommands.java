@@ -18,6 +18,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** XGROUP: groups of a stream and their consumers. */
@@ -295,6 +296,7 @@ final class StreamGroupCommands {
 
   static final CommandSpec XGROUP =
       command("xgroup")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.STREAM)
           .since("5.0.0")
           .arity(-2)

@@ -15,6 +15,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -331,6 +332,7 @@ final class StreamInfoCommands {
 
   static final CommandSpec XINFO =
       command("xinfo")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.STREAM)
           .since("5.0.0")
           .arity(-2)

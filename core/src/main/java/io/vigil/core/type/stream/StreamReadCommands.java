@@ -19,6 +19,7 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -69,6 +70,7 @@ final class StreamReadCommands {
 
   static final CommandSpec XREAD =
       command("xread")
+          .routing(Routing.blocking(new Routing.Timeout(StreamReadCommands::blockOption, true)))
           .group(CommandGroup.STREAM)
           .since("5.0.0")
           .arity(-4)
@@ -103,6 +105,7 @@ final class StreamReadCommands {
 
   static final CommandSpec XREADGROUP =
       command("xreadgroup")
+          .routing(Routing.blocking(new Routing.Timeout(StreamReadCommands::blockOption, true)))
           .group(CommandGroup.STREAM)
           .since("5.0.0")
           .arity(-7)
@@ -615,5 +618,17 @@ final class StreamReadCommands {
       id = id.isMax() ? null : consumer.pendingFrom(id.next());
     }
     call.reply().setArray(answer, told);
+  }
+
+  /** Where the value of BLOCK is, or -1. */
+  private static int blockOption(Arguments arguments) {
+    int at = 1;
+    while (at + 1 < arguments.count() && !arguments.is(at, "STREAMS")) {
+      if (arguments.is(at, "BLOCK")) {
+        return at + 1;
+      }
+      at += arguments.is(at, "GROUP") ? 3 : arguments.is(at, "NOACK") ? 1 : 2;
+    }
+    return -1;
   }
 }

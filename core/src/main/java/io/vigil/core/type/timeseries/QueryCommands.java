@@ -11,6 +11,7 @@ import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -76,6 +77,7 @@ final class QueryCommands {
 
   static final CommandSpec QUERYINDEX =
       SeriesSyntax.reading("ts.queryindex", "1.0.0", -2)
+          .routing(Routing.QUERY)
           .arguments(SeriesSyntax.string("filter").multiple())
           .summary("Returns the keys of the time series that match label filters.")
           .complexity(
@@ -94,6 +96,7 @@ final class QueryCommands {
 
   static final CommandSpec MGET =
       SeriesSyntax.reading("ts.mget", "1.0.0", -3)
+          .routing(Routing.QUERY)
           .arguments(SeriesSyntax.withFilters(SeriesSyntax.latest()))
           .summary("Returns the last sample of each time series that matches label filters.")
           .complexity(
@@ -130,6 +133,7 @@ final class QueryCommands {
             SeriesSyntax.string("label").token("GROUPBY"),
             SeriesSyntax.string("reducer").token("REDUCE"));
     return SeriesSyntax.reading(name, since, -4)
+        .routing(Routing.QUERY)
         .arguments(
             SeriesSyntax.join(
                 SeriesSyntax.withFilters(SeriesSyntax.withRange()), grouping.optional()))

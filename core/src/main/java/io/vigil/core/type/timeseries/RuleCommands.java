@@ -13,6 +13,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** TS.CREATERULE and TS.DELETERULE. */
@@ -25,6 +26,7 @@ final class RuleCommands {
 
   static final CommandSpec CREATERULE =
       SeriesSyntax.writing("ts.createrule", "1.0.0", -5)
+          .routing(Routing.ONE_SLOT)
           .flags(CommandFlag.FAST)
           .keys(
               key(1).ro().notes("Source time series key"),
@@ -78,6 +80,7 @@ final class RuleCommands {
 
   static final CommandSpec DELETERULE =
       SeriesSyntax.writing("ts.deleterule", "1.0.0", 3)
+          .routing(Routing.ONE_SLOT)
           .categories(AclCategory.FAST)
           .keys(key(1).ro(), key(2).rw())
           .actualKeys(RuleCommands::findKeys)

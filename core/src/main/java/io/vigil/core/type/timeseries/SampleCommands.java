@@ -15,6 +15,7 @@ import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.Arrays;
 import java.util.List;
 
@@ -115,6 +116,7 @@ final class SampleCommands {
 
   static final CommandSpec MADD =
       SeriesSyntax.writing("ts.madd", "1.0.0", -4)
+          .routing(Routing.ONE_SLOT)
           .flags(CommandFlag.DENYOOM)
           .keys(key(1).range(-1, 3, 0).rw().insert())
           .arguments(

@@ -22,6 +22,7 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.zset.Geohash.Point;
 import java.util.List;
 
@@ -270,6 +271,7 @@ final class GeoCommands {
 
   static final CommandSpec GEOSEARCHSTORE =
       command("geosearchstore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.GEO)
           .since("6.2.0")
           .arity(-8)
@@ -293,6 +295,7 @@ final class GeoCommands {
 
   static final CommandSpec GEORADIUS =
       command("georadius")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.GEO)
           .since("3.2.0")
           .arity(-6)
@@ -352,6 +355,7 @@ final class GeoCommands {
 
   static final CommandSpec GEORADIUSBYMEMBER =
       command("georadiusbymember")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.GEO)
           .since("3.2.0")
           .arity(-5)

@@ -15,6 +15,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.CollectionBuilder;
 import io.vigil.core.type.zset.Algebra.Operation;
 import java.util.List;
@@ -45,6 +46,7 @@ final class ZsetAlgebraCommands {
 
   static final CommandSpec ZUNION =
       command("zunion")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("6.2.0")
           .arity(-3)
@@ -64,6 +66,7 @@ final class ZsetAlgebraCommands {
 
   static final CommandSpec ZINTER =
       command("zinter")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("6.2.0")
           .arity(-3)
@@ -84,6 +87,7 @@ final class ZsetAlgebraCommands {
 
   static final CommandSpec ZDIFF =
       command("zdiff")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("6.2.0")
           .arity(-3)
@@ -113,6 +117,7 @@ final class ZsetAlgebraCommands {
 
   static final CommandSpec ZUNIONSTORE =
       command("zunionstore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("2.0.0")
           .arity(-4)
@@ -133,6 +138,7 @@ final class ZsetAlgebraCommands {
 
   static final CommandSpec ZINTERSTORE =
       command("zinterstore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("2.0.0")
           .arity(-4)
@@ -154,6 +160,7 @@ final class ZsetAlgebraCommands {
 
   static final CommandSpec ZDIFFSTORE =
       command("zdiffstore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("6.2.0")
           .arity(-4)
@@ -180,6 +187,7 @@ final class ZsetAlgebraCommands {
 
   static final CommandSpec ZINTERCARD =
       command("zintercard")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("7.0.0")
           .arity(-3)

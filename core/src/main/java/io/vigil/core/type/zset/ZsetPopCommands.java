@@ -16,6 +16,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** Commands that take members off the ends of sorted sets. */
@@ -103,6 +104,7 @@ final class ZsetPopCommands {
 
   static final CommandSpec ZMPOP =
       command("zmpop")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("7.0.0")
           .arity(-4)
@@ -138,6 +140,7 @@ final class ZsetPopCommands {
 
   static final CommandSpec BZMPOP =
       command("bzmpop")
+          .routing(Routing.blocking(1))
           .group(CommandGroup.SORTED_SET)
           .since("7.0.0")
           .arity(-5)
@@ -165,6 +168,7 @@ final class ZsetPopCommands {
 
   static final CommandSpec BZPOPMIN =
       command("bzpopmin")
+          .routing(Routing.blocking(-1))
           .group(CommandGroup.SORTED_SET)
           .since("5.0.0")
           .arity(-3)
@@ -179,6 +183,7 @@ final class ZsetPopCommands {
 
   static final CommandSpec BZPOPMAX =
       command("bzpopmax")
+          .routing(Routing.blocking(-1))
           .group(CommandGroup.SORTED_SET)
           .since("5.0.0")
           .arity(-3)

@@ -14,6 +14,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.type.zset.RangeQuery.By;
 import io.vigil.core.type.zset.RangeQuery.Ranks;
 import java.util.List;
@@ -189,6 +190,7 @@ final class ZsetRangeCommands {
 
   static final CommandSpec ZRANGESTORE =
       command("zrangestore")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.SORTED_SET)
           .since("6.2.0")
           .arity(-5)

@@ -20,6 +20,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** Single bits of strings, counted from the most significant bit of the first byte. */
@@ -233,6 +234,7 @@ public final class BitCommands {
 
   static final CommandSpec BITOP =
       command("bitop")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.BITMAP)
           .since("2.6.0")
           .arity(-4)

@@ -12,6 +12,9 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.DatabaseFinder;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /** The commands on whole databases. */
@@ -25,6 +28,7 @@ public final class DatabaseCommands {
 
   static final CommandSpec FLUSHDB =
       command("flushdb")
+          .routing(Routing.of(Kind.FLUSHDB))
           .group(CommandGroup.SERVER)
           .since("1.0.0")
           .arity(-1)
@@ -55,6 +59,7 @@ public final class DatabaseCommands {
 
   static final CommandSpec FLUSHALL =
       command("flushall")
+          .routing(Routing.of(Kind.FLUSHALL))
           .group(CommandGroup.SERVER)
           .since("1.0.0")
           .arity(-1)
@@ -95,6 +100,7 @@ public final class DatabaseCommands {
 
   static final CommandSpec DBSIZE =
       command("dbsize")
+          .routing(Routing.of(Kind.DBSIZE))
           .group(CommandGroup.SERVER)
           .since("1.0.0")
           .arity(1)
@@ -109,6 +115,7 @@ public final class DatabaseCommands {
 
   static final CommandSpec SWAPDB =
       command("swapdb")
+          .routing(Routing.FIRST_GROUP.between(DatabaseFinder.at(1), DatabaseFinder.at(2)))
           .group(CommandGroup.SERVER)
           .since("4.0.0")
           .arity(3)

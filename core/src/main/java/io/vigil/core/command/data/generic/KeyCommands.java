@@ -17,6 +17,9 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.DatabaseFinder;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /** The commands on keys of any type: is it there, delete, rename, copy, move. */
@@ -33,6 +36,7 @@ public final class KeyCommands {
 
   static final CommandSpec DEL =
       command("del")
+          .routing(Routing.of(Kind.COUNTING))
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(-2)
@@ -47,6 +51,7 @@ public final class KeyCommands {
 
   static final CommandSpec UNLINK =
       command("unlink")
+          .routing(Routing.of(Kind.COUNTING))
           .group(CommandGroup.GENERIC)
           .since("4.0.0")
           .arity(-2)
@@ -74,6 +79,7 @@ public final class KeyCommands {
 
   static final CommandSpec EXISTS =
       command("exists")
+          .routing(Routing.of(Kind.COUNTING))
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(-2)
@@ -97,6 +103,7 @@ public final class KeyCommands {
 
   static final CommandSpec TOUCH =
       command("touch")
+          .routing(Routing.of(Kind.COUNTING))
           .group(CommandGroup.GENERIC)
           .since("3.2.1")
           .arity(-2)
@@ -140,6 +147,7 @@ public final class KeyCommands {
 
   static final CommandSpec RENAME =
       command("rename")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(3)
@@ -157,6 +165,7 @@ public final class KeyCommands {
 
   static final CommandSpec RENAMENX =
       command("renamenx")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(3)
@@ -207,6 +216,7 @@ public final class KeyCommands {
 
   static final CommandSpec COPY =
       command("copy")
+          .routing(Routing.ONE_SLOT.between(DatabaseFinder.SELECTED, KeyCommands::copyTarget))
           .group(CommandGroup.GENERIC)
           .since("6.2.0")
           .arity(-3)
@@ -266,6 +276,7 @@ public final class KeyCommands {
 
   static final CommandSpec MOVE =
       command("move")
+          .routing(Routing.ONE_SLOT.between(DatabaseFinder.SELECTED, DatabaseFinder.at(2)))
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(3)
@@ -302,6 +313,7 @@ public final class KeyCommands {
 
   static final CommandSpec RANDOMKEY =
       command("randomkey")
+          .routing(Routing.of(Kind.RANDOMKEY))
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(1)
@@ -319,5 +331,13 @@ public final class KeyCommands {
     } else {
       call.reply().bulk(key);
     }
+  }
+
+  private static long copyTarget(Arguments arguments, long selected) {
+    long target = selected;
+    for (int i = 3; i + 1 < arguments.count(); i++) {
+      target = arguments.is(i, "DB") ? DatabaseFinder.at(i + 1).find(arguments, target) : target;
+    }
+    return target;
   }
 }

@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -183,6 +184,7 @@ public final class MemoryCommands {
 
   private CommandSpec memory() {
     return command("memory")
+        .routing(Routing.THIS_NODE)
         .group(CommandGroup.SERVER)
         .since("4.0.0")
         .arity(-2)

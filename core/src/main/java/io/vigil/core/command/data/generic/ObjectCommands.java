@@ -12,6 +12,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /** OBJECT: what lies behind a value. */
@@ -163,6 +164,7 @@ public final class ObjectCommands {
 
   static final CommandSpec OBJECT =
       command("object")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.GENERIC)
           .since("2.2.3")
           .arity(-2)

@@ -17,6 +17,8 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +37,7 @@ public final class ScanCommands {
 
   static final CommandSpec KEYS =
       command("keys")
+          .routing(Routing.of(Kind.KEYS))
           .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(2)
@@ -86,6 +89,7 @@ public final class ScanCommands {
 
   static final CommandSpec SCAN =
       command("scan")
+          .routing(Routing.of(Kind.SCAN))
           .group(CommandGroup.GENERIC)
           .since("2.8.0")
           .arity(-2)

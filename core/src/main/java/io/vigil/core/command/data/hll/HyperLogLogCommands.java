@@ -16,6 +16,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.structure.HyperLogLog;
 import java.util.List;
 import java.util.Locale;
@@ -102,6 +103,7 @@ public final class HyperLogLogCommands {
 
   static final CommandSpec PFCOUNT =
       command("pfcount")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.HYPERLOGLOG)
           .since("2.8.9")
           .arity(-2)
@@ -169,6 +171,7 @@ public final class HyperLogLogCommands {
 
   static final CommandSpec PFMERGE =
       command("pfmerge")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.HYPERLOGLOG)
           .since("2.8.9")
           .arity(-2)
@@ -267,6 +270,7 @@ public final class HyperLogLogCommands {
 
   static final CommandSpec PFSELFTEST =
       command("pfselftest")
+          .routing(Routing.FIRST_GROUP)
           .group(CommandGroup.HYPERLOGLOG)
           .since("2.8.9")
           .arity(1)

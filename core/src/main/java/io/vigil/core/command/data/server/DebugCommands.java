@@ -16,6 +16,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -154,6 +155,7 @@ public final class DebugCommands {
 
   private CommandSpec declaration() {
     return command("debug")
+        .routing(Routing.THIS_NODE_ONCE)
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(-2)

@@ -9,6 +9,8 @@ import static io.vigil.core.spec.CommandSpec.command;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /**
@@ -33,6 +35,7 @@ public final class LolwutCommand {
 
   private static final CommandSpec LOLWUT =
       command("lolwut")
+          .routing(Routing.of(Kind.NODE))
           .group(CommandGroup.SERVER)
           .since("5.0.0")
           .arity(-1)

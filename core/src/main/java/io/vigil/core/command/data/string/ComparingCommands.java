@@ -21,6 +21,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.List;
 
 /**
@@ -145,6 +146,7 @@ public final class ComparingCommands {
 
   static final CommandSpec MSETEX =
       command("msetex")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.STRING)
           .since("8.4.0")
           .arity(-4)

@@ -13,6 +13,7 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +32,7 @@ public final class LcsCommand {
 
   static final CommandSpec LCS =
       command("lcs")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.STRING)
           .since("7.0.0")
           .arity(-3)

@@ -24,6 +24,8 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
+import io.vigil.core.spec.Routing;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
 
 /** The commands that read and set whole strings. */
@@ -366,6 +368,7 @@ public final class StringCommands {
 
   static final CommandSpec MGET =
       command("mget")
+          .routing(Routing.of(Kind.MGET))
           .group(CommandGroup.STRING)
           .since("1.0.0")
           .arity(-2)
@@ -393,6 +396,7 @@ public final class StringCommands {
 
   static final CommandSpec MSET =
       command("mset")
+          .routing(Routing.of(Kind.MSET))
           .group(CommandGroup.STRING)
           .since("1.0.1")
           .arity(-3)
@@ -413,6 +417,7 @@ public final class StringCommands {
 
   static final CommandSpec MSETNX =
       command("msetnx")
+          .routing(Routing.ONE_SLOT)
           .group(CommandGroup.STRING)
           .since("1.0.1")
           .arity(-3)
