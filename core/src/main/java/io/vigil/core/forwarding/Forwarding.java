@@ -25,6 +25,7 @@ import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NodeReport;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
@@ -81,7 +82,7 @@ public final class Forwarding
   final RollCall rollCall = new RollCall(this);
   private final ConfigRegistry config;
   private final OwnClients own;
-  private final Watchers watchers;
+  final Watchers watchers;
   private final Settings settings;
   private final LoadedScripts scripts;
 
@@ -280,11 +281,12 @@ public final class Forwarding
    * Closes a client whose command is suspended or blocked, after the replies to all earlier ones.
    * That command stays unanswered, so after a failover meanwhile the next primary decides on it.
    */
-  public static void closeBeforeCommand(Session session, String reason) {
+  public static void closeBeforeCommand(Session session, NotRun reason) {
     if (session.attachment() instanceof Journal journal && journal.defersClosing(reason)) {
       return;
     }
-    session.closeAfterReply(reason);
+    reason.declareFor(session);
+    session.closeAfterReply(reason.text);
     if (session.blockedReason() == BlockedReason.KEYS) {
       session.cancelWait();
       session.input().suspend(null, false); // Its input must not count as done.
@@ -553,6 +555,12 @@ public final class Forwarding
 
   long epoch() {
     return replication.consensus().view().epoch();
+  }
+
+  /** The public name of this node's group; empty until it has a view. */
+  String groupHash() {
+    String id = replication.consensus().view().group();
+    return id == null || id.isEmpty() ? "" : Greeting.idOf(id);
   }
 
   long lossEpoch() {

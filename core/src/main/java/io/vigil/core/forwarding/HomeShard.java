@@ -1,13 +1,15 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.relay.ConnectionState;
-import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
+import io.vigil.core.relay.Welcome;
 import io.vigil.core.router.KnownShard;
 import io.vigil.core.router.Router;
+import io.vigil.core.router.ShardMap;
 import io.vigil.core.session.Session;
 
 /** A node's own group, as its router sees it. */
@@ -24,20 +26,43 @@ public record HomeShard(Forwarding node) implements Router.Home {
 
   @Override
   public boolean is(KnownShard shard) {
-    if (node.group.isLoading()) {
-      return node.group.members().stream().anyMatch(each -> shard.nodes().contains(each.address()));
-    }
-    return (isKnown() && Greeting.idOf(groupId()).equals(shard.reportedId()))
-        || (node.group.self() != null && shard.nodes().contains(node.group.self()));
+    String own = groupHash();
+    return (!own.isEmpty() && own.equals(shard.reportedId()))
+        || (node.group.self() != null && shard.nodes().contains(node.group.self()))
+        || (!hasView()
+            && node.group.members().stream().anyMatch(each -> isAt(shard, each.address())));
+  }
+
+  private static boolean isAt(KnownShard shard, Address address) {
+    return address != null && (shard.nodes().contains(address) || address.equals(shard.primary()));
+  }
+
+  /**
+   * Without a map, the first group is known only by {@code vigil-shards}, which may use aliases.
+   */
+  @Override
+  public boolean isCertainlyNot(KnownShard shard) {
+    boolean hasAddresses =
+        !shard.id().isEmpty() && (node.group.isLoading() || node.group.self() != null);
+    return (hasAddresses || !groupHash().isEmpty()) && !is(shard);
   }
 
   @Override
-  public boolean isKnown() {
-    return node.group.isLoading() || (groupId() != null && !groupId().isEmpty());
+  public ShardMap primaryMap() {
+    Welcome welcome = node.relay.welcome();
+    return hasView() || welcome == null || welcome.shardMap().isEmpty()
+        ? null
+        : ShardMap.parse(welcome.shardMap());
   }
 
-  private String groupId() {
-    return node.replication.consensus().view().group();
+  /** False while this node loads its files, or is empty. */
+  private boolean hasView() {
+    return !node.group.isLoading() && !node.groupHash().isEmpty();
+  }
+
+  private String groupHash() {
+    Welcome welcome = node.relay.welcome();
+    return hasView() ? node.groupHash() : welcome == null ? "" : welcome.group();
   }
 
   @Override

@@ -8,7 +8,9 @@ import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
+import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
@@ -50,6 +52,10 @@ final class Journal implements Attachment {
   private String frozenId;
 
   private long frozenOffset;
+
+  /** It was frozen in a command that replies later, and that must not run again. */
+  private boolean deferred;
+
   private Replay replay;
 
   /** Input up to here only opens a transaction again, and is no progress. */
@@ -79,7 +85,7 @@ final class Journal implements Attachment {
   private long gapEnd;
 
   /** Why the client is closed before its waiting command, once all replies have been released. */
-  private String closeReason;
+  private NotRun closeReason;
 
   /** {@code replay} is null unless the connection has been resumed. */
   Journal(OwnClients owner, Session session, Replay replay, Attempts attempts) {
@@ -99,6 +105,11 @@ final class Journal implements Attachment {
   @Override
   public boolean isBusy() {
     return frozenEpoch != 0;
+  }
+
+  @Override
+  public boolean isExemptFromTimeout() {
+    return isBusy();
   }
 
   void run(Arguments sent) {
@@ -281,7 +292,7 @@ final class Journal implements Attachment {
     settleIfFinished();
     trim(committed);
     if (closeReason != null) {
-      String reason = closeReason;
+      NotRun reason = closeReason;
       closeReason = null;
       if (session.isBlocked()) {
         Forwarding.closeBeforeCommand(session, reason);
@@ -292,7 +303,7 @@ final class Journal implements Attachment {
   }
 
   /** True if an earlier command is still in doubt; a later sweep then closes the client. */
-  boolean defersClosing(String reason) {
+  boolean defersClosing(NotRun reason) {
     if (frozenEpoch == 0 && answered.isEmpty() && !session.connection().written().isHeld()) {
       return false;
     }
@@ -327,7 +338,11 @@ final class Journal implements Attachment {
       return "its connection has state that cannot be moved";
     }
     settleIfFinished();
-    boolean waits = reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
+    deferred = reason == BlockedReason.WORK && Route.toPrimary(session.lastCommand()) != Route.READ;
+    boolean waits =
+        reason == BlockedReason.KEYS
+            || reason == BlockedReason.WAIT
+            || (reason == BlockedReason.WORK && !deferred && openFrom >= 0);
     if (openFrom >= 0 && !waits) {
       dropOpen(); // It is still in the session's own input, or concerns only this node.
     }
@@ -383,8 +398,10 @@ final class Journal implements Attachment {
       kept = Math.max(kept, answered.output(0));
       pass();
     }
-    output.releaseUpTo(kept);
-    if (gapEnd > input.start()) {
+    // That command's reply may have been written since, behind all others.
+    boolean cutsDeferred = deferred && !(answered.isEmpty() && messages.isEmpty());
+    output.releaseUpTo(deferred && !cutsDeferred ? output.writtenBytes() : kept);
+    if (gapEnd > input.start() || cutsDeferred) {
       return null;
     }
     dropMessagesBefore(kept);

@@ -166,7 +166,7 @@ final class OwnClients {
     session.flush();
     if (from == null || !readAgain(session, journal.input(), from.done())) {
       session.attach(null);
-      node.relay.close(session, "its command was too large to keep");
+      node.relay.close(session, "its commands cannot be read again");
     } else {
       node.restorer.strip(session);
       node.relay.takeOver(

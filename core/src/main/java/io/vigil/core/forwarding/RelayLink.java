@@ -1,6 +1,7 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
@@ -12,9 +13,9 @@ import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Framing;
 import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Welcome;
-import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.ClientInput;
 import io.vigil.core.session.ClientType;
@@ -129,7 +130,11 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     long nowMs = node.nowMs();
     lease.renew(in.numberOr(0), in.numberOr(0));
     boolean held = holdsLease(nowMs);
-    begin().number(node.table.generation()).number(nowMs - openedMs).number(held ? 0 : 1);
+    begin()
+        .number(node.table.generation())
+        .number(nowMs - openedMs)
+        .number(held ? 0 : 1)
+        .number(node.sessions.settings().timeoutSeconds.get());
     send(Frame.PONG, 0);
     if (held) {
       awaitingLease.forEach(channel -> channel.leaseRenewed(nowMs - openedMs));
@@ -314,7 +319,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
               table.epochEnds(),
               Frame.REVISION,
               node.nowMs() - openedMs,
-              node.lossEpoch())
+              node.lossEpoch(),
+              node.groupHash(),
+              trusted ? node.watchers.shardMap() : "")
           .encode(begin());
       send(Frame.WELCOME, 0);
       checkLease();
@@ -350,10 +357,12 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     awaitingLease.remove(channel);
     if (reason == null) {
       forget(channel.number);
+    } else if (channel.hasMoved()) {
+      // It stays logged in: if this frame is lost, the channel is resumed.
+      sendClosed(channel.number, NotRun.MOVED.text);
     } else {
-      if (!reason.equals(LocalSlots.MOVED)) { // If this frame is lost, the channel is resumed.
-        node.relayed.logOut(relayId, channel.number);
-      }
+      Invariant.check(!reason.equals(NotRun.MOVED.text), "a reason would be read as a promise");
+      node.relayed.logOut(relayId, channel.number);
       sendClosed(channel.number, reason);
     }
   }

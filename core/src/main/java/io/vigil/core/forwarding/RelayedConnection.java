@@ -9,7 +9,9 @@ import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Fields;
 import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Frame;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
@@ -20,7 +22,7 @@ import io.vigil.core.spec.Identity;
  * The primary's end of a relay's channel: the connection of an ordinary session. Its output leaves
  * with checkpoints, which say how much input it answers and what state that has left.
  */
-final class RelayedConnection implements Connection, Attachment {
+final class RelayedConnection implements Connection, Attachment, NotRun.Receiver {
   /** More output than this since the relay's last acknowledgement is not recorded. */
   static final int MAX_RECORDED_BYTES = 1 << 20;
 
@@ -82,6 +84,7 @@ final class RelayedConnection implements Connection, Attachment {
   private boolean closesAfterFlush;
   private boolean active;
   private String closeReason;
+  private NotRun promise;
 
   RelayedConnection(
       Forwarding node, RelayLink link, long number, Opening opening, Resumption from) {
@@ -180,7 +183,10 @@ final class RelayedConnection implements Connection, Attachment {
       noteState(inputAt.commandStart()); // EXEC may change it, and then go on in a later iteration.
     }
     boolean silent = session.reply().output() != output;
-    if (node.relayed.prepare(this, command, link.isTrusted())) {
+    if (Relay.isSpool(session, command)) {
+      showsSecret(); // It may carry any reply.
+      session.reply().bulk(command.array(1), command.offset(1), command.length(1));
+    } else if (node.relayed.prepare(this, command, link.isTrusted())) {
       if (replay == null) {
         Replay.runOrRefuse(node.core, session, command);
       } else {
@@ -444,6 +450,21 @@ final class RelayedConnection implements Connection, Attachment {
   void relayHasClosed() {
     relayHasClosed = true;
     flush();
+  }
+
+  @Override
+  public void notRun(NotRun value) {
+    promise = value;
+  }
+
+  /** True if it ends before a command for another shard, and all earlier replies have been sent. */
+  boolean hasMoved() {
+    return promise == NotRun.MOVED && closesAfterFlush;
+  }
+
+  @Override
+  public boolean isExemptFromTimeout() {
+    return link.revision >= Frame.TIMEOUT_REVISION;
   }
 
   private void end() {

@@ -3,7 +3,6 @@ package io.vigil.core.forwarding;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.config.Settings;
 import io.vigil.core.group.Member;
-import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NodeReport;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.Session;
@@ -60,6 +59,10 @@ final class Watchers {
     }
   }
 
+  String shardMap() {
+    return sharding == null ? "" : sharding.map();
+  }
+
   private long ledEpoch() {
     return node.leads() ? node.epoch() : 0;
   }
@@ -78,10 +81,10 @@ final class Watchers {
         return;
       }
       boolean open = settings.vigilGroupOpenDiscovery.get() || !session.needsAuthentication();
-      String group = node.replication.consensus().view().group();
+
       NodeReport report =
           new NodeReport(
-              group == null || group.isEmpty() ? "" : Greeting.idOf(group),
+              node.groupHash(),
               ledEpoch(),
               open ? node.group.members().stream().map(Member::address).toList() : List.of(),
               false,
@@ -102,9 +105,9 @@ final class Watchers {
       return 0;
     }
 
-    /** Exempts it from {@code timeout}, which does not see diverted input. */
+    /** {@code timeout} does not see diverted input. */
     @Override
-    public boolean isForwarded() {
+    public boolean isExemptFromTimeout() {
       return true;
     }
 

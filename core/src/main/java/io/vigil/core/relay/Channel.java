@@ -30,23 +30,18 @@ public final class Channel implements Attachment {
 
   private static final long NO_DEADLINE = Long.MAX_VALUE;
 
-  /** Of the free memory, what a client that does not read may take for output, and for input. */
-  private static final int UNREAD_SHARE = 8;
-
   private static final long NOT_WAITING = Long.MIN_VALUE;
   private static final int OWN_BYTES = 380;
-  private static final int PRESSURE_WINDOW_BYTES = 8 * 1024;
+
   private static final int ACKNOWLEDGED_BYTES = 4 * 1024;
 
   /** More of one reply is passed on as it comes, and then cannot survive a failover. */
   private static final int MAX_INCOMPLETE_BYTES = 16 << 20;
 
-  /** As for a client that {@code Backpressure} throttles. */
-  private static final long STALL_MS = 10_000;
-
   final Session session;
   private final Relay relay;
   private final Attempts attempts;
+  private final FlowControl flow;
   private final ByteQueue input = new ByteQueue();
 
   /** Output since the last checkpoint, less what had to be passed on. */
@@ -97,8 +92,6 @@ public final class Channel implements Attachment {
   private Hold hold = Hold.NONE;
   private boolean finishing;
   private boolean active;
-  private long stalledSinceMs;
-  private long stalledAtBytes;
 
   /** What the client's next command waits for. */
   enum Hold {
@@ -112,6 +105,7 @@ public final class Channel implements Attachment {
     this.attempts = attempts;
     this.session = session;
     this.state = state;
+    this.flow = new FlowControl(relay, session, Frame.INPUT_WINDOW_BYTES);
   }
 
   /** Continues a connection that this process has served itself. */
@@ -181,6 +175,13 @@ public final class Channel implements Attachment {
   }
 
   @Override
+  public boolean isExemptFromTimeout() {
+    return listens()
+        || waitingSinceMs != NOT_WAITING
+        || (isBusy() && session.connection().written().isEmpty());
+  }
+
+  @Override
   public long heapBytes() {
     long resolved = resolvedCommand == null ? 0 : resolvedCommand.length();
     return OWN_BYTES + input.heapBytes() + incomplete.heapBytes() + state.heapBytes() + resolved;
@@ -194,10 +195,8 @@ public final class Channel implements Attachment {
   // ---- commands
 
   boolean isWindowFull() {
-    long unanswered = input.end() - done;
-    return unanswered >= PRESSURE_WINDOW_BYTES
-        && (unanswered >= Frame.INPUT_WINDOW_BYTES || relay.budget().isUnderPressure())
-        && !(isBackedUp() && input.end() - sent < PRESSURE_WINDOW_BYTES);
+    return flow.isWindowFull(input.end() - done)
+        && !(isBackedUp() && input.end() - sent < FlowControl.MIN_WINDOW_BYTES);
   }
 
   /**
@@ -205,13 +204,7 @@ public final class Channel implements Attachment {
    * replies wait, or neither side could go on.
    */
   private boolean isBackedUp() {
-    return link != null
-        && session.connection().written().pendingBytes()
-            > Math.max(relay.outputWindow(), unreadLimitBytes());
-  }
-
-  private long unreadLimitBytes() {
-    return relay.budget().slackBytes() / UNREAD_SHARE;
+    return link != null && flow.isBackedUp();
   }
 
   void append(Arguments command, RequestParser parser, Route route) {
@@ -226,7 +219,7 @@ public final class Channel implements Attachment {
   /** Suspends the client, and {@code command} if there is one. */
   void hold(Hold reason, Arguments command) {
     hold = reason;
-    stalledSinceMs = relay.nowMs();
+
     // Otherwise reading goes on, so that a blocked client's end is noticed.
     session.input().suspend(command, reason == Hold.WINDOW);
   }
@@ -248,6 +241,14 @@ public final class Channel implements Attachment {
       if (!state.has(ConnectionState.SILENT)) {
         session.reply().error(error);
       }
+    }
+  }
+
+  /** Its shard is gone. Returns its commands to the router, unless a primary may have any. */
+  public void withdraw() {
+    if (everSent == 0) {
+      NotRun.MOVED.declareFor(session);
+      relay.close(this, "its shard has left");
     }
   }
 
@@ -352,10 +353,12 @@ public final class Channel implements Attachment {
     if (granted) {
       sendInput(0);
     }
-    if (sent - input.start() > PRESSURE_WINDOW_BYTES
-        && input.size() > Math.max(unreadLimitBytes(), 2 * Frame.INPUT_WINDOW_BYTES)
+    if (sent - input.start() > FlowControl.MIN_WINDOW_BYTES
+        && !flow.mayKeep(input.size())
         && isBackedUp()) {
       input.dropTo(sent);
+    } else if (sent >= done && !flow.mayKeepTransaction(done - input.start())) {
+      input.dropTo(done);
     }
     if (sent < limit) {
       relay.addToBacklog(this);
@@ -388,10 +391,8 @@ public final class Channel implements Attachment {
    */
   private boolean grantOutput() {
     int window = relay.outputWindow();
-    boolean wanted =
-        session.connection().written().pendingBytes() <= window
-            || (hold == Hold.WINDOW && !isBackedUp());
-    boolean urgent = wanted && outputLimit - incomplete.end() < window / 2;
+    boolean urgent =
+        outputLimit - incomplete.end() < window / 2 && flow.wantsOutput(hold == Hold.WINDOW);
     if (urgent) {
       outputLimit = incomplete.end() + window;
     }
@@ -439,11 +440,11 @@ public final class Channel implements Attachment {
   }
 
   /** Frees the buffers of an idle client, and closes one that neither reads nor can go on. */
-  void tick(long nowMs) {
+  void tick() {
     if (link != null && acknowledged < received) {
       sendInput(0);
     }
-    if (link != null && ranLocally) {
+    if (link != null && (ranLocally || needsKeepAlive())) {
       ranLocally = false;
       link.begin().number(number);
       link.send(Frame.ACTIVE);
@@ -454,17 +455,17 @@ public final class Channel implements Attachment {
       relay.sessions.noteMemory(session);
     }
     active = false;
-    OutputBuffer output = session.connection().written();
-    if (hold != Hold.WINDOW || output.isEmpty() || output.consumedBytes() != stalledAtBytes) {
-      stalledAtBytes = output.consumedBytes();
-      stalledSinceMs = nowMs;
-    } else if (nowMs - stalledSinceMs >= STALL_MS && relay.budget().isUnderPressure()) {
-      relay.sessions.evictClient(session);
-    }
     if (hold == Hold.WINDOW) {
+      flow.evictIfStalled();
       send();
       wake();
     }
+  }
+
+  /** An older primary applies {@code timeout} itself, without seeing what the client does. */
+  private boolean needsKeepAlive() {
+    return link.welcome().revision() < Frame.TIMEOUT_REVISION
+        && (session.client() != null || !session.connection().written().isEmpty());
   }
 
   // ---- from the primary
@@ -481,10 +482,17 @@ public final class Channel implements Attachment {
         ByteString resolved = Wait.decodeResolved(in);
         resolvedCommand = resolved == null ? resolvedCommand : resolved;
       }
-      case CLOSED -> relay.close(this, in.text());
+      case CLOSED -> closed(in.text());
       default -> throw new Malformed("unexpected " + frame);
     }
     send();
+  }
+
+  private void closed(String reason) {
+    if (reason.equals(NotRun.MOVED.text) && incomplete.end() == received) {
+      NotRun.MOVED.declareFor(session);
+    }
+    relay.close(this, reason);
   }
 
   private void output(Fields in) throws Malformed {

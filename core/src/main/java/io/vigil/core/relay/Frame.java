@@ -44,9 +44,12 @@ public enum Frame {
   CREDIT(19),
   /** Channel, resolved command or null. Its first unanswered command waits for keys or replicas. */
   WAITING(20),
-  /** Channel, reason. */
+  /** Channel, reason. One reason is reserved for {@link NotRun#MOVED}. */
   CLOSED(21),
-  /** The generation of the reply table, the link's age, whether the lease has lapsed. */
+  /**
+   * The generation of the reply table, the link's age, whether the lease has lapsed, {@code
+   * timeout}.
+   */
   PONG(22),
   /** Channel, {@link Opening#messagesFrom}, and the rest of a {@link #CHECKPOINT}. */
   SUBSCRIBER_CHECKPOINT(23),
@@ -60,10 +63,16 @@ public enum Frame {
    * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
    * lacks the lease, the roll call and resuming without a gap.
    */
-  public static final long REVISION = 2;
+  public static final long REVISION = 3;
 
   /** From this revision on, a router stands in front of the relay. */
   public static final long SHARDS_REVISION = 2;
+
+  /** From this revision on, the relay applies {@code timeout} to its clients, not the primary. */
+  public static final long TIMEOUT_REVISION = 3;
+
+  /** From this revision on, the primary answers {@link Relay#SPOOL}. */
+  public static final long SPOOL_REVISION = 3;
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

@@ -34,8 +34,8 @@ public final class Relay implements CommandRunner {
    */
   public static final String REFUSED = "vigil refused";
 
-  /** The reason for closing a client whose commands have all been refused, and not applied. */
-  public static final String NO_PRIMARY = "there is no primary";
+  /** A request that the primary answers with its argument, and that runs no command. */
+  public static final String SPOOL = "vigil spool";
 
   public static final String DATA_LOST = "the group has lost data that it may have used";
 
@@ -69,6 +69,7 @@ public final class Relay implements CommandRunner {
   private long generation;
   private long knownLossEpoch;
   private Runnable onLoss = () -> {};
+  private Runnable onWelcome = () -> {};
 
   /** Why the last link to {@link #primary} has failed, or null. */
   private String failure;
@@ -89,6 +90,7 @@ public final class Relay implements CommandRunner {
   private Timer redial;
   private Timer tick;
   private boolean stopped;
+  private boolean isSibling;
 
   /** The process in which a relay runs. */
   public interface Site {
@@ -158,7 +160,9 @@ public final class Relay implements CommandRunner {
 
   /** This process's relay to another shard. */
   public Relay sibling(Site other) {
-    return new Relay(env, sessions, secret, other);
+    Relay sibling = new Relay(env, sessions, secret, other);
+    sibling.isSibling = true;
+    return sibling;
   }
 
   private Relay(Env env, Sessions sessions, String secret, Site site) {
@@ -181,7 +185,7 @@ public final class Relay implements CommandRunner {
   @Override
   public void run(Session session, Arguments command) {
     Channel channel = channelOf(session);
-    Route route = site.route(session, command);
+    Route route = isSpool(session, command) ? Route.READ : site.route(session, command);
     if (prefersLocal(channel, route)) {
       if (channel.isBusy()) {
         channel.hold(Channel.Hold.ANSWERS, command);
@@ -200,6 +204,13 @@ public final class Relay implements CommandRunner {
         channel.hold(Channel.Hold.ANSWERS, null); // The answer decides how the rest is parsed.
       }
     }
+  }
+
+  public static boolean isSpool(Session session, Arguments request) {
+    return request.length(0) == SPOOL.length()
+        && request.count() == 2
+        && request.is(0, "VIGIL SPOOL")
+        && !session.needsAuthentication();
   }
 
   private Channel channelOf(Session session) {
@@ -557,6 +568,11 @@ public final class Relay implements CommandRunner {
     link.begin();
     link.send(Frame.RESUMED);
     channels().forEach(Channel::send);
+    onWelcome.run();
+  }
+
+  public void onWelcome(Runnable listener) {
+    onWelcome = listener;
   }
 
   /** Renews {@link #promisedUntilMs}, from which the primary derives its lease. */
@@ -578,6 +594,13 @@ public final class Relay implements CommandRunner {
 
   void generation(long value) {
     generation = value;
+  }
+
+  /** A proxy has no other source of the group's {@code timeout}. */
+  void idleTimeout(long seconds) {
+    if (!site.isNode() && !isSibling) {
+      sessions.settings().timeoutSeconds.adjust(seconds);
+    }
   }
 
   void linkFailed(String reason) {
@@ -638,7 +661,7 @@ public final class Relay implements CommandRunner {
       } else if (timedOut) {
         giveUp(channel);
       } else {
-        channel.tick(nowMs());
+        channel.tick();
       }
     }
     if (timedOut && nowMs() >= promisedUntilMs) {
@@ -661,7 +684,8 @@ public final class Relay implements CommandRunner {
               ? site.problem()
               : primary + " does not serve" + (failure == null ? "" : ": " + failure);
       channel.refuseAll("MASTERDOWN No primary: " + problem);
-      close(channel, NO_PRIMARY);
+      NotRun.NO_PRIMARY.declareFor(channel.session);
+      close(channel, NotRun.NO_PRIMARY.text);
     }
   }
 

@@ -122,6 +122,7 @@ final class Uplink extends Link implements Framing.Receiver {
         if (in.numberOr(0) != 0) {
           ping(); // Commands wait for the lease.
         }
+        relay.idleTimeout(in.numberOr(0));
       }
       case ROLL_CALL -> relay.roster.report(this, relay.nowMs());
       case KILL -> relay.roster.kill(in.number());

@@ -15,6 +15,8 @@ import java.util.TreeMap;
  * @param revision see {@link Frame#REVISION}
  * @param ageMs of the link, on the primary's clock
  * @param lossEpoch the last that began without some acknowledged writes; 0 if none did
+ * @param group as in {@link NodeReport}; empty from release 0.4.0 and earlier
+ * @param shardMap for a node that has no data yet; empty for a proxy, or if there is none
  */
 public record Welcome(
     long epoch,
@@ -23,12 +25,14 @@ public record Welcome(
     SortedMap<Long, EpochEnd> epochEnds,
     long revision,
     long ageMs,
-    long lossEpoch) {
+    long lossEpoch,
+    String group,
+    String shardMap) {
 
   public void encode(ByteQueue out) {
     out.number(epoch).number(generation).number(hasReplies ? 1 : 0).number(epochEnds.size());
     epochEnds.forEach((ended, end) -> end.encode(out.number(ended)));
-    out.number(revision).number(ageMs).number(lossEpoch);
+    out.number(revision).number(ageMs).number(lossEpoch).text(group).text(shardMap);
   }
 
   static Welcome decode(Fields in) throws Malformed {
@@ -40,6 +44,14 @@ public record Welcome(
       epochEnds.put(in.number(), EpochEnd.decode(in));
     }
     return new Welcome(
-        epoch, generation, hasReplies, epochEnds, in.numberOr(0), in.numberOr(0), in.numberOr(0));
+        epoch,
+        generation,
+        hasReplies,
+        epochEnds,
+        in.numberOr(0),
+        in.numberOr(0),
+        in.numberOr(0),
+        in.textOr(""),
+        in.textOr(""));
   }
 }

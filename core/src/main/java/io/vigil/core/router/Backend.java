@@ -22,7 +22,7 @@ final class Backend implements Relay.Site {
 
   BitSet slots = new BitSet();
   boolean hasLeft;
-  boolean hasDialed;
+
   int lanes;
 
   Backend(Router router, KnownShard shard) {
@@ -64,9 +64,7 @@ final class Backend implements Relay.Site {
   @Override
   public Address primary() {
     // Two relays of one process would close each other's link.
-    Address primary = router.home.isKnown() && !router.home.is(shard) ? shard.primary() : null;
-    hasDialed |= primary != null;
-    return primary;
+    return router.home.isCertainlyNot(shard) ? shard.primary() : null;
   }
 
   @Override

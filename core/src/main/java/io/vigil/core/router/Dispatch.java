@@ -52,6 +52,9 @@ final class Dispatch {
   /** Until then the unsent requests have waited for earlier ones, and not for a shard. */
   private long heldUpMs;
 
+  /** Until then, and unless an owner changes, a request that finds no shard fails at once. */
+  private long failsFastUntilMs = Long.MIN_VALUE;
+
   Dispatch(RoutedClient client) {
     this.client = client;
     this.router = client.router;
@@ -88,6 +91,7 @@ final class Dispatch {
       }
       onlyLane = null;
       alone = false;
+      failsFastUntilMs = version == router.version ? failsFastUntilMs : Long.MIN_VALUE;
       version = router.version;
     }
     boolean isCurrent =
@@ -339,7 +343,12 @@ final class Dispatch {
     }
     // A client that may have gone may have repeated its command elsewhere.
     long limitMs = client.session.input().hasEnded() ? SETTLED_MS : router.timeoutMs();
-    return router.nowMs() - Math.max(request.stalledMs, heldUpMs) >= limitMs;
+    long nowMs = router.nowMs();
+    if (nowMs >= failsFastUntilMs && nowMs - Math.max(request.stalledMs, heldUpMs) < limitMs) {
+      return false;
+    }
+    failsFastUntilMs = nowMs + SETTLED_MS; // The rest of a pipeline has waited just as long.
+    return true;
   }
 
   /** For a request that cannot be sent now: true once it has waited long enough. */

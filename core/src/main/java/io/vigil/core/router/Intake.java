@@ -233,7 +233,7 @@ final class Intake {
 
   private void join(Request request) {
     request.transaction = transaction;
-    transaction.requests.add(request);
+    transaction.add(request);
   }
 
   private void queue(Request request, Arguments words) {

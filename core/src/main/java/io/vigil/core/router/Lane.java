@@ -2,11 +2,13 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
@@ -16,7 +18,7 @@ import java.util.ArrayDeque;
  * A client's in-memory connection to one shard, with an ordinary session at its other end. That
  * session's calls only note what has happened: the router acts on it between commands.
  */
-final class Lane implements Connection {
+final class Lane implements Connection, NotRun.Receiver {
   private static final int OWN_BYTES = 400;
 
   final RoutedClient client;
@@ -54,6 +56,7 @@ final class Lane implements Connection {
   /** Its output may have been cut short. */
   boolean aborted;
 
+  private NotRun promise;
   private ConnectionState lastState;
   private Channel lastChannel;
   private ByteString resolved;
@@ -88,7 +91,7 @@ final class Lane implements Connection {
     await(exchange);
   }
 
-  private void await(Exchange exchange) {
+  void await(Exchange exchange) {
     awaited.add(exchange);
     if (exchange.request() != null) {
       inFlight++;
@@ -98,6 +101,7 @@ final class Lane implements Connection {
 
   /** A request no longer waits for one of its exchanges. */
   void settle() {
+    Invariant.check(inFlight > 0, "a lane settles a command that it was not given");
     inFlight--;
     client.dispatch.inFlight--;
   }
@@ -122,6 +126,10 @@ final class Lane implements Connection {
 
   boolean isBlocked() {
     return awaited.peek() instanceof Request request && request.kind == Kind.BLOCKING;
+  }
+
+  int unsentBytes() {
+    return unsent.size();
   }
 
   boolean canFeed() {
@@ -181,7 +189,17 @@ final class Lane implements Connection {
     return closeReason != null && (aborted || output.isEmpty());
   }
 
+  /** Once it has ended: null if its unanswered commands may have run. */
+  NotRun promise() {
+    return aborted || output.isOverflown() ? null : promise;
+  }
+
   // ---- the session's side
+
+  @Override
+  public void notRun(NotRun value) {
+    promise = value;
+  }
 
   @Override
   public OutputBuffer output() {

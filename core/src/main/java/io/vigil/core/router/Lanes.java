@@ -1,6 +1,7 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.session.Session;
@@ -52,6 +53,10 @@ final class Lanes {
     return state.has(ConnectionState.TRACKING);
   }
 
+  ConnectionState untrackedState() {
+    return without(state, TRACKING);
+  }
+
   /** Null if there is none. */
   Lane find(Backend backend, boolean listens) {
     for (int i = 0; i < all.size(); i++) {
@@ -78,7 +83,7 @@ final class Lanes {
     all.add(lane);
     backend.lanes++;
     // Only command lanes read keys, and each key must be invalidated once.
-    ConnectionState from = listens ? without(state, TRACKING) : state;
+    ConnectionState from = listens ? untrackedState() : state;
     if (backend.isHome()) {
       router.home.open(lane.session, from, password);
     } else {
@@ -88,7 +93,10 @@ final class Lanes {
   }
 
   void close(Lane lane, String reason) {
-    all.remove(lane);
+    if (!all.remove(lane)) {
+      return; // Its client has been evicted meanwhile.
+    }
+    Invariant.check(lane.backend.lanes > 0, "a shard has a lane that it has not counted");
     lane.backend.lanes--;
     if (lane.answered != null && (answered == null || lane.answered.start > answered.start)) {
       answered = lane.answered;
@@ -176,6 +184,18 @@ final class Lanes {
     if (open.isEmpty()) {
       visitor.accept(client.session);
     }
+  }
+
+  /** A request that waits for a lane which is gone would never be answered. */
+  void checkCounts() {
+    int inFlight = 0;
+    for (int i = 0; i < all.size(); i++) {
+      Lane lane = all.get(i);
+      Invariant.check(
+          lane.inFlight <= lane.awaited.size(), "a lane counts a command that it lacks");
+      inFlight += lane.inFlight;
+    }
+    Invariant.check(inFlight == client.dispatch.inFlight, "the lanes' commands do not add up");
   }
 
   long heapBytes() {

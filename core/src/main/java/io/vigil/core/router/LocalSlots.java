@@ -5,8 +5,6 @@ import java.util.BitSet;
 
 /** What this node's shard may serve, by its own ledger. Only a serving primary's answers count. */
 public interface LocalSlots {
-  /** The reason with which a shard closes a lane before a command that it must not run. */
-  String MOVED = "moved";
 
   /** The request {@code PART ranges command...} runs a whole-keyspace command over those slots. */
   String PART = "vigil slots";

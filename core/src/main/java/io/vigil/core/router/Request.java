@@ -34,6 +34,9 @@ final class Request extends Exchange {
   /** CLIENT CACHING has preceded it. */
   boolean chosen;
 
+  /** Some of its reply has been written, so it must never be sent again. */
+  boolean emitted;
+
   boolean done;
 
   /** Its lane has closed, and it may have been applied. */

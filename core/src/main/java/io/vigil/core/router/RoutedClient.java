@@ -2,6 +2,7 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
@@ -9,6 +10,8 @@ import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Drain;
+import io.vigil.core.relay.FlowControl;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Attachment;
@@ -28,11 +31,9 @@ import java.util.List;
 final class RoutedClient implements Attachment {
   private static final int OWN_BYTES = 500;
   private static final int REQUEST_BYTES = 110;
-  private static final int MAX_REQUESTS = 8192;
+
+  /** Larger than a channel's, since it is shared by all lanes. */
   private static final int WINDOW_BYTES = 1 << 20;
-  private static final int PRESSURE_WINDOW_BYTES = 8 * 1024;
-  private static final long STALL_MS = 10_000;
-  private static final String IDLE = "idle";
 
   final Router router;
   final Session session;
@@ -40,6 +41,7 @@ final class RoutedClient implements Attachment {
   final Subscriber subscriber;
   final Dispatch dispatch;
   final Intake intake;
+  final FlowControl flow;
 
   /** The commands of the queue, and of the transactions that it belongs to. */
   private final ByteQueue input = new ByteQueue();
@@ -61,12 +63,17 @@ final class RoutedClient implements Attachment {
 
   private boolean wrote;
   private String endReason;
-  private long sentBytes;
-  private long sentMs;
+
+  /** It can neither write on nor be expected to read, so its replies must go somewhere. */
+  private boolean overflows;
+
+  /** Takes all output while it has any; otherwise null. */
+  private Spool spool;
 
   RoutedClient(Router router, Session session) {
     this.router = router;
     this.session = session;
+    flow = new FlowControl(router.home.relay(), session, WINDOW_BYTES);
     lanes = new Lanes(this);
     subscriber = new Subscriber(this);
     dispatch = new Dispatch(this);
@@ -76,14 +83,15 @@ final class RoutedClient implements Attachment {
   // ---- requests
 
   boolean hasRoom() {
-    if (head == null) {
+    if (head == null || endReason != null) {
       return endReason == null;
     }
-    long bytes = input.end() - head.start;
-    return endReason == null
-        && !dispatch.isStuck()
-        && requests < MAX_REQUESTS
-        && (bytes < PRESSURE_WINDOW_BYTES || (bytes < WINDOW_BYTES && !budget().isUnderPressure()));
+    long bytes = input.end() - head.start + (long) REQUEST_BYTES * requests;
+    return (!dispatch.isStuck() && !flow.isWindowFull(bytes))
+        || (spool == null
+            && flow.isBackedUp()
+            && flow.mayKeep(bytes)
+            && !budget().isUnderPressure());
   }
 
   Request add(Command command, Kind kind, Arguments words) {
@@ -118,7 +126,12 @@ final class RoutedClient implements Attachment {
   }
 
   void sendCopy(Lane lane, Exchange exchange, Request request) {
-    lane.send(exchange, input.array(), input.indexOf(request.start), request.length);
+    sendCopy(lane, exchange, request.start, request.length);
+  }
+
+  void sendCopy(Lane lane, Exchange exchange, long start, int length) {
+    Invariant.check(input.start() <= start, "a command is sent that is no longer kept");
+    lane.send(exchange, input.array(), input.indexOf(start), length);
   }
 
   boolean watches(Lane lane) {
@@ -134,7 +147,12 @@ final class RoutedClient implements Attachment {
     for (int i = 0; i < lanes.all.size(); i++) {
       lanes.all.get(i).feed();
     }
-    if (session.input().hasEnded()) {
+    if (spool != null) {
+      spool.feed();
+    }
+    if (endReason != null) {
+      finish(); // A blocked command must not keep a client open that is missing its pushes.
+    } else if (session.input().hasEnded()) {
       endInput();
     }
     collect();
@@ -166,6 +184,7 @@ final class RoutedClient implements Attachment {
       return;
     }
     int inFlight = dispatch.inFlight;
+    reviewFlow();
     boolean progress = true;
     while (progress && !session.isClosing()) {
       progress = deliver();
@@ -182,7 +201,12 @@ final class RoutedClient implements Attachment {
       wrote = false;
       session.pushed();
     }
-    if (endReason != null && (head == null || head.lost || dispatch.inFlight == 0)) {
+    if (session.isClosing()) {
+      return;
+    }
+    if (endReason == null) {
+      lanes.checkCounts();
+    } else if (spool == null && (head == null || head.lost || dispatch.inFlight == 0)) {
       lanes.closeIf(lane -> true);
       router.home.relay().close(session, endReason);
       return;
@@ -191,11 +215,30 @@ final class RoutedClient implements Attachment {
     for (int i = 0; i < lanes.all.size(); i++) {
       hasWork |= lanes.all.get(i).canFeed();
     }
-    if (hasWork) {
+    if (hasWork || (spool != null && spool.canFeed())) {
       wakeSoon();
     }
     intake.review();
     session.input().closeIfFinished();
+  }
+
+  private void reviewFlow() {
+    if (spool != null && !spool.read()) {
+      router.home.relay().close(session, "the primary that held its unread replies has lost them");
+      session.close("its replies are lost");
+    } else if (spool != null && spool.isEmpty()) {
+      spool.close();
+      spool = null;
+    }
+    overflows =
+        intake.isSuspended()
+            && endReason == null
+            && !session.isClosing()
+            && (spool != null || flow.isBackedUp())
+            && (!hasRoom() || flow.hasBacklog());
+    if (overflows && spool == null && !session.isSubscribed()) {
+      spool = Spool.open(this);
+    }
   }
 
   private boolean read(Lane lane) {
@@ -235,7 +278,7 @@ final class RoutedClient implements Attachment {
 
   /** What is not read stays with the shard, under its limits. */
   private boolean mayRead(Lane lane) {
-    if (isBackedUp()) {
+    if (!takesOutput()) {
       return false;
     }
     Request next = keptBytes < WINDOW_BYTES || lane.awaited.isEmpty() ? null : awaitedBy(lane);
@@ -246,11 +289,13 @@ final class RoutedClient implements Attachment {
     return lane.awaited.element().request();
   }
 
-  private boolean isBackedUp() {
-    long pending = session.connection().written().pendingBytes();
-    return pending > PRESSURE_WINDOW_BYTES
-        && pending > budget().slackBytes() / 2
-        && !session.isSubscribed();
+  private boolean takesOutput() {
+    if (spool != null) {
+      return overflows && spool.hasRoom();
+    }
+    return flow.wantsOutput(intake.isSuspended() || dispatch.isStuck())
+        || (overflows && !budget().isUnderPressure())
+        || session.isSubscribed(); // Its own output limit applies.
   }
 
   private void valueEnded(Lane lane) {
@@ -326,6 +371,8 @@ final class RoutedClient implements Attachment {
   }
 
   private void write(Request request, byte[] bytes, int offset, int length) {
+    Invariant.check(!request.done, "a request is answered twice");
+    request.emitted = true;
     if (request.muted) {
       return;
     }
@@ -371,6 +418,14 @@ final class RoutedClient implements Attachment {
   }
 
   private void emit(byte[] bytes, int offset, int length) {
+    if (spool == null) {
+      writeToSession(bytes, offset, length);
+    } else {
+      append(spool.unsent, bytes, offset, length);
+    }
+  }
+
+  void writeToSession(byte[] bytes, int offset, int length) {
     wrote = true;
     session.pushWriter().output().write(bytes, offset, length);
   }
@@ -411,9 +466,11 @@ final class RoutedClient implements Attachment {
     }
     if (head == null) {
       tail = null;
+      Invariant.check(requests == 0 && keptBytes == 0, "something is kept for no request");
     }
     Transaction open = head == null ? intake.transaction : head.transaction;
-    input.dropTo(open != null ? open.multi().start : head == null ? input.end() : head.start);
+    long answeredEnd = head == null ? input.end() : head.start;
+    input.dropTo(open == null ? answeredEnd : open.keepFrom(answeredEnd));
     if (request.kind == Kind.QUIT) {
       closeAfterReplies("quit");
     }
@@ -423,19 +480,17 @@ final class RoutedClient implements Attachment {
 
   private void ended(Lane lane) {
     String reason = lane.closeReason;
-    boolean moved = !lane.aborted && reason.equals(LocalSlots.MOVED);
-    boolean down = !lane.aborted && reason.equals(Relay.NO_PRIMARY);
+    NotRun promise = lane.promise();
+    boolean moved = promise == NotRun.MOVED;
     boolean ranNothing =
-        moved
-            || down
-            || reason.equals(IDLE)
+        promise != null
             || (router.env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK) && !lane.inputEnded);
     boolean mattered = lane.inFlight > 0 || (lane.backend.isNeeded() && !lane.inputEnded);
     boolean fatal = mattered && (!ranNothing || lane.listens);
-    if (down && lane.hasServed && lanes.tracks()) {
-      fatal |= !invalidateAll(lane);
+    if (!moved && !fatal && lane.hasServed && lanes.tracks()) {
+      fatal = !invalidateAll(lane);
     }
-    if (fatal || (reason.equals(IDLE) && lane == dispatch.lastLane && isIdle())) {
+    if (fatal) {
       closeAfterReplies(reason);
     }
     ByteString resolved = lane.resolvedCommand();
@@ -452,6 +507,9 @@ final class RoutedClient implements Attachment {
       }
       resolved = null;
       if (!fatal) {
+        Invariant.check(
+            !request.emitted && lane.scanner.isBetweenValues(),
+            "a request is resent after its reply has begun");
         dispatch.returned(request, moved);
         if (exchange instanceof Exchange.Part part) {
           part.returned();
@@ -459,13 +517,9 @@ final class RoutedClient implements Attachment {
       }
     }
     lane.awaited.clear();
-    if (moved || reason.equals(IDLE)) {
+    if (moved) {
       lanes.complete();
     }
-  }
-
-  private boolean isIdle() {
-    return head == null && !subscriber.isActive();
   }
 
   /** The shard can no longer invalidate what it has served; false if nor can the router. */
@@ -482,6 +536,7 @@ final class RoutedClient implements Attachment {
   /** Closes it after the replies that can still be given in order. */
   void closeAfterReplies(String reason) {
     endReason = endReason == null ? reason : endReason;
+    wakeSoon();
   }
 
   boolean isEnding() {
@@ -506,10 +561,10 @@ final class RoutedClient implements Attachment {
   /** Call when the directory has changed, and now and then. */
   void review() {
     for (Lane lane : List.copyOf(lanes.all)) {
-      if (lane.backend.hasLeft && lane.inFlight == 0) {
+      if (lane.backend.hasLeft && lane.inFlight == 0 && lane.output().isEmpty()) {
         lanes.close(lane, "its shard has left");
-      } else if (lane.backend.hasLeft && !lane.backend.hasDialed) {
-        lane.session.dismiss(LocalSlots.MOVED);
+      } else if (lane.backend.hasLeft && lane.session.attachment() instanceof Channel channel) {
+        channel.withdraw();
       }
     }
     subscriber.skipAbsentShards();
@@ -518,23 +573,19 @@ final class RoutedClient implements Attachment {
     } else if (endReason == null && intake.isSettled()) {
       lanes.complete();
     }
-    if (head != null || lanes.all.stream().anyMatch(Lane::canFeed)) {
+    if (isBusy() || lanes.all.stream().anyMatch(Lane::canFeed)) {
       wakeSoon();
     }
   }
 
   /** Frees the buffers of an idle client, and closes one that neither reads nor can go on. */
-  void tick(long nowMs) {
+  void tick() {
     if (head == null) {
       input.release();
       lanes.all.forEach(Lane::release);
     }
-    long consumed = session.connection().written().consumedBytes();
-    if (consumed != sentBytes || !isBackedUp() || !intake.isSuspended()) {
-      sentBytes = consumed;
-      sentMs = nowMs;
-    } else if (nowMs - sentMs >= STALL_MS) {
-      router.sessions.evictClient(session);
+    if (intake.isSuspended()) {
+      flow.evictIfStalled();
     }
   }
 
@@ -551,12 +602,21 @@ final class RoutedClient implements Attachment {
 
   @Override
   public long heapBytes() {
-    int queued = intake.transaction == null ? 0 : intake.transaction.requests.size();
+    int queued = intake.transaction == null ? 0 : intake.transaction.keptRequests();
     long queue = input.heapBytes() + (long) REQUEST_BYTES * (requests + queued);
-    return OWN_BYTES + queue + keptBytes + lanes.heapBytes();
+    return OWN_BYTES
+        + queue
+        + keptBytes
+        + lanes.heapBytes()
+        + (spool == null ? 0 : spool.heapBytes());
   }
 
-  /** The shards judge whether it is idle. */
+  @Override
+  public boolean isExemptFromTimeout() {
+    return subscriber.isActive()
+        || (isBusy() && (dispatch.mayBeBlocked() || session.connection().written().isEmpty()));
+  }
+
   @Override
   public boolean isForwarded() {
     return head != null || !lanes.all.isEmpty();
@@ -564,7 +624,16 @@ final class RoutedClient implements Attachment {
 
   @Override
   public boolean isBusy() {
-    return head != null;
+    return head != null || spool != null;
+  }
+
+  @Override
+  public boolean hasBacklog() {
+    if (!flow.hasBacklog()) {
+      return false;
+    }
+    wakeSoon(); // It may be blocked in a write from now on.
+    return true;
   }
 
   @Override
@@ -579,6 +648,9 @@ final class RoutedClient implements Attachment {
 
   @Override
   public void drained() {
+    if (spool != null) {
+      wakeSoon();
+    }
     for (int i = 0; i < lanes.all.size(); i++) {
       if (lanes.all.get(i).output().sendableBytes() > 0) {
         wakeSoon();
@@ -588,6 +660,10 @@ final class RoutedClient implements Attachment {
 
   @Override
   public void left() {
+    if (spool != null) {
+      spool.close();
+      spool = null;
+    }
     subscriber.clear();
     lanes.closeIf(lane -> true);
   }

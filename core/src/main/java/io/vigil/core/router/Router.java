@@ -82,9 +82,14 @@ public final class Router implements CommandRunner {
     /** True if {@link #relay} leads to that shard. */
     boolean is(KnownShard shard);
 
-    /** False as long as {@link #is} may be false wrongly. */
-    default boolean isKnown() {
-      return true;
+    /** Unlike {@code !is(shard)}, false while this process does not know its own shard. */
+    default boolean isCertainlyNot(KnownShard shard) {
+      return !is(shard);
+    }
+
+    /** The map that its primary has sent a node without data; otherwise null. */
+    default ShardMap primaryMap() {
+      return null;
     }
 
     /** True while this process is that shard's primary. */
@@ -138,6 +143,16 @@ public final class Router implements CommandRunner {
     this.homeBackend = new Backend(this);
     this.backends = List.of(homeBackend);
     Arrays.fill(owners, homeBackend);
+    home.relay().onWelcome(() -> env.timers().schedule(0, this::welcomed));
+  }
+
+  /** An empty node learns its shard that way, and with closed discovery also the map. */
+  private void welcomed() {
+    ShardMap map = home.primaryMap();
+    if (map != null) {
+      directory.offer(map);
+      refresh();
+    }
   }
 
   /** A router needs no data. Until {@link #start}, it ticks the directory for its node. */
@@ -419,7 +434,7 @@ public final class Router implements CommandRunner {
     timer = env.timers().schedule(TICK_MS, this::tick);
     forgetScripts(); // Another router's client may have flushed them.
     refresh(); // This node may have learned which group it belongs to.
-    forEachClient(client -> client.tick(nowMs()));
+    forEachClient(RoutedClient::tick);
     leaving.stream().filter(each -> each.lanes == 0).forEach(each -> each.relay.stop());
     leaving.removeIf(each -> each.lanes == 0);
   }

@@ -20,8 +20,15 @@ final class Transaction {
 
   private final RoutedClient client;
 
-  /** MULTI and what has followed it. */
-  final List<Request> requests = new ArrayList<>();
+  /** The commands that a shard has queued. Adjacent ones share an entry. */
+  private final List<Span> queued = new ArrayList<>(1);
+
+  private final List<Request> scripts = new ArrayList<>(0);
+  private Request multi;
+  private Request last;
+
+  /** Only its lane still has its first commands. */
+  private boolean dropped;
 
   /** Null if no key is watched. */
   private final Watch watch;
@@ -41,6 +48,9 @@ final class Transaction {
 
   /** The error of all further commands once it cannot be queued; otherwise null. */
   private String error;
+
+  /** Commands in the client's input. */
+  private record Span(long start, long end, int commands) {}
 
   /** The keys that a client watches, which share a slot. */
   static final class Watch {
@@ -87,8 +97,30 @@ final class Transaction {
     this.database = client.session.database();
   }
 
-  Request multi() {
-    return requests.getFirst();
+  void add(Request request) {
+    multi = multi == null ? request : multi;
+    last = request;
+    if (request.kind == Kind.EVAL) {
+      scripts.add(request);
+    }
+  }
+
+  int keptRequests() {
+    return queued.size() + scripts.size();
+  }
+
+  /** Where the input starts that it needs, once all up to {@code answeredEnd} has been answered. */
+  long keepFrom(long answeredEnd) {
+    dropped |=
+        !client.flow.mayKeepTransaction(answeredEnd - multi.start)
+            && !opening
+            && lane != null
+            && slot != Request.NONE
+            && lane.backend == client.router.ownerOf(slot);
+    if (dropped) {
+      scripts.clear();
+    }
+    return dropped ? answeredEnd : multi.start;
   }
 
   /** Sends one of its requests, or answers it; false if that must wait. */
@@ -99,10 +131,10 @@ final class Transaction {
       return false;
     }
     if (error != null) {
-      client.answer(request, request == multi() ? Replies.OK : replyAfterError(request));
+      client.answer(request, request == multi ? Replies.OK : replyAfterError(request));
       return true;
     }
-    if (slot == Request.NONE && !isBegun && (request == multi() || request.kind == Kind.DISCARD)) {
+    if (slot == Request.NONE && !isBegun && (request == multi || request.kind == Kind.DISCARD)) {
       client.answer(request, Replies.OK); // A shard that refuses MULTI fails all that follows.
       return true;
     }
@@ -114,6 +146,12 @@ final class Transaction {
       return giveUp(request);
     }
     Lane target = client.lanes.to(backend);
+    if (dropped && target != lane) {
+      return abort(request, "TRYAGAIN The transaction was too large to send to another shard");
+    }
+    if (request.kind == Kind.EXEC && changesState && target.inFlight != dispatch.inFlight) {
+      return false; // Its reply closes the other lanes.
+    }
     if (!dispatch.mayUse(target, request) || (target != lane && !begin(target, request))) {
       return false;
     }
@@ -123,7 +161,7 @@ final class Transaction {
 
   /** Unless it has ended, it is queued again with its next request. Nothing may be in flight. */
   void leaveLane() {
-    Request last = requests.getLast();
+
     boolean hasEnded = last.done && (last.kind == Kind.EXEC || last.kind == Kind.DISCARD);
     if (!hasEnded && lane != null && lane.closeReason == null) {
       client.lanes.closeIf(each -> each == lane);
@@ -132,10 +170,14 @@ final class Transaction {
   }
 
   private boolean giveUp(Request request) {
-    if (!client.dispatch.isOverdue(request) || client.dispatch.inFlight > 0) {
+    return client.dispatch.isOverdue(request) && abort(request, Dispatch.unserved(slot));
+  }
+
+  private boolean abort(Request request, String reason) {
+    if (client.dispatch.inFlight > 0) {
       return false;
     }
-    error = Dispatch.unserved(slot);
+    error = reason;
     client.lanes.closeIf(each -> each == lane);
     return send(request);
   }
@@ -159,12 +201,12 @@ final class Transaction {
     if (watch != null) {
       watch.moveTo(target);
     }
-    if (request == multi()) {
+    if (request == multi) {
       return true;
     }
     // If this MULTI were refused, commands behind it would run one by one.
     opening = true;
-    client.dispatch.choose(target, multi());
+    client.dispatch.choose(target, multi);
     client.sendCopy(
         target,
         new Exchange.Part(request) {
@@ -178,7 +220,7 @@ final class Transaction {
             opening = false;
           }
         },
-        multi());
+        multi);
     return false;
   }
 
@@ -189,9 +231,11 @@ final class Transaction {
     } else if (failed) {
       lane.send(new Exchange.Part(null), Arguments.of(REFUSAL));
     } else {
-      for (Request each : requests) {
-        if (each.done && isQueued(each)) {
-          client.sendCopy(lane, new Exchange.Part(null), each);
+      Exchange ignored = new Exchange.Part(null);
+      for (Span span : queued) {
+        client.sendCopy(lane, ignored, span.start, (int) (span.end - span.start));
+        for (int i = 1; i < span.commands; i++) {
+          lane.await(ignored);
         }
       }
     }
@@ -203,11 +247,7 @@ final class Transaction {
 
   private void queue(Request request) {
     if (request.kind == Kind.EXEC) {
-      for (Request each : requests) {
-        if (each.kind == Kind.EVAL) {
-          client.dispatch.shareScript(each, lane);
-        }
-      }
+      scripts.forEach(each -> client.dispatch.shareScript(each, lane));
       lane.wantsState = changesState;
       if (watch != null && watch.broken && !failed) {
         request.replacement = client.session.protocol() == 3 ? "_\r\n" : "*-1\r\n";
@@ -227,7 +267,7 @@ final class Transaction {
       client.lanes.adopt(lane);
       client.lanes.closeIf(each -> each != lane && !each.listens);
       client.lanes.complete();
-    } else if (failure != null && request == multi()) {
+    } else if (failure != null && request == multi) {
       error = Replies.errorText(failure);
       if (Replies.isShardDown(failure)) {
         request.replacement = Replies.OK; // Its further commands must not run one by one.
@@ -238,6 +278,10 @@ final class Transaction {
       client.closeAfterReplies("its transaction is still open");
     } else if (failure != null) {
       failed |= isQueued(request);
+    } else if (isQueued(request)) {
+      boolean adjacent = !queued.isEmpty() && queued.getLast().end == request.start;
+      Span before = adjacent ? queued.removeLast() : new Span(request.start, request.start, 0);
+      queued.add(new Span(before.start, request.start + request.length, before.commands + 1));
     }
   }
 }

@@ -5,8 +5,13 @@ public interface Attachment {
   /** Counts as the client's memory. */
   long heapBytes();
 
-  /** True if another node keeps this client's session, and judges whether it is idle. */
+  /** True if another node keeps this client's session. */
   default boolean isForwarded() {
+    return false;
+  }
+
+  /** True if the client waits or subscribes elsewhere, or if another process applies the limit. */
+  default boolean isExemptFromTimeout() {
     return false;
   }
 
@@ -18,6 +23,11 @@ public interface Attachment {
   /** False if the client may have gone, so that its blocked command must take nothing. */
   default boolean mayBeServed() {
     return true;
+  }
+
+  /** Asked while its command is suspended: true if no more of its input should be read. */
+  default boolean hasBacklog() {
+    return false;
   }
 
   /** The client has closed its sending side, and may have gone. */

@@ -113,6 +113,7 @@ public final class ClientInput {
     retainInput();
     if (parser.pendingBytes() > sessions.settings().clientQueryBufferLimitBytes.get()
         && !session.isPrimary()
+        && session.client == null // The limit has been applied to a lane's client.
         && !session.isClosing()) {
       sessions.queryBufferExceeded(session, parser.pendingCopy());
     }
@@ -128,6 +129,12 @@ public final class ClientInput {
   private void settle() {
     sessions.noteMemory(session);
     sessions.evict();
+    if (session.blockedReason() == BlockedReason.POSTPONED
+        && session.attachment() != null
+        && session.attachment().hasBacklog()) {
+      suspendedReading = true;
+      connection.pauseReading();
+    }
     memory.reserveInput();
     closeIfFinished();
   }

@@ -194,7 +194,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
   }
 
   /** Time since the client last sent or received anything, as far as calls of this method saw. */
-  long stalledMs() {
+  public long stalledMs() {
     long nowMs = session.sessions.nowMs();
     if (connection.written().consumedBytes() != sentBytes) {
       sentBytes = connection.written().consumedBytes();

@@ -27,6 +27,9 @@ public final class Session extends ClientState implements ConnectionEvents {
   /** Its lanes that are in the list of sessions. */
   int listedLanes;
 
+  /** It had exceeded {@code timeout} at the last inspection. */
+  boolean wasIdle;
+
   private final Connection connection;
   private final RequestMemory memory;
   private final ClientInput input;

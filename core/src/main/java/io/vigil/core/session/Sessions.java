@@ -319,7 +319,16 @@ public final class Sessions {
    * @param listed true for a lane to this process's own shard, which {@link #forEach} visits
    */
   public Session openLane(Connection lane, Session client, boolean listed) {
-    Session session = new Session(this, client.id(), lane, client.createdMs());
+    return openLane(lane, client, client.id(), listed);
+  }
+
+  /** The same for an unlisted lane that must get nothing which is addressed to the client's id. */
+  public Session openAnonymousLane(Connection lane, Session client) {
+    return openLane(lane, client, nextId++, false);
+  }
+
+  private Session openLane(Connection lane, Session client, long id, boolean listed) {
+    Session session = new Session(this, id, lane, client.createdMs());
     session.client = client;
     session.input().noteInteraction();
     if (listed) {
@@ -581,15 +590,13 @@ public final class Sessions {
 
   /** One regular look at a client: timeouts and limits. */
   public void inspect(Session session) {
-    long idleMs = nowMs() - session.lastInteractionMs();
-    if (settings.timeoutSeconds.get() > 0
-        && idleMs / 1000 > settings.timeoutSeconds.get()
-        && session.type() == ClientType.NORMAL
-        && !session.connection().written().isHeld()
-        && (session.attachment() == null || !session.attachment().isForwarded())
-        && !session.isBlocked()) {
+    // It takes two inspections: after a stall of this process, input may be waiting in the socket.
+    boolean wasIdle = session.wasIdle;
+    session.wasIdle = settings.timeoutSeconds.get() > 0 && isIdle(session);
+    if (wasIdle && session.wasIdle) {
       log.verbose("Closing idle client");
-      session.close("idle");
+      // After "idle", a router of release 0.4.0 resends whatever has no reply.
+      session.close(session.connection().written().isEmpty() ? "idle" : "idle with unread replies");
       return;
     }
     session.output().checkOutputLimits(false);
@@ -597,6 +604,17 @@ public final class Sessions {
       backpressure.inspect(session);
     }
     noteMemory(session);
+  }
+
+  /** As in Redis, receiving counts as activity. A router's lane lasts as long as its client. */
+  private boolean isIdle(Session session) {
+    return session.output().stalledMs() / 1000 > settings.timeoutSeconds.get()
+        && session.type() == ClientType.NORMAL
+        && session.client == null
+        && !session.isMonitor()
+        && !session.isBlocked()
+        && !session.connection().written().isHeld()
+        && (session.attachment() == null || !session.attachment().isExemptFromTimeout());
   }
 
   // ---- the memory that clients hold

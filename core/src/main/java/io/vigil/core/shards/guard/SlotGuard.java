@@ -16,6 +16,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.script.ScriptSlots;
 import io.vigil.core.session.Session;
@@ -65,9 +66,11 @@ public final class SlotGuard {
   /** The slots that are foreign or held. */
   private final BitSet unserved = new BitSet();
 
-  /** Ends the wait for a slot's owner. */
+  /** Ends the wait for a slot's owner, or for the end of its move. */
   private Timer ownerTimeout;
 
+  private BitSet held = new BitSet();
+  private long heldSinceMs;
   private long changedMs;
   private boolean reviewScheduled;
 
@@ -209,7 +212,7 @@ public final class SlotGuard {
       return services.env().hasBug(PlantedBug.SHARD_SERVES_BY_MAP) ? null : turnAway(in);
     }
     String redirection = redirection(place);
-    return redirection == null ? await(in) : Refusal.elsewhere(redirection);
+    return redirection == null ? suspend(in) : Refusal.elsewhere(redirection);
   }
 
   private boolean isAlone() {
@@ -290,11 +293,21 @@ public final class SlotGuard {
 
   private Refusal turnAway(Invocation in) {
     in.session().input().suspend(requests.asSent(in.arguments()), false);
-    Forwarding.closeBeforeCommand(in.session(), LocalSlots.MOVED);
+    Forwarding.closeBeforeCommand(in.session(), NotRun.MOVED);
     return Refusal.DROP;
   }
 
+  /** Waits for held slots. Their move may last as long as the other shard is down. */
   private Refusal await(Invocation in) {
+    if (!slots.isSpread() || mayWaitSince(heldSinceMs)) {
+      return suspend(in);
+    }
+    return Refusal.elsewhere(
+        (in.session().isClusterClient() ? "CLUSTERDOWN" : "MASTERDOWN")
+            + " No shard serves the slots of an unfinished move. See SHARDS STATUS");
+  }
+
+  private Refusal suspend(Invocation in) {
     Session session = in.session();
     Runnable runAgain = session.input().suspend(requests.asSent(in.arguments()));
     Arguments kept = session.input().postponed();
@@ -310,15 +323,19 @@ public final class SlotGuard {
   /** The error for a cluster client; null while the slot may be about to get its new owner. */
   private String redirection(int slot) {
     String redirection = cluster.redirection(slot);
+    return redirection != null || mayWaitSince(changedMs)
+        ? redirection
+        : "CLUSTERDOWN Hash slot not served";
+  }
+
+  /** True within the client timeout, at whose end the waiting commands start over. */
+  private boolean mayWaitSince(long sinceMs) {
     long timeoutMs = services.sessions().settings().vigilGroupClientTimeoutMs.get();
-    long leftMs = changedMs + timeoutMs - services.env().clock().monotonicMs();
-    if (redirection != null || leftMs <= 0) {
-      return redirection == null ? "CLUSTERDOWN Hash slot not served" : redirection;
-    }
-    if (ownerTimeout == null) {
+    long leftMs = sinceMs + timeoutMs - services.env().clock().monotonicMs();
+    if (leftMs > 0 && ownerTimeout == null) {
       ownerTimeout = services.env().timers().schedule(leftMs, this::review);
     }
-    return null;
+    return leftMs > 0;
   }
 
   // ---- changes
@@ -327,6 +344,10 @@ public final class SlotGuard {
     unserved.set(0, KeySlot.COUNT);
     unserved.andNot(slots.owned());
     unserved.or(slots.held());
+    if (!held.equals(slots.held())) {
+      held = (BitSet) slots.held().clone();
+      heldSinceMs = services.env().clock().monotonicMs();
+    }
   }
 
   private void slotsChanged(BitSet lost) {
@@ -380,7 +401,7 @@ public final class SlotGuard {
     if (session.isClusterClient()) {
       return redirection(slot);
     }
-    Forwarding.closeBeforeCommand(session, LocalSlots.MOVED);
+    Forwarding.closeBeforeCommand(session, NotRun.MOVED);
     return null;
   }
 }
