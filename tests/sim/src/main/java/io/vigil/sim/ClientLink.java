@@ -41,6 +41,15 @@ final class ClientLink implements RespLink.Events {
     onMessage = listener;
   }
 
+  /** Reads nothing for a while, so that replies back up in the server. */
+  void stall(Scenario scenario, long durationMs) {
+    if (link.isOpen() && link.connection() instanceof SimNetwork.SimConnection socket) {
+      socket.boundSocketBuffers();
+      socket.pauseReading();
+      scenario.after(durationMs, socket::resumeReading);
+    }
+  }
+
   void close() {
     link.close();
   }

@@ -13,6 +13,7 @@ final class RelayTotals implements Totals<RelayTotals> {
     REFUSED,
     CLOSED_WITH_OWN_NODE,
     CLOSED_BY_DRAIN,
+    CLOSED_AS_IDLE,
     CLOSED_AT_TIME_LIMIT,
     // Connections closed with open requests while the client's own node lives. The last three
     // are rare.

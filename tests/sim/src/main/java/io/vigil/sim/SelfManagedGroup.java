@@ -23,6 +23,7 @@ final class SelfManagedGroup extends StrongDeployment {
   /** For how long a client waits for a primary. */
   final long timeLimitMs;
 
+  final DrawnSettings settings = DrawnSettings.of(scenario);
   final Outsiders outsiders = new Outsiders(this);
 
   private final List<SimMachine> nodes = new ArrayList<>();
@@ -94,6 +95,8 @@ final class SelfManagedGroup extends StrongDeployment {
         hosts.values().stream().map(host -> host + ":" + PORT).collect(Collectors.joining(" "));
     return "vigil-group %s\nvigil-group-timeout %d\nvigil-group-client-timeout %d\n"
             .formatted(list, plan.timeoutMs(), timeLimitMs)
+        + settings.lines()
+        + (settings.routed() ? "vigil-shards " + list + "\n" : "")
         + (plan.isDurable() ? "" : "vigil-group-durability " + plan.durability().wireName() + "\n");
   }
 

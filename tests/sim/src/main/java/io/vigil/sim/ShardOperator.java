@@ -5,11 +5,14 @@ import java.util.function.Consumer;
 
 /** Sends the commands that concern all shards: changes of users, and flushes. */
 final class ShardOperator {
+  private static final long KEEP_ALIVE_MS = 900;
+
   private final ClientLink link;
   private final Consumer<String> onUserAdded;
   private int users;
   private int flushes;
   private int pending;
+  private boolean closed;
 
   /** The endpoint must keep running. {@code onUserAdded} hears of each acknowledged user. */
   ShardOperator(Scenario scenario, SimMachine endpoint, Consumer<String> onUserAdded) {
@@ -20,6 +23,14 @@ final class ShardOperator {
             endpoint.address(),
             endpoint.port(),
             () -> Violation.check(false, "the operator's connection was closed"));
+    keepAlive(scenario);
+  }
+
+  private void keepAlive(Scenario scenario) {
+    if (!closed) {
+      expect("PONG", "PING");
+      scenario.after(KEEP_ALIVE_MS, () -> keepAlive(scenario));
+    }
   }
 
   void addUser() {
@@ -57,6 +68,7 @@ final class ShardOperator {
   }
 
   void close() {
+    closed = true;
     link.close();
   }
 

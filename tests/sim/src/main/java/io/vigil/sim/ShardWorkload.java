@@ -22,6 +22,13 @@ final class ShardWorkload {
   private static final int MOST_PENDING = 24;
   private static final String SCRIPT = "return redis.call('INCR', KEYS[1])";
 
+  /** Together more than an output window, and less than a primary records for a failover. */
+  private static final int LARGE_REPLIES = 20;
+
+  private static final int LARGE_BYTES = 40_000;
+  private static final String LARGE_SCRIPT =
+      "return {redis.call('INCR', KEYS[1]), string.rep('x', " + LARGE_BYTES + ")}";
+
   private final Scenario scenario;
   private final Rng rng;
   private final List<Client> clients = new ArrayList<>();
@@ -152,6 +159,9 @@ final class ShardWorkload {
           () -> {
             check(
                 !process.isAlive()
+                    || (!running
+                        && role.equals("client")
+                        && pending.isEmpty()) // It may have timed out.
                     || (role.equals("subscriber") && scenario.nowMs() <= lacksMessagesUntilMs),
                 "its " + role + " at " + endpoint + " was closed with " + pending);
             lost = true;
@@ -179,7 +189,7 @@ final class ShardWorkload {
       link.send(
           reply -> {
             String asked = pending.removeFirst();
-            scenario.print(name, asked + " => " + SimClient.text(reply));
+            scenario.print(name, asked + " => " + PrivateKeys.abbreviate(SimClient.text(reply)));
             check(!(reply instanceof Reply.Failure), asked + " got " + SimClient.text(reply));
             answered++;
             handler.accept(reply);
@@ -216,10 +226,21 @@ final class ShardWorkload {
 
     private void burst() {
       if (running && !lost) {
+        if (pending.isEmpty() && rng.nextInt(150) == 0) {
+          readLargeRepliesLate();
+        }
         for (int left = rng.nextInt(6); left >= 0 && pending.size() < MOST_PENDING; left--) {
           act();
         }
         scenario.after(1 + rng.nextInt(40), this::burst);
+      }
+    }
+
+    private void readLargeRepliesLate() {
+      List.of(link, subscriber).forEach(each -> each.stall(scenario, rng.nextInt(600)));
+      for (int i = 0; i < LARGE_REPLIES; i++) {
+        String key = anyKey();
+        expect(List.of(increment(key), "x".repeat(LARGE_BYTES)), "EVAL", LARGE_SCRIPT, "1", key);
       }
     }
 

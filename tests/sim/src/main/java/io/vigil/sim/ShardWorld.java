@@ -88,7 +88,8 @@ final class ShardWorld {
             scenario,
             "vigil-group-timeout 300",
             "vigil-group-client-timeout 120000",
-            "vigil-group-durability " + level);
+            "vigil-group-durability " + level,
+            DrawnSettings.of(scenario).lines());
     workload = new ShardWorkload(scenario);
     flushes = rng.nextInt(6) == 0;
   }

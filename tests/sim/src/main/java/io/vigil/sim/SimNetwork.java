@@ -33,6 +33,8 @@ final class SimNetwork {
   private static final long BASE_DELAY_NANOS = 100_000;
   private static final long CHANCE_DELAY_NANOS = 900_000;
 
+  private static final int SOCKET_BUFFER_BYTES = 32 * 1024;
+
   // Linux's retransmission timeouts.
   private static final long FIRST_RTO_MS = 200;
   private static final long FIRST_SYN_RTO_MS = 1_000;
@@ -384,6 +386,7 @@ final class SimNetwork {
           waiting.addFirst(java.util.Arrays.copyOfRange(bytes, taken, bytes.length));
         }
         target.received(bytes, taken);
+        source.resumeWriting();
       } else if (endWaiting) {
         endWaiting = false;
         if (source.closedWithUnreadInput() || !target.outlivesInput()) {
@@ -413,6 +416,8 @@ final class SimNetwork {
     private boolean paused;
     private boolean inputEnded;
     private byte[] busyMessage;
+    private boolean bounded;
+    private boolean writeBlocked;
 
     SimConnection(SimProcess process, String local, String remote) {
       this.process = process;
@@ -462,6 +467,24 @@ final class SimNetwork {
       return inputEnded;
     }
 
+    /** From now on, a writer on either side blocks while the other side does not read. */
+    void boundSocketBuffers() {
+      bounded = true;
+    }
+
+    private boolean isSocketFull() {
+      return (bounded || peer.bounded)
+          && !peer.closed
+          && outgoing.waiting.stream().mapToInt(bytes -> bytes.length).sum() >= SOCKET_BUFFER_BYTES;
+    }
+
+    private void resumeWriting() {
+      if (writeBlocked) {
+        writeBlocked = false;
+        flush();
+      }
+    }
+
     /** Closes the sending side, after what has been written. */
     void shutdownOutput() {
       write();
@@ -486,6 +509,7 @@ final class SimNetwork {
     private void dropDirections() {
       if (outgoing != null) {
         outgoing.end();
+        peer.resumeWriting();
       }
     }
 
@@ -534,6 +558,10 @@ final class SimNetwork {
       }
       boolean wrote = !output.isEmpty();
       while (output.sendableBytes() > 0) {
+        if (isSocketFull()) {
+          writeBlocked = true;
+          return;
+        }
         byte[] bytes = new byte[(int) Math.min(output.sendableBytes(), 65_536)];
         output.peek(bytes, 0, bytes.length);
         output.consume(bytes.length);

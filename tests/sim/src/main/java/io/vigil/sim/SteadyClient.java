@@ -44,6 +44,7 @@ final class SteadyClient {
   /** The endpoint has had a primary at some time since then. */
   private long servedMs;
 
+  private long answeredMs;
   private boolean timedOut;
   private boolean open = true;
   private boolean wasRefused;
@@ -55,6 +56,7 @@ final class SteadyClient {
     this.endpoint = endpoint;
     process = endpoint.process();
     openedMs = scenario.nowMs();
+    answeredMs = openedMs;
     keys = new PrivateKeys(name, workload.rng);
     link = new ClientLink(scenario.clients, endpoint.address(), endpoint.port(), this::closed);
   }
@@ -79,6 +81,10 @@ final class SteadyClient {
   /** True if its node has closed it for lack of a primary, with a request open. */
   boolean hasTimedOut() {
     return timedOut;
+  }
+
+  void stall(long durationMs) {
+    link.stall(scenario, durationMs);
   }
 
   void onMessage(LongConsumer listener) {
@@ -134,6 +140,7 @@ final class SteadyClient {
 
   private void answered(List<String> replies) {
     Sent sent = pending.remove();
+    answeredMs = scenario.nowMs();
     scenario.print(name, new Answer(sent, replies));
     String refusal = replies.stream().filter(History::isRefusal).findFirst().orElse(null);
     if (sent.request != null) {
@@ -221,6 +228,10 @@ final class SteadyClient {
     }
     if (workload.mayLackMessages(this, openedMs)) {
       return Counter.SUBSCRIBER_CLOSED_AFTER_LOAD;
+    }
+    if (workload.mayBeIdle(
+        this, (pending.isEmpty() ? scenario.nowMs() : pending.getFirst().atMs) - answeredMs)) {
+      return Counter.CLOSED_AS_IDLE;
     }
     return drains ? Counter.CLOSED_BY_DRAIN : null;
   }

@@ -28,6 +28,7 @@ final class SteadyWorkload {
   private static final int WORKERS = 4;
   private static final int MAX_PENDING = 6;
   private static final long IDLE_GAP_MS = 150;
+  private static final int MAX_STALL_MS = 100;
   private static final String CHANNEL = "news";
   private static final String WAKE = "wake";
 
@@ -39,6 +40,7 @@ final class SteadyWorkload {
   private final SelfManagedGroup group;
   private final BooleanSupplier readsOnly;
   private final Pace pace;
+  private final Rng stalls;
   private final SteadyClient[] workers = new SteadyClient[WORKERS];
   private final List<SteadyClient> all = new ArrayList<>();
   private final Set<SimProcess> shuttingDown = new LinkedHashSet<>();
@@ -67,6 +69,7 @@ final class SteadyWorkload {
     this.readsOnly = readsOnly;
     scenario = group.scenario;
     rng = scenario.rng("steady workload");
+    stalls = scenario.rng("slow readers");
     pace = new Pace(scenario.scheduler, rng, IDLE_GAP_MS, this::step);
     scenario.onLog(this::logged);
   }
@@ -105,6 +108,14 @@ final class SteadyWorkload {
   boolean mayHaveTornSuccessor(SimProcess endpoint) {
     return deposed.contains(endpoint)
         && (truncated || loaded.stream().anyMatch(machine -> machine.disk().tornBytes() > 0));
+  }
+
+  /** True if {@code timeout} may close a client that has received nothing for so long. */
+  boolean mayBeIdle(SteadyClient client, long silentMs) {
+    int seconds = group.settings.timeoutSeconds();
+    return seconds > 0
+        && silentMs > 1_000L * seconds
+        && (client != subscriber || client.pending() > 0);
   }
 
   /** The time limit on the fastest clock. */
@@ -150,6 +161,9 @@ final class SteadyWorkload {
       }
     }
     SteadyClient worker = workers[index];
+    if (worker != null && stalls.nextInt(40) == 0) {
+      worker.stall(stalls.nextInt(MAX_STALL_MS));
+    }
     int batch = rng.nextInt(2) == 0 ? 1 : 1 + rng.nextInt(4);
     for (; batch > 0 && worker != null && worker.pending() < MAX_PENDING; batch--) {
       sendAny(worker);

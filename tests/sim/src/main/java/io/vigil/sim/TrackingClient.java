@@ -16,13 +16,16 @@ import java.util.TreeMap;
 final class TrackingClient extends Link {
   private static final long CONNECT_TIMEOUT_MS = 500;
   private static final long READ_MS = 30;
+  private static final int ROUNDS_PER_PING = 30;
 
   private final Scenario scenario;
   private final List<String> keys;
   private final Map<String, String> cache = new TreeMap<>();
 
-  /** The key of each unanswered command; empty for the set-up. */
+  /** The key of each unanswered command; empty if it has none. */
   private final ArrayDeque<String> pending = new ArrayDeque<>();
+
+  private int rounds;
 
   /** The endpoint must keep running. */
   TrackingClient(Scenario scenario, SimMachine endpoint, List<String> keys) {
@@ -50,6 +53,10 @@ final class TrackingClient extends Link {
           pending.add(key);
           sendCommand("GET", key);
         }
+      }
+      if (++rounds % ROUNDS_PER_PING == 0) {
+        pending.add("");
+        sendCommand("PING");
       }
       scenario.after(READ_MS, this::readMissing);
     }

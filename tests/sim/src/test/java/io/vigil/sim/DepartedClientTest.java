@@ -10,9 +10,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that has gone takes nothing, and one that has only stopped sending gets its replies. */
-class DepartedClientTest {
+class DepartedClientTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = OneLineGroup.start(scenario, 3);
+  private final OneLineGroup group = startGroup(scenario);
   private final SimMachine primary = group.primary();
   private final List<SimMachine> replicas = group.others(primary);
 

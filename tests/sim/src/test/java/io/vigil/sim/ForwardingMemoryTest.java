@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Forwarding between nodes that are short of memory. */
 @Tag("slow")
-class ForwardingMemoryTest {
+class ForwardingMemoryTest implements GroupFixture {
   private static final String VALUE = "x".repeat(20_000);
 
   private final Scenario scenario = new Scenario(1);
@@ -19,7 +19,7 @@ class ForwardingMemoryTest {
 
   ForwardingMemoryTest() {
     scenario.dataLimitBytes = 16 << 20;
-    OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 1");
+    OneLineGroup group = startGroup(scenario, "databases 1");
     primary = group.primary();
     replica = group.others(primary).getFirst();
   }

@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a replica of a group does for its clients while the primary stays. */
-class ForwardingTest {
+class ForwardingTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 2");
+  private final OneLineGroup group = startGroup(scenario, "databases 2");
   private final SimMachine primary = group.primary();
   private final SimMachine replica = group.others(primary).getFirst();
 

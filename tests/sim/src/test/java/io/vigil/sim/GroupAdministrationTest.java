@@ -10,11 +10,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** CLIENT LIST, CLIENT KILL, ACL LOG and CONFIG SET mean the same on every node. */
-class GroupAdministrationTest {
+class GroupAdministrationTest implements GroupFixture {
   private static final String MIXED = "CONFIG SET maxclients 99 maxmemory-policy allkeys-lru";
 
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 2");
+  private final OneLineGroup group = startGroup(scenario, "databases 2");
   private final SimMachine primary = group.primary();
   private final SimMachine replica = group.others(primary).getFirst();
   private final SimMachine other = group.others(primary).getLast();

@@ -14,15 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A self-managed group whose applications have used up {@code maxclients}. */
-class GroupReserveTest {
+class GroupReserveTest implements GroupFixture {
   private static final String FULL = "ERR max number of clients reached";
   private static final String PASSWORD = "word";
 
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group =
-      OneLineGroup.start(
+      startGroup(
           scenario,
-          3,
           "requirepass " + PASSWORD,
           "maxclients 20",
           "user app on >app ~* +@all -@dangerous +info");

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** With a proxy, the loss of any one node is invisible. */
-class ProxyTest {
+class ProxyTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "timeout 1");
+  private final OneLineGroup group = startGroup(scenario, "timeout 1");
   private final SimMachine primary = group.primary();
   private final List<SimMachine> replicas = group.others(primary);
 
@@ -101,7 +101,7 @@ class ProxyTest {
     assertThat(client.call("AUTH secret", "INCR n")).isEqualTo("+OK :1");
     RawClient watcher = new RawClient(scenario, replicas.getFirst());
     assertThat(watcher.write(RawClient.encode("AUTH", "vigil relay", "watch")).read(100))
-        .endsWith(":0 *0");
+        .endsWith(this instanceof Routed ? ":0 *0 :0 *3 $7 0-16383 :0 $0" : ":0 *0");
   }
 
   @Test

@@ -12,6 +12,7 @@ final class RawClient implements ConnectionEvents {
   final Connection connection;
   private boolean open;
   private boolean closed;
+  private long readIntervalMs;
 
   RawClient(Scenario scenario, SimMachine node) {
     this(scenario, node, node.port());
@@ -63,6 +64,26 @@ final class RawClient implements ConnectionEvents {
     return send(commands).read(100);
   }
 
+  /** Reads nothing until {@link #readAll}, with socket buffers that fill. */
+  RawClient stopReading() {
+    ((SimNetwork.SimConnection) connection).boundSocketBuffers();
+    connection.pauseReading();
+    return this;
+  }
+
+  /** Makes {@link #readAll} take one packet per interval. */
+  RawClient readSlowly(long intervalMs) {
+    readIntervalMs = intervalMs;
+    return stopReading();
+  }
+
+  /** Returns once so many bytes have arrived, or the connection has closed. */
+  String readAll(int bytes) {
+    connection.resumeReading();
+    scenario.await(bytes + " bytes", 120_000, () -> input.length() >= bytes || closed);
+    return readBytes(0);
+  }
+
   void shutdownOutput() {
     ((SimNetwork.SimConnection) connection).shutdownOutput();
   }
@@ -79,6 +100,10 @@ final class RawClient implements ConnectionEvents {
   @Override
   public void received(byte[] buffer, int offset, int length) {
     input.append(new String(buffer, offset, length, StandardCharsets.ISO_8859_1));
+    if (readIntervalMs > 0) {
+      connection.pauseReading();
+      scenario.after(readIntervalMs, connection::resumeReading);
+    }
   }
 
   @Override

@@ -18,9 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A failover is only a pause for every client whose own node lives. */
-class ResumptionTest {
+class ResumptionTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = OneLineGroup.start(scenario, 3, "databases 2");
+  private final OneLineGroup group = startGroup(scenario, "databases 2");
   private final SimMachine primary = group.primary();
   private final List<SimMachine> replicas = group.others(primary);
 
@@ -354,7 +354,9 @@ class ResumptionTest {
     assertThat(later.read(4_500)).matches("(-MASTERDOWN No primary: [^-]*){2}");
     assertThat(reading.read(0)).startsWith("-MASTERDOWN");
     assertThat(writing.read(0)).isEmpty();
-    assertThat(List.of(writing, reading, later)).allMatch(RawClient::isClosed);
+    assertThat(writing.isClosed()).isTrue();
+    // A router keeps a refused client, which other shards may still serve.
+    assertThat(List.of(reading, later)).allMatch(each -> each.isClosed() != this instanceof Routed);
     assertThat(new RawClient(scenario, last).call("GET a")).startsWith("-MASTERDOWN");
   }
 

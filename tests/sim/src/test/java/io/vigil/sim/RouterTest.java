@@ -14,73 +14,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A plain client of a node or proxy sees the shards as one server. */
-class RouterTest {
+class RouterTest extends ShardFixture {
   private static final String INVALIDATE_ALL = ">2 $10 invalidate _";
-
-  private final Scenario scenario = new Scenario(1);
-  private ShardedGroups groups;
-
-  /** Keys of the first and of the second of two shards. */
-  private String a;
-
-  private String b;
-
-  enum Entry {
-    FIRST_PRIMARY,
-    SECOND_PRIMARY,
-    SECOND_REPLICA,
-    PROXY
-  }
-
-  private void start(int shards, String... config) {
-    groups = ShardedGroups.start(scenario, shards, config);
-    a = keyOf(0);
-    b = shards > 1 ? keyOf(1) : null;
-  }
-
-  private String keyOf(int shard) {
-    return IntStream.range('a', 'z')
-        .mapToObj(Character::toString)
-        .filter(key -> groups.ownerOf(key) == shard)
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private SimMachine replica(int shard) {
-    return groups.shard(shard).stream().filter(n -> n != groups.primary(shard)).findFirst().get();
-  }
-
-  private SimMachine proxy(int shard) {
-    return scenario.proxy(
-        "10.0.1.1", ShardedGroups.addresses(shard), "vigil-group-client-timeout 3000");
-  }
-
-  private SimMachine at(Entry entry) {
-    return switch (entry) {
-      case FIRST_PRIMARY -> groups.primary(0);
-      case SECOND_PRIMARY -> groups.primary(1);
-      case SECOND_REPLICA -> replica(1);
-      case PROXY -> proxy(1);
-    };
-  }
-
-  private RawClient connect(SimMachine machine) {
-    return new RawClient(scenario, machine);
-  }
-
-  /** Sends commands in which A and B stand for {@link #a} and {@link #b}. */
-  private String call(RawClient client, String... commands) {
-    return client.send(Arrays.stream(commands).map(this::fill).toArray(String[]::new)).read(200);
-  }
-
-  private String fill(String text) {
-    return text.replaceAll("\\bA\\b", a).replaceAll("\\bB\\b", String.valueOf(b));
-  }
-
-  private void removeSecondShard() {
-    groups.primary(0).require("SHARDS", "REMOVE", "10.1.2.1:6379");
-    groups.awaitBalanced(1);
-  }
 
   @ParameterizedTest
   @EnumSource

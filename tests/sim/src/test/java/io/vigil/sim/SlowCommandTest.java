@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group waits for a node that computes, but not for one that is frozen or dead. */
-class SlowCommandTest {
+class SlowCommandTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = OneLineGroup.start(scenario, 3);
+  private final OneLineGroup group = startGroup(scenario);
   private final SimMachine primary = group.primary();
   private final List<SimMachine> replicas = group.others(primary);
   private final long epoch = primary.node().mode().groupEpoch();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A connection that waits for what comes next has missed nothing for as long as it is open. */
-class SubscriberTest {
+class SubscriberTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group;
   private final SimMachine primary;
@@ -29,7 +29,7 @@ class SubscriberTest {
 
   SubscriberTest() {
     scenario.dataLimitBytes = 32 << 20;
-    group = OneLineGroup.start(scenario, 3, "databases 1", "notify-keyspace-events E$x");
+    group = startGroup(scenario, "databases 1", "notify-keyspace-events E$x");
     primary = group.primary();
     replicas = group.others(primary);
     proxy =
@@ -115,8 +115,10 @@ class SubscriberTest {
     client.send("DEL a", "LPUSH a x").read(50);
     primary.call("PUBLISH", "c", "2");
     primary.kill();
-    assertThat(client.read(3_000))
-        .isEqualTo(">3 $7 message $1 c $1 1 :0 :1 >3 $7 message $1 c $1 2");
+    // With a router, messages and replies travel in different lanes.
+    String start =
+        this instanceof Routed ? ":0 :1 >3 $7 message $1 c $1 1" : ">3 $7 message $1 c $1 1 :0 :1";
+    assertThat(client.read(3_000)).isEqualTo(start + " >3 $7 message $1 c $1 2");
   }
 
   @Test

@@ -1,0 +1,39 @@
+package io.vigil.sim;
+
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+
+/** The forwarding tests, through a router. */
+class RoutedForwardingTest {
+  @Nested
+  class Forwarding extends ForwardingTest implements GroupFixture.Routed {}
+
+  @Nested
+  class Proxy extends ProxyTest implements GroupFixture.Routed {}
+
+  @Nested
+  class DepartedClient extends DepartedClientTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
+  class Resumption extends ResumptionTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
+  class Subscriber extends SubscriberTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
+  class GroupAdministration extends GroupAdministrationTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
+  class GroupReserve extends GroupReserveTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
+  class SlowCommand extends SlowCommandTest implements GroupFixture.Routed {}
+
+  @Nested
+  class ForwardingMemory extends ForwardingMemoryTest implements GroupFixture.Routed {}
+}
