@@ -111,6 +111,14 @@ public enum PlantedBug {
   INDEX_ORDER_NOT_SENT,
   /** A voter that has lost acknowledged writes in a restart votes as if it had them. */
   AMNESIA_IGNORED,
+  /** A supervisor is told that a node is ready as soon as it has loaded its files. */
+  READY_BEFORE_SYNC,
+  /** The last node with a group's data ends while the others still copy them. */
+  LAST_COPY_ENDS,
+  /** A cache without memory for two copies receives the new one to disk. */
+  SYNC_NEEDS_DISK,
+  /** Garbage in writes that were never fsynced costs a node all its files. */
+  GARBAGE_TAIL_IS_DAMAGE,
   /** A group gives up data although a majority may still have its state. */
   RECOVERY_TOO_EAGER;
 

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * A later trailer shows that the record was once complete.
  */
 final class AofRemainder {
-  private static final int SECTOR_BYTES = 512;
+  static final int SECTOR_BYTES = 512;
   private static final int BLOCK_BYTES = 64 * 1024;
 
   private final Seekable file;

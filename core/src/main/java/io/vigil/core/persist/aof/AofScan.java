@@ -25,6 +25,8 @@ public final class AofScan {
     ZERO_TAIL,
     /** Zeros precede later writes, but none of them is known to have been fsynced. */
     UNSYNCED_HOLE,
+    /** Other bytes stand in place of writes that are not known to have been fsynced. */
+    GARBLED_TAIL,
     DAMAGE
   }
 
@@ -76,9 +78,26 @@ public final class AofScan {
   private boolean awaitsEnd;
   private boolean needsRewrite;
 
+  // What has been read since the last trailer.
+  private boolean irregular;
+  private boolean hasSectorInValue;
+
+  private boolean findsGarbledTail;
+  private boolean beginsWithChecksums;
+
   /** Reads {@code file} from its start; the caller closes it. */
   public AofScan(Seekable file) {
     this.file = file;
+  }
+
+  /**
+   * Tells a {@link Fault#GARBLED_TAIL} from damage, for a node that can do without that tail.
+   *
+   * @param ownFile false if a server that writes no checksums may have begun the file
+   */
+  public void findGarbledTail(boolean ownFile) {
+    findsGarbledTail = true;
+    beginsWithChecksums = ownFile;
   }
 
   /** Scans some more; null until the verdict is known. */
@@ -87,6 +106,9 @@ public final class AofScan {
     while (offset() < until) {
       recordOffset = offset();
       if (at == limit && !refill()) {
+        if (irregular && mayBeGarbled()) {
+          return diagnose();
+        }
         return awaitsEnd
             ? verdict(Fault.DAMAGE, verifiedBytes, "it ends early, at offset " + recordOffset)
             : verdict(Fault.NONE, recordOffset, null);
@@ -124,17 +146,26 @@ public final class AofScan {
   /** As lenient as the loader: what it accepted may since have been covered by a checksum. */
   private boolean command() throws IOException {
     if (block[at] == '\r' || block[at] == '\n') {
+      irregular = true;
       at++;
       return true;
     }
     long count = header('*');
+    long longest = 0;
     for (long i = 0; i < count; i++) {
       long length = header('$');
-      if (length < 0 || !skip(length) || next() <= 0 || next() <= 0) {
+      if (length < 0 || !skip(length) || !separator('\r') || !separator('\n')) {
         return false;
       }
+      longest = Math.max(longest, length);
     }
+    hasSectorInValue |= longest >= AofRemainder.SECTOR_BYTES;
     return count >= 0;
+  }
+
+  private boolean separator(char expected) throws IOException {
+    irregular |= next() > 0 && lastByte != expected;
+    return lastByte > 0;
   }
 
   /** Reads a line such as {@code $3}; -1 if there is none. */
@@ -146,7 +177,7 @@ public final class AofScan {
     while (next() >= '0' && lastByte <= '9' && number < Long.MAX_VALUE / 100) {
       number = number * 10 + (lastByte - '0');
     }
-    return lastByte == '\r' && next() > 0 ? number : -1;
+    return lastByte == '\r' && separator('\n') ? number : -1;
   }
 
   private boolean skip(long bytes) throws IOException {
@@ -168,9 +199,11 @@ public final class AofScan {
     int sectionCrc = (int) crc.getValue();
     int length = 0;
     do {
+      int before = lastByte;
       if (next() <= 0) {
         return false;
       }
+      irregular |= lastByte > '~' || (lastByte == '\n' && before != '\r');
       if (length < line.length) {
         line[length++] = (byte) lastByte;
       }
@@ -195,6 +228,8 @@ public final class AofScan {
       crc.update(line, 0, length);
       summed = at;
       verifiedBytes = offset();
+      irregular = false;
+      hasSectorInValue = false;
       tail = new ChecksumChain.Tail(trailer.tag(), recordOffset);
     }
     return !mismatch;
@@ -212,6 +247,19 @@ public final class AofScan {
         new AofRemainder(file, chained ? verifiedBytes : recordOffset, recordOffset, this::isOwn);
     rest.readUntilSyncedBeyond(verifiedBytes);
     boolean endsAtZero = lastByte == 0;
+    // A sector of garbage inside a value leaves the framing intact, and only the trailer would
+    // tell.
+    boolean garbled =
+        mismatch
+            || irregular
+            || lastByte > 0
+            || rest.hasTrailer()
+            || (endsAtZero && rest.nonZeroBytes() > failedAt)
+            || (hasSectorInValue && chained);
+    if (garbled && mayBeGarbled() && rest.syncedBytes() <= verifiedBytes) {
+      return verdict(
+          Fault.GARBLED_TAIL, verifiedBytes, "no checksum holds after offset " + verifiedBytes);
+    }
     if (mismatch || rest.hasTrailer()) {
       boolean hole = endsAtZero || rest.firstZeroSector() < failedAt;
       String where = "its checksum fails from offset " + verifiedBytes;
@@ -225,6 +273,10 @@ public final class AofScan {
       return verdict(Fault.ZERO_TAIL, good, "it ends in zeros after offset " + good);
     }
     return verdict(Fault.NONE, file.size(), null);
+  }
+
+  private boolean mayBeGarbled() {
+    return findsGarbledTail && (verifiedBytes > 0 || beginsWithChecksums || recordOffset == 0);
   }
 
   private Verdict verdict(Fault fault, long goodBytes, String problem) {

@@ -742,6 +742,11 @@ public final class AppendOnlyFile {
         && !settings.noAppendfsyncOnRewrite.get();
   }
 
+  /** True while the first base is being written, or is due and has not failed yet. */
+  public boolean awaitsFirstBase() {
+    return state == State.WAITING && (rewrite != null || (abandonedFor == null && lastRewriteOk));
+  }
+
   /** True if the files have a base and take effects. */
   public boolean isComplete() {
     return state == State.ON;

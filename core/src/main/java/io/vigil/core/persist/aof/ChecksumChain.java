@@ -14,6 +14,7 @@ import java.util.zip.CRC32C;
  *   #PREV:length            in a file's first section: the length of the incremental AOF before it
  *   #BEGIN ... #END         enclose a base in command format
  *   #REWRITE                an fsync of this file failed, so it must be replaced
+ *   #SYNCED                 fills a section whose trailer only reports the last fsync
  * </pre>
  *
  * Each checksum covers the previous trailer and all bytes since, so a missing or repeated section
@@ -23,6 +24,7 @@ public final class ChecksumChain {
   static final String PREVIOUS = "#PREV:";
   static final String BEGIN = "#BEGIN";
   static final String END = "#END";
+  static final String SYNCED = "#SYNCED";
   static final String REWRITE = "#REWRITE";
 
   private static final int READ_BYTES = 64 * 1024;

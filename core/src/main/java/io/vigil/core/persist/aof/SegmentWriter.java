@@ -41,6 +41,7 @@ final class SegmentWriter implements AofSink {
 
   private static final int NO_DATABASE = -1;
   private static final long SYNC_EVERY_MS = 1000;
+  private static final long NOTE_SYNC_AFTER_MS = 500;
   private static final long LONGEST_POSTPONED_MS = 2000;
   private static final long REPORT_EVERY_MS = 30_000;
 
@@ -109,6 +110,9 @@ final class SegmentWriter implements AofSink {
 
   /** Where the current file begins. */
   private Place openedAt = written;
+
+  /** How many appended bytes {@link #noteLastSync} has covered. */
+  private long notedBytes;
 
   private long flushSleepMicros;
 
@@ -333,6 +337,9 @@ final class SegmentWriter implements AofSink {
     boolean staysSynced = !hasEffects && syncedBytes == fileBytes;
     if (writeFailure == null && (hasEffects || force || running == null || writesAtOnce())) {
       staysSynced &= !annotate(force);
+      if (!hasEffects) {
+        noteLastSync();
+      }
     }
     if (!buffer.isEmpty() && !writeBuffer()) {
       return false;
@@ -341,6 +348,19 @@ final class SegmentWriter implements AofSink {
       syncedBytes = fileBytes;
     }
     return true;
+  }
+
+  /**
+   * A group's node cuts off damage in writes that no later trailer reports as fsynced, so the last
+   * ones before a pause get such a trailer too.
+   */
+  private void noteLastSync() {
+    if (durable.appendedBytes > notedBytes
+        && settings.vigilGroup.isSet()
+        && env.clock().monotonicMs() - lastSyncMs >= NOTE_SYNC_AFTER_MS) {
+      notedBytes = durable.appendedBytes;
+      buffer.write(ChecksumChain.line(ChecksumChain.SYNCED));
+    }
   }
 
   /** True if the annotation has a new view, which is as important as data. */

@@ -193,7 +193,32 @@ public final class AofLoad {
     commands.begin(segment.name(), 0);
     verdict = AofScan.Verdict.unchecked(segmentBytes);
     AofScan scan = base == null ? new AofScan(steps.file()) : null;
+    if (scan != null && cutsGarbledTail()) {
+      Position before = commands.annotations().position();
+      scan.findGarbledTail(before != null && !before.view().isEmpty());
+    }
     env.timers().schedule(0, scan == null ? this::turn : () -> verify(scan));
+  }
+
+  /** A group's voter notices by itself whether it had acknowledged what is cut off. */
+  private boolean cutsGarbledTail() {
+    return cutsTornEnd
+        && index == segments.size() - 1
+        && segment.kind() != Manifest.Kind.BASE
+        && persistence.settings().vigilGroup.isSet()
+        && owner.cutsUnsyncedHoles()
+        && !env.hasBug(PlantedBug.GARBAGE_TAIL_IS_DAMAGE);
+  }
+
+  /** Intact writes may follow the garbage. A full disk must not cost the rest of the file. */
+  private void keepTail(long from) {
+    ReplacedFiles aside = new ReplacedFiles(env);
+    try {
+      aside.copyTail(files.path(segment.name()), from);
+      env.log().warning("The bytes that are cut off are kept in " + aside.directory() + ".");
+    } catch (IOException e) {
+      env.log().warning("The bytes that are cut off cannot be kept: " + e.getMessage());
+    }
   }
 
   private void verify(AofScan scan) {
@@ -350,6 +375,9 @@ public final class AofLoad {
             "Fatal error: the truncated file is not the last file. "
                 + describeDamage(segment, "it is incomplete from offset " + wholeBytes));
         return false;
+      }
+      if (verdict.fault() == AofScan.Fault.GARBLED_TAIL) {
+        keepTail(wholeBytes);
       }
       env.log().warning("!!! Truncating the AOF " + name + " at offset " + wholeBytes + " !!!");
       try (DiskFile file = env.disk().append(files.path(name))) {

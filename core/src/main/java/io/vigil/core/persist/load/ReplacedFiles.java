@@ -41,12 +41,27 @@ final class ReplacedFiles {
 
   /** Copies the file here, if it exists. */
   void copy(String path) throws IOException {
-    if (!disk.exists(path)) {
-      return;
+    if (disk.exists(path)) {
+      copy(path, 0, place(path));
     }
+  }
+
+  /** Copies the file's end here, under a name that cannot be taken for the whole. */
+  void copyTail(String path, long from) throws IOException {
+    String target = place(path) + ".from-" + from;
+    try {
+      copy(path, from, target);
+    } catch (IOException e) {
+      disk.delete(target);
+      throw e;
+    }
+  }
+
+  private void copy(String path, long from, String targetPath) throws IOException {
     byte[] piece = new byte[256 * 1024];
     try (DiskFile source = disk.open(path);
-        DiskFile target = disk.create(place(path))) {
+        DiskFile target = disk.create(targetPath)) {
+      source.seek(from);
       int length;
       while ((length = source.read(piece, 0, piece.length)) >= 0) {
         target.write(piece, 0, length);
