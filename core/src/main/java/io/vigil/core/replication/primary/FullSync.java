@@ -74,7 +74,7 @@ final class FullSync {
             .notice(
                 "Can't attach the replica to the current BGSAVE. Waiting for next BGSAVE for SYNC");
       }
-    } else if (settings.replDisklessSync.get()
+    } else if (prefersDiskless()
         && replica.takesEndMark
         && settings.replDisklessSyncDelaySeconds.get() > 0
         && replica.voter == null) {
@@ -82,6 +82,11 @@ final class FullSync {
     } else {
       start();
     }
+  }
+
+  /** A node that keeps no data files may have no room for one. */
+  private boolean prefersDiskless() {
+    return settings.replDisklessSync.get() || settings.isMemoryOnly();
   }
 
   /** True if a snapshot would have no keys, and so cost nothing. */
@@ -120,7 +125,7 @@ final class FullSync {
         settings.replDisklessSyncMaxReplicas.get() > 0
             && waiting >= settings.replDisklessSyncMaxReplicas.get();
     if (waiting > 0
-        && (!settings.replDisklessSync.get()
+        && (!prefersDiskless()
             || voterWaits
             || enough
             || longestWaitMs >= settings.replDisklessSyncDelaySeconds.get() * 1000L)) {
@@ -152,7 +157,7 @@ final class FullSync {
     FieldTtlFormat ttls = hasTtls ? formatFor(waiting.getFirst(), fileTtls) : fileTtls;
     waiting.removeIf(each -> hasTtls && formatFor(each, fileTtls) != ttls);
     boolean diskless =
-        (settings.replDisklessSync.get() || ttls != fileTtls)
+        (prefersDiskless() || ttls != fileTtls)
             && waiting.stream().allMatch(each -> each.takesEndMark);
     if (ttls == FieldTtlFormat.NONE && diskless) {
       env.log()

@@ -180,6 +180,11 @@ public final class Replica implements Peer {
     return Math.max(acknowledgedMs, session.lastInteractionMs());
   }
 
+  /** True until it has acknowledged its full sync, which {@code repl-timeout} ends if it stalls. */
+  public boolean takesFullSync() {
+    return synchronizes() || streamsOnAcknowledgement;
+  }
+
   /** When its synchronisation last got on, as far as can be told. */
   long progressMs() {
     if (state == State.SNAPSHOT_RUNS && !primary.streamsTo(this)) {

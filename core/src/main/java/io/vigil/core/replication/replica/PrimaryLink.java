@@ -304,7 +304,7 @@ final class PrimaryLink extends Link implements SyncSource {
     if (!side.group.asksToTakeOver() && side.donors().isAvailable()) {
       command.addAll(List.of("capa", SyncOffer.DONOR_CAPABILITY));
     }
-    if (side.loadsDiskless()) {
+    if (side.space.loadsDiskless()) {
       command.addAll(List.of("capa", ReplicaFormats.VIGIL_DISKLESS));
     }
     // Valkey picks the RDB format by this. It goes last: Redis applies the rest, then rejects it.
@@ -444,10 +444,15 @@ final class PrimaryLink extends Link implements SyncSource {
         return;
       }
     }
+    if (!side.space.prepare()) {
+      fail(false);
+      return;
+    }
     phase = Phase.PAYLOAD;
     boolean sameHistory = side.settings.replDisklessLoad.is("swapdb") && side.holdsDataOf(id);
     payload =
-        PayloadReceiver.create(side, this, length, mark, id, side.loadsDiskless(), sameHistory);
+        PayloadReceiver.create(
+            side, this, length, mark, id, side.space.loadsDiskless(), sameHistory);
     payload.start();
   }
 

@@ -93,9 +93,6 @@ public final class ReplicaSide implements SyncTarget {
 
   private String heldSecondId;
 
-  /** The last attempt found no room for two data sets: the next payload goes to disk. */
-  private boolean needsDisk;
-
   private boolean owesAcknowledgement;
   private String syncError = "";
   private String linkToken;
@@ -115,6 +112,7 @@ public final class ReplicaSide implements SyncTarget {
   private final Lineage lineage;
   private final DonorChoice donors = new DonorChoice();
   private final DivergedData diverged = new DivergedData(this);
+  final SyncSpace space = new SyncSpace(this, diverged);
   private SyncPermit syncPermit;
   private final Rewind rewind = new Rewind(this);
   private final Set<Hold> holds = EnumSet.noneOf(Hold.class);
@@ -435,7 +433,7 @@ public final class ReplicaSide implements SyncTarget {
     yields = false;
     backoff.clear();
     heldId = null;
-    needsDisk = false;
+    space.reset();
     refusedSync = RefusedSync.NONE;
   }
 
@@ -600,7 +598,7 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private void connect() {
-    if (rewind.isRunning()) {
+    if (rewind.isRunning() || space.awaitsSave()) {
       return;
     }
     Invariant.check(role.isReplica() && holds.isEmpty(), "a primary or a fenced node replicates");
@@ -677,7 +675,7 @@ public final class ReplicaSide implements SyncTarget {
     holdsOtherData = false;
     heldId = stream.id();
     heldSecondId = stream.secondId();
-    needsDisk = false;
+    space.reset();
     refusedSync = RefusedSync.NONE;
     yields = false;
     tookWrites = false;
@@ -858,20 +856,7 @@ public final class ReplicaSide implements SyncTarget {
 
   @Override
   public void noRoomForBoth() {
-    needsDisk = true;
-    env.log()
-        .warning(
-            "MASTER <-> REPLICA sync: no memory for the new data beside the old; the next attempt"
-                + " receives them to disk");
-  }
-
-  /** True if a payload that began now would be loaded without becoming the RDB file. */
-  boolean loadsDiskless() {
-    return switch (settings.isMemoryOnly() ? "swapdb" : settings.replDisklessLoad.get()) {
-      case "on-empty-db" -> dataSet.isEmpty();
-      case "swapdb" -> !needsDisk && !diverged.isSaving();
-      default -> false;
-    };
+    space.noRoomForBoth();
   }
 
   /** Whether the data come from this history, even if its stream could not be applied further. */
@@ -882,7 +867,7 @@ public final class ReplicaSide implements SyncTarget {
   /** A payload could not be written or loaded. */
   void payloadFailed(Exception failure) {
     boolean noRoom = failure instanceof RdbException rdb && rdb.kind() == RdbException.Kind.NO_ROOM;
-    boolean noDisk = needsDisk && !(failure instanceof RdbException);
+    boolean noDisk = space.needsDisk() && !(failure instanceof RdbException);
     long delayMs = backoff.failed(nowMs());
     if (noDisk) {
       env.log()
