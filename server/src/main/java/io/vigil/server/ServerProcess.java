@@ -182,6 +182,7 @@ final class ServerProcess {
       TrainingGroup.startIfAsked(log, SystemHost.resolve(host, "."), allowsIoUring);
     }
     served.start(shutdown, this::ready);
+    new ReadinessWatch(env, served, shutdown, supervision).run();
     transport.run();
     return 0;
   }
@@ -235,7 +236,6 @@ final class ServerProcess {
         log.notice("The server is now ready to accept connections at " + settings.unixSocket.get());
       }
     }
-    supervision.ready();
     SystemWarnings.smallMaxMemory(log, settings.maxMemoryBytes.get());
     if (Daemon.isDaemon()) {
       log.toStandardOutput(false);
@@ -279,6 +279,6 @@ final class ServerProcess {
             !now && how.includes("safe"),
             !now && how.includes("failover"));
     supervision.stopping();
-    shutdown.request(options, () -> interrupted = false);
+    shutdown.signal(options, () -> interrupted = false);
   }
 }

@@ -14,10 +14,18 @@ final class Supervision {
     void send(String socketPath, String message) throws IOException;
   }
 
+  /** Covers what follows the wait, such as a hand-over, and is systemd's default timeout. */
+  private static final long EXTENSION_MICROS = 90_000_000;
+
+  private static final long EXTEND_EVERY_MS = 2_000;
+
   private final Log log;
   private final Notifier notifier;
   private final String socket;
   private boolean stopping;
+  private boolean ready;
+  private String status = "";
+  private long extendsAgainMs = Long.MIN_VALUE;
 
   private Supervision(Log log, Notifier notifier, String socket) {
     this.log = log;
@@ -64,16 +72,35 @@ final class Supervision {
     return socket != null;
   }
 
-  /** Commands and data are served from now on. */
+  /** The start is complete; only the first call counts. */
   void ready() {
-    tell("STATUS=Ready to accept connections\n");
-    tell("READY=1\n");
+    if (!ready && !stopping) {
+      ready = true;
+      tell("READY=1\n");
+    }
+  }
+
+  /** Sets the line in {@code systemctl status}. It may quote a peer, which must add no line. */
+  void status(String text) {
+    if (!text.equals(status)) {
+      status = text;
+      tell("STATUS=" + text.replaceAll("[^ -~]", "?") + "\n");
+    }
+  }
+
+  /** The start or the end needs more time. */
+  void extendTimeout(long nowMs) {
+    if (nowMs >= extendsAgainMs) {
+      extendsAgainMs = nowMs + EXTEND_EVERY_MS;
+      tell("EXTEND_TIMEOUT_USEC=" + EXTENSION_MICROS + "\n");
+    }
   }
 
   /** The end has begun, by a signal or command; only the first call counts. */
   void stopping() {
     if (!stopping) {
       stopping = true;
+      extendsAgainMs = Long.MIN_VALUE;
       tell("STOPPING=1\n");
     }
   }

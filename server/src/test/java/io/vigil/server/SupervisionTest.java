@@ -48,12 +48,17 @@ class SupervisionTest {
   void systemdHearsOfStartAndEnd() throws IOException {
     Supervision systemd = begin("auto", Map.of("NOTIFY_SOCKET", "/run/s"));
     assertThat(systemd.isSupervised()).isTrue();
-    systemd.ready();
+    for (int nowMs = 0; nowMs < 2; nowMs++) {
+      systemd.status("Not ready: a peer says\nREADY");
+      systemd.extendTimeout(nowMs);
+      systemd.ready();
+    }
     systemd.stopping();
     assertThat(sent)
         .containsExactly(
             "/run/s STATUS=Redis is loading...\n",
-            "/run/s STATUS=Ready to accept connections\n",
+            "/run/s STATUS=Not ready: a peer says?READY\n",
+            "/run/s EXTEND_TIMEOUT_USEC=90000000\n",
             "/run/s READY=1\n",
             "/run/s STOPPING=1\n");
   }

@@ -107,6 +107,16 @@ public final class Status {
       }
     }
     reasons.addAll(obstacles);
+    if (reasons.isEmpty()) {
+      rows.stream()
+          .filter(
+              row -> Boolean.FALSE.equals(row.ready()) && row.member().info.has("vigil_group_name"))
+          .forEach(
+              row ->
+                  reasons.add(
+                      row.member()
+                          + ": It is not ready. It is still catching up, or is shutting down."));
+    }
     return down ? Verdict.DOWN : reasons.isEmpty() ? Verdict.OK : Verdict.DEGRADED;
   }
 

@@ -44,12 +44,20 @@ record StatusRow(Discovery found, Member member, Group group) {
     return Report.json(member)
         .put("group", group == null ? null : group.name())
         .put("vote", vote())
+        .put("ready", ready())
         .put("linkUp", member.isDataNode() && member.isReplica() ? member.isLinked() : null)
         .put("lagBytes", lagBytes())
         .put("memoryBytes", memoryBytes())
         .put("memoryLimitBytes", memoryLimitBytes())
         .put("clockOffsetMs", clockOffsetMs())
         .put("lastContactMs", lastContactMs());
+  }
+
+  /** The verdict of its {@code /health}. */
+  Boolean ready() {
+    return member.isKnown() && member.info.has("vigil_ready")
+        ? Boolean.valueOf(member.info.is("vigil_ready", "1"))
+        : null;
   }
 
   /** Whether it counts towards the majority that replaces a primary. */

@@ -53,6 +53,11 @@ public record NodeEnd(
   }
 
   @Override
+  public boolean writesFirstAof() {
+    return appendOnlyFile.awaitsFirstBase();
+  }
+
+  @Override
   public long patienceMs() {
     return settings.shutdownTimeoutSeconds.get() * 1000;
   }

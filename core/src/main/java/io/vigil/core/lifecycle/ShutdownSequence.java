@@ -3,10 +3,12 @@ package io.vigil.core.lifecycle;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.link.Backoff;
 import io.vigil.core.observe.InfoText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The orderly end of a node, asked for by SHUTDOWN or by a signal.
@@ -18,7 +20,8 @@ import java.util.List;
  * </pre>
  *
  * <p>Steps, order and log lines are those of Redis, but for the script, for which Redis waits
- * without a limit, and for the successor.
+ * without a limit, and for the successor. Before all that, a node waits while its end would lose
+ * data that are on their way to another node or to a first AOF.
  */
 public final class ShutdownSequence {
   /** How often scripts and replicas are looked at while waiting, in milliseconds. */
@@ -54,6 +57,11 @@ public final class ShutdownSequence {
     /** True while the successor that was asked for may still come. */
     default boolean awaitsSuccessor() {
       return false;
+    }
+
+    /** For one shutdown: says, whenever it is asked, why the node must stay for now, or null. */
+    default Supplier<String> guard() {
+      return () -> null;
     }
 
     /** True for a cluster primary with slots. */
@@ -92,6 +100,11 @@ public final class ShutdownSequence {
 
     /** Stops that script: at once if it has changed nothing, else only when {@code timeIsUp}. */
     default void stopScript(boolean timeIsUp) {}
+
+    /** True while the data are in no AOF yet, but soon will be. */
+    default boolean writesFirstAof() {
+      return false;
+    }
 
     /** Milliseconds to wait for a script and for replicas at most. */
     long patienceMs();
@@ -148,6 +161,16 @@ public final class ShutdownSequence {
   private long deadlineMs;
   private long successorDueMs;
   private Timer timer;
+  private Supplier<String> guard;
+
+  /** Why the shutdown is postponed; null unless it is. */
+  private String postponedFor;
+
+  /** What a signal has asked for; null unless one has yet to be obeyed. */
+  private Options signalled;
+
+  private final Backoff retries = new Backoff();
+  private Timer retryTimer;
 
   /** How many shutdowns have been given up. */
   private int attempts;
@@ -162,9 +185,22 @@ public final class ShutdownSequence {
     return options != null;
   }
 
+  /** Why the node stays beyond {@code shutdown-timeout}; null unless it does. */
+  public String postponedFor() {
+    return postponedFor;
+  }
+
+  /** As {@link #request}, but repeated until it succeeds, since the sender sees no error. */
+  public void signal(Options wanted, Waiter waiter) {
+    signalled = wanted;
+    request(wanted, waiter);
+  }
+
   /** Milliseconds left to wait for replicas; -1 while nobody waits for them. */
   public long patienceLeftMs() {
-    return timer == null ? -1 : Math.max(0, deadlineMs - env.clock().monotonicMs());
+    return timer == null || postponedFor != null
+        ? -1
+        : Math.max(0, deadlineMs - env.clock().monotonicMs());
   }
 
   /** Adds the remaining wait, if any, to INFO server. */
@@ -176,7 +212,8 @@ public final class ShutdownSequence {
   }
 
   /**
-   * Ends the node now or soon. While one is under way a further request only adds its waiter.
+   * Ends the node now or soon. While one is under way a further request only adds its waiter,
+   * unless it overrides a postponement.
    *
    * @param waiter told if it comes to nothing; may be null
    */
@@ -185,14 +222,44 @@ public final class ShutdownSequence {
       waiters.add(waiter);
     }
     if (isUnderWay()) {
+      if (postponedFor != null && (wanted.now() || wanted.force() || owner.runsScript())) {
+        options = wanted;
+      }
       return;
     }
-    options =
-        owner.isLoading()
-            ? new Options(
-                false, true, wanted.now(), wanted.force(), wanted.safe(), wanted.failover())
-            : wanted;
+    options = wanted;
+    guard = owner.departure().guard();
     log().warning("User requested shutdown...");
+    begin();
+  }
+
+  /** True if {@code step} cannot be taken now, and will be tried again. */
+  private boolean postpones(Runnable step) {
+    String reason = options.now() || options.force() ? null : guard.get();
+    if (reason == null && signalled != null && !options.force() && owner.writesFirstAof()) {
+      reason = "the first AOF is still being written";
+    }
+    // Nothing makes progress during an endless script, from which a shutdown is the way out.
+    reason = owner.runsScript() ? null : reason;
+    if (reason != null) {
+      if (!reason.equals(postponedFor)) {
+        log().notice("The shutdown waits: " + reason + ". SHUTDOWN FORCE does not wait.");
+      }
+      timer = env.timers().schedule(LOOK_AGAIN_MS, step);
+    }
+    postponedFor = reason;
+    return reason != null;
+  }
+
+  private void begin() {
+    if (postpones(this::begin)) {
+      return;
+    }
+    if (owner.isLoading()) {
+      options =
+          new Options(
+              false, true, options.now(), options.force(), options.safe(), options.failover());
+    }
     deadlineMs = env.clock().monotonicMs() + owner.patienceMs();
     if (owner.runsScript() && !options.noSave()) {
       owner.startWaiting();
@@ -271,6 +338,12 @@ public final class ShutdownSequence {
   }
 
   private void finish() {
+    // The copy that this node relied on may be gone since it began.
+    if (postpones(this::begin)) {
+      owner.stopWaiting();
+      owner.departure().admitClients();
+      return;
+    }
     if (options.safe() && !options.force() && owner.departure().ownsSlots()) {
       log().warning("Refusing a safe shutdown: this primary still owns slots. Fail over first.");
       fail();
@@ -302,6 +375,19 @@ public final class ShutdownSequence {
   private void fail() {
     log().warning("Errors trying to shut down the server. Check the logs for more information.");
     giveUp();
+    if (signalled != null && retryTimer == null) {
+      long delayMs = retries.failed(env.clock().monotonicMs());
+      log()
+          .warning("The shutdown is tried again in " + delayMs + " ms. SHUTDOWN ABORT cancels it.");
+      retryTimer = env.timers().schedule(delayMs, this::retry);
+    }
+  }
+
+  private void retry() {
+    retryTimer = null;
+    if (signalled != null) {
+      request(signalled, null);
+    }
   }
 
   private void removePidFile() {
@@ -319,9 +405,10 @@ public final class ShutdownSequence {
 
   /** SHUTDOWN ABORT; false when nothing is under way. */
   public boolean abort() {
-    if (!isUnderWay()) {
+    if (!isUnderWay() && signalled == null) {
       return false;
     }
+    signalled = null;
     log().notice("Shutdown manually aborted.");
     giveUp();
     return true;
@@ -329,6 +416,7 @@ public final class ShutdownSequence {
 
   private void giveUp() {
     options = null;
+    postponedFor = null;
     attempts++;
     owner.departure().admitClients();
     if (timer != null) {

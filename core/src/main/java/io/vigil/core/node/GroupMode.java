@@ -9,6 +9,8 @@ import io.vigil.core.forwarding.ReserveRules;
 import io.vigil.core.forwarding.RoundTrips;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupClock;
+import io.vigil.core.group.LastCopy;
+import io.vigil.core.group.Startup;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.group.status.GroupActivity;
 import io.vigil.core.group.status.GroupStatus;
@@ -26,6 +28,7 @@ import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** A node with {@code vigil-group}. */
 class GroupMode extends NodeMode implements GroupActivity.Probes {
@@ -34,6 +37,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   Forwarding forwarding;
   private GroupEviction eviction;
   private RoundTrips trips;
+  private Startup startup;
 
   GroupMode(Node node) {
     super(node);
@@ -61,6 +65,9 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
             clock,
             () -> !data.isEmpty() || !node.scripting.functions().current().sources().isEmpty(),
             () -> node.aof.fsyncLatency().typicalMs());
+    startup = new Startup(group);
+    node.replication.service.bindShutdown(
+        () -> node.shutdown != null && node.shutdown.isUnderWay());
     forwarding =
         new Forwarding(
             new Forwarding.Parts(
@@ -162,8 +169,13 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   }
 
   @Override
-  public boolean isLeaving() {
-    return node.shutdown != null && node.shutdown.isUnderWay();
+  public Supplier<String> guard() {
+    return new LastCopy(group)::objection;
+  }
+
+  @Override
+  public boolean awaitsOthers(long sinceLoadMs) {
+    return startup.awaitsOthers();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.vigil.core.lifecycle.Mode;
 import io.vigil.core.lifecycle.ShutdownEnd;
 import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.spec.CommandSpec;
 import java.util.BitSet;
@@ -20,6 +21,8 @@ import java.util.function.Supplier;
 public abstract class NodeMode implements Mode {
   /** Where the other nodes of a cluster connect. */
   public record BusDoor(Acceptor acceptor, int port) {}
+
+  private static final long HANDSHAKE_SECONDS = 5;
 
   final Node node;
   private boolean asked;
@@ -112,9 +115,14 @@ public abstract class NodeMode implements Mode {
 
   // ---- what commands and probes ask
 
-  /** True for a node that has been asked to shut down, and should get no new clients. */
-  public boolean isLeaving() {
-    return false;
+  /** For a node that is not ready: true if only the start of other nodes can change that. */
+  public boolean awaitsOthers(long sinceLoadMs) {
+    LinkState link = node.replication.replica.state();
+    // A primary may delay its snapshot, and with it the end of the handshake.
+    long handshakeMs =
+        (node.settings.replDisklessSyncDelaySeconds.get() + HANDSHAKE_SECONDS) * 1000;
+    boolean connects = link == LinkState.CONNECTING || link == LinkState.HANDSHAKE;
+    return link != LinkState.TRANSFER && !(connects && sinceLoadMs < handshakeMs);
   }
 
   @Override

@@ -218,6 +218,7 @@ public final class GroupMember {
     }
     out.field("vigil_reads", Obstacle.wireName(node.service.forReads()));
     out.field("vigil_writes", Obstacle.wireName(node.service.forWrites()));
+    out.field("vigil_ready", node.service.problem() == null ? 1 : 0);
     out.field("vigil_repairing", node.repair.isPending() ? 1 : 0);
     ConsensusInfo.write(node.consensus(), (name, value) -> out.field(name, value.toString()));
   }

@@ -1,5 +1,7 @@
 package io.vigil.core.role;
 
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Obstacle;
@@ -15,6 +17,11 @@ public final class ServiceState implements Obstacle.Source {
   private BooleanSupplier clusterIsUp = () -> true;
   private BooleanSupplier clusterServesReads = () -> true;
   private BooleanSupplier inClusterMinority = () -> false;
+  private BooleanSupplier shuttingDown = () -> false;
+
+  // Of the current link: where the primary's log ended at the handshake, and the last ACK.
+  long offeredOffset;
+  long acknowledgedOffset;
 
   ServiceState(Replication node) {
     this.node = node;
@@ -25,6 +32,11 @@ public final class ServiceState implements Obstacle.Source {
     inClusterMinority = inMinority;
     clusterServesReads = servesReads;
     clusterIsUp = isUp;
+  }
+
+  /** For a node that should get no new clients once it has been asked to end. */
+  public void bindShutdown(BooleanSupplier isUnderWay) {
+    shuttingDown = isUnderWay;
   }
 
   // ---- the verdict
@@ -59,6 +71,9 @@ public final class ServiceState implements Obstacle.Source {
    * counts as ready, because an orchestrator might otherwise never start the nodes it waits for.
    */
   public String problem() {
+    if (shuttingDown.getAsBoolean()) {
+      return "it is shutting down";
+    }
     Obstacle obstacle = forWrites();
     boolean ownData = obstacle == Obstacle.LOADING || obstacle == Obstacle.BEHIND_REPLICA;
     if (node.role.isReplica() && !ownData) {
@@ -82,7 +97,28 @@ public final class ServiceState implements Obstacle.Source {
     if (node.replica.isStale()) {
       return "no link to its primary, " + node.role.primary();
     }
-    return node.consensus().isAmnesic() ? "it has yet to catch up after its restart" : null;
+    return node.consensus().isAmnesic()
+        ? "it has yet to catch up after its restart"
+        : voteProblem();
+  }
+
+  /** Until this replica counts in its group's majority, no other node can be spared. */
+  private String voteProblem() {
+    Consensus consensus = node.consensus();
+    if (!node.entry.hasGroup()
+        || node.entry.followsOutsider()
+        || consensus.view().isRemoved(consensus.id())) {
+      return null;
+    }
+    if (!consensus.handshakes().isVoting() || acknowledgedOffset < offeredOffset) {
+      return "it has yet to catch up with its primary";
+    }
+    return consensus.isVoter() ? null : "it has no vote yet";
+  }
+
+  /** True while this node loads its files, or receives data from another. */
+  public boolean isCatchingUp() {
+    return isLoading() || node.replica.isConnected() || node.replica.state() == LinkState.TRANSFER;
   }
 
   /** True for the one primary that the Sentinels' leases or the voters allow to write. */

@@ -77,12 +77,15 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
     if (objection != null) {
       node.log().warning("Synchronization refused under strong consistency: " + objection + ".");
     }
+    node.service.offeredOffset = source == null ? 0 : source.position().offset();
+    node.service.acknowledgedOffset = 0;
     return objection == null;
   }
 
   @Override
   public long acknowledgement() {
-    return consensus().handshakes().acknowledgement();
+    node.service.acknowledgedOffset = consensus().handshakes().acknowledgement();
+    return node.service.acknowledgedOffset;
   }
 
   @Override

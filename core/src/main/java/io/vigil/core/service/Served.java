@@ -17,6 +17,21 @@ public interface Served {
   /** Whether it can do its work. */
   Health health();
 
+  /**
+   * False while a supervisor, such as systemd or Docker, should wait before it goes on to the next
+   * node. That is until {@link #health} has no problem, unless only other nodes' start can solve
+   * it. A later outage does not count while the node keeps its data, since a supervisor might end
+   * it. Call it periodically.
+   */
+  default boolean hasStarted() {
+    return true;
+  }
+
+  /** True while it loads or receives data, however long that takes. */
+  default boolean isCatchingUp() {
+    return false;
+  }
+
   /** The answer to INFO, of the sections that metrics are made of. */
   String figures();
 

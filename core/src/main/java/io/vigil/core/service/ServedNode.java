@@ -1,6 +1,7 @@
 package io.vigil.core.service;
 
 import io.vigil.core.acl.CertificateLogin;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRewriter;
@@ -26,6 +27,12 @@ public final class ServedNode implements Served {
   private final StaleFiles staleFiles;
 
   final DeploymentStatus status;
+  private final Env env;
+
+  /** Null until the files are loaded. */
+  private Long loadedMs;
+
+  private boolean wasReady;
 
   /**
    * Makes the node, with all that its configuration says.
@@ -34,6 +41,7 @@ public final class ServedNode implements Served {
    */
   public ServedNode(Env env, StartedFrom from) throws ConfigError {
     this.from = from;
+    this.env = env;
     from.loader().groupWarnings().forEach(env.log()::warning);
     long tableBytes =
         Math.max(0, from.registry().settings().databases.get() - FREE_DATABASES) * DATABASE_BYTES;
@@ -91,9 +99,23 @@ public final class ServedNode implements Served {
   public Health health() {
     ServiceState service = node.replication().service;
     return new Health(
-        node.role().isReplica() ? "replica" : "primary",
-        node.mode().isLeaving() ? "it is shutting down" : service.problem(),
-        service.writeProblem());
+        node.role().isReplica() ? "replica" : "primary", service.problem(), service.writeProblem());
+  }
+
+  @Override
+  public boolean hasStarted() {
+    long sinceLoadMs = loadedMs == null ? 0 : env.clock().monotonicMs() - loadedMs;
+    boolean awaitsOthers = node.mode().awaitsOthers(sinceLoadMs);
+    if (loadedMs == null) {
+      return false;
+    }
+    wasReady = health().problem() == null || (wasReady && node.replication().lineage.isSynced());
+    return wasReady || awaitsOthers || env.hasBug(PlantedBug.READY_BEFORE_SYNC);
+  }
+
+  @Override
+  public boolean isCatchingUp() {
+    return node.replication().service.isCatchingUp();
   }
 
   @Override
@@ -126,6 +148,10 @@ public final class ServedNode implements Served {
   public void start(ShutdownSequence shutdown, Runnable ready) {
     node.shutdownSequence(shutdown);
     staleFiles.remove();
-    node.start(ready);
+    node.start(
+        () -> {
+          loadedMs = env.clock().monotonicMs();
+          ready.run();
+        });
   }
 }

@@ -1,0 +1,122 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.role.GroupMember;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Postpones one shutdown while the other nodes need this node's data. Only a copy that makes
+ * progress does so without a time limit, so a whole group can still be stopped.
+ */
+public final class LastCopy {
+
+  /** Another node with the data may be ending too, so a node without them gets time to attach. */
+  private static final long ATTACH_MS = 1_500;
+
+  /** A copy that keeps starting over makes no progress. */
+  private static final int MAX_LINKS_PER_PEER = 4;
+
+  private final Group group;
+
+  /** The last acknowledged offset of each link that has carried a copy, by session id. */
+  private final Map<Long, Long> links = new LinkedHashMap<>();
+
+  /** Later writes are left to the hand-over and the wait for replicas. */
+  private LogPosition goal;
+
+  private long progressMs;
+  private boolean gaveUp;
+
+  public LastCopy(Group group) {
+    this.group = group;
+  }
+
+  /** Why this node must not end yet; null if it may. */
+  public String objection() {
+    if (gaveUp || !holdsData() || group.env.hasBug(PlantedBug.LAST_COPY_ENDS)) {
+      return null;
+    }
+    long nowMs = group.nowMs();
+    if (goal == null) {
+      goal = group.controls().status().position();
+      progressMs = nowMs;
+    }
+    List<Peer> members = group.roster.peers().stream().filter(this::isOther).toList();
+    List<String> lacking = members.stream().filter(peer -> !hasCopy(peer)).map(Peer::id).toList();
+    boolean isLast = lacking.size() == members.size();
+    boolean inMemory = group.settings.isMemoryOnly();
+    if ((isLast || inMemory) && sendsCopy(lacking)) {
+      progressMs = nowMs;
+      return "other nodes have yet to copy the data";
+    }
+    if (!inMemory || (!isLast && lacking.isEmpty())) {
+      return null;
+    }
+    if (isLast && !lacking.isEmpty() && group.controls().awaitsRecovery()) {
+      progressMs = nowMs;
+    }
+    if (nowMs - progressMs < (isLast ? timeoutMs(!lacking.isEmpty()) : ATTACH_MS)) {
+      return "other nodes have yet to copy the data";
+    }
+    if (isLast) {
+      gaveUp = true;
+      group.log().warning("No other node is known to have the data, which end with this one.");
+    }
+    return null;
+  }
+
+  private boolean holdsData() {
+    return !group.isLoading()
+        && group.consensus().view().isActive()
+        && group.replication.lineage.isSynced()
+        && group.hasData.getAsBoolean()
+        && !group.roster.peers().isEmpty();
+  }
+
+  /** With no other node running, this is more likely a stop of the group than their restart. */
+  private long timeoutMs(boolean othersRun) {
+    boolean interrupted = !links.isEmpty() && group.roster.any(peer -> !peer.contact().isGone());
+    return othersRun || interrupted
+        ? group.settings.replTimeoutSeconds.get() * 1000
+        : group.settings.shutdownTimeoutSeconds.get() * 1000 / 2;
+  }
+
+  /** A removed node is about to be stopped, so it neither needs the data nor keeps them. */
+  private boolean isOther(Peer peer) {
+    return peer.isMember()
+        && !peer.id().equals(group.controls().id())
+        && !group.consensus().view().isRemoved(peer.id());
+  }
+
+  private boolean hasCopy(Peer peer) {
+    Status status = peer.status();
+    return status.has(Status.ACTIVE)
+        && status.has(Status.COMPLETE)
+        && !status.isAmnesic()
+        && !(group.settings.isMemoryOnly() && goal.isAfter(status.position()));
+  }
+
+  /** True if a copy from this node has advanced since the last call, as far as it can tell. */
+  private boolean sendsCopy(List<String> lacking) {
+    boolean advances = false;
+    for (Replica replica : group.replication.primary.replicas()) {
+      String id = GroupMember.voterId(replica);
+      long link = replica.session().id();
+      // A full sync may saturate the network, so that its receiver's heartbeats are late.
+      boolean copies = !id.isEmpty() && (replica.takesFullSync() || lacking.contains(id));
+      if (copies
+          && (links.containsKey(link)
+              || links.size() < MAX_LINKS_PER_PEER * group.roster.peers().size())) {
+        Long before = links.put(link, replica.acknowledgedOffset());
+        advances |=
+            replica.takesFullSync() || before == null || before < replica.acknowledgedOffset();
+      }
+    }
+    return advances;
+  }
+}
