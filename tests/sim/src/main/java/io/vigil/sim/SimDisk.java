@@ -1,5 +1,7 @@
 package io.vigil.sim;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Disk;
 import java.io.IOException;
@@ -28,6 +30,8 @@ final class SimDisk implements Disk {
   private boolean full;
   private int powerCuts;
   private boolean reordersWrites;
+  private boolean garblesTails;
+  private long capacityBytes = Long.MAX_VALUE;
   private int failingSyncs;
   private String barred;
   private long tornBytes;
@@ -65,6 +69,21 @@ final class SimDisk implements Disk {
   /** Lets a power cut keep later sectors of an unsynced write while it loses earlier ones. */
   void reorderWrites() {
     reordersWrites = true;
+  }
+
+  /** Lets a power cut leave other bytes, and not only zeros, in sectors that were not fsynced. */
+  void garbleTails() {
+    garblesTails = true;
+  }
+
+  /** A write fails if all files together would then be larger. */
+  void capacity(long bytes) {
+    capacityBytes = bytes;
+  }
+
+  private boolean lacksRoomFor(long bytes) {
+    return capacityBytes != Long.MAX_VALUE
+        && names.values().stream().mapToLong(each -> each.length).sum() + bytes > capacityBytes;
   }
 
   /** The kernel has written back everything that it still could. */
@@ -146,7 +165,7 @@ final class SimDisk implements Disk {
       tornBytes += content.length - kept;
       survivor.bytes = Arrays.copyOf(content.bytes, kept);
       content.dropped.stream().filter(at -> at < kept).forEach(at -> survivor.bytes[at] = 0);
-      zeroSomeSectors(survivor.bytes, synced, rng);
+      loseSomeSectors(survivor.bytes, synced, rng);
     } else {
       tornBytes += Math.abs(content.length - synced);
       survivor.bytes = content.durable;
@@ -157,13 +176,21 @@ final class SimDisk implements Disk {
   }
 
   /** The file's length can reach the disk before its content. */
-  private void zeroSomeSectors(byte[] bytes, int synced, Rng rng) {
+  private void loseSomeSectors(byte[] bytes, int synced, Rng rng) {
     int sector =
         synced / SECTOR_BYTES + rng.nextInt(2 * (bytes.length - synced) / SECTOR_BYTES + 2);
     int from = Math.max(synced, sector * SECTOR_BYTES);
     int to = reordersWrites && rng.nextInt(2) == 0 ? (sector + 1) * SECTOR_BYTES : bytes.length;
     if (from < bytes.length) {
       Arrays.fill(bytes, from, Math.min(to, bytes.length), (byte) 0);
+    }
+    if (garblesTails) {
+      // Either noise, or what an earlier file, whose trailers have another tag, has left there.
+      String earlier = new String(bytes, ISO_8859_1).replaceAll("#CRC:....", "#CRC:0000");
+      int shift = rng.nextInt(2) == 0 ? 0 : rng.nextInt(synced + 1);
+      for (int at = from; at < Math.min(to, bytes.length); at++) {
+        bytes[at] = (byte) (shift == 0 ? rng.nextInt(256) : earlier.charAt(at - shift));
+      }
     }
   }
 
@@ -289,7 +316,7 @@ final class SimDisk implements Disk {
 
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
-      if (full) {
+      if (full || lacksRoomFor(position + length - content.length)) {
         refusedWrites++;
         put(source, offset, Math.min(length / 2, -content.length & (SECTOR_BYTES - 1)));
         throw new IOException("No space left on device");

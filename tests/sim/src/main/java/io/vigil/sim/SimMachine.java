@@ -106,7 +106,7 @@ final class SimMachine {
   void terminate() {
     scenario.print(id, "-- terminate");
     ShutdownSequence.Options options = new ShutdownSequence.Options(false, false, false, false);
-    process.env().timers().schedule(0, () -> shutdown.request(options, null));
+    process.env().timers().schedule(0, () -> shutdown.signal(options, null));
   }
 
   private void listen(Env env, int port, Acceptor acceptor) throws IOException {
@@ -283,6 +283,11 @@ final class SimMachine {
 
   boolean isAlive() {
     return process != null && process.isAlive();
+  }
+
+  /** What systemd and Docker are told. */
+  boolean hasStarted() {
+    return isAlive() && served.hasStarted();
   }
 
   boolean isPaused() {

@@ -29,6 +29,8 @@ import java.util.function.LongFunction;
  * <p>{@code --relaxed} runs groups at the durability levels everysec and memory ({@link
  * RelaxedSeeds}).
  *
+ * <p>{@code --restarts} restarts groups as a supervisor does ({@link RestartWorld}).
+ *
  * <p>{@code --shards} grows and shrinks a sharded deployment ({@link ShardWorld}).
  *
  * <p>{@code --search} checks search indexes through faults ({@link SearchWorld}).
@@ -48,7 +50,7 @@ public final class SimMain {
       System.err.println(
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
               + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]"
-              + " | --shards [--bug NAME] | --search [--bug NAME]]"
+              + " | --restarts [--bug NAME] | --shards [--bug NAME] | --search [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -61,6 +63,8 @@ public final class SimMain {
       summary = selfManaged(range[0], range[1], words);
     } else if (words.contains("--relaxed")) {
       summary = relaxed(range[0], range[1], words);
+    } else if (words.contains("--restarts")) {
+      summary = restarts(range[0], range[1], words);
     } else if (words.contains("--shards")) {
       summary = shards(range[0], range[1], words);
     } else if (words.contains("--search")) {
@@ -183,6 +187,11 @@ public final class SimMain {
   /** Runs seeds of groups at the relaxed durability levels. */
   static Summary<RelaxedSeeds> relaxed(long first, long last, List<String> options) {
     return seeds("--relaxed ", first, last, options, new RelaxedSeeds(), RelaxedSeeds::run);
+  }
+
+  /** Runs seeds of supervised restarts, small disks and garbage tails. */
+  static Summary<RestartWorld.Counts> restarts(long first, long last, List<String> options) {
+    return seeds("--restarts ", first, last, options, new RestartWorld.Counts(), RestartWorld::run);
   }
 
   /** Runs seeds of shards that join and leave. */

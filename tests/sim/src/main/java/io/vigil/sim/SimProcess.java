@@ -309,10 +309,13 @@ final class SimProcess {
 
   /** Background work: a job runs at a random later moment, its completion at another. */
   private final class NodeOffload implements Offload {
+    /** When the last completion of each lane is due: they keep the order of their jobs. */
+    private final Map<String, Long> completedNanos = new LinkedHashMap<>();
+
     @Override
     public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
       List<Runnable> queue = lanes.computeIfAbsent(lane, any -> new ArrayList<>());
-      queue.add(() -> runJob(queue, job, completion));
+      queue.add(() -> runJob(lane, job, completion));
       if (queue.size() == 1) {
         planNext(queue);
       }
@@ -332,7 +335,8 @@ final class SimProcess {
       }
     }
 
-    private <T> void runJob(List<Runnable> queue, Callable<T> job, Completion<T> completion) {
+    private <T> void runJob(String lane, Callable<T> job, Completion<T> completion) {
+      List<Runnable> queue = lanes.get(lane);
       T result = null;
       Exception failure = null;
       jobSyncNanos = 0;
@@ -345,8 +349,9 @@ final class SimProcess {
       jobSyncNanos = -1;
       T finalResult = result;
       Exception finalFailure = failure;
+      long dueNanos = scheduler.nowNanos() + tookNanos + rng.nextLong(200_000);
       scheduler.after(
-          tookNanos + rng.nextLong(200_000),
+          completedNanos.merge(lane, dueNanos, Math::max) - scheduler.nowNanos(),
           () -> SimProcess.this.run(() -> completion.done(finalResult, finalFailure)));
       if (tookNanos == 0) {
         finish(queue);

@@ -1,0 +1,172 @@
+package io.vigil.sim;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Readiness, postponed shutdowns, small disks and garbage tails. */
+class SupervisedRestartTest {
+  private final Scenario scenario = new Scenario(1);
+  private OneLineGroup group;
+
+  private SimMachine start(String level) {
+    group = OneLineGroup.start(scenario, 3, "vigil-group-durability " + level);
+    group.primary().require("SET", "key", "value");
+    return group.awaitWhole().primary();
+  }
+
+  /** Sends SIGTERM to the only node with data, whose copies take over a minute. */
+  private SimMachine terminateLastHolder() {
+    SimMachine primary = start("memory");
+    primary.slowDisk(25_000);
+    group.others(primary).forEach(node -> node.kill().start());
+    primary.terminate();
+    scenario.run(65_000);
+    assertThat(primary.isAlive()).isTrue();
+    return primary;
+  }
+
+  private void awaitEnd(SimMachine node, long timeoutMs) {
+    scenario.await("the end of " + node, timeoutMs, () -> !node.isAlive());
+  }
+
+  @Test
+  void theLastHolderEndsOnceItsDataAreCopied() {
+    SimMachine holder = terminateLastHolder();
+    assertThat(group.others(holder)).noneMatch(SimMachine::hasStarted);
+    assertThat(group.nodes()).allMatch(node -> node.info("vigil_ready").equals("0"));
+    holder.slowDisk(0);
+    awaitEnd(holder, 30_000);
+    assertThat(group.awaitSuccessor(holder, 1_000).call("GET", "key")).isEqualTo("value");
+    assertThat(group.primary().info("vigil_group_last_loss_epoch")).isEqualTo("0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NOW", "FORCE"})
+  void anOperatorCanEndTheLastHolder(String option) {
+    SimMachine holder = terminateLastHolder();
+    holder.connect().send("SHUTDOWN", option);
+    awaitEnd(holder, 11_000);
+  }
+
+  @Test
+  void theLastHolderEndsWhenNobodyIsLeftToCopy() {
+    SimMachine holder = terminateLastHolder();
+    group.others(holder).forEach(SimMachine::kill);
+    awaitEnd(holder, 6_000);
+    assertThat(holder.log()).anyMatch(line -> line.startsWith("No other node is known to have"));
+  }
+
+  @Test
+  void twoHoldersDoNotRelyOnEachOther() {
+    SimMachine empty = replicaOf(start("memory"));
+    group.others(empty).forEach(node -> node.slowDisk(8_000));
+    empty.kill().start();
+    scenario.run(500);
+    group.others(empty).forEach(SimMachine::terminate);
+    group.others(empty).forEach(node -> awaitEnd(node, 240_000));
+    assertThat(empty.node().keyspace().size()).isOne();
+  }
+
+  private SimMachine replicaOf(SimMachine primary) {
+    return group.others(primary).getFirst();
+  }
+
+  @Test
+  void aNodeThatCannotLogInStopsARollingRestart() {
+    SimMachine primary = start("memory");
+    SimMachine node = group.others(primary).getFirst().kill().wipe();
+    primary.require("CONFIG", "SET", "requirepass", "new");
+    node.config(node.config() + "requirepass old\n").start();
+    assertThat(scenario.runUntil(30_000, node::hasStarted)).as("%s", node.log()).isFalse();
+  }
+
+  @Test
+  void aPlainReplicaWaitsForItsDataButNotForAnAbsentPrimary() {
+    SimMachine primary = scenario.server("10.0.0.1");
+    primary.require("SET", "key", "value");
+    SimMachine replica = scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379");
+    scenario.await("readiness", 10_000, replica::hasStarted);
+    assertThat(replica.node().keyspace().size()).isOne();
+    primary.kill();
+    scenario.await("readiness", 100, replica.kill().start()::hasStarted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PING", "BGSAVE"})
+  void aSignalDuringTheFirstAofIsObeyedAfterIt(String before) {
+    SimMachine node = scenario.server("10.0.0.1", "save \"\"");
+    node.slowDisk(5_000);
+    node.call(before);
+    node.require("SET", "key", "value");
+    node.require("CONFIG", "SET", "appendonly", "yes");
+    node.terminate();
+    awaitEnd(node, 60_000);
+    node.config(node.config() + "appendonly yes\n").start();
+    assertThat(node.call("GET", "key")).isEqualTo("value");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSignalOutlastsAFailedSaveUnlessItIsAborted(boolean aborts) {
+    SimMachine node = scenario.server("10.0.0.1", "save 3600 1");
+    node.disk().full(true);
+    node.terminate();
+    scenario.run(5_000);
+    assertThat(node.isAlive()).isTrue();
+    if (aborts) {
+      node.require("SHUTDOWN", "ABORT");
+    }
+    node.disk().full(false);
+    scenario.run(10_000);
+    assertThat(node.isAlive()).isEqualTo(aborts);
+  }
+
+  @Test
+  void damageInTheLastFsyncedWriteIsNotTakenForATail() {
+    SimMachine node = replicaOf(start("everysec"));
+    scenario.run(2_000);
+    SimDisk disk = node.kill().disk();
+    String path =
+        disk.paths().stream().filter(each -> each.endsWith("incr.aof")).toList().getLast();
+    String log = new String(disk.contentOf(path), ISO_8859_1);
+    disk.install(path, log.replace("value", "walue").getBytes(ISO_8859_1));
+    node.start();
+    group.awaitWhole();
+    assertThat(node.log()).anyMatch(line -> line.startsWith("The damaged files are now"));
+  }
+
+  @Test
+  void theFirstSeedsHold() {
+    var summary = SimMain.restarts(1, 5, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void everySeedHolds() {
+    var summary = SimMain.restarts(1, 300, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+    assertThat(summary.totals().missing()).isEmpty();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({
+    "READY_BEFORE_SYNC, is ready without its data",
+    "LAST_COPY_ENDS, keys are left",
+    "SYNC_NEEDS_DISK, the group is not whole",
+    "GARBAGE_TAIL_IS_DAMAGE, has set its files aside"
+  })
+  void eachRuleIsNeeded(PlantedBug bug, String violation) {
+    assertThat(SimMain.restarts(1, 25, List.of("--bug", bug.name())).failures())
+        .anyMatch(outcome -> outcome.violation().contains(violation));
+  }
+}
