@@ -14,6 +14,7 @@ import java.util.Map;
  * progress does so without a time limit, so a whole group can still be stopped.
  */
 public final class LastCopy {
+  private static final String REASON = "other nodes have yet to confirm that they have the data";
 
   /** Another node with the data may be ending too, so a node without them gets time to attach. */
   private static final long ATTACH_MS = 1_500;
@@ -29,7 +30,9 @@ public final class LastCopy {
   /** Later writes are left to the hand-over and the wait for replicas. */
   private LogPosition goal;
 
+  private long beganMs;
   private long progressMs;
+  private boolean sentFullSync;
   private boolean gaveUp;
 
   public LastCopy(Group group) {
@@ -44,6 +47,7 @@ public final class LastCopy {
     long nowMs = group.nowMs();
     if (goal == null) {
       goal = group.controls().status().position();
+      beganMs = nowMs;
       progressMs = nowMs;
     }
     List<Peer> members = group.roster.peers().stream().filter(this::isOther).toList();
@@ -52,7 +56,7 @@ public final class LastCopy {
     boolean inMemory = group.settings.isMemoryOnly();
     if ((isLast || inMemory) && sendsCopy(lacking)) {
       progressMs = nowMs;
-      return "other nodes have yet to copy the data";
+      return REASON;
     }
     if (!inMemory || (!isLast && lacking.isEmpty())) {
       return null;
@@ -61,7 +65,7 @@ public final class LastCopy {
       progressMs = nowMs;
     }
     if (nowMs - progressMs < (isLast ? timeoutMs(!lacking.isEmpty()) : ATTACH_MS)) {
-      return "other nodes have yet to copy the data";
+      return REASON;
     }
     if (isLast) {
       gaveUp = true;
@@ -78,12 +82,15 @@ public final class LastCopy {
         && !group.roster.peers().isEmpty();
   }
 
-  /** With no other node running, this is more likely a stop of the group than their restart. */
+  /**
+   * With no other node running, this is more likely a stop of the group than their restart. It then
+   * ends before Docker would kill it.
+   */
   private long timeoutMs(boolean othersRun) {
-    boolean interrupted = !links.isEmpty() && group.roster.any(peer -> !peer.contact().isGone());
+    boolean interrupted = sentFullSync && group.roster.any(peer -> !peer.contact().isGone());
     return othersRun || interrupted
         ? group.settings.replTimeoutSeconds.get() * 1000
-        : group.settings.shutdownTimeoutSeconds.get() * 1000 / 2;
+        : group.settings.shutdownTimeoutSeconds.get() * 1000 * 4 / 5;
   }
 
   /** A removed node is about to be stopped, so it neither needs the data nor keeps them. */
@@ -95,10 +102,12 @@ public final class LastCopy {
 
   private boolean hasCopy(Peer peer) {
     Status status = peer.status();
+    // An earlier reply may come from a process that has ended since.
+    boolean confirmed = peer.contact().askedMs() > beganMs && !goal.isAfter(status.position());
     return status.has(Status.ACTIVE)
         && status.has(Status.COMPLETE)
         && !status.isAmnesic()
-        && !(group.settings.isMemoryOnly() && goal.isAfter(status.position()));
+        && (confirmed || !group.settings.isMemoryOnly());
   }
 
   /** True if a copy from this node has advanced since the last call, as far as it can tell. */
@@ -112,6 +121,7 @@ public final class LastCopy {
       if (copies
           && (links.containsKey(link)
               || links.size() < MAX_LINKS_PER_PEER * group.roster.peers().size())) {
+        sentFullSync |= replica.takesFullSync();
         Long before = links.put(link, replica.acknowledgedOffset());
         advances |=
             replica.takesFullSync() || before == null || before < replica.acknowledgedOffset();

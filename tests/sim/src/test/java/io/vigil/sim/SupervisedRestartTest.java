@@ -50,6 +50,7 @@ class SupervisedRestartTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"NOW", "FORCE"})
+  @Tag("extended")
   void anOperatorCanEndTheLastHolder(String option) {
     SimMachine holder = terminateLastHolder();
     holder.connect().send("SHUTDOWN", option);
@@ -60,8 +61,20 @@ class SupervisedRestartTest {
   void theLastHolderEndsWhenNobodyIsLeftToCopy() {
     SimMachine holder = terminateLastHolder();
     group.others(holder).forEach(SimMachine::kill);
-    awaitEnd(holder, 6_000);
+    awaitEnd(holder, 9_000);
     assertThat(holder.log()).anyMatch(line -> line.startsWith("No other node is known to have"));
+  }
+
+  @Test
+  void repliesFromBeforeTheSignalProveNoCopy() {
+    SimMachine holder = replicaOf(start("memory"));
+    scenario.run(500);
+    group.others(holder).forEach(SimMachine::kill);
+    holder.terminate();
+    scenario.run(5_000);
+    group.others(holder).forEach(SimMachine::start);
+    awaitEnd(holder, 5_000);
+    assertThat(group.awaitSuccessor(holder, 1_000).call("GET", "key")).isEqualTo("value");
   }
 
   @Test
@@ -144,6 +157,7 @@ class SupervisedRestartTest {
   }
 
   @Test
+  @Tag("extended")
   void theFirstSeedsHold() {
     var summary = SimMain.restarts(1, 5, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
