@@ -114,4 +114,7 @@ def entrypoint(*command):
 
 
 def check_health(container, status=0):
+    # A server replies before it is ready.
+    marks = "grep -lsx vigil-not-ready /proc/[0-9]*/task/*/comm || true"
+    eventually("readiness", lambda: "/comm" not in container.execute("sh", "-c", marks))
     return container.execute(*image()[1]["Healthcheck"]["Test"][1:], status=status)
