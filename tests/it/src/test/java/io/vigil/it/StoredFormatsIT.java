@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,17 +19,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files written by an earlier release still open completely. */
+@Tag("extended")
 class StoredFormatsIT {
   private static final Pattern PORT = Pattern.compile("@PORT\\+(\\d+)@");
+  private static final Pattern ARGUMENT = Pattern.compile("\"([^\"]*)\"|\\S+");
 
   /** The first port of the strong group, whose AOFs name its voters by address. */
   private static final int STRONG_PORT = 7861;
 
-  /** The same for the self-managed group. */
+  /** The same for the self-managed groups and the shards. */
   private static final int GROUP_PORT = 7871;
 
   @TempDir Path folder;
   private int port = Ports.block(9);
+  private final List<ServerProcess> processes = new ArrayList<>();
+
+  @AfterEach
+  void stop() throws IOException {
+    for (ServerProcess process : processes) {
+      process.close();
+    }
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"rdb-10", "rdb-12", "rdb-14"})
@@ -73,24 +84,17 @@ class StoredFormatsIT {
     port = STRONG_PORT;
     assertThat(IntStream.range(port, port + 6)).as("free ports").allMatch(Ports::isFree);
     install("format-2/strong");
-    List<ServerProcess> processes = new ArrayList<>();
-    try {
-      for (int i = 0; i < 3; i++) {
-        processes.add(ServerProcess.start(folder.resolve("node-" + i), "node.conf"));
-        processes.add(
-            ServerProcess.start(folder.resolve("sentinel-" + i), "node.conf", "--sentinel"));
-      }
-      Await.until(
-          () -> "a primary with three voters" + outputs(processes),
-          TestGroup.PATIENCE,
-          () -> servingPort() != 0);
-      assertReplies(servingPort(), folder);
-      assertThat(Resp.text(servingPort(), "SET", "new", "write")).isEqualTo("OK");
-    } finally {
-      for (ServerProcess process : processes) {
-        process.close();
-      }
+    for (int i = 0; i < 3; i++) {
+      processes.add(ServerProcess.start(folder.resolve("node-" + i), "node.conf"));
+      processes.add(
+          ServerProcess.start(folder.resolve("sentinel-" + i), "node.conf", "--sentinel"));
     }
+    Await.until(
+        () -> "a primary with three voters" + outputs(processes),
+        TestGroup.PATIENCE,
+        () -> servingPort() != 0);
+    assertReplies(servingPort(), folder);
+    assertThat(Resp.text(servingPort(), "SET", "new", "write")).isEqualTo("OK");
   }
 
   @ParameterizedTest
@@ -121,10 +125,15 @@ class StoredFormatsIT {
   @Test
   void backupArchive() throws IOException {
     install("format-3/archive");
+    assertArchiveOpens();
+  }
+
+  private void assertArchiveOpens(Object... options) throws IOException {
     try (BackupTool tool = new BackupTool(folder)) {
-      tool.call("verify").expect(0);
+      tool.call("verify", options).expect(0);
       String event = tool.call("list").expect(0).replaceAll("(?s).*\\s(\\S+)\\s+FLUSHALL.*", "$1");
-      tool.call("restore", "--before", event, "--rdb", folder.resolve("dump.rdb")).expect(0);
+      Stream<Object> target = Stream.of("--before", event, "--rdb", folder.resolve("dump.rdb"));
+      tool.call("restore", Stream.concat(target, Stream.of(options)).toArray()).expect(0);
     }
     assertOpens();
   }
@@ -132,29 +141,67 @@ class StoredFormatsIT {
   /** One node is behind, and can only catch up without a full sync from the backlog files. */
   @Test
   void selfManagedGroup() throws IOException {
+    startGroup("format-3/group");
+    assertThat(groupField("sync_full")).as(outputs(processes)).containsOnly("0");
+    assertEveryNodeServes();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rdb", "aof"})
+  void nodeOfFormat4(String fixture) throws IOException {
+    install("format-4/" + fixture);
+    assertOpens("node.conf");
+  }
+
+  @Test
+  void encryptedArchiveOfFormat4() throws IOException {
+    install("format-4/archive");
+    assertArchiveOpens("--identity", folder.resolve("example.key"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"everysec", "memory"})
+  void relaxedGroupOfFormat4(String fixture) throws IOException {
+    startGroup("format-4/" + fixture);
+    assertEveryNodeServes();
+  }
+
+  @Test
+  void shardsOfFormat4() throws IOException {
+    startNodes("format-4/shards", 2);
+    Await.until(
+        () -> "two balanced shards" + outputs(processes),
+        TestGroup.PATIENCE,
+        () -> {
+          String status = Resp.askWith("example-password", port, "SHARDS", "STATUS").utf8();
+          return status.contains("state:balanced") && status.contains("shards:2");
+        });
+    assertEveryNodeServes();
+  }
+
+  private void startNodes(String fixture, int count) throws IOException {
     port = GROUP_PORT;
-    assertThat(IntStream.range(port, port + 3)).as("free ports").allMatch(Ports::isFree);
-    install("format-3/group");
-    List<ServerProcess> processes = new ArrayList<>();
-    try {
-      for (int i = 0; i < 3; i++) {
-        processes.add(ServerProcess.start(folder.resolve("node-" + i), "node.conf"));
-      }
-      Await.until(
-          () -> "a primary with three voters" + outputs(processes),
-          TestGroup.PATIENCE,
-          () -> groupField("vigil_voters_online").contains("3"));
-      assertThat(groupField("sync_full")).as(outputs(processes)).containsOnly("0");
-      for (int node = port; node < port + 3; node++) {
-        assertReplies(node, folder);
-      }
-      assertThat(Resp.askWith("example-password", port, "SET", "new", "write").utf8())
-          .isEqualTo("OK");
-    } finally {
-      for (ServerProcess process : processes) {
-        process.close();
-      }
+    assertThat(IntStream.range(port, port + count)).as("free ports").allMatch(Ports::isFree);
+    install(fixture);
+    for (int i = 0; i < count; i++) {
+      processes.add(ServerProcess.start(folder.resolve("node-" + i), "node.conf"));
     }
+  }
+
+  private void startGroup(String fixture) throws IOException {
+    startNodes(fixture, 3);
+    Await.until(
+        () -> "a primary with three voters" + outputs(processes),
+        TestGroup.PATIENCE,
+        () -> groupField("vigil_voters_online").contains("3"));
+  }
+
+  private void assertEveryNodeServes() throws IOException {
+    for (int i = 0; i < processes.size(); i++) {
+      assertReplies(port + i, folder);
+    }
+    assertThat(Resp.askWith("example-password", port, "SET", "new", "write").utf8())
+        .isEqualTo("OK");
   }
 
   private List<String> groupField(String name) throws IOException {
@@ -238,7 +285,13 @@ class StoredFormatsIT {
     try (Client client = new Client(port)) {
       for (String line : lines) {
         String[] parts = line.split(" => ", 2);
-        assertThat(client.call(parts[0].split(" "))).as(parts[0]).isEqualTo(parts[1]);
+        String[] command =
+            ARGUMENT
+                .matcher(parts[0])
+                .results()
+                .map(each -> each.group(each.group(1) == null ? 0 : 1))
+                .toArray(String[]::new);
+        assertThat(client.call(command)).as(parts[0]).isEqualTo(parts[1]);
       }
     }
   }
