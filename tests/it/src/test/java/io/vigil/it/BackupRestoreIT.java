@@ -258,8 +258,17 @@ class BackupRestoreIT {
   }
 
   @Test
-  void anArchiveOfThePreviousReleaseIsRestoredAndContinued() throws IOException {
-    String launcher = Path.of(PreviousRelease.RELEASE_0_3_0.server()).resolveSibling("launch") + "";
+  void anArchiveOfRelease030IsRestoredAndContinued() throws IOException {
+    restoreAndContinue(PreviousRelease.RELEASE_0_3_0);
+  }
+
+  @Test
+  void anArchiveOfRelease040IsRestoredAndContinued() throws IOException {
+    restoreAndContinue(PreviousRelease.RELEASE_0_4_0);
+  }
+
+  private void restoreAndContinue(PreviousRelease release) throws IOException {
+    String launcher = Path.of(release.server()).resolveSibling("launch") + "";
     try (DataNode node = DataNode.ours(folder);
         DataNode other = DataNode.ours(folder);
         BackupTool running = tool) {

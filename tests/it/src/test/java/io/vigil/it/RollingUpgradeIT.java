@@ -7,17 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades a group with a password, and its proxies, from the previous release. Every node and a
- * proxy of each release carry a writer and a subscriber throughout.
+ * Upgrades groups and shards with a password, and their proxies, from earlier releases. Every node
+ * and a proxy of each release carry a writer and a subscriber throughout.
  */
 @Tag("slow")
 class RollingUpgradeIT {
@@ -26,45 +24,80 @@ class RollingUpgradeIT {
   };
 
   @TempDir Path folder;
-  private GroupProcesses group;
+  private final List<GroupProcesses> groups = new ArrayList<>();
   private final List<ServerProcess> proxies = new ArrayList<>();
-  private final Map<Integer, UpgradeLoad> loads = new LinkedHashMap<>();
+  private final List<UpgradeLoad> loads = new ArrayList<>();
+  private int oldProxy;
+  private String script;
 
   @AfterEach
   void stop() throws IOException {
-    loads.values().forEach(UpgradeLoad::close);
+    loads.forEach(UpgradeLoad::close);
     for (ServerProcess proxy : proxies) {
       proxy.close();
     }
-    if (group != null) {
+    for (GroupProcesses group : groups) {
       group.close();
     }
   }
 
   @Test
-  void aGroupAndItsProxies() throws IOException {
-    String previous = PreviousRelease.RELEASE_0_3_0.server();
-    group = new GroupProcesses(folder).with(PATIENT);
+  void aGroupOfRelease030() throws IOException {
+    upgradeGroup(PreviousRelease.RELEASE_0_3_0);
+  }
+
+  @Test
+  void aGroupOfRelease040() throws IOException {
+    upgradeGroup(PreviousRelease.RELEASE_0_4_0);
+  }
+
+  @Test
+  void aMemoryGroupOfRelease040() throws IOException {
+    upgradeGroup(PreviousRelease.RELEASE_0_4_0, "--vigil-group-durability", "memory");
+  }
+
+  @Test
+  void twoShardsOfRelease040() throws IOException {
+    String previous = PreviousRelease.RELEASE_0_4_0.server();
+    try (ShardProcesses shards = new ShardProcesses(folder, PATIENT)) {
+      shards.start(2, previous);
+      groups.addAll(List.of(shards.shard(0), shards.shard(1)));
+      startProxiesAndLoad(PreviousRelease.RELEASE_0_4_0, "{a}", "{b}");
+      shards.await(
+          "keys on both shards",
+          status ->
+              status.numbered("shard").stream().filter(each -> each.number("keys") > 0).count()
+                  == 2);
+
+      // The two primaries go through every pair of versions.
+      for (GroupProcesses group : groups) {
+        upgrade(group.ports.getFirst());
+        handOver(group.ports.getFirst());
+      }
+      for (GroupProcesses group : groups) {
+        handOver(group.ports.get(1));
+      }
+      for (GroupProcesses group : groups) {
+        crashPrimary(group, previous);
+        upgrade(group.ports.get(1));
+        upgrade(group.ports.get(2));
+      }
+      upgradeProxyAndVerify();
+      shards.awaitBalanced(2);
+    }
+  }
+
+  private void upgradeGroup(PreviousRelease release, String... options) throws IOException {
+    String previous = release.server();
+    GroupProcesses group = new GroupProcesses(folder).with(PATIENT).with(options);
+    groups.add(group);
     for (int port : group.ports) {
       group.start(port, previous);
     }
     int last = group.awaitWhole();
     int first = group.otherThan(last);
     int second = group.otherThan(first);
-    int oldProxy = Ports.block(2);
-    int newProxy = oldProxy + 1;
-    proxies.add(group.startProxy(Path.of(previous).resolveSibling("launch"), oldProxy, PATIENT));
-    proxies.add(group.startProxy(newProxy, PATIENT));
-    for (ServerProcess proxy : proxies) {
-      proxy.awaitReady();
-    }
-    assertThat(ask(last, "ACL", "SETUSER", "app", "on", ">example", "+ping").utf8())
-        .isEqualTo("OK");
-    String script = ask(last, "SCRIPT", "LOAD", "return 'loaded'").utf8();
-    for (int port : List.of(first, second, last, oldProxy, newProxy)) {
-      loads.put(port, new UpgradeLoad(port));
-    }
-    awaitProgress("the start");
+    startProxiesAndLoad(release, "");
 
     handOver(second);
     handOver(last);
@@ -72,32 +105,68 @@ class RollingUpgradeIT {
     handOver(first);
     handOver(last);
     upgrade(second);
-    crashPrimary(previous);
+    crashPrimary(group, previous);
     handOver(first);
-    crashPrimary(Programs.server());
+    crashPrimary(group, Programs.server());
     handOver(last);
     upgrade(last);
     handOver(last);
-    crashPrimary(Programs.server());
+    crashPrimary(group, Programs.server());
+    upgradeProxyAndVerify();
+  }
 
-    loads.get(oldProxy).expectShutdown();
+  private void startProxiesAndLoad(PreviousRelease release, String... hashTags) throws IOException {
+    GroupProcesses group = groups.getFirst();
+    oldProxy = Ports.block(2);
+    int newProxy = oldProxy + 1;
+    proxies.add(
+        group.startProxy(Path.of(release.server()).resolveSibling("launch"), oldProxy, PATIENT));
+    proxies.add(group.startProxy(newProxy, PATIENT));
+    for (ServerProcess proxy : proxies) {
+      proxy.awaitReady();
+    }
+    int primary = group.awaitWhole();
+    assertThat(ask(primary, "ACL", "SETUSER", "app", "on", ">example", "+ping").utf8())
+        .isEqualTo("OK");
+    script = ask(primary, "SCRIPT", "LOAD", "return 'loaded'").utf8();
+    List<Integer> ports = new ArrayList<>(List.of(oldProxy, newProxy));
+    groups.forEach(each -> ports.addAll(each.ports));
+    for (int port : ports) {
+      for (String hashTag : hashTags) {
+        loads.add(new UpgradeLoad(port, hashTag, release == PreviousRelease.RELEASE_0_3_0));
+      }
+    }
+    awaitProgress("the start");
+  }
+
+  private void upgradeProxyAndVerify() throws IOException {
+    loadsOn(oldProxy).forEach(UpgradeLoad::expectShutdown);
     shutDown(proxies.getFirst());
-    proxies.add(group.startProxy(oldProxy, PATIENT).awaitReady());
+    proxies.add(groups.getFirst().startProxy(oldProxy, PATIENT).awaitReady());
     awaitProgress("the upgrade of the proxy");
 
-    for (UpgradeLoad load : loads.values()) {
+    for (UpgradeLoad load : loads) {
       load.verify();
-    }
-    for (int port : loads.keySet()) {
-      assertThat(ask(port, "EVALSHA", script, "0").utf8()).isEqualTo("loaded");
-      assertThat(Resp.text(port, "AUTH", "app", "example")).isEqualTo("OK");
+      assertThat(ask(load.port, "EVALSHA", script, "0").utf8()).isEqualTo("loaded");
+      assertThat(Resp.text(load.port, "AUTH", "app", "example")).isEqualTo("OK");
     }
     Path cli = ServerProcess.script("vigil-cli");
-    Tool.run(folder, cli, "-p", last, "-a", PASSWORD, "--verify").expect(0);
+    for (GroupProcesses group : groups) {
+      Tool.run(folder, cli, "-p", group.awaitWhole(), "-a", PASSWORD, "--verify").expect(0);
+    }
+  }
+
+  private List<UpgradeLoad> loadsOn(int port) {
+    return loads.stream().filter(load -> load.port == port).toList();
+  }
+
+  private GroupProcesses groupOf(int port) {
+    return groups.stream().filter(group -> group.ports.contains(port)).findFirst().orElseThrow();
   }
 
   private void upgrade(int port) throws IOException {
-    loads.get(port).expectShutdown();
+    GroupProcesses group = groupOf(port);
+    loadsOn(port).forEach(UpgradeLoad::expectShutdown);
     shutDown(group.process(port));
     group.start(port);
     awaitProgress("the upgrade of " + port);
@@ -113,7 +182,7 @@ class RollingUpgradeIT {
         "a hand-over to " + successor,
         Await.PATIENCE,
         () -> {
-          int primary = group.awaitWhole();
+          int primary = groupOf(successor).awaitWhole();
           if (primary != successor) {
             ask(primary, "FAILOVER", "TO", "127.0.0.1", Integer.toString(successor));
           }
@@ -122,9 +191,9 @@ class RollingUpgradeIT {
     awaitProgress("the hand-over to " + successor);
   }
 
-  private void crashPrimary(String program) throws IOException {
+  private void crashPrimary(GroupProcesses group, String program) throws IOException {
     int primary = group.awaitWhole();
-    loads.get(primary).expectCrash();
+    loadsOn(primary).forEach(UpgradeLoad::expectCrash);
     group.process(primary).close();
     group.awaitSuccessor(primary);
     group.start(primary, program);
@@ -132,7 +201,9 @@ class RollingUpgradeIT {
   }
 
   private void awaitProgress(String step) throws IOException {
-    group.awaitWhole();
-    loads.values().forEach(load -> load.awaitProgress(step));
+    for (GroupProcesses group : groups) {
+      group.awaitWhole();
+    }
+    loads.forEach(load -> load.awaitProgress(step));
   }
 }

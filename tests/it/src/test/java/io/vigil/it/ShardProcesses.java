@@ -36,6 +36,18 @@ final class ShardProcesses implements AutoCloseable {
     awaitBalanced(1);
   }
 
+  /** Starts all shards with another server program, such as that of a {@link PreviousRelease}. */
+  void start(int count, String program) throws IOException {
+    for (int i = 0; i < count; i++) {
+      GroupProcesses group = i == 0 ? shard(0) : prepare();
+      for (int port : group.ports) {
+        group.start(port, program);
+      }
+      group.awaitWhole();
+      awaitBalanced(i + 1);
+    }
+  }
+
   /** Starts another group, and does not wait for it. */
   GroupProcesses add() throws IOException {
     GroupProcesses group = prepare();

@@ -4,18 +4,23 @@ import static io.vigil.it.GroupProcesses.PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.NavigableSet;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
 
 /**
  * A writer and a subscriber on one node or proxy. The writer increments a counter and publishes its
  * value. Every increment must apply exactly once, and messages must arrive in order and at most
- * once: release 0.3.0 may drop them in a failover.
+ * once. While the subscriber stays connected, it must get every acknowledged message.
  */
 final class UpgradeLoad implements AutoCloseable {
   private static final int PAUSE_MS = 10;
 
-  private final int port;
+  final int port;
+  private final boolean mayDrop;
+  private final NavigableSet<Long> acknowledged = new ConcurrentSkipListSet<>();
   private final String name;
   private final Queue<String> faults = new ConcurrentLinkedQueue<>();
   private final Thread writer;
@@ -25,9 +30,11 @@ final class UpgradeLoad implements AutoCloseable {
   private volatile long written;
   private volatile long received;
 
-  UpgradeLoad(int port) {
+  /** {@code mayDrop} is for release 0.3.0, which drops messages in a failover. */
+  UpgradeLoad(int port, String hashTag, boolean mayDrop) {
+    this.mayDrop = mayDrop;
     this.port = port;
-    this.name = "through-" + port;
+    this.name = hashTag + "through-" + port;
     writer = Thread.ofPlatform().daemon().start(() -> reconnect(this::write, true));
     Thread.ofPlatform().daemon().start(() -> reconnect(this::listen, false));
   }
@@ -91,6 +98,8 @@ final class UpgradeLoad implements AutoCloseable {
         String published = client.call("PUBLISH", name, reply);
         if (published.startsWith("-")) {
           faults.add("PUBLISH: " + published);
+        } else {
+          acknowledged.add(written);
         }
       } else if (!restarting || !reply.startsWith("-LOADING")) {
         faults.add("INCR of " + written + ": " + reply);
@@ -108,14 +117,20 @@ final class UpgradeLoad implements AutoCloseable {
       }
       return;
     }
+    long subscribedAt = written;
     while (running) {
       String message = Client.text(client.receive());
-      String value = message.replaceFirst("\\[message, " + name + ", (\\d+)]", "$1");
+      String value = message.replaceFirst("\\[message, " + Pattern.quote(name) + ", (\\d+)]", "$1");
       if (value.equals(message) || Long.parseLong(value) <= received) {
         faults.add("after message " + received + ": " + message);
         return;
       }
-      received = Long.parseLong(value);
+      long number = Long.parseLong(value);
+      Long expected = acknowledged.higher(Math.max(subscribedAt, received));
+      if (!mayDrop && expected != null && expected < number) {
+        faults.add("message " + expected + " was dropped; the next was " + number);
+      }
+      received = number;
     }
   }
 
