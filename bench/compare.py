@@ -120,14 +120,8 @@ def line(row: Row) -> str:
 
 def previous_release() -> Path:
     """Builds it from the Git history, once, where tests/it does."""
-    home = ROOT / f".build/release-{PREVIOUS_COMMIT}"
-    if not (home / ".built").exists():
-        home.mkdir(parents=True, exist_ok=True)
-        archive = subprocess.run(["git", "-C", ROOT, "archive", PREVIOUS_COMMIT], stdout=subprocess.PIPE, check=True)
-        subprocess.run(["tar", "-xC", home], input=archive.stdout, check=True)
-        subprocess.run(["./vigil", "build"], cwd=home, stdout=sys.stderr, check=True)
-        (home / ".built").touch()
-    return home
+    subprocess.run([ROOT / "dev/release", PREVIOUS_COMMIT], stdout=sys.stderr, check=True)
+    return ROOT / f".build/release-{PREVIOUS_COMMIT}"
 
 
 def parse_arguments() -> argparse.Namespace:

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,8 +28,9 @@ import java.util.stream.Stream;
  * flags it will really have, lets it do a little of its work and ends it; the JVM then writes which
  * classes it loaded, linked and how it ran them.
  *
- * <p>Usage: {@code java -cp server.jar Train.java FOLDER-OF-JARS}, from the root of the clone,
- * after target/built names that folder.
+ * <p>Usage: {@code java -cp server.jar Train.java FOLDER}, from the root of a built clone or an
+ * installation. FOLDER gets PROGRAM.aot, and PROGRAM.done once that is whole. The exit status is 1
+ * if any part of the training failed.
  */
 final class Train {
   private static final int PATIENCE_SECONDS = 60;
@@ -48,7 +50,8 @@ final class Train {
   private final Path data;
   private final int serverPort = freePort();
   private final List<Integer> groupPorts = List.of(freePort(), freePort(), freePort());
-  private final List<Process> started = new ArrayList<>();
+  private final List<Process> started = new CopyOnWriteArrayList<>();
+  private boolean complete = true;
 
   private Train(Path jars) throws IOException {
     this.jars = jars.toAbsolutePath();
@@ -57,14 +60,26 @@ final class Train {
 
   public static void main(String[] args) throws Exception {
     Train train = new Train(Path.of(args[0]));
+    Runtime.getRuntime().addShutdownHook(new Thread(train::cleanUp));
     try {
       train.run();
     } catch (IOException e) {
-      // Without a cache a program starts slower; that is all.
-      System.err.println("vigil: not every AOT cache could be made: " + e.getMessage());
-    } finally {
-      train.started.forEach(Process::destroyForcibly);
-      train.deleteData();
+      train.fail("not every AOT cache could be made", e);
+    }
+    System.exit(train.complete ? 0 : 1);
+  }
+
+  private void fail(String what, Exception cause) {
+    complete = false;
+    System.err.println("vigil: " + what + ": " + cause.getMessage());
+  }
+
+  private void cleanUp() {
+    started.forEach(process -> process.destroyForcibly().onExit().join());
+    try {
+      deleteData();
+    } catch (IOException e) {
+      System.err.println("vigil: cannot delete " + data + ": " + e);
     }
   }
 
@@ -77,7 +92,7 @@ final class Train {
       failOver();
     } catch (IOException e) {
       // A cache from part of the training still makes every start several times faster.
-      System.err.println("vigil: the training of the AOT caches is incomplete: " + e.getMessage());
+      fail("the training of the AOT caches is incomplete", e);
     }
     server.destroy();
     end(server, "server");
@@ -121,7 +136,7 @@ final class Train {
       ask(primary, "SHUTDOWN NOW NOSAVE");
       ask(awaitGroupPrimary(server, primary, 2), "SHUTDOWN NOSAVE");
     } catch (IOException e) {
-      System.err.println("vigil: the AOT cache lacks a group's failover: " + e.getMessage());
+      fail("the AOT cache lacks a group's failover", e);
     } finally {
       for (int port : groupPorts) {
         ask(port, "SHUTDOWN NOW NOSAVE");
@@ -466,9 +481,10 @@ final class Train {
     if (!process.waitFor(5L * PATIENCE_SECONDS, TimeUnit.SECONDS)) {
       throw new IOException(program + " did not end; see " + jars.resolve(program + ".log"));
     }
-    if (!Files.exists(jars.resolve(program + ".aot"))) {
+    if (process.exitValue() != 0 || !Files.exists(jars.resolve(program + ".aot"))) {
       throw new IOException(program + " left no cache; see " + jars.resolve(program + ".log"));
     }
+    Files.writeString(jars.resolve(program + ".done"), "");
   }
 
   private static int freePort() throws IOException {

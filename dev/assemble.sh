@@ -7,10 +7,12 @@
 # The modules whose jars bin/launch runs, bottom-up.
 shipped=(lua core transport admin server cli backup)
 
-# The same question that bin/launch asks.
+# The question that bin/launch asks, with the modules' POMs.
 is_built() {
   [ -e target/built ] && [ "$(tail -n 1 target/built)" = "$jdk" ] || return 1
-  [ -z "$(find pom.xml bin/launch bin/jvm "${shipped[@]/%//src/main}" -newer target/built -print -quit 2> /dev/null)" ]
+  local module sources=(pom.xml bin/launch bin/jvm)
+  for module in "${shipped[@]}"; do sources+=("$module/pom.xml" "$module/src/main"); done
+  [ -z "$(find "${sources[@]}" -newer target/built -print -quit 2> /dev/null)" ]
 }
 
 # The jars and libraries that Maven has built, one per line.
@@ -31,5 +33,5 @@ assemble() {
   touch -r "$started" target/built.new
   mv target/built.new target/built
   # shellcheck disable=SC2012 # the names are ours: dates
-  for old in $(ls -d target/vigil/* | head -n -3); do rm -r "$old"; done
+  for old in $(ls -dr target/vigil/* | tail -n +4); do rm -r "$old"; done
 }

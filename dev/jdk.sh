@@ -18,11 +18,21 @@ locate_jdk() {
   for jdk in "${JAVA_HOME:-}" "$java_on_path" "$PWD/.build/jdk" \
     /usr/lib/jvm/* /usr/java/* /usr/local/jdk* /usr/local/lib/jvm/* /opt/*jdk* /opt/java/* /opt/*/jdk* \
     "${HOME:-/}"/.sdkman/candidates/java/* "${HOME:-/}"/.jdks/* "${HOME:-/}"/.asdf/installs/java/* \
-    "${HOME:-/}"/.local/share/mise/installs/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    "${HOME:-/}"/.local/share/mise/installs/java/* /Library/Java/JavaVirtualMachines/*/Contents/Home \
+    "${HOME:-/}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
+    /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home /usr/local/opt/openjdk*/libexec/openjdk.jdk/Contents/Home; do
     if [ -n "$jdk" ] && is_jdk_25 "$jdk"; then return 0; fi
   done
   jdk=
   return 1
+}
+
+jdk_install_command() {
+  if [ "$(uname -s)" = Darwin ]; then echo "brew install --cask temurin@25"
+  elif command -v dnf > /dev/null; then echo "sudo dnf install java-25-openjdk-devel"
+  elif apt-cache show openjdk-25-jdk-headless > /dev/null 2>&1; then echo "sudo apt-get install openjdk-25-jdk-headless"
+  else echo "sdk install java 25-tem"
+  fi
 }
 
 find_jdk() {
@@ -34,6 +44,6 @@ find_jdk() {
   fi
   if locate_jdk || { dev/fetch-jdk && locate_jdk; }; then return 0; fi
   echo "vigil: no JDK 25 found in JAVA_HOME, on PATH or in the usual places (a JRE or another version will not do);" \
-    "install one, such as Eclipse Temurin 25, or set VIGIL_JDK to its home" >&2
+    "install one with \`$(jdk_install_command)\` or from adoptium.net, or set VIGIL_JDK to its home" >&2
   return 1
 }

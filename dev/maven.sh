@@ -10,12 +10,14 @@ find_maven() {
   local have folder=$PWD/.build/apache-maven-$maven_version
   # Maven's own libraries make a JDK 25 warn; the warnings are not ours to mend.
   export JAVA_HOME=$jdk MAVEN_OPTS="${MAVEN_OPTS:-} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+  # The optimising compiler costs a build more than it saves.
+  MAVEN_OPTS+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
   if command -v mvn > /dev/null; then
     have=$(mvn --version 2> /dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
-    if [ -n "$have" ] && printf '%s\n' 3.6.3 "$have" | sort -V -C; then mvn=mvn; return; fi
+    case $have in '' | [12].* | 3.[0-5].* | 3.6.[0-2]) ;; *) mvn=mvn; return ;; esac
   fi
   mvn=$folder/bin/mvn
-  [ -x "$mvn" ] && return
+  [ -x "$mvn" ] && [ ! -e "$folder.tar.gz" ] && return # the archive goes once it is unpacked whole
   echo "vigil: fetching Maven $maven_version into .build/" >&2
   mkdir -p .build
   "$jdk/bin/java" dev/Fetch.java \
@@ -23,4 +25,10 @@ find_maven() {
     "$maven_sha512" "$folder.tar.gz"
   tar -xzf "$folder.tar.gz" -C .build
   rm "$folder.tar.gz"
+}
+
+# copy_sources FOLDER: what Maven needs, for a build that leaves the classes under a running test or server as they are.
+copy_sources() {
+  mkdir -p "$1"
+  tar -cf - pom.xml LICENSE NOTICE .mvn dev/errorprone {.,tests,bench}/*/{pom.xml,src} | tar -xf - -C "$1"
 }

@@ -46,6 +46,7 @@
           <fork>true</fork> <!-- javac inside of Maven does not heed the option -->
           <compilerArgs combine.children="append">
             <arg>-XDignore.symbol.file</arg>
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
             <!-- A javac of its own needs for Error Prone what Maven has from .mvn/jvm.config. -->
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>

@@ -52,6 +52,9 @@ class MavenTest(InstallTest):
     def test_the_public_api_is_compatible_with_0_3_0(self):
         self.assert_compatible("a1f0ea21")
 
+    def test_the_public_api_is_compatible_with_0_4_0(self):
+        self.assert_compatible("428a2dec")
+
     def assert_compatible(self, commit):
         """Returns the command that compares in the other direction."""
         run(

@@ -1,6 +1,7 @@
 package io.vigil.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -122,6 +125,7 @@ class LauncherTest {
 
   /** A script's shell starts what stands before an {@code &} with SIGINT ignored. */
   @Test
+  @EnabledOnOs(OS.LINUX)
   void aGroupInTheBackgroundHearsAnInterrupt() throws Exception {
     script(jdk.resolve("bin/java"), "grep SigIgn /proc/$$/status");
     String ignoring = "trap '' INT; exec '" + root.resolve("vigil") + "' up";
@@ -222,6 +226,7 @@ class LauncherTest {
         root.resolve("target"), PosixFilePermissions.fromString("r-xr-xr-x"));
     List<String> command = new ArrayList<>();
     if ("root".equals(System.getProperty("user.name"))) {
+      assumeTrue(OS.LINUX.isCurrentOs(), "only Linux can take that right from root");
       command.addAll(List.of("setpriv", "--bounding-set", "-dac_override"));
     }
     command.add(root.resolve("bin/vigil-server").toString());
@@ -236,12 +241,24 @@ class LauncherTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void heapLeavesTheMachineItsShare() throws Exception {
     long heapMib = heapMib(run(scratch, root.resolve("bin/vigil-server").toString()));
     long machineMib = memoryOfMachineMib();
     assertThat(heapMib)
         .isPositive()
         .isLessThanOrEqualTo(Math.max(machineMib - 1024, machineMib / 4));
+  }
+
+  @Test
+  void withoutProcTheHeapIsSizedBySysctl() throws Exception {
+    script(scratch.resolve("sysctl"), "echo " + (20L << 30));
+    Path launcher = root.resolve("bin/launch");
+    Files.writeString(launcher, Files.readString(launcher).replace("/proc/", "/no-proc/"));
+    Map<String, String> path = Map.of("PATH", scratch + ":" + System.getenv("PATH"));
+    Process process = start(scratch, path, root + "/bin/vigil-server");
+    assertThat(heapMib(output(process))).isEqualTo(17 << 10);
+    assertThat(errors(process)).isEmpty();
   }
 
   @Test

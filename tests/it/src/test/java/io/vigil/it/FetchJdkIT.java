@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A clone on a machine without a JDK. Its PATH has only basic tools, package managers are scripts,
  * and a local server offers a small archive whose checksum replaces the pinned ones.
  */
+@Tag("extended")
 class FetchJdkIT {
   private static final String MACHINE =
       """
@@ -36,6 +38,7 @@ class FetchJdkIT {
       tar -czf archive jdk
       sed "s,/usr/lib/jvm,$PWD/jvm,; s, /\\(usr\\|opt\\|Library\\)/, /none/,g" "$root/dev/jdk.sh" > clone/dev/jdk.sh
       sed -E "s/=[0-9a-f]{64}$/=$(sha256sum archive | cut -c-64)/" "$root/dev/fetch-jdk" > clone/dev/fetch-jdk
+      cp "$root/dev/lock.sh" clone/dev
       chmod +x clone/dev/fetch-jdk
       """;
 
@@ -109,6 +112,14 @@ class FetchJdkIT {
     assertThat(result.output()).contains("has the SHA-256", "set VIGIL_JDK");
     assertThat(result.code()).isEqualTo(1);
     assertThat(folder.resolve("clone/.build").toFile().list()).containsExactly("jdk.lock");
+  }
+
+  @Test
+  void aMacIsToldHowToInstallOne() throws IOException {
+    Files.delete(folder.resolve("tools/uname"));
+    tool("uname", "echo Darwin");
+    assertThat(find("").output()).contains("`brew install --cask temurin@25`");
+    assertThat(requests).isEmpty();
   }
 
   @Test

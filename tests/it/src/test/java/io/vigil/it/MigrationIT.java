@@ -37,13 +37,21 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0", "RELEASE_0_3_0"})
+  @ValueSource(
+      strings = {
+        "REDIS_8",
+        "VALKEY_9",
+        "RELEASE_0_1_0",
+        "RELEASE_0_2_0",
+        "RELEASE_0_3_0",
+        "RELEASE_0_4_0"
+      })
   void sentinelGroup(String origin) throws IOException {
     migrateGroup(program(origin), SERVER);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0"})
+  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0"})
   void strongSentinelGroup(String origin) throws IOException {
     migrateGroup(program(origin), STRONG);
   }
@@ -69,13 +77,21 @@ class MigrationIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "RELEASE_0_1_0", "RELEASE_0_2_0", "RELEASE_0_3_0"})
+  @ValueSource(
+      strings = {
+        "REDIS_8",
+        "VALKEY_9",
+        "RELEASE_0_1_0",
+        "RELEASE_0_2_0",
+        "RELEASE_0_3_0",
+        "RELEASE_0_4_0"
+      })
   void cluster(String origin) throws IOException {
     migrateCluster(program(origin), SERVER, 1);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0"})
+  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0"})
   void strongCluster(String origin) throws IOException {
     migrateCluster(program(origin), STRONG, 2);
   }

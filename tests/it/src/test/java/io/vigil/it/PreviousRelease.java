@@ -30,11 +30,7 @@ enum PreviousRelease {
     String server = home.resolve("bin/vigil-server").toString();
     if (override == null && !Files.exists(home.resolve(".built"))) {
       assumeTrue(run("git", "cat-file", "-e", commit) == 0, "needs a clone with its history");
-      String archive = Files.createDirectories(home).resolve("source.tar").toString();
-      assertThat(run("git", "archive", "-o", archive, commit)).isZero();
-      assertThat(run("tar", "-xf", archive, "-C", home.toString())).isZero();
-      assertThat(run(home.resolve("vigil").toString(), "build")).isZero();
-      Files.createFile(home.resolve(".built"));
+      assertThat(run(Programs.root().resolve("dev/release").toString(), commit)).isZero();
     }
     return server;
   }
