@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,7 +48,12 @@ final class Daemon {
    *
    * @param standardInput what was read of the standard input, for the daemon to read again
    */
-  static int start(String workingDirectory, String logFile, byte[] standardInput)
+  static int start(
+      String[] arguments,
+      boolean sentinel,
+      String workingDirectory,
+      String logFile,
+      byte[] standardInput)
       throws IOException {
     List<String> command = new ArrayList<>();
     for (String setsid : SETSID) {
@@ -55,7 +62,7 @@ final class Daemon {
         break;
       }
     }
-    command.addAll(ownCommandLine());
+    command.addAll(ownCommandLine(arguments, sentinel));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.directory(new File(workingDirectory));
     builder.environment().put(VARIABLE, "1");
@@ -89,10 +96,19 @@ final class Daemon {
   }
 
   /** How this process was started. */
-  private static List<String> ownCommandLine() throws IOException {
+  private static List<String> ownCommandLine(String[] arguments, boolean sentinel)
+      throws IOException {
     List<String> words = new ArrayList<>();
-    for (byte[] word : SystemText.commandLine()) {
-      words.add(new String(word, StandardCharsets.UTF_8));
+    try {
+      for (byte[] word : SystemText.commandLine()) {
+        words.add(new String(word, StandardCharsets.UTF_8));
+      }
+    } catch (NoSuchFileException withoutProc) {
+      words.add("java");
+      words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+      words.addAll(List.of("-cp", System.getProperty("java.class.path")));
+      words.add((sentinel ? SentinelMain.class : ServerMain.class).getName());
+      words.addAll(List.of(arguments));
     }
     // The launcher may have found java through PATH; the daemon must run the same one.
     words.set(0, System.getProperty("java.home") + "/bin/java");

@@ -82,7 +82,11 @@ final class ServerProcess {
       boolean background = settings.daemonize.get() && !supervision.isSupervised();
       if (background && !Daemon.isDaemon()) {
         return Daemon.start(
-            System.getProperty("user.dir"), settings.logFile.get(), configuration.standardInput);
+            typed,
+            sentinel,
+            System.getProperty("user.dir"),
+            settings.logFile.get(),
+            configuration.standardInput);
       }
       return serve();
     } catch (ConfigError e) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,8 +49,10 @@ public final class ProcessList {
       own.addAll(shown);
       overwrite(String.join("\0", all).getBytes(StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
+      String reason =
+          e instanceof NoSuchFileException ? "this system has no /proc" : e.getMessage();
       throw new IOException(
-          "A password given as an option stays visible in the process list: " + e.getMessage(), e);
+          "A password given as an option stays visible in the process list: " + reason, e);
     }
   }
 

@@ -1,10 +1,12 @@
 package io.vigil.transport;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Kernels;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
 /**
- * This process, as {@code /proc} tells it. The JDK cannot change the working directory of a
- * process, so it is a value kept here, against which every relative path is resolved.
+ * This process, as {@code /proc} tells it, or else the JDK, whose management classes take long to
+ * load. The JDK cannot change the working directory of a process, so it is a value kept here,
+ * against which every relative path is resolved.
  */
 public final class SystemHost implements Host {
   /** Clock ticks per second in {@code /proc/PID/stat}: fixed on Linux, whatever the kernel's HZ. */
@@ -108,7 +112,9 @@ public final class SystemHost implements Host {
   @Override
   public long physicalMemoryBytes() {
     if (physicalMemoryBytes == 0) {
-      physicalMemoryBytes = physicalMemoryBytes(SystemHost::read);
+      long bytes = physicalMemoryBytes(SystemHost::read);
+      physicalMemoryBytes =
+          bytes > 0 ? bytes : askJdk(UnixOperatingSystemMXBean::getTotalMemorySize);
     }
     return physicalMemoryBytes;
   }
@@ -133,19 +139,28 @@ public final class SystemHost implements Host {
 
   @Override
   public long residentBytes() {
-    return numberAfter(read("/proc/self/status"), "VmRSS:") * 1024;
+    // Without /proc, the committed heap is the closest figure.
+    long bytes = numberAfter(read("/proc/self/status"), "VmRSS:") * 1024;
+    return bytes > 0 ? bytes : Runtime.getRuntime().totalMemory();
   }
 
   @Override
   public long openFilesLimit() {
     // The word is "unlimited" where there is no limit.
-    long limit = numberAfter(read("/proc/self/limits"), "Max open files");
+    String limits = read("/proc/self/limits");
+    long limit =
+        limits.isEmpty()
+            ? askJdk(UnixOperatingSystemMXBean::getMaxFileDescriptorCount)
+            : numberAfter(limits, "Max open files");
     return limit > 0 ? limit : Long.MAX_VALUE;
   }
 
   @Override
   public long[] processorMicros() {
     String stat = read("/proc/self/stat");
+    if (stat.isEmpty()) {
+      return new long[] {askJdk(UnixOperatingSystemMXBean::getProcessCpuTime) / 1000, 0};
+    }
     long[] micros = new long[2];
     // The second field is the program's name in parentheses and may hold anything.
     int at = stat.lastIndexOf(')') + 1;
@@ -216,6 +231,13 @@ public final class SystemHost implements Host {
   @Override
   public void exit(int status) {
     exit.accept(status);
+  }
+
+  /** 0 if the JDK does not know either. */
+  private static long askJdk(ToLongFunction<UnixOperatingSystemMXBean> figure) {
+    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+        ? Math.max(0, figure.applyAsLong(system))
+        : 0;
   }
 
   /** A small file of the kernel's, or nothing where there is no such file. */

@@ -11,12 +11,14 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each case states for which sides a chain is trusted, and {@code openssl verify} must agree. */
+@Tag("extended")
 class AuthorityTrustTest {
   @TempDir Path directory;
 

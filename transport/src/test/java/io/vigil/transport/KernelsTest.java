@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the Vector API's kernels with the scalar ones, in JVMs that imitate other CPUs. */
+@Tag("extended")
 class KernelsTest {
   @ParameterizedTest
   @ValueSource(

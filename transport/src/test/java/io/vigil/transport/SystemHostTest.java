@@ -16,11 +16,12 @@ class SystemHostTest {
     assertThat(host.processId()).isEqualTo(ProcessHandle.current().pid());
     assertThat(host.residentBytes()).isBetween(10L << 20, host.physicalMemoryBytes());
     assertThat(host.physicalMemoryBytes()).isGreaterThan(256L << 20);
+    assertThat(host.openFilesLimit()).isBetween(256L, 1L << 32);
     long[] micros = host.processorMicros();
     assertThat(micros).hasSize(2);
     assertThat(micros[0]).isPositive();
     assertThat(host.dataLimitBytes()).isPositive().isLessThan(Runtime.getRuntime().maxMemory());
-    assertThat(host.operatingSystem()).startsWith("Linux ");
+    assertThat(host.operatingSystem()).startsWith(System.getProperty("os.name") + " ");
     host.exit(3);
     assertThat(status).hasValue(3);
   }

@@ -2,6 +2,7 @@ package io.vigil.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
@@ -11,6 +12,7 @@ import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.env.Network.ListenAddress;
 import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -34,6 +36,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -570,6 +573,7 @@ class TransportTest {
 
   @Test
   void bothWildcardsShareOnePort() throws Exception {
+    assumeLocal("::1");
     startTransport(1);
     int port =
         inCore(
@@ -595,6 +599,7 @@ class TransportTest {
   @ParameterizedTest
   @CsvSource({"127.0.0.1,::,no", "::,127.0.0.1,no", "0.0.0.0,::,yes", "::*,0.0.0.0,yes"})
   void addressesOfIpv4StandBesideAllOfIpv6(String one, String other, String all) throws Exception {
+    assumeLocal("::1");
     startTransport(1);
     int port;
     try (ServerSocket probe = new ServerSocket(0)) {
@@ -613,7 +618,17 @@ class TransportTest {
         assertThat(socket.getInputStream().read()).as(host).isEqualTo('x');
       }
     }
+    assumeLocal("127.0.0.2");
     assertThat(answerOrEnd("127.0.0.2", port)).isEqualTo(all.equals("yes") ? 'x' : -1);
+  }
+
+  /** A container may lack IPv6, and a Mac has no second loopback address. */
+  private static void assumeLocal(String address) {
+    try {
+      new ServerSocket(0, 1, InetAddress.ofLiteral(address)).close();
+    } catch (IOException e) {
+      abort("this machine lacks " + address + ": " + e.getMessage());
+    }
   }
 
   /**
@@ -888,6 +903,7 @@ class TransportTest {
 
   /** Nobody would do the work that the second handshake asks for, and all would wait for it. */
   @Test
+  @Tag("extended")
   void whoShakesHandsTwiceIsCutOff(@TempDir Path folder) throws Exception {
     startTransport(1);
     CompletableFuture<String> closed = new CompletableFuture<>();
@@ -924,6 +940,7 @@ class TransportTest {
 
   /** They say nothing, so that they would stay until their time to shake hands is over. */
   @Test
+  @Tag("extended")
   void fewWhoAreTurnedAwayMayShakeHandsFirst(@TempDir Path folder) throws Exception {
     startTransport(1);
     int port =

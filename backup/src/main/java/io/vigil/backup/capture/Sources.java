@@ -5,6 +5,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Source;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,23 @@ public final class Sources {
 
   public Sources(Connector connector) throws IOException {
     this.connector = connector;
-    machine = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    machine = hostName();
+  }
+
+  /** The JDK would look the name up, which fails on a machine that DNS does not know. */
+  private static String hostName() throws IOException {
+    Path file = Path.of("/proc/sys/kernel/hostname");
+    if (Files.isReadable(file)) {
+      return Files.readString(file).strip();
+    }
+    Process uname = new ProcessBuilder("uname", "-n").start();
+    try (BufferedReader output = uname.inputReader()) {
+      String name = output.readLine();
+      if (name == null) {
+        throw new IOException("Cannot find this machine's name: uname -n printed nothing");
+      }
+      return name;
+    }
   }
 
   /** Null if no primary answers. */

@@ -14,8 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Numbers of sockets are used again at once, so that nobody may hold on to one. */
+@EnabledOnOs(OS.LINUX)
 class EpollSelectorTest {
   private final NativeEpollProvider provider = (NativeEpollProvider) EpollProvider.orElseOfJdk();
   private final EpollSelector selector = open();

@@ -93,6 +93,9 @@ public final class ConsistencyCheck {
   }
 
   private void runFaults(Deployment deployment, Clients clients) throws IOException {
+    if (!deployment.canPartition) {
+      System.out.println("left out: partitions, which need loopback addresses beyond 127.0.0.1");
+    }
     Faults faults = new Faults(deployment, clients, new Random(options.seed()));
     Member primary = awaitRecovery(deployment, clients);
     for (int round = 0, failovers = 0; failovers < options.failovers(); round++) {

@@ -20,6 +20,12 @@ class ConsistencyIT {
   }
 
   @Test
+  void aSelfManagedGroupIsLinearizable() throws IOException {
+    assertThat(failureOf("--group --failovers 3")).isNull();
+  }
+
+  @Test
+  @Tag("extended")
   void aSentinelGroupIsLinearizable() throws IOException {
     assertThat(failureOf("--failovers 3")).isNull();
   }

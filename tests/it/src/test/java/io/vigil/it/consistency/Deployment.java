@@ -36,12 +36,18 @@ final class Deployment implements AutoCloseable {
   private final Path directory;
   private int lastHost;
 
+  /** Below the ephemeral ports, so that no connection takes one during a restart. */
+  private int nextPort = 7_000;
+
   /** Random, so that concurrent runs do not meet. */
   private final String subnet =
       "127.%d.%d."
           .formatted(
               ThreadLocalRandom.current().nextInt(64, 255),
               ThreadLocalRandom.current().nextInt(256));
+
+  /** Partitions need an address for each process, and a Mac's loopback has only one. */
+  final boolean canPartition = canListen(InetAddress.ofLiteral(subnet + 1), 0);
 
   Deployment(Options options, Path programs, Path directory) {
     this.options = options;
@@ -83,20 +89,24 @@ final class Deployment implements AutoCloseable {
   }
 
   private Member newMember(String program) throws IOException {
-    InetAddress host = InetAddress.ofLiteral(subnet + ++lastHost);
-    return new Member(programs.resolve(program), directory, host, freePort(host, 7_000), network);
+    InetAddress host = InetAddress.ofLiteral(canPartition ? subnet + ++lastHost : "127.0.0.1");
+    return new Member(programs.resolve(program), directory, host, freePort(host), network);
   }
 
-  /** Below the ephemeral ports, so that no connection takes it during a restart. */
-  private static int freePort(InetAddress host, int first) throws IOException {
-    for (int port = first; ; port++) {
-      try (ServerSocket socket = new ServerSocket(port, 1, host)) {
-        return socket.getLocalPort();
-      } catch (IOException e) {
-        if (port == first + 999) {
-          throw new IOException("cannot listen on " + host.getHostAddress(), e);
-        }
+  private int freePort(InetAddress host) throws IOException {
+    while (!canListen(host, ++nextPort)) {
+      if (nextPort >= 8_000) {
+        throw new IOException("cannot listen on " + host.getHostAddress());
       }
+    }
+    return nextPort;
+  }
+
+  private static boolean canListen(InetAddress host, int port) {
+    try (ServerSocket _ = new ServerSocket(port, 1, host)) {
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 
@@ -164,7 +174,7 @@ final class Deployment implements AutoCloseable {
   private void configureCluster() throws IOException {
     List<NewCluster.Member> nodes = new ArrayList<>();
     for (Member node : members()) {
-      int ownBusPort = freePort(node.host, 17_000);
+      int ownBusPort = freePort(node.host);
       int busPort = network.expose(node.host, ownBusPort);
       nodes.add(
           new NewCluster.Member(
@@ -211,7 +221,7 @@ final class Deployment implements AutoCloseable {
   Member primaryOf(Member manager) throws IOException {
     for (String line : namedPrimaries(manager)) {
       for (Member server : servers) {
-        if (line.contains(server.ip + ":")) {
+        if (line.contains(server.address() + "@")) {
           return server;
         }
       }
@@ -229,7 +239,8 @@ final class Deployment implements AutoCloseable {
           .toList();
     }
     return manager.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME) instanceof Reply.Array address
-        ? List.of(address.elements().getFirst().utf8() + ":")
+        ? List.of(
+            address.elements().getFirst().utf8() + ":" + address.elements().getLast().utf8() + "@")
         : List.of();
   }
 
@@ -251,6 +262,7 @@ final class Deployment implements AutoCloseable {
     for (Member replica : except(servers, primary)) {
       info = replica.info();
       expect(replica, info, "master_host", primary.ip);
+      expect(replica, info, "master_port", Integer.toString(primary.port));
       expect(replica, info, "master_link_status", "up");
     }
     for (Member manager : seeds()) {

@@ -32,6 +32,9 @@ final class Faults {
       List.of(
           Kind.STOP, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA, Kind.HAND_OVER);
 
+  private static final List<Kind> PARTITIONS =
+      List.of(Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA);
+
   private final Deployment deployment;
   private final Clients clients;
   private final Random random;
@@ -54,7 +57,10 @@ final class Faults {
 
   private List<Kind> applicable(List<Kind> kinds) {
     Kind foreign = deployment.options.group() ? Kind.PARTIAL_PARTITION : Kind.HAND_OVER;
-    return kinds.stream().filter(kind -> kind != foreign).toList();
+    return kinds.stream()
+        .filter(kind -> kind != foreign)
+        .filter(kind -> deployment.canPartition || !PARTITIONS.contains(kind))
+        .toList();
   }
 
   void run(Kind kind, Member primary) throws IOException {

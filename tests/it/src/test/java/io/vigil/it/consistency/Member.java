@@ -32,9 +32,9 @@ final class Member {
     this.program = program;
     this.host = host;
     this.ip = host.getHostAddress();
-    this.directory = Files.createDirectories(parent.resolve(ip));
     this.ownPort = ownPort;
     this.port = network.expose(host, ownPort);
+    this.directory = Files.createDirectories(parent.resolve(ip + "-" + port));
   }
 
   String address() {
@@ -43,7 +43,7 @@ final class Member {
 
   /** A node id for the cluster bus or the Sentinels. */
   String id() {
-    return "%040x".formatted(host.getAddress()[3]);
+    return "%040x".formatted(ownPort);
   }
 
   void configure(String lines) throws IOException {
@@ -107,6 +107,6 @@ final class Member {
 
   @Override
   public String toString() {
-    return ip;
+    return address();
   }
 }
