@@ -6,10 +6,9 @@ export PATH=$PATH:/usr/sbin:/sbin NODE_PATH=$packages/node_modules
 
 # set_up_packages GROUP: fails if a package of the group is still missing, after saying how to get it.
 set_up_packages() {
-  local rows row source package proof debian=() status=0
-  mapfile -t rows < <(awk -v group="$1" '$1 == group { print $2, $3, $4 }' dev/packages)
-  for row in "${rows[@]}"; do
-    read -r source package proof <<< "$row"
+  local group source package proof debian=() status=0
+  while read -r -u 3 group source package proof; do
+    [ "$group" = "$1" ] || continue
     if [[ $proof = /* && -e $proof ]] || command -v -- "$proof" > /dev/null; then continue; fi
     case $source in
       debian) debian+=("$package") ;;
@@ -20,11 +19,13 @@ set_up_packages() {
       npm) install_locally "$package" npm install --silent --no-audit --no-fund --save-exact --prefix "$packages" || status=1 ;;
       maven) install_locally "$package=$(sha256sum < "$package/pom.xml" | cut -c1-12)" dev/fetch-suite maven || status=1 ;;
       sid) install_locally "$package" dev/fetch-suite sid || status=1 ;;
+      release) dev/release "$package" >&2 || status=1 ;;
+      suite) "$package/fetch" ".build/${package##*/}" > /dev/null || status=1 ;;
       *) echo "dev/packages: unknown source '$source' for $package" >&2; exit 2 ;;
     esac
-  done
+  done 3< dev/packages
   if [ ${#debian[@]} -gt 0 ] && ! install_debian "${debian[@]}"; then
-    echo "vigil test: packages are missing; to get them: sudo apt-get install ${debian[*]}" >&2
+    echo "vigil test: packages are missing; on Debian or Ubuntu: sudo apt-get install ${debian[*]}" >&2
     status=1
   fi
   return "$status"
@@ -46,7 +47,8 @@ install_locally() {
 
 # A policy of the machine's own is left alone; ours is there only while the packages are unpacked.
 install_debian() {
-  [ -n "${CI:-}" ] || { [ -e /etc/debian_version ] && [ "$(id -u)" = 0 ]; } || return 1
+  command -v apt-get > /dev/null || return 1
+  [ -n "${CI:-}" ] || [ "$(id -u)" = 0 ] || return 1
   echo "vigil test: installing $*" >&2
   local policy=/usr/sbin/policy-rc.d ours=0 status=0 root=() package
   [ "$(id -u)" = 0 ] || root=(sudo -n)

@@ -28,6 +28,12 @@ jobs:
           init-shell: none
       - name: Allow the tests their own network namespaces
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Install the peers, and let the tests read Debian's configuration files
+        run: |
+          source dev/peers.sh
+          set_up_packages fast
+          set_up_packages extended
+          sudo chmod -R a+rX /etc/redis
       - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4

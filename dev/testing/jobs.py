@@ -5,12 +5,14 @@ from __future__ import annotations
 import os
 import re
 import resource
+import shutil
 import signal
 import subprocess
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
+from xml.etree import ElementTree
 
 LOGS = Path("target/tests")
 TIME_LIMIT_SECONDS = 30 * 60
@@ -66,19 +68,34 @@ class Job:
     load: float = WAITS
     folder: str = "."
     may_retry: bool = False
+    logs: Path = LOGS
     count: Count = field(default=Count(), init=False)
     seconds: float = field(default=0, init=False)
     cpu_seconds: float = field(default=0, init=False)
 
     @property
     def log(self) -> Path:
-        return LOGS / (re.sub(r"[^\w.]+", "-", self.name) + ".log")
+        return self.logs / (re.sub(r"[^\w.]+", "-", self.name) + ".log")
+
+    @property
+    def reports(self) -> Path:
+        """Where JUnit writes its XML."""
+        return self.log.with_suffix(".reports")
+
+    def skipped_tests(self) -> list[str]:
+        names = []
+        for report in self.reports.glob("*.xml"):
+            for case in ElementTree.parse(report).iterfind("testcase[skipped]"):
+                if case.attrib["classname"].startswith("io.vigil."):  # an engine without tests is listed too
+                    names.append(f"{case.attrib['classname'].rpartition('.')[2]}.{case.attrib['name'].partition('(')[0]}")
+        return names
 
     def output(self) -> str:
         return self.log.read_text(errors="replace")
 
     def start(self) -> None:
         self._started = time.monotonic()
+        shutil.rmtree(self.reports, ignore_errors=True)
         with self.log.open("w") as log:
             self._process = subprocess.Popen(
                 self.command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
@@ -97,6 +114,9 @@ class Job:
             with self.log.open("a") as log:
                 log.write(f"\nstopped: still running after {TIME_LIMIT_SECONDS} s\n")
         self.count = read_count(self.output(), self._process.returncode)
+        if self.reports.exists() and not self.count.failed:
+            # JUnit's totals leave out a parameterized test that is skipped whole.
+            self.count = Count(self.count.passed, 0, len(self.skipped_tests()))
         return True
 
     def stop(self) -> None:
@@ -104,6 +124,6 @@ class Job:
         self._process.terminate()
         with suppress(subprocess.TimeoutExpired):
             self._process.wait(10)
-        with suppress(ProcessLookupError):
+        with suppress(ProcessLookupError, PermissionError):  # macOS refuses to signal a group of zombies
             os.killpg(self._process.pid, signal.SIGKILL)
         self._process.wait()

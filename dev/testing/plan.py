@@ -1,8 +1,11 @@
 """The jobs of each tier."""
 
+from __future__ import annotations
+
 import os
 import re
 from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from jobs import ALONE, COMPUTES, LOGS, MANY_SERVERS, WAITS, Job
@@ -19,45 +22,120 @@ SIMULATOR_PARTS = {
     "sim scenarios": ["--exclude-classname=.*SimulatorTest.*"],
 }
 
+# Without network namespaces, each integration job of the fast tier gets a range of ports (Ports.java).
+FIRST_PORT = 11100
+PORTS_PER_JOB = 50
 
-def static_jobs(with_peers: bool) -> Iterator[Job]:
-    """Java's own checks (format, Error Prone, warnings) are part of the build."""
-    yield Job("static", "lint", ["dev/lint"])
-    yield Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"])
-    if with_peers:
-        yield Job("static", "suite lists", ["tests/conformance/run", "--check-lists"])
+MEMORY_DISK = "/dev/shm"
+MEMORY_DISK_BYTES = 2 << 30
+SMALL_HEAP_MIB = 240
 
 
-def junit_jobs(excluded_tags: list[str], isolated: bool) -> Iterator[Job]:
+def memory_disk() -> str | None:
+    if not os.access(MEMORY_DISK, os.W_OK):
+        return None
+    disk = os.statvfs(MEMORY_DISK)
+    return MEMORY_DISK if disk.f_bavail * disk.f_frsize >= MEMORY_DISK_BYTES and not disk.f_flag & os.ST_NOEXEC else None
+
+
+@dataclass(frozen=True)
+class Plan:
+    tier: str  # fast, extended or all
+    missing: frozenset[str]  # groups of dev/packages
+    isolated: bool
+
+    @property
+    def logs(self) -> Path:
+        return LOGS / self.tier
+
+    @property
+    def other_tiers(self) -> list[str]:
+        """The JUnit tag expressions of the tests that are not in this tier."""
+        return {"fast": ["slow", "extended"], "extended": ["slow", "!extended"], "all": []}[self.tier]
+
+    @property
+    def lacking_peer(self) -> list[str]:
+        """The JUnit tag expressions of the tests that cannot run."""
+        tags = {"fast": "peer", "extended": "peer & (extended | slow)", "slow": "peer & slow"}
+        return [tags[group] for group in sorted(self.missing)]
+
+    def jobs(self) -> list[Job]:
+        jobs = list(junit_jobs(self))
+        if self.tier != "extended":
+            jobs.append(Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"]))
+        if self.tier != "fast":
+            jobs = [Job("static", "lint java", ["dev/lint", "java"], COMPUTES), Job("static", "lint scripts", ["dev/lint", "scripts"]), *jobs]
+            suites = [Job("static", "suite lists", ["tests/conformance/run", "--check-lists"])]
+            suites += suite_jobs(["extended", "slow", "alone", "replica"] if self.tier == "all" else ["extended"], self.isolated)
+            jobs += map(skipped, suites) if self.missing - {"slow"} else suites
+        if self.tier == "all":
+            rest = [*suite_jobs(["tls"], self.isolated), *model_jobs(), *install_jobs()]
+            isolating = [*redis_py_jobs(), Job("integration", "portability", ["tests/portability/run"], ALONE)]
+            jobs += map(skipped, rest) if self.missing else rest
+            jobs += map(skipped, isolating) if self.missing or not self.isolated else isolating
+        return [replace(job, logs=self.logs) for job in jobs]
+
+
+def skipped(job: Job) -> Job:
+    return Job(job.kind, job.name, ["printf", "skipped: %s\n0 passed, 0 failed, 1 skipped\n", job.name])
+
+
+def is_in_tier(source: str, tier: str) -> bool:
+    """Whether a class may have tests in the tier, which spares a JVM for each of the others."""
+    tags = class_tags(source)
+    if tier == "all" or "slow" in tags:
+        return tier == "all"
+    return '@Tag("extended")' in source if tier == "extended" else "extended" not in tags
+
+
+def class_tags(source: str) -> list[str]:
+    return re.findall(r'^@Tag\("(\w+)"\)', source, re.M)
+
+
+def junit_jobs(plan: Plan) -> Iterator[Job]:
     """One JVM per module, but one per class for integration tests, which mostly wait for other processes."""
-    for sources in sorted([*Path().glob("*/src/test/java"), *Path().glob("tests/*/src/test/java")]):
-        directory = sources.parents[2]
+    for root in sorted([*Path().glob("*/src/test/java"), *Path().glob("tests/*/src/test/java")]):
+        directory = root.parents[2]
         module = directory.name
-        if module != "it":
-            kind = {"arch": "architecture", "sim": "simulator"}.get(module, "unit")
-            load = WAITS if isolated and module in ("embed", "junit") else COMPUTES
-            parts = SIMULATOR_PARTS if module == "sim" and "slow" not in excluded_tags else {module: []}
+        files = [file for file in sorted(root.rglob("*.java")) if re.fullmatch(TEST_CLASS, file.stem)]
+        sources = {".".join(file.relative_to(root).with_suffix("").parts): file.read_text(encoding="utf-8") for file in files}
+        sources = {name: source for name, source in sources.items() if is_in_tier(source, plan.tier)}
+        kind = {"arch": "architecture", "sim": "simulator"}.get(module, "unit")
+        if module == "it":
+            yield from integration_jobs(plan, directory, sources)
+        elif sources:
+            load = WAITS if plan.isolated and module in ("embed", "junit") else COMPUTES
+            parts = SIMULATOR_PARTS if module == "sim" and plan.tier == "all" else {module: []}
             for part, filters in parts.items():
-                command = junit_command(directory, part, "--scan-classpath=target/test-classes", excluded_tags) + filters
-                yield Job(kind, part, [ISOLATE, *command] if isolated else command, load, str(directory))
-            continue
-        for source in sorted(sources.rglob("*.java")):
-            class_tags = re.findall(r'^@Tag\("(\w+)"\)', source.read_text(encoding="utf-8"), re.M)
-            if not re.fullmatch(TEST_CLASS, source.stem) or set(class_tags) & set(excluded_tags):
-                continue
-            name = ".".join(source.relative_to(sources).with_suffix("").parts)
-            command = junit_command(directory, source.stem, f"--select-class={name}", excluded_tags)
-            own_network = isolated and "registry" not in class_tags
-            yield Job(
-                "clients" if name.endswith("ClientIT") else "integration",
-                f"it/{source.stem}",
-                [ISOLATE, *command] if own_network else command,
-                WAITS if own_network and "alone" not in class_tags else ALONE,
-                str(directory),
-            )
+                job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs)
+                yield from with_junit(plan, job, ["--scan-classpath=target/test-classes", *filters], "".join(sources.values()))
 
 
-def junit_command(directory: Path, report: str, selector: str, excluded_tags: list[str]) -> list[str]:
+def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> Iterator[Job]:
+    for index, (name, source) in enumerate(sources.items()):
+        tags = class_tags(source)
+        own_ports = []
+        if plan.isolated and "registry" not in tags:
+            own_ports = [ISOLATE]
+        elif plan.tier == "fast":
+            own_ports = ["env", f"VIGIL_IT_PORT={int(os.environ.get('VIGIL_IT_PORT', FIRST_PORT)) + PORTS_PER_JOB * index}"]
+        kind = "clients" if name.endswith("ClientIT") else "integration"
+        load = WAITS if own_ports and "alone" not in tags else ALONE
+        job = Job(kind, f"it/{name.rpartition('.')[2]}", own_ports, load, str(directory), logs=plan.logs)
+        yield from with_junit(plan, job, [f"--select-class={name}"], source)
+
+
+def with_junit(plan: Plan, job: Job, selectors: list[str], source: str) -> Iterator[Job]:
+    """Completes the job's command. A second job, a dry run, reports the tests that lack a peer as skipped."""
+    yield replace(job, command=[*job.command, *junit_command(plan, job), *selectors, *(f"--exclude-tag={tag}" for tag in plan.lacking_peer)])
+    if plan.missing and re.search(r'@Tag\("peer"\)|IT extends ', source):
+        dry = replace(job, name=f"{job.name} (no peer)", load=WAITS)
+        options = ["--config=junit.platform.execution.dryRun.enabled=true", *(f"--include-tag={tag}" for tag in plan.lacking_peer)]
+        yield replace(dry, command=[*junit_command(plan, dry), *selectors, *options])
+
+
+def junit_command(plan: Plan, job: Job) -> list[str]:
+    directory = Path(job.folder)
     target = directory.absolute() / "target"
     libraries = target / "test.classpath"
     class_path = [
@@ -67,15 +145,15 @@ def junit_command(directory: Path, report: str, selector: str, excluded_tags: li
         Path("target/junit-platform-console-standalone.jar").absolute(),
     ]
     # The optimising compiler doubles the CPU time of short tests. Lua's tests of CPU limits need it.
-    optimises = directory.name == "lua" or (directory.name in ("core", "sim") and "slow" not in excluded_tags)
+    optimises = directory.name == "lua" or (directory.name in ("core", "sim") and plan.tier == "all")
     compiler = [] if optimises else ["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"]
     return [
         os.environ["JAVA_HOME"] + "/bin/java",
         *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],
         *["-XX:+UseSerialGC", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + os.environ.get("TMPDIR", "/tmp")],
         *["-cp", ":".join(map(str, class_path)), "org.junit.platform.console.ConsoleLauncher", "execute"],
-        *["--disable-banner", "--disable-ansi-colors", "--details=summary", f"--reports-dir={LOGS.absolute() / report}"],
-        *[selector, f"--include-classname={TEST_CLASS}", *(f"--exclude-tag={tag}" for tag in excluded_tags)],
+        *["--disable-banner", "--disable-ansi-colors", "--details=summary", f"--reports-dir={job.reports.absolute()}"],
+        *[f"--include-classname={TEST_CLASS}", *(f"--exclude-tag={tag}" for tag in plan.other_tiers)],
     ]
 
 
@@ -105,10 +183,12 @@ def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
             suite = files[0].partition("/")[0]
             many_servers = suite in ("sentinel", "cluster")
             load = MANY_SERVERS if many_servers else WAITS
+            # These suites start and restart up to 20 nearly empty servers.
+            settings = [f"VIGIL_HEAP={SMALL_HEAP_MIB}", f"CONFORMANCE_TREES={memory_disk() or ''}"] if many_servers else []
             yield Job(
                 f"{suite}-suite" if many_servers else "redis-suite",
                 " ".join(["replica", *files] if tier == "replica" else files),
-                ["tests/conformance/run", "--jobs", "1", *([f"--{tier}"] if tier in ("tls", "replica") else []), *files],
+                ["env", *settings, "tests/conformance/run", "--jobs", "1", *([f"--{tier}"] if tier in ("tls", "replica") else []), *files],
                 load if isolated and tier != "alone" else ALONE,
-                may_retry=tier != "fast",
+                may_retry=tier != "extended",
             )

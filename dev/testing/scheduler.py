@@ -2,6 +2,7 @@
 
 import os
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 from jobs import Job
@@ -15,9 +16,15 @@ def minutes(seconds: float) -> str:
     return f"{int(seconds) // 60}:{int(seconds) % 60:02}"
 
 
+def own_cores() -> set[int]:
+    return os.sched_getaffinity(0) if hasattr(os, "sched_getaffinity") else set(range(os.cpu_count() or 1))
+
+
 def idle_seconds() -> float:
-    """How long the cores of this process have been idle or waited for a disk."""
-    ours = {f"cpu{core}" for core in os.sched_getaffinity(0)}
+    """How long the cores of this process have been idle or waited for a disk. Without /proc they count as busy."""
+    if not os.access("/proc/stat", os.R_OK):
+        return 0
+    ours = {f"cpu{core}" for core in own_cores()}
     rows = [line.split() for line in Path("/proc/stat").read_text().splitlines()]
     return sum(int(row[4]) + int(row[5]) for row in rows if row[0] in ours) / os.sysconf("SC_CLK_TCK")
 
@@ -48,7 +55,7 @@ def may_start(job: Job, running: list[Job], cores: float, meter: IdleMeter) -> b
     return fits and (len(running) < cores or meter.found_spare_cpu())
 
 
-def run(jobs: list[Job], cores: float) -> None:
+def run(jobs: list[Job], cores: float, ended: Callable[[Job], None] = lambda _: None) -> None:
     """Starts the jobs in order."""
     meter = IdleMeter()
     waiting = list(jobs)
@@ -63,6 +70,7 @@ def run(jobs: list[Job], cores: float) -> None:
             time.sleep(0.1)
             for job in [job for job in running if job.poll()]:
                 running.remove(job)
+                ended(job)
                 done = len(jobs) - len(waiting) - len(running)
                 verdict = "FAILED" if job.count.failed else "ok"
                 times = f"{minutes(job.seconds):>5}, CPU {minutes(job.cpu_seconds):>5}"

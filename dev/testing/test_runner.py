@@ -10,8 +10,13 @@ import main
 import plan
 import scheduler
 from jobs import Count, Job, read_count
+from progress import Progress
 
 PASS = "echo 1 passed, 0 failed, 0 skipped"
+
+
+def jobs_of(tier, *missing):
+    return plan.Plan(tier, frozenset(missing), isolated=True).jobs()
 
 
 class RunnerTest(unittest.TestCase):
@@ -19,11 +24,10 @@ class RunnerTest(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = folder.name
-        patch("jobs.LOGS", Path(self.folder)).start()
         self.addCleanup(patch.stopall)
 
     def job(self, name, script, **more):
-        return Job("unit", name, ["sh", "-c", script], folder=self.folder, **more)
+        return Job("unit", name, ["sh", "-c", script], folder=self.folder, logs=Path(self.folder), **more)
 
     def test_output_without_totals_fails(self):
         self.assertEqual(read_count("", 0), Count(0, 1, 0))
@@ -61,8 +65,42 @@ class RunnerTest(unittest.TestCase):
         self.assertGreater(busy.cpu_seconds, 0.4)
         self.assertLess(idle.cpu_seconds, 0.4)
 
-    def test_fast_tier_has_no_retries(self):
-        self.assertEqual({job.may_retry for job in plan.suite_jobs(["fast"], True)}, {False})
+    def test_ci_has_no_retries(self):
+        self.assertEqual({job.may_retry for job in jobs_of("fast") + jobs_of("extended")}, {False})
+
+    def test_every_class_that_is_not_slow_runs_in_ci(self):
+        names = {job.name for job in jobs_of("fast") + jobs_of("extended")}
+        classes = [file for file in Path("tests/it/src/test/java").rglob("*IT.java") if b'\n@Tag("slow")' not in file.read_bytes()]
+        self.assertGreater(len(classes), 40)
+        self.assertEqual({f"it/{file.stem}" for file in classes} - names, set())
+
+    def test_jobs_without_their_peer_are_named_and_counted_as_skipped(self):
+        jobs = {job.name: job for job in jobs_of("all", "fast")}
+        self.assertLessEqual({job.name for job in jobs_of("all")} | {"it/ReplicationIT (no peer)"}, set(jobs))
+        job = jobs["unit/sort"]
+        job.logs = Path(self.folder)
+        scheduler.run([job], 1)
+        self.assertEqual(main.report([job], []), Count(0, 0, 1))
+        self.assertIn("skipped: unit/sort", sys.stdout.getvalue())
+
+    def test_a_missing_peer_fails_in_ci(self):
+        with patch.dict("os.environ", CI="true"), patch("sys.argv", ["main.py", "--missing=fast"]):
+            self.assertEqual(main.main(), 1)
+        self.assertIn("0 passed, 1 failed", sys.stdout.getvalue())
+
+    def test_only_jobs_that_passed_under_the_same_conditions_are_resumed(self):
+        file, sources = Path(self.folder, "passed.json"), patch("progress.sources_id", return_value="a").start()
+        scheduler.run([self.job("good", PASS), self.job("bad", "false")], 1, Progress(file, "root").record)
+        good = self.job("good", PASS)
+        self.assertTrue(Progress(file, "root").restore(good))
+        self.assertEqual(good.count, Count(passed=1))
+        self.assertFalse(Progress(file, "root").restore(self.job("bad", PASS)))
+        self.assertFalse(Progress(file, "another user").restore(good))
+        sources.return_value = "b"
+        self.assertFalse(Progress(file, "root").restore(good))
+        sources.return_value = "a"
+        scheduler.run([self.job("good", "false")], 1, Progress(file, "root").record)
+        self.assertFalse(Progress(file, "root").restore(good))
 
 
 if __name__ == "__main__":

@@ -14,6 +14,7 @@ import java.util.Properties;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -23,6 +24,7 @@ class GuestTest {
   private static final String DISABLED = "jdk.tls.disabledAlgorithms";
 
   @Test
+  @Tag("extended")
   void aServerChangesNothingOfTheProcess(@TempDir Path folder) throws Exception {
     Path certificate = makeCertificate(folder);
     String disabled = Security.getProperty(DISABLED);

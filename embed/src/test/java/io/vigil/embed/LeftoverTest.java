@@ -75,7 +75,7 @@ class LeftoverTest {
   }
 
   private static long openFiles() throws Exception {
-    try (var files = Files.list(Path.of("/proc/self/fd"))) {
+    try (var files = Files.list(Path.of("/dev/fd"))) {
       return files.count();
     }
   }

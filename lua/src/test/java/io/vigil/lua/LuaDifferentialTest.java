@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same programs by this engine and by the reference implementation: every byte is equal. */
 @BothWays
+@Tag("extended")
 @Tag("peer")
 class LuaDifferentialTest {
   private static final int CASES = 1500;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** cjson, cmsgpack, struct and bit: the same expressions here and in EVAL of a stock server. */
 @BothWays
+@Tag("extended")
 @Tag("peer")
 class RedisLibrariesTest {
   private final int translateAfter;

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whether and when a function is translated makes no difference that anybody can see. */
+@Tag("extended")
 class TranslatorTest {
   private static final int NEVER = Integer.MAX_VALUE;
 

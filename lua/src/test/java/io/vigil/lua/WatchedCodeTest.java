@@ -49,6 +49,7 @@ class WatchedCodeTest {
 
   @TempDir private Path folder;
 
+  @Tag("extended")
   @Tag("peer")
   @ParameterizedTest
   @ValueSource(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OutputBufferTest {
@@ -53,6 +54,7 @@ class OutputBufferTest {
 
   /** Random writes, shared slices and gaps come out in order, whatever the sizes of the reads. */
   @Test
+  @Tag("extended")
   void bytesComeOutInOrder() {
     for (int seed = 0; seed < 200; seed++) {
       Rng rng = new Rng(seed);

@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Links, disks and processes fail by chance; in the end all agree, and no epoch was won twice. */
+@Tag("extended")
 final class ChaosTest {
   private final TestNet net = new TestNet();
 

@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Setting a directive at runtime leaves every field of the node as starting with it does. */
+@Tag("extended")
 class EveryDirectiveTest {
   private static final ConfigRegistry.SetContext CONTEXT =
       new ConfigRegistry.SetContext(false, true);

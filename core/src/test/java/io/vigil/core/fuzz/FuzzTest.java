@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Quote;
 import io.vigil.core.resp.ReplyReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keeps the fuzz targets working, and replays what they found. */
+@Tag("extended")
 class FuzzTest {
   private static void assertPasses(FuzzTarget target, byte[] input) {
     assertThatCode(() -> target.run(input)).as(() -> Quote.of(input)).doesNotThrowAnyException();

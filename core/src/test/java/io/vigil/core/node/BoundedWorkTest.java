@@ -11,6 +11,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Small commands on the module types do bounded work. A case that succeeds here would take from
  * seconds to hours if its cost were a product of its sizes.
  */
+@Tag("extended")
 class BoundedWorkTest {
   private static final String OPTIONS = "enable-debug-command yes\nrepl-diskless-sync-delay 0\n";
   private static final String NESTED = "[".repeat(120) + "1" + "]".repeat(120);

@@ -90,6 +90,7 @@ class CommandPropertiesTest {
 
   /** There the keys lie in a table for each slot, and most commands with several keys fail. */
   @Test
+  @Tag("extended")
   void everyCommandKeepsItInAClusterToo() {
     tester = Shadow.original("cluster-enabled yes\n");
     observer = tester.connect();
@@ -154,6 +155,7 @@ class CommandPropertiesTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("extended")
   void keysAreFoundBehindWhateverStandsBeforeThem(long seed) {
     List<Declared> commands =
         declared().stream()

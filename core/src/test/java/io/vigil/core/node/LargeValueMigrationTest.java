@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Values that a slot migration must buffer stay within the memory budget of both nodes. */
+@Tag("extended")
 class LargeValueMigrationTest {
   private static final int MIB = 1 << 20;
   private static final int VALUE_BYTES = 5 * MIB;

@@ -7,11 +7,13 @@ import io.vigil.core.memory.Pages;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing keeps a page alive once it has left the memory account. */
+@Tag("extended")
 class ReleasedPagesTest {
   private static final String LONG = "x".repeat(20_000);
   private static final List<String> USES =

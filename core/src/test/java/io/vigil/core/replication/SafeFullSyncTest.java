@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a replica does not give its data up for: data too large, broken, or none at all. */
+@Tag("extended")
 class SafeFullSyncTest extends PlayedPrimary {
   private static final long LIMIT_BYTES = 32L << 20;
   private static final int VALUE_BYTES = 10_000;

@@ -8,6 +8,7 @@ import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Functions against a node: how they are loaded, kept and called. */
@@ -48,6 +49,7 @@ class FunctionTest {
   }
 
   @Test
+  @Tag("extended")
   void aLibraryThatDoesNotEndIsGivenUp() {
     assertThat(node.text("FUNCTION", "LOAD", "#!lua name=lib\nwhile true do end"))
         .isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout\r\n");

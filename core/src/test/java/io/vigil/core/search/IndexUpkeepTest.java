@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ class IndexUpkeepTest {
   private final Corpus corpus = new Corpus(tester);
 
   @Test
+  @Tag("extended")
   void everyWriteReachesTheIndexAndReplaysToTheSameGraph() {
     tester.configure("appendonly", "yes");
     tester.world().advanceMs(200);

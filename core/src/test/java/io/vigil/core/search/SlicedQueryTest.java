@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Queries that take many slices, while other clients write. */
+@Tag("extended")
 class SlicedQueryTest {
   private static final int KEYS = 12_000;
 

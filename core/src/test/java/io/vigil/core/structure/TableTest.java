@@ -9,6 +9,7 @@ import io.vigil.core.memory.SlabPool;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -333,6 +334,7 @@ class TableTest {
   /** What a file says of the number of its keys may be wrong, in either direction. */
   @ParameterizedTest
   @ValueSource(longs = {1, 5_000, 100_000, 150_000, 1L << 40, Long.MAX_VALUE, -1})
+  @Tag("extended")
   void holdsWhatComesWhateverWasExpected(long expected) {
     table.expect(expected);
     for (int i = 0; i < 100_000; i++) {

@@ -15,12 +15,14 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("extended")
 class GraphTest {
   private final Allocator allocator = new Allocator(new SlabPool(new MemoryAccount(1 << 30)), true);
   private final Rng rng = new Rng(1);

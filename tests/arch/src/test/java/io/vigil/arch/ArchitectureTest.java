@@ -10,6 +10,7 @@ import io.vigil.core.base.PlantedBug;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Every rule holds in the product, and reports each violation that is planted for it in the
  * fixture.
  */
+@Tag("extended")
 class ArchitectureTest {
   private static final String PRODUCT = "io.vigil";
   private static final String FIXTURE = "io.vigil.arch.fixture";

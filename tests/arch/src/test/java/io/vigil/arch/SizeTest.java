@@ -25,12 +25,14 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Limits that only the sources show. What is longer than a limit stands in size-exceptions.txt with
  * its exact length: a line there may become smaller or go away, never larger.
  */
+@Tag("extended")
 class SizeTest {
   private static final int METHOD_LINES = 70;
   private static final int CLASS_LINES = 1000;

@@ -21,6 +21,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
 
 /** Users, as client libraries, replicas and files have them. */
+@Tag("extended")
 class AccessControlClientIT {
   private static final String[] REPLICA = {"on", ">copy", "+psync", "+replconf", "+ping"};
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup that is taken while clients write, and the servers that are started from it. */
+@Tag("extended")
 class BackupIT {
 
   @TempDir Path folder;

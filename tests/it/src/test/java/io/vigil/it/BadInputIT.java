@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What a server meets and must bear: a configuration that cannot be read, garbage on its port, a
  * primary that is none, and {@code kill -9} while it saves or synchronises.
  */
+@Tag("extended")
 class BadInputIT {
 
   /** So that a save of 2,000 keys, or their synchronisation, takes four seconds and more. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -24,6 +25,7 @@ import redis.clients.jedis.csc.DefaultCache;
 import redis.clients.jedis.csc.DefaultCacheable;
 
 /** Clients that keep copies of values and are told when these are out of date. */
+@Tag("extended")
 class CachingClientIT {
 
   @TempDir Path directory;

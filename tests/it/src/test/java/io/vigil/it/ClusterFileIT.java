@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The file of a cluster's node goes from stock Redis to Vigil and back. */
 @Tag("peer")
+@Tag("extended")
 class ClusterFileIT {
   private static final String SELF = "a".repeat(40);
   private static final String OTHER = "b".repeat(40);

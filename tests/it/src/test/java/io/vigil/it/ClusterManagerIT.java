@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The managers of clusters, stock and ours, with nodes of either kind. */
 @Tag("peer")
+@Tag("extended")
 class ClusterManagerIT {
   private static final int KEYS = 600;
 

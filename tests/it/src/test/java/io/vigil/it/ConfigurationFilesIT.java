@@ -2,6 +2,7 @@ package io.vigil.it;
 
 import static io.vigil.it.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -171,6 +173,9 @@ class ConfigurationFilesIT {
     assertThat(redis.resolve("log").resolve("redis_" + i + ".log"))
         .content()
         .contains(pid + ":", "Ready to accept connections");
+    if (!OS.LINUX.isCurrentOs()) {
+      return;
+    }
     // A session of its own, no terminal, and nothing of the starter's open.
     String[] stat =
         Files.readString(Path.of("/proc/" + pid + "/stat")).replaceFirst(".*\\) ", "").split(" ");
@@ -334,7 +339,6 @@ class ConfigurationFilesIT {
   }
 
   @Test
-  @Tag("slow")
   void sentinelsWithPasswordsFailOverAndRewriteTheirFiles() throws Exception {
     startGuardedGroup();
     assertThat(Resp.text(port, "GET", "a")).isEqualTo("NOAUTH Authentication required.");
@@ -446,7 +450,11 @@ class ConfigurationFilesIT {
   /** Debian's own files; they come with its packages, which are there where the peers are. */
   @Test
   @Tag("peer")
+  @Tag("extended")
   void filesOfTheDebianPackage() throws Exception {
+    assumeTrue(
+        System.getenv("CI") != null || Files.isReadable(Path.of("/etc/redis/redis.conf")),
+        "only root and the group redis may read them");
     run(
         """
         mkdir run lib log lib/redis log/redis run/redis run/sentinel

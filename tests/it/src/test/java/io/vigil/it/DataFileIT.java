@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Data files between our server and stock Redis, files that are broken, and a disk that is full.
  */
+@Tag("extended")
 class DataFileIT {
 
   @TempDir Path folder;

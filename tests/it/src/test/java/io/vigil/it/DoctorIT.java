@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
 
 /** The doctor's findings on embedded groups that are really misconfigured. */
+@Tag("extended")
 class DoctorIT {
   private VigilGroup group;
   private int primary;

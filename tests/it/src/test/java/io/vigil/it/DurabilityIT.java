@@ -7,12 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The relaxed durability levels with real processes and files. */
-@Tag("slow")
 class DurabilityIT {
   private static final String LEVEL = "vigil-group-durability";
 
@@ -46,7 +45,9 @@ class DurabilityIT {
       assertThat(ask(group.awaitWhole(), "SET", "key", "kept").utf8()).isEqualTo("OK");
       int primary = killAndRestartAll(group);
       assertThat(ask(primary, "GET", "key").utf8()).isEqualTo("kept");
-      assertThat(lossEpoch(primary)).isEqualTo("0");
+      String loss = lossEpoch(primary);
+      // Only Linux's boot id tells a node that its page cache has survived.
+      assertThat(loss.equals("0")).as("no loss is reported").isEqualTo(OS.LINUX.isCurrentOs());
 
       assertThat(ask(primary, "CONFIG", "SET", LEVEL, "memory").utf8()).isEqualTo("OK");
       Await.until("no data files in " + folder, Await.PATIENCE, () -> !hasDataFiles());
@@ -56,13 +57,13 @@ class DurabilityIT {
         primary = group.awaitWhole();
       }
       assertThat(ask(primary, "GET", "key").utf8()).isEqualTo("kept");
-      assertThat(lossEpoch(primary)).isEqualTo("0");
+      assertThat(lossEpoch(primary)).isEqualTo(loss);
 
       assertThat(ask(primary, "ACL", "SETUSER", "app", "on").utf8()).isEqualTo("OK");
       primary = killAndRestartAll(group);
       assertThat(ask(primary, "KEYS", "*").elements()).isEmpty();
       assertThat(ask(primary, "ACL", "USERS").elements()).hasSize(2);
-      assertThat(lossEpoch(primary)).isNotEqualTo("0");
+      assertThat(lossEpoch(primary)).isNotIn("0", loss);
       assertThat(hasDataFiles()).isFalse();
       Tool doctor =
           Tool.run(

@@ -48,6 +48,18 @@ class EmbeddedClientIT {
   }
 
   @Test
+  void aPlainClientCountsThroughTheDeathOfThePrimary() {
+    try (VigilGroup group = VigilGroup.builder().selfManaged().start()) {
+      VigilServer replica = group.replicas().getFirst();
+      try (Jedis jedis = new Jedis(replica.host(), replica.port(), 30_000)) {
+        assertThat(jedis.incr("visits")).isEqualTo(1);
+        group.primary().kill();
+        assertThat(jedis.incr("visits")).isEqualTo(2);
+      }
+    }
+  }
+
+  @Test
   void oneServer() {
     try (VigilServer server = VigilServer.start();
         Jedis jedis = new Jedis(server.host(), server.port())) {

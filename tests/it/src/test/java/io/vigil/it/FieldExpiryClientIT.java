@@ -16,6 +16,7 @@ import redis.clients.jedis.params.HGetExParams;
 import redis.clients.jedis.params.HSetExParams;
 
 /** Deadlines of fields of hashes as Jedis sets them, across a restart and on replicas. */
+@Tag("extended")
 class FieldExpiryClientIT {
 
   @TempDir Path folder;

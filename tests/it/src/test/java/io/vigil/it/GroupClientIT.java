@@ -137,6 +137,7 @@ class GroupClientIT {
   }
 
   @Test
+  @Tag("extended")
   void everyNodeAnnouncesAndShowsAFailover() throws IOException {
     int old = group.awaitWhole();
     int successor;
@@ -171,6 +172,7 @@ class GroupClientIT {
   }
 
   @Test
+  @Tag("extended")
   void lookupsNeedNoPasswordAndAreAnsweredDuringAScript() throws IOException {
     int primary = group.awaitWhole();
     assertThat(Resp.text(primary, "SENTINEL", "CKQUORUM", NAME)).startsWith("OK");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What servers and Sentinels answer by HTTP. */
+@Tag("extended")
 class HttpIT {
 
   private final HttpClient client = HttpClient.newHttpClient();

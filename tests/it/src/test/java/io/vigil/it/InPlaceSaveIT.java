@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Configuration files that are writable in a directory that is not. */
+@Tag("extended")
 class InPlaceSaveIT {
   @TempDir Path folder;
   @TempDir Path logs;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A wake-up that is lost shows as a client that waits for ever, which its socket's timeout turns
  * into a failure.
  */
+@Tag("extended")
 class IoThreadsIT {
 
   @TempDir Path folder;

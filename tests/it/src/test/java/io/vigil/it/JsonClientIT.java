@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.JsonType;
@@ -27,6 +28,7 @@ import org.redisson.codec.JacksonCodec;
 import org.redisson.config.Config;
 
 /** Libraries that store JSON documents, on an embedded server. */
+@Tag("extended")
 class JsonClientIT {
   private final VigilServer server = VigilServer.start();
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lettuce: by Sentinel, and with reads from a replica. */
+@Tag("extended")
 class LettuceClientIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

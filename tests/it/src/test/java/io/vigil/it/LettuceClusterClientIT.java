@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lettuce in a cluster of ours. */
+@Tag("extended")
 class LettuceClusterClientIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** As many clients as the server takes, one more, and one that does not read what it asked for. */
 @Tag("alone")
+@Tag("extended")
 class ManyConnectionsIT {
   private static final int MAX_CLIENTS = 10_000;
   private static final int WORKERS = 50;

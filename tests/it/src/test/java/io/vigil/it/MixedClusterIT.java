@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </pre>
  */
 @Tag("peer")
+@Tag("extended")
 class MixedClusterIT {
   private static final int KEYS = 300;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * that the primary is down, vote for each other, and end up with one view.
  */
 @Tag("peer")
+@Tag("extended")
 final class MixedQuorumIT {
   private static final String GROUP = "mymaster";
   private static final Pattern ELECTION_STEP =

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A primary that lives is to be replaced: it hands over, and nothing it acknowledged is lost. */
+@Tag("extended")
 final class OrderedFailoverIT {
   private static final String GROUP = "mymaster";
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fills the heap of a JVM to the last byte, outside of any limit that the server enforces. */
+@Tag("extended")
 class OutOfMemoryIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
 

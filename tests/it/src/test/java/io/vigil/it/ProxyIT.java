@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code vigil proxy} as a process, and the memory of forwarding. */
-@Tag("slow")
 class ProxyIT {
   private static final int CONNECTIONS = 5_000;
   private static final int SLOW_READERS = 100;
@@ -35,6 +34,7 @@ class ProxyIT {
 
   @Test
   @Tag("peer")
+  @Tag("slow")
   void tlsFilesAreAllThatATlsGroupNeeds() throws IOException {
     String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
     Tool.run(folder, (Object[]) (request + " -subj /CN=a -keyout k -out c").split(" ")).expect(0);
@@ -59,7 +59,7 @@ class ProxyIT {
   @Test
   void aClientKeepsItsLoginThroughAFreezeOfThePrimary() throws IOException {
     int port = Ports.block(1);
-    try (GroupProcesses group = new GroupProcesses(folder).with("--vigil-group-timeout", "1000")) {
+    try (GroupProcesses group = new GroupProcesses(folder)) {
       group.start();
       try (ServerProcess proxy =
               group.startProxy(port, "--vigil-group-client-timeout", "60000").awaitReady();
@@ -75,6 +75,7 @@ class ProxyIT {
   }
 
   @Test
+  @Tag("slow")
   void manyClientsAndSlowReadersStayWithinTheBudget() throws Exception {
     DescriptorRoom.need(CONNECTIONS + SLOW_READERS + 500);
     int port = Ports.block(1);
@@ -100,6 +101,7 @@ class ProxyIT {
 
   /** Both the 50 MB of commands and their 100 MB of replies exceed the proxy's heap. */
   @Test
+  @Tag("slow")
   void aPipelineMayBeSentBeforeAnyReplyIsRead() throws IOException {
     int port = Ports.block(1);
     int count = 200_000;
@@ -120,6 +122,7 @@ class ProxyIT {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatClosesItsSendingSideGetsItsReplies() throws IOException {
     int port = Ports.block(1);
     try (GroupProcesses group = new GroupProcesses(folder, 2).withoutPassword()) {

@@ -28,6 +28,18 @@ class ReadmeIT {
       Pattern.compile("`(\\./vigil up[^`]*)`.*?```console\n(.*?)```", Pattern.DOTALL);
   private static final Pattern PORT = Pattern.compile("\\b2?63[78]\\d\\b");
 
+  /** Without a terminal, vigil-cli prints raw replies. Linux ends its output with an error. */
+  private static final String IN_A_TERMINAL =
+      """
+      import contextlib, os, pty, sys
+      pid, terminal = pty.fork()
+      if pid == 0:
+          os.execvp(sys.argv[1], sys.argv[1:])
+      with contextlib.suppress(OSError):
+          while output := os.read(terminal, 4096):
+              os.write(1, output)
+      """;
+
   @TempDir Path clone;
   private final int firstPort = defaultPortsAreFree() ? DEFAULT_PORT : Ports.block(PROCESSES);
 
@@ -111,9 +123,9 @@ class ReadmeIT {
           fi
         done 3< transcript
         """);
-    // script(1) provides the terminal, without which vigil-cli prints raw replies.
     Script.Result result =
-        Script.run(clone, Map.of(), "exec script -qec 'bash replay.sh' /dev/null");
+        Script.run(
+            clone, Map.of("code", IN_A_TERMINAL), "exec python3 -c \"$code\" bash replay.sh");
     assertThat(result.output()).isEqualToNormalizingNewlines(expected);
   }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Redis's own tools against our server, and our command line client beside them. */
 @Tag("peer")
+@Tag("extended")
 class RedisToolsClientIT {
 
   @TempDir Path directory;

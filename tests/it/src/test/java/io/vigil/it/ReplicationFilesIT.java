@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What replication keeps in files of its own, on a real disk: the backlog that a slow replica
  * needs, and the commands that only a demoted primary has.
  */
+@Tag("extended")
 class ReplicationFilesIT {
 
   @TempDir Path folder;

@@ -173,6 +173,7 @@ class ReplicationIT {
 
   /** As a container does that was started anew: its name is looked up each time. */
   @Test
+  @Tag("extended")
   void aPrimaryMayMoveToAnotherAddress() throws IOException {
     Path names =
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 me.test\n127.0.0.2 primary.test\n");

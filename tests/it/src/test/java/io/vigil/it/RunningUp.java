@@ -20,6 +20,14 @@ final class RunningUp implements AutoCloseable {
   private static final Pattern ROW =
       Pattern.compile("(primary|replica|sentinel) +127\\.0\\.0\\.1:(\\d+) +(\\d+) +(/.*)");
 
+  private static final String WITH_DEFAULT_SIGNALS =
+      """
+      import os, signal, sys
+      for each in signal.SIGHUP, signal.SIGINT, signal.SIGTERM, signal.SIGPIPE:
+          signal.signal(each, signal.SIG_DFL)
+      os.execvp(sys.argv[1], sys.argv[1:])
+      """;
+
   private final Process process;
   private final Path output;
 
@@ -41,7 +49,7 @@ final class RunningUp implements AutoCloseable {
   /** Starts a complete {@code vigil up} command line. */
   static RunningUp start(ProcessBuilder builder, Path output) throws IOException {
     // Tests run in the background have SIGINT or SIGHUP ignored, which a child would inherit.
-    builder.command().addAll(0, List.of("env", "--default-signal=HUP,INT,TERM"));
+    builder.command().addAll(0, List.of("python3", "-c", WITH_DEFAULT_SIGNALS));
     builder.redirectErrorStream(true).redirectOutput(Redirect.to(output.toFile()));
     return new RunningUp(builder.start(), output);
   }
@@ -131,7 +139,7 @@ final class RunningUp implements AutoCloseable {
 
   /** Sends a signal by its name. */
   void signal(String name) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor();
   }
 
   /** Ends it and, should that fail, everything it started. */

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A primary that answers a write once a replica has it. */
+@Tag("extended")
 final class SafeAnswersIT {
   @TempDir Path directory;
   private DataNode primary;

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redis's own client debugs a script on our server and sees what it sees on a stock one. */
 @Tag("peer")
+@Tag("extended")
 class ScriptDebuggerIT {
   private static final Pattern HELP =
       Pattern.compile("(?s)\\[h]elp .*?redis\\.breakpoint\\(\\) [^\n]*\n[^\n]*");

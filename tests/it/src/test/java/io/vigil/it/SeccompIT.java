@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A busy server stays up under a seccomp filter that refuses one of the io_uring calls. */
 @Tag("peer")
+@Tag("extended")
 class SeccompIT {
   /** Arguments: a system call's number, the filter's action for it, and the command to run. */
   private static final String SANDBOX =

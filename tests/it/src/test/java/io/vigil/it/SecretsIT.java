@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Passwords stay out of the process list, and protect the HTTP port. */
+@Tag("extended")
 class SecretsIT {
   @TempDir Path folder;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a Sentinel says and does when what it is given is wrong. */
+@Tag("extended")
 final class SentinelBadInputIT {
   private static final String NOBODY = "65534";
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * watch the same servers: the replies are the same but for ids, ports and times.
  */
 @Tag("peer")
+@Tag("extended")
 final class SentinelCommandsIT {
   /** Fields of an instance whose values differ from one Sentinel or moment to the next. */
   private static final Set<String> VOLATILE =

@@ -1,5 +1,6 @@
 package io.vigil.it;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
 /**
  * A server of ours in a process of its own, started as a user starts it: by the script in {@code
@@ -120,7 +122,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Sends a signal to any process. */
   public static void signal(long pid, String name) throws IOException {
     try {
-      int status = new ProcessBuilder("kill", "-" + name, Long.toString(pid)).start().waitFor();
+      int status = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().waitFor();
       if (status != 0) {
         throw new IOException("kill -" + name + " " + pid + " ended with " + status);
       }
@@ -136,6 +138,12 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   private static boolean stands(long pid) throws IOException {
+    if (!OS.LINUX.isCurrentOs()) {
+      Process ps = new ProcessBuilder("ps", "-o", "state=", "-p", "" + pid).start();
+      try (BufferedReader state = ps.inputReader()) {
+        return state.readAllAsString().strip().startsWith("T");
+      }
+    }
     try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
       for (Path thread : threads.toList()) {
         String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);

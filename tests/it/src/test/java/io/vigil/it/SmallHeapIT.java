@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Servers with a heap of 256 MB and no {@code maxmemory}, whose data reach what the heap allows: on
  * a primary by its clients, on a replica by the stream and by a full synchronisation.
  */
+@Tag("extended")
 class SmallHeapIT {
   private static final String OUT_OF_MEMORY =
       "-OOM command not allowed when used memory > 'maxmemory'.";

@@ -3,10 +3,12 @@ package io.vigil.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots have no child process, so the log must not offer a pid to kill. */
+@Tag("extended")
 class SnapshotLogIT {
   @TempDir Path folder;
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every way to start and to end a server, with real processes. */
+@Tag("extended")
 class StartIT {
   @TempDir Path folder;
   private final int port;

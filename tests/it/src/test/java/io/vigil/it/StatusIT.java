@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code vigil status} on each kind of deployment. */
+@Tag("extended")
 class StatusIT {
   private static final String MEASURES = " +\\d.* \\w?i?B.* [+-]?[\\d.]+ m?s +[\\d.]+ m?s ago";
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** TLS beside stock programs: redis-cli as the client, redis-server as primary and as replica. */
 @Tag("peer")
+@Tag("extended")
 class TlsIT {
 
   @TempDir static Path originals;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group whose primary takes writes only while two of its three Sentinels let it. */
+@Tag("extended")
 final class WriteLeaseIT {
 
   @TempDir Path directory;

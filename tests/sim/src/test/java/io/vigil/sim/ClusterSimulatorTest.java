@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster bears every fault plan, and the simulator finds a vote that was not saved. */
+@Tag("extended")
 final class ClusterSimulatorTest {
   private static final int SEEDS = 40;
 

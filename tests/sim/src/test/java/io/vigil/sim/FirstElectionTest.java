@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.FaultPlan.Fault;
 import io.vigil.sim.FaultPlan.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Sentinel asks its replicas for INFO every ten seconds, and a primary dies at any moment. */
+@Tag("extended")
 final class FirstElectionTest {
   @Test
   void theFirstLeaderKnowsWhomToPromote() {

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A self-managed group tells its members from copies and strangers, wherever the members move. */
+@Tag("extended")
 final class GroupIdentityTest {
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group = OneLineGroup.start(scenario, 3);

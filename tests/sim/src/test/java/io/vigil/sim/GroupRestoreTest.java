@@ -3,10 +3,12 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore reaches the whole group once, and lasts, under Sentinel and in a cluster. */
+@Tag("extended")
 final class GroupRestoreTest {
   private static final String KEY = "{b}key";
 

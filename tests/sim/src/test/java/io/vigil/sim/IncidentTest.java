@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Each incident keeps the guarantees, and breaks them when the mechanism behind them is removed.
  */
+@Tag("extended")
 final class IncidentTest {
   private static final int TIMINGS = 30;
   private static final List<Deployment> DEPLOYMENTS =

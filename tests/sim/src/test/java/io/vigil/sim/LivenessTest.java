@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A connected, healthy majority serves in time, and does not with a safeguard switched off. */
+@Tag("extended")
 final class LivenessTest {
   @Test
   @Tag("slow")

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Several administrators, or one who is impatient, order failovers of different Sentinels at almost
  * the same time. Such failovers need no votes, so nothing but the epochs keeps them apart.
  */
+@Tag("extended")
 final class OrderedFailoversTest {
   @Test
   void ordersThatMeetLeaveOnePrimaryThatServes() {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Search in groups and shards. */
+@Tag("extended")
 final class SearchSimulatorTest {
   @Test
   void aFewSeedsHold() {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Host 1 is the primary, 2 its replica, and 11 to 13 are the first Sentinels. */
+@Tag("extended")
 class SentinelMembersTest {
   private static final String SERVER = "save \"\"\nrepl-diskless-sync-delay 0\n";
   private static final String DEFAULTS =

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Address;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group waits for a node that computes, but not for one that is frozen or dead. */
+@Tag("extended")
 class SlowCommandTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group = startGroup(scenario);

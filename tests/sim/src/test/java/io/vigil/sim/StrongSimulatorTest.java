@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Strong mode passes the simulator's oracles, and each of its controls fails them. */
+@Tag("extended")
 final class StrongSimulatorTest {
   /** Every control fails for at least about one seed in six. */
   private static final int SEARCHED_SEEDS = 100;

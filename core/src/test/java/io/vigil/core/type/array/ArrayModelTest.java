@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Arrays behave like sorted maps of java.util, wherever their elements lie, and a snapshot gives
  * exactly what was there when it began.
  */
+@Tag("extended")
 class ArrayModelTest {
   private static final Arguments KEY = Arguments.of("a");
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Against a {@link TreeSet} of the same elements. */
@@ -105,6 +106,7 @@ class SortedIndexTest {
   }
 
   @Test
+  @Tag("extended")
   void doesWhatATreeSetDoes() {
     for (int seed = 0; seed < 12; seed++) {
       Rng rng = new Rng(seed);

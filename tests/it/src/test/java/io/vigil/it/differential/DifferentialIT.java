@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * run longer, VIGIL_DIFFERENTIAL_SEED another one.
  */
 @Tag("peer")
+@Tag("extended")
 class DifferentialIT {
   private static final int CALLS = setting("VIGIL_DIFFERENTIAL_CALLS", 20_000);
   static final int SEED = setting("VIGIL_DIFFERENTIAL_SEED", 1);
