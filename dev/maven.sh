@@ -13,7 +13,7 @@ find_maven() {
   # The optimising compiler costs a build more than it saves.
   MAVEN_OPTS+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
   if command -v mvn > /dev/null; then
-    have=$(mvn --version 2> /dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
+    have=$(mvn --version 2> /dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p') || have=
     case $have in '' | [12].* | 3.[0-5].* | 3.6.[0-2]) ;; *) mvn=mvn; return ;; esac
   fi
   mvn=$folder/bin/mvn

@@ -69,6 +69,7 @@ class Job:
     folder: str = "."
     may_retry: bool = False
     logs: Path = LOGS
+    only_lists: bool = False  # JUnit discovers the tests, which count as skipped
     count: Count = field(default=Count(), init=False)
     seconds: float = field(default=0, init=False)
     cpu_seconds: float = field(default=0, init=False)
@@ -83,6 +84,8 @@ class Job:
         return self.log.with_suffix(".reports")
 
     def skipped_tests(self) -> list[str]:
+        if self.only_lists:
+            return [".".join(test) for test in re.findall(r"(\w+)\]/\[(?:method|test-template|test-factory):(\w+)", self.output())]
         names = []
         for report in self.reports.glob("*.xml"):
             for case in ElementTree.parse(report).iterfind("testcase[skipped]"):
@@ -113,8 +116,9 @@ class Job:
         if running:
             with self.log.open("a") as log:
                 log.write(f"\nstopped: still running after {TIME_LIMIT_SECONDS} s\n")
-        self.count = read_count(self.output(), self._process.returncode)
-        if self.reports.exists() and not self.count.failed:
+        status = self._process.returncode
+        self.count = Count(failed=int(status != 0)) if self.only_lists else read_count(self.output(), status)
+        if (self.only_lists or self.reports.exists()) and not self.count.failed:
             # JUnit's totals leave out a parameterized test that is skipped whole.
             self.count = Count(self.count.passed, 0, len(self.skipped_tests()))
         return True

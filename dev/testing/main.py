@@ -11,7 +11,6 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
-from pathlib import Path
 
 import plan
 import scheduler
@@ -52,7 +51,8 @@ def choose_jobs(options: argparse.Namespace, jobs: list[Job]) -> list[Job]:
         if not any(is_named(job, word) for job in jobs):
             print(f"vigil test: this tier has no kind or job '{word}'; see --list, --extended and --all", file=sys.stderr)
             sys.exit(2)
-    jobs = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
+    named = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
+    jobs = [job for job in jobs if job in named or job.only_lists and any(each.folder == job.folder for each in named)]
     # Heavy jobs go first, so that they do not compete with those that have timeouts to meet.
     return sorted(jobs, key=lambda job: -job.load)
 
@@ -103,7 +103,7 @@ def lock_clone() -> None:
 
 
 def build(options: argparse.Namespace) -> bool:
-    """The fast tier starts too few programs to repay the training of the AOT caches."""
+    """The fast tier trains the AOT caches in a job."""
     if not options.no_build and subprocess.call(["dev/build", "--with-tests"]) != 0:
         return False
     return not (options.all or options.extended) or subprocess.call(["dev/build"]) == 0

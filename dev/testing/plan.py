@@ -14,6 +14,7 @@ SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
 KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "install", *SUITES]
 
 TEST_CLASS = r".*(Test|Tests|IT)"
+ALL_CLASSES = "--scan-classpath=target/test-classes"
 ISOLATE = str(Path("dev/isolate").absolute())
 
 # With its slow tests, the simulator would come close to one job's time limit.
@@ -61,6 +62,10 @@ class Plan:
 
     def jobs(self) -> list[Job]:
         jobs = list(junit_jobs(self))
+        if self.tier == "fast":
+            # After ReadmeIT, which so tests a first start, and beside the unit tests, which start no program.
+            training = "env -u VIGIL_HEAP dev/build && echo 0 passed, 0 failed, 0 skipped"
+            jobs.insert(0, Job("integration", "AOT training", ["sh", "-c", training], COMPUTES))
         if self.tier != "extended":
             jobs.append(Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"]))
         if self.tier != "fast":
@@ -100,7 +105,7 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
         files = [file for file in sorted(root.rglob("*.java")) if re.fullmatch(TEST_CLASS, file.stem)]
         sources = {".".join(file.relative_to(root).with_suffix("").parts): file.read_text(encoding="utf-8") for file in files}
         sources = {name: source for name, source in sources.items() if is_in_tier(source, plan.tier)}
-        kind = {"arch": "architecture", "sim": "simulator"}.get(module, "unit")
+        kind = {"arch": "architecture", "sim": "simulator", "it": "integration"}.get(module, "unit")
         if module == "it":
             yield from integration_jobs(plan, directory, sources)
         elif sources:
@@ -108,7 +113,11 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
             parts = SIMULATOR_PARTS if module == "sim" and plan.tier == "all" else {module: []}
             for part, filters in parts.items():
                 job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs)
-                yield from with_junit(plan, job, ["--scan-classpath=target/test-classes", *filters], "".join(sources.values()))
+                yield with_junit(plan, job, [ALL_CLASSES, *filters])
+        if plan.missing and any('@Tag("peer")' in source for source in sources.values()):
+            options = [ALL_CLASSES, "--details=flat", *(f"--include-tag={tag}" for tag in plan.lacking_peer)]
+            command = junit_command(plan, directory, "discover") + options
+            yield Job(kind, f"{module} (no peer)", command, folder=str(directory), only_lists=True)
 
 
 def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> Iterator[Job]:
@@ -122,20 +131,16 @@ def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> It
         kind = "clients" if name.endswith("ClientIT") else "integration"
         load = WAITS if own_ports and "alone" not in tags else ALONE
         job = Job(kind, f"it/{name.rpartition('.')[2]}", own_ports, load, str(directory), logs=plan.logs)
-        yield from with_junit(plan, job, [f"--select-class={name}"], source)
+        yield with_junit(plan, job, [f"--select-class={name}"])
 
 
-def with_junit(plan: Plan, job: Job, selectors: list[str], source: str) -> Iterator[Job]:
-    """Completes the job's command. A second job, a dry run, reports the tests that lack a peer as skipped."""
-    yield replace(job, command=[*job.command, *junit_command(plan, job), *selectors, *(f"--exclude-tag={tag}" for tag in plan.lacking_peer)])
-    if plan.missing and re.search(r'@Tag\("peer"\)|IT extends ', source):
-        dry = replace(job, name=f"{job.name} (no peer)", load=WAITS)
-        options = ["--config=junit.platform.execution.dryRun.enabled=true", *(f"--include-tag={tag}" for tag in plan.lacking_peer)]
-        yield replace(dry, command=[*junit_command(plan, dry), *selectors, *options])
+def with_junit(plan: Plan, job: Job, selectors: list[str]) -> Job:
+    """Completes the job's command."""
+    options = ["--details=summary", f"--reports-dir={job.reports.absolute()}", *(f"--exclude-tag={tag}" for tag in plan.lacking_peer)]
+    return replace(job, command=[*job.command, *junit_command(plan, Path(job.folder), "execute"), *selectors, *options])
 
 
-def junit_command(plan: Plan, job: Job) -> list[str]:
-    directory = Path(job.folder)
+def junit_command(plan: Plan, directory: Path, action: str) -> list[str]:
     target = directory.absolute() / "target"
     libraries = target / "test.classpath"
     class_path = [
@@ -151,8 +156,8 @@ def junit_command(plan: Plan, job: Job) -> list[str]:
         os.environ["JAVA_HOME"] + "/bin/java",
         *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],
         *["-XX:+UseSerialGC", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + os.environ.get("TMPDIR", "/tmp")],
-        *["-cp", ":".join(map(str, class_path)), "org.junit.platform.console.ConsoleLauncher", "execute"],
-        *["--disable-banner", "--disable-ansi-colors", "--details=summary", f"--reports-dir={job.reports.absolute()}"],
+        *["-cp", ":".join(map(str, class_path)), "org.junit.platform.console.ConsoleLauncher", action],
+        *["--disable-banner", "--disable-ansi-colors"],
         *[f"--include-classname={TEST_CLASS}", *(f"--exclude-tag={tag}" for tag in plan.other_tiers)],
     ]
 

@@ -76,7 +76,7 @@ class RunnerTest(unittest.TestCase):
 
     def test_jobs_without_their_peer_are_named_and_counted_as_skipped(self):
         jobs = {job.name: job for job in jobs_of("all", "fast")}
-        self.assertLessEqual({job.name for job in jobs_of("all")} | {"it/ReplicationIT (no peer)"}, set(jobs))
+        self.assertLessEqual({job.name for job in jobs_of("all")} | {"it (no peer)"}, set(jobs))
         job = jobs["unit/sort"]
         job.logs = Path(self.folder)
         scheduler.run([job], 1)

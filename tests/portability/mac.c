@@ -7,8 +7,8 @@
 #include <sys/utsname.h>
 
 static int is_hidden(const char *path) {
-  // The JDK's launcher finds itself by /proc/self/exe, and ps works on a Mac too.
-  if (!path || !strcmp(path, "/proc/self/exe") || !strcmp(program_invocation_short_name, "ps")) {
+  // On a Mac too, the JDK finds a process's executable, and ps works.
+  if (!path || strstr(path, "/exe") || !strcmp(program_invocation_short_name, "ps")) {
     return 0;
   }
   return !strncmp(path, "/proc/", 6) || !strncmp(path, "/sys/", 5) || !strncmp(path, "/dev/shm", 8);

@@ -19,7 +19,7 @@ class BuildIT {
       echo 'JAVA_VERSION="25"' > jdk/release
       cat > jdk/bin/mvn << 'END'
       #!/bin/bash
-      [ "$1" != --version ] || exec echo Apache Maven 3.9.11
+      [ "$1" != --version ] || { echo Apache Maven 3.9.11; exit; }
       echo "$*" > arguments
       echo '[INFO] Building Vigil Core 1.0     [3/8]'
       . dev/assemble.sh

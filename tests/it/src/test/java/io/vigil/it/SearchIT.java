@@ -29,7 +29,7 @@ class SearchIT {
         assertAnswers(client);
       }
       backup.call("run", "--once", "-p", group.awaitSuccessor(primary)).expect(0);
-      backup.call("restore", "--rdb", folder.resolve("dump.rdb")).expect(0);
+      backup.call("restore", "--at", "latest", "--rdb", folder.resolve("dump.rdb")).expect(0);
     }
     int port = Ports.block(1);
     try (ServerProcess _ =
