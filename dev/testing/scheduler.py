@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from jobs import Job
+from jobs import MANY_SERVERS, WAITS, Job
 
 QUIET_SECONDS = 30
 IDLE_WINDOW_SECONDS = 1
@@ -55,18 +55,25 @@ def may_start(job: Job, running: list[Job], cores: float, meter: IdleMeter) -> b
     return fits and (len(running) < cores or meter.found_spare_cpu())
 
 
+def next_job(waiting: list[Job], running: list[Job], cores: float) -> Job:
+    """The first in line. But a Sentinel or Cluster suite mostly waits, so a small job goes beside it if both may be retried."""
+    if len(running) == 1 and running[0].may_retry and running[0].load == MANY_SERVERS and running[0].load + waiting[0].load > cores:
+        return next((job for job in waiting if job.may_retry and job.load == WAITS), waiting[0])
+    return waiting[0]
+
+
 def run(jobs: list[Job], cores: float, ended: Callable[[Job], None] = lambda _: None) -> None:
-    """Starts the jobs in order."""
     meter = IdleMeter()
     waiting = list(jobs)
     running: list[Job] = []
     printed = time.monotonic()
     try:
         while waiting or running:
-            while waiting and may_start(waiting[0], running, cores, meter):
+            while waiting and may_start(job := next_job(waiting, running, cores), running, cores, meter):
                 meter.restart()
-                waiting[0].start()
-                running.append(waiting.pop(0))
+                job.start()
+                waiting.remove(job)
+                running.append(job)
             time.sleep(0.1)
             for job in [job for job in running if job.poll()]:
                 running.remove(job)
