@@ -120,7 +120,15 @@ public enum PlantedBug {
   /** Garbage in writes that were never fsynced costs a node all its files. */
   GARBAGE_TAIL_IS_DAMAGE,
   /** A group gives up data although a majority may still have its state. */
-  RECOVERY_TOO_EAGER;
+  RECOVERY_TOO_EAGER,
+  /** A recovery does not wait for a node that is absent or whose connections are refused. */
+  ABSENT_COPY_NOT_AWAITED,
+  /** A recovery compares only the logs of voters. */
+  NON_VOTER_COPY_IGNORED,
+  /** A recovery takes users, scripts and settings from the copy that wins. */
+  SAVED_USERS_IGNORED,
+  /** An ordinary election can outbid CONSISTENCY ACCEPT-LOSS. */
+  FORCED_PROMOTION_OUTBID;
 
   /** The wait after a restart would hide {@link #CLUSTER_UNHEARD_NODES_COUNTED}. */
   public boolean skipsRestartCheck() {

@@ -39,8 +39,13 @@ final class Ballot {
   /** Handles a candidate's request; the next status for it carries the result. */
   void requested(Status candidate, long epoch) {
     Status own = node.status();
+    // Release 0.4.0 stands even under a view that the operator has overruled.
+    boolean outbids =
+        candidate.has(Status.FORMED)
+            && ForcedPromotions.separate(candidate.position().epoch(), epoch);
     boolean withholds =
-        own.has(Status.WITHHOLDS) || (own.isAmnesic() && !candidate.has(Status.RECOVERS));
+        own.has(Status.WITHHOLDS)
+            || ((own.isAmnesic() || outbids) && !candidate.has(Status.RECOVERS));
     if (epoch > own.promised() && !withholds && promise(epoch, candidate.id())) {
       node.env
           .log()

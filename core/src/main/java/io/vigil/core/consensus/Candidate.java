@@ -4,6 +4,7 @@ import static io.vigil.core.consensus.ElectionTiming.POLL_MS;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -239,7 +240,19 @@ final class Candidate implements State {
 
   private boolean hasVoteAhead() {
     Status own = node.status();
-    return votes.values().stream().anyMatch(vote -> vote.voter().isAheadOf(own));
+    return compared().stream().anyMatch(each -> each.isAheadOf(own));
+  }
+
+  /** The nodes that have voted, and in a recovery also those that have no vote. */
+  private List<Status> compared() {
+    List<Status> nodes = new ArrayList<>();
+    votes.values().forEach(vote -> nodes.add(vote.voter()));
+    if (recovery != null) {
+      node.recovery.others().stream()
+          .filter(each -> !votes.containsKey(each.id()) && !recovery.view().contains(each.id()))
+          .forEach(nodes::add);
+    }
+    return nodes;
   }
 
   @Override
@@ -267,6 +280,11 @@ final class Candidate implements State {
     behindSinceMs = Long.MAX_VALUE;
     if (node.recovery.plan() != null) {
       return hasTurn();
+    }
+    if (node.forced.overrule(node.view())) {
+      obstacle = ForcedPromotions.OVERRULED;
+      catchUp(best);
+      return false;
     }
     if (!node.view().isActive() && best == null) {
       String objection = node.formation.obstacle(node.nowMs() - startedMs);
@@ -359,7 +377,9 @@ final class Candidate implements State {
   private void stand() {
     Recovery.Plan plan = node.recovery.plan();
     long next =
-        plan != null && plan.skipsEpochs() ? node.forcedEpoch() : node.highestKnownEpoch() + 1;
+        plan != null && plan.skipsEpochs()
+            ? node.forced.distantEpoch()
+            : node.highestKnownEpoch() + 1;
     if (!node.ballot.promise(next, node.voter.id())) {
       obstacle = "this node cannot save its vote";
       withdraw();
@@ -440,19 +460,27 @@ final class Candidate implements State {
 
   /** The plan is made again from the votes, after which no participant's log can have grown. */
   private boolean hasRecovered(Status own) {
-    List<Status> voters = votes.values().stream().map(Vote::voter).toList();
+    List<Status> others = compared();
+    Predicate<String> hasVoted = id -> id.equals(own.id()) || votes.containsKey(id);
+    Predicate<Status> hasBetterCopy =
+        each ->
+            each.has(Status.COMPLETE)
+                && each.has(Status.ACTIVE)
+                && (each.isAheadOf(own) || !own.has(Status.COMPLETE));
+    // Nodes may have come or gone since the votes were requested.
+    boolean losesTooMuch =
+        recovery.losesData()
+            && (node.recovery.awaitsAbsent()
+                || node.recovery.others().stream()
+                    .anyMatch(hasBetterCopy.or(node.sharedState::lacks)));
     boolean waits =
-        !recovery.participants().stream()
-                .allMatch(id -> id.equals(own.id()) || votes.containsKey(id))
-            || voters.stream()
-                .anyMatch(
-                    each ->
-                        each.has(Status.COMPLETE)
-                            && each.has(Status.ACTIVE)
-                            && (each.isAheadOf(own) || !own.has(Status.COMPLETE)));
-    Recovery.Plan decided = waits ? null : node.recovery.plan(voters);
+        losesTooMuch
+            || !recovery.participants().stream().allMatch(hasVoted)
+            || others.stream().anyMatch(hasBetterCopy);
+    Recovery.Plan decided = waits ? null : node.recovery.plan(others);
     boolean won =
         decided != null
+            && decided.participants().stream().allMatch(hasVoted)
             && (recovery.losesData() || !decided.losesData())
             && (recovery.skipsEpochs() || !decided.skipsEpochs());
     recovery = won ? decided : recovery;

@@ -25,9 +25,6 @@ public final class Consensus {
   /** A node that takes part steps at least this often. */
   public static final long TICK_MS = 100;
 
-  /** A forced epoch must outrank those that the unreachable nodes may have used. */
-  private static final int FORCED_EPOCH_STEP = 1_000_000;
-
   /** Where the end of this node's log came from. */
   private enum Tail {
     /** Another node, or an earlier run of this one. */
@@ -46,6 +43,9 @@ public final class Consensus {
   final Confirmation confirmation = new Confirmation(this);
   final Formation formation = new Formation(this);
   final Recovery recovery = new Recovery(this);
+  final ForcedPromotions forced = new ForcedPromotions(this);
+  public final Discards discards = new Discards(this);
+  public final LatestSharedState sharedState = new LatestSharedState(this);
   final ElectionTiming timing;
   private final OwnStalls stalls = new OwnStalls();
   final Availability availability;
@@ -137,6 +137,9 @@ public final class Consensus {
     if (lostData) {
       log.disown();
     }
+    if (lostData && log.isDamaged()) {
+      voter.rememberMark();
+    }
     if (strong && (manager.nominatesItself() || hasLostView())) {
       log.endRestartCheck();
     }
@@ -190,6 +193,7 @@ public final class Consensus {
   public void stop() {
     running = false;
     peers.close();
+    sharedState.close();
     manager.stop();
     if (voter != null) {
       voter.close();
@@ -277,7 +281,16 @@ public final class Consensus {
 
   /** This node has loaded no files, not even those with its users, scripts and settings. */
   public void sharedStateLost() {
-    voter.forgetSharedState();
+    if (!log.isDamaged()) {
+      voter.forgetSharedState();
+    }
+  }
+
+  /** Users or settings have changed, which no power cut may undo once that is acknowledged. */
+  public void requireFsync() {
+    if (running) {
+      voter.requireFsync();
+    }
   }
 
   public View view() {
@@ -404,6 +417,7 @@ public final class Consensus {
     flag(flags, Status.REQUESTING, state instanceof Candidate each && each.isRequesting());
     flag(flags, Status.BUSY, !granted && (ballot.isPending() || isElecting()));
     flag(flags, Status.RECOVERS, state instanceof Candidate each && each.isRecovering());
+    flag(flags, Status.DAMAGED, log.isDamaged());
     flags.append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
@@ -418,7 +432,8 @@ public final class Consensus {
         flags.toString(),
         "",
         "",
-        voter.isAmnesic() ? voter.remembered() : null);
+        voter.isAmnesic() ? voter.remembered() : null,
+        new Survival(view.loss().epoch(), sharedState.position()));
   }
 
   private boolean hasResigned(long epoch) {
@@ -509,10 +524,6 @@ public final class Consensus {
     return new View.Loss(epoch, env.clock().wallMs() / 1000);
   }
 
-  long forcedEpoch() {
-    return highestKnownEpoch() + FORCED_EPOCH_STEP + random().nextInt(FORCED_EPOCH_STEP);
-  }
-
   // ---- events of replication
 
   /** A view has arrived in the stream, or with a full sync. */
@@ -522,6 +533,7 @@ public final class Consensus {
       leave();
     }
     install(next);
+    sharedState.review();
     if (takesPart()) {
       stepSoon();
     }
@@ -594,6 +606,7 @@ public final class Consensus {
   /** A node of this group has sent its status. */
   void heardFrom(Status peer) {
     learnOfGroup(peer);
+    forced.heard(peer);
     if (state instanceof Leader && peer.promised() > view.epoch()) {
       stepDown("another node is in epoch " + peer.promised());
       refresh();
@@ -694,6 +707,10 @@ public final class Consensus {
     if (log.source() != null) {
       changeSource(null);
     }
+    List<String> laterState = marker.loss().epoch() == marker.epoch() ? sharedState.news() : null;
+    if (laterState != null) {
+      log.disown(); // After a partial sync, a replica could hold the marker without that state.
+    }
     log.beginEpoch(marker.epoch(), view.isActive() && tail != Tail.OWN);
     log.seal(false);
     voter.recovered();
@@ -701,6 +718,7 @@ public final class Consensus {
     formation.switchedOnLive(false);
     handshakes.refused().clear();
     become(new Leader(this, marker, leaseEndsMs));
+    sharedState.elected(laterState);
     env.log()
         .notice(
             "Elected primary in epoch "
@@ -719,7 +737,7 @@ public final class Consensus {
 
   /** Makes this node the only voter of its group or, if it {@code forks}, of a new one. */
   void acceptLoss(boolean forks) {
-    long epoch = forcedEpoch();
+    long epoch = forks ? forced.distantEpoch() : forced.forcedEpoch();
     String group = voter.group().isEmpty() ? env.entropy().nextId() : voter.group();
     env.log()
         .warning(
@@ -817,6 +835,9 @@ public final class Consensus {
     }
     if (!log.isBusy()) {
       refresh();
+      if (beats) {
+        sharedState.step();
+      }
       state.step();
       refresh();
       manager.review();

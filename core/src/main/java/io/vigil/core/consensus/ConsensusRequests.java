@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  * REPLCONF VOTER status                        replies with this node's status
  * REPLCONF VOTER status ELECT id EPOCH n       first votes, if this node has that id
  * REPLCONF VOTER status FOLLOW id AT address   first follows the sender, which was elected
+ * REPLCONF VOTER status STATE id               replies with the {@link LatestSharedState}
  * REPLCONF PEERS|NOMINATE ...                  passed to the manager
  * </pre>
  */
@@ -64,7 +65,8 @@ public final class ConsensusRequests {
   public void voter(Invocation in) {
     requireRunning(in);
     Status sender = Status.parse(in.text(2));
-    if (sender == null || (in.count() != 3 && in.count() != 7)) {
+    boolean wantsState = in.count() == 5 && in.is(3, "STATE");
+    if (sender == null || (!wantsState && in.count() != 3 && in.count() != 7)) {
       throw CommandError.SYNTAX;
     }
     Status own = node.status();
@@ -77,8 +79,13 @@ public final class ConsensusRequests {
     // Outside a strong group, a replica's user must have no say in this node's role.
     boolean obeys = node.takesPart() || node.view().isActive();
     obeys &= node.manager.askedBy(sender, in.session());
-    if (!obeys || in.count() != 7 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
+    if (obeys && !node.confirmation.isNeededFor(in.session().identity())) {
+      node.forced.heard(sender);
+    }
+    if (!obeys || in.count() == 3 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
       in.reply().bulk(statusFor(sender));
+    } else if (wantsState) {
+      node.sharedState.writeTo(in.reply());
     } else if (in.is(3, "ELECT")) {
       long epoch = number(option(in, 5, "EPOCH"));
       // Only a later epoch waits, so two candidates never wait for each other.

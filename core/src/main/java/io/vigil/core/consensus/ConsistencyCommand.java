@@ -125,7 +125,11 @@ public final class ConsistencyCommand {
     if (node.leadership() == null && node.status().has(Status.WITHHOLDS)) {
       throw new CommandError("TRYAGAIN This node is still looking for the other nodes");
     }
-    if (!node.view().isActive() && node.peers.anyRefuses()) {
+    if (node.peers.any(node.sharedState::lacks)) {
+      throw new CommandError(
+          "TRYAGAIN This node is fetching later users and settings from another");
+    }
+    if (node.position().equals(LogPosition.START) && node.peers.anyRefuses()) {
       throw new CommandError(
           "TRYAGAIN This node has no data of the group, and another node is loading or does not let"
               + " it in. Wait for that node, or stop it");

@@ -62,7 +62,9 @@ public final class Controls {
     return node.view().isActive()
         && !node.manager.isApart()
         && !node.peers.anyRefuses()
-        && !node.view().hasMajority(node::canVote)
+        && (node.forced.overrule(node.view())
+            ? node.peers.furthestAhead() == null
+            : !node.view().hasMajority(node::canVote))
         && !node.recovery.isWaiting();
   }
 
@@ -75,6 +77,11 @@ public final class Controls {
   /** See {@link Recovery#isWaiting}. */
   public boolean awaitsRecovery() {
     return node.recovery.isWaiting();
+  }
+
+  /** See {@link Recovery#obstacle}. */
+  public String recoveryObstacle() {
+    return node.recovery.obstacle();
   }
 
   /** True if all nodes reply, and remember a group of which none has a view any more. */

@@ -87,18 +87,23 @@ public final class Handshakes {
 
   /**
    * Why the source's data must be refused, or null. {@code source} is null if it sent no status.
+   *
+   * @param extendsOwn see {@link Discards#review}
    */
-  public String accept(Status source, boolean fullSync) {
+  public String accept(Status source, boolean fullSync, boolean extendsOwn) {
     if (claimedId == null) {
       return null;
     }
-    String objection = node.status().objectionTo(source);
+    String objection = node.discards.review(source, extendsOwn);
     boolean elected = objection == null && source != null && source.has(Status.LEADING);
     leaderEpoch = elected ? source.position().epoch() : 0;
     leaderId = elected ? source.id() : leaderId;
     node.voter.recoversAt(elected ? source.position() : null);
     if (objection == null && fullSync) {
       node.voter.checkpoint(node.position());
+      if (source != null) {
+        node.sharedState.beforeFullSync(source);
+      }
     }
     return objection;
   }
@@ -119,6 +124,7 @@ public final class Handshakes {
   }
 
   private boolean advance() {
+    node.sharedState.review();
     boolean mayAdvance =
         acknowledged < node.log.offset() && node.isRunning() && node.voter.id().equals(claimedId);
     long reached = mayAdvance ? node.voter.acknowledge(node.position()) : -1;

@@ -197,6 +197,9 @@ final class Peers {
       accepted = node.manager.replied(address, status);
       patienceMs = node.manager.patienceMs(status);
       quickRedials = QUICK_REDIALS;
+      if (accepted) {
+        node.forced.heard(status);
+      }
     }
 
     @Override
@@ -392,9 +395,13 @@ final class Peers {
     return peers.values().stream().anyMatch(peer -> peer.refuses) || node.log.isRefusedByPeer();
   }
 
-  boolean anyLoads() {
-    return peers.values().stream()
-        .anyMatch(peer -> peer.refuses && peer.failure.startsWith("LOADING"));
+  /** True if a node is loading at that address, or a member has replied from there since then. */
+  boolean wasPresentAfter(long timeMs, Address address) {
+    Peer peer = peers.get(address);
+    boolean wasMember =
+        peer.lastStatus == null || (peer.accepted && peer.lastStatus.isRelatedTo(node.status()));
+    return (peer.refuses && peer.failure.startsWith("LOADING"))
+        || (wasMember && peer.heardMs > timeMs);
   }
 
   /** True if the last connection to that address was refused. */

@@ -1,10 +1,12 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Lets a group elect a primary when too many voters have lost acknowledged writes in a restart.
@@ -13,10 +15,17 @@ import java.util.function.Predicate;
  * excludes a second primary. But the winner may lack committed writes. Unless that can be ruled
  * out, the election is held only once no majority with its state can be left. A node that has lost
  * its files too counts only if every node replies.
+ *
+ * <p>Every copy counts, also that of a node without a vote. Neither silence nor a refused
+ * connection shows that a copy is gone, so an election that may lose data first waits for all
+ * absent nodes.
  */
 final class Recovery {
-  /** An absent voter may have the best copy. */
-  static final long WAIT_MS = 3_000;
+  /** Long enough for a machine to reboot. */
+  private static final long WAIT_MS = 120_000;
+
+  /** A removed node that no list names has dialed this one again by then. */
+  private static final long REDIAL_MS = 3_000;
 
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -30,7 +39,11 @@ final class Recovery {
   record Plan(View view, List<String> participants, boolean losesData, boolean skipsEpochs) {}
 
   private final Consensus node;
+
+  /** When a loss first became possible since this node last had a primary. */
   private long possibleSinceMs = NEVER;
+
+  private boolean waiting;
 
   Recovery(Consensus node) {
     this.node = node;
@@ -42,25 +55,74 @@ final class Recovery {
     if (node.storage.durability() != Durability.ALWAYS
         || node.voter.isAmnesic()
         || node.peers.any(Status::isAmnesic)) {
-      plan = plan(node.peers.members().stream().map(peer -> peer.status).toList());
+      plan = plan(others());
     }
-    boolean waits = plan != null && plan.losesData && !node.peers.silent().isEmpty();
-    possibleSinceMs = waits ? Math.min(possibleSinceMs, node.nowMs()) : NEVER;
-    return waits && (node.nowMs() - possibleSinceMs < WAIT_MS || node.peers.anyLoads())
-        ? null
-        : plan;
+    waiting = false;
+    if (plan != null && plan.losesData) {
+      possibleSinceMs = Math.min(possibleSinceMs, node.nowMs());
+      waiting =
+          awaitsAbsent()
+              || (!plan.view.removed().isEmpty() && node.nowMs() - possibleSinceMs < REDIAL_MS);
+    }
+    return waiting ? null : plan;
+  }
+
+  /** The statuses of the other nodes that reply. */
+  List<Status> others() {
+    boolean onlyVoters = node.hasBug(PlantedBug.NON_VOTER_COPY_IGNORED);
+    return node.peers.members().stream()
+        .map(peer -> peer.status)
+        .filter(each -> !(onlyVoters && node.view().isRemoved(each.id())))
+        .toList();
+  }
+
+  /** True while a node that does not reply may still return with a better copy. */
+  boolean awaitsAbsent() {
+    return !awaited().isEmpty() && !node.hasBug(PlantedBug.ABSENT_COPY_NOT_AWAITED);
+  }
+
+  private List<Address> awaited() {
+    long startMs = node.nowMs() - WAIT_MS;
+    return node.peers.silent().stream()
+        .filter(each -> possibleSinceMs > startMs || node.peers.wasPresentAfter(startMs, each))
+        .toList();
   }
 
   /** Runs on each step. */
   void step() {
-    if (isWaiting()) {
+    if (node.isServing() || node.handshakes().isVoting()) {
+      possibleSinceMs = NEVER;
+      waiting = false;
+    } else if (waiting) {
       plan();
     }
   }
 
-  /** True while only the wait for absent voters delays an election. */
+  /** True while only the wait for absent nodes delays an election. */
   boolean isWaiting() {
-    return possibleSinceMs != NEVER;
+    return waiting;
+  }
+
+  /** Why no node is elected although a majority may reply; null if that is not the case. */
+  String obstacle() {
+    if (waiting) {
+      String names = awaited().stream().map(Address::toString).collect(Collectors.joining(" or "));
+      return "a majority has lost its state, and "
+          + (names.isEmpty() ? "a removed node" : names)
+          + " may have a better copy. The group waits for it for up to "
+          + WAIT_MS / 1000
+          + " s, or until CONSISTENCY ACCEPT-LOSS";
+    }
+    if (node.forced.overrule(node.view())) {
+      return ForcedPromotions.OVERRULED;
+    }
+    boolean damaged = node.log.isDamaged() || node.peers.any(peer -> peer.has(Status.DAMAGED));
+    return damaged
+            && node.view().hasMajority(node::replies)
+            && !node.view().hasMajority(node::canVote)
+        ? "files that were set aside as damaged may hold writes that no running node has. Repair"
+            + " them, or restore a backup"
+        : null;
   }
 
   /** The election that this node and {@code others} could hold by themselves; null if none. */
@@ -80,13 +142,17 @@ final class Recovery {
             .reduce((one, other) -> other.position().isAfter(one.position()) ? other : one)
             .orElse(null);
     View view = latestView(all);
+    if (node.forced.overrule(view)) {
+      return null;
+    }
     if (best == null
         && others.stream()
             .anyMatch(each -> view.contains(each.id()) && hasLaterSharedState(each, own))) {
       return null;
     }
     Predicate<Status> intact = each -> !each.isAmnesic() && !isAfter(each, best);
-    if (all.stream().anyMatch(each -> !each.isAmnesic() && holds(each, best))
+    if (!node.forced.overrule(node.view())
+        && all.stream().anyMatch(each -> !each.isAmnesic() && holds(each, best))
         && count(node.view(), all, intact) >= node.view().majority()) {
       return null;
     }
@@ -97,7 +163,26 @@ final class Recovery {
         && count(view, all, covered) >= view.majority()) {
       return new Plan(view, present, false, false);
     }
-    return withLoss(view, all, present, count(view, all, intact.negate()));
+    return needsDamagedFiles(view, all, best)
+        ? null
+        : withLoss(view, all, present, count(view, all, intact.negate()));
+  }
+
+  /**
+   * A damaged node is not an empty one. Its files can be done without if the best copy reaches as
+   * far as they did, or if a majority has kept its own, and with them all that was long fsynced.
+   */
+  private boolean needsDamagedFiles(View view, List<Status> all, Status best) {
+    List<Status> damaged = all.stream().filter(each -> each.has(Status.DAMAGED)).toList();
+    if (damaged.isEmpty()
+        || count(view, all, each -> each.has(Status.COMPLETE)) >= view.majority()) {
+      return false;
+    }
+    return best == null
+        || !everyNodeReplies()
+        || damaged.stream()
+            .anyMatch(
+                each -> each.isAmnesic() && each.remembered().position().isAfter(best.position()));
   }
 
   private Plan withLoss(View view, List<Status> all, List<String> present, int amnesic) {
@@ -132,7 +217,7 @@ final class Recovery {
     if (!node.hasLostView()
         || node.storage.durability() == Durability.ALWAYS
         || !everyNodeReplies()
-        || all.stream().anyMatch(each -> each.nodeId().isEmpty())) {
+        || all.stream().anyMatch(each -> each.nodeId().isEmpty() || each.has(Status.DAMAGED))) {
       return null;
     }
     List<View.Voter> voters =
@@ -148,7 +233,10 @@ final class Recovery {
     return voters.stream().map(View.Voter::id).toList();
   }
 
-  /** Without files, a voter's state ends with its process. */
+  /**
+   * Without files, a voter's state ends with its process. A firewall may refuse connections too, so
+   * this counts only once the wait for absent nodes is over.
+   */
   private boolean hasEnded(View.Voter voter) {
     return node.storage.durability() == Durability.MEMORY
         && node.peers.isPortClosed(node.manager.addressOf(voter.name()));

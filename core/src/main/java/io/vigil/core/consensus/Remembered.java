@@ -7,7 +7,7 @@ import io.vigil.core.propagation.Position;
  *
  * @param view the latest that it has held
  * @param offset in that view's epoch, at which it last saved the view or the shared state; 0 if
- *     that is lost
+ *     that is lost. For a node with damaged files, the last that it is known to have acknowledged.
  */
 public record Remembered(View view, long offset) {
   static final Remembered NOTHING = new Remembered(View.NONE, 0);
@@ -23,6 +23,10 @@ public record Remembered(View view, long offset) {
   /** Without commas or spaces. */
   String encode() {
     return offset + "@" + view.encode().replace(',', '|');
+  }
+
+  LogPosition position() {
+    return offset == 0 ? LogPosition.START : new LogPosition(view.epoch(), offset);
   }
 
   boolean isAfter(Remembered other) {

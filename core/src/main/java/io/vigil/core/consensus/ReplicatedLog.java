@@ -12,6 +12,9 @@ public interface ReplicatedLog {
   /** False while the data are no complete copy of the log up to {@link #offset}. */
   boolean isIntact();
 
+  /** True while files that were set aside as damaged have not been replaced. */
+  boolean isDamaged();
+
   /** The node that this one replicates from, or null on a primary. */
   Address source();
 
@@ -48,7 +51,7 @@ public interface ReplicatedLog {
   /** Gives the data the identity of a new group, which this node is about to lead. */
   void fork();
 
-  /** Lets the data be replaced by those of another group. */
+  /** Ends the history of the data: any others may replace them, and no replica continues it. */
   void disown();
 
   /** Saves the new role and disconnects the clients that used this node as a replica. */

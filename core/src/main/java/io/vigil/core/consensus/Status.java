@@ -27,7 +27,8 @@ public record Status(
     String flags,
     String note,
     String introduction,
-    Remembered remembered) {
+    Remembered remembered,
+    Survival survival) {
   /** It is configured with {@code vigil-consistency strong}. */
   static final char STRONG = 's';
 
@@ -67,6 +68,9 @@ public record Status(
   /** It requests votes by the rules of {@link Recovery}. */
   static final char RECOVERS = 'y';
 
+  /** It has set damaged files aside, which may hold more than any other copy. */
+  static final char DAMAGED = 'd';
+
   private static final int FIELDS = 9;
 
   public Status(
@@ -78,7 +82,8 @@ public record Status(
       LogPosition position,
       long leaseMs,
       String flags) {
-    this(id, nodeId, origin, group, promised, position, leaseMs, flags, "", "", null);
+    this(
+        id, nodeId, origin, group, promised, position, leaseMs, flags, "", "", null, Survival.NONE);
   }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -104,14 +109,20 @@ public record Status(
         fields[8],
         fields.length > FIELDS ? fields[FIELDS] : "",
         fields.length > FIELDS + 1 ? fields[FIELDS + 1] : "",
-        fields.length > FIELDS + 2 ? Remembered.parse(fields[FIELDS + 2]) : null);
+        fields.length > FIELDS + 2 ? Remembered.parse(fields[FIELDS + 2]) : null,
+        fields.length > FIELDS + 3 ? Survival.parse(fields[FIELDS + 3]) : Survival.NONE);
   }
 
   public String encode() {
     String numbers = promised + "," + position.epoch() + "," + position.offset() + "," + leaseMs;
-    return String.join(",", id, nodeId, origin, group, numbers, flags)
-        + (note.isEmpty() && !isAmnesic() ? "" : "," + note + "," + introduction)
-        + (isAmnesic() ? "," + remembered.encode() : "");
+    String end = survival.equals(Survival.NONE) ? "" : "," + survival.encode();
+    if (isAmnesic() || !end.isEmpty()) {
+      end = "," + (isAmnesic() ? remembered.encode() : "") + end;
+    }
+    if (!note.isEmpty() || !end.isEmpty()) {
+      end = "," + note + "," + introduction + end;
+    }
+    return String.join(",", id, nodeId, origin, group, numbers, flags) + end;
   }
 
   /** True if its vote counts only in a {@link Recovery}. */
@@ -135,7 +146,8 @@ public record Status(
         flags,
         text,
         introduced,
-        remembered);
+        remembered,
+        survival);
   }
 
   /** True if the two differ in nothing that a peer should learn before the next heartbeat. */

@@ -211,6 +211,11 @@ public record View(
     return epoch == other.epoch ? version > other.version : epoch > other.epoch;
   }
 
+  /** True if CONSISTENCY ACCEPT-LOSS has replaced the voters since {@code earlier}. */
+  public boolean overrules(View earlier) {
+    return ForcedPromotions.separate(earlier.epoch, epoch);
+  }
+
   View withVoters(List<Voter> next) {
     return new View(group, epoch, version + 1, List.copyOf(next), slots, removed, loss);
   }

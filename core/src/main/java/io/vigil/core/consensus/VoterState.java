@@ -69,6 +69,8 @@ final class VoterState {
   /** False while the node goes on acknowledging from memory, until its new AOF is complete. */
   private boolean needsAof = true;
 
+  private boolean owesFsync;
+
   // What the file says; the mode is null if there is no file.
   private Mode savedMode;
   private String savedId = "";
@@ -146,6 +148,23 @@ final class VoterState {
   /** The users, scripts and settings have not outlasted the restart either. */
   void forgetSharedState() {
     remembered = new Remembered(remembered.view(), 0);
+  }
+
+  /** Keeps how far the damaged files reached, since the mark is about to be replaced. */
+  void rememberMark() {
+    try {
+      LogPosition marked = mark.read(id, group);
+      if (marked.epoch() == remembered.view().epoch() && marked.offset() > remembered.offset()) {
+        remembered = new Remembered(remembered.view(), marked.offset());
+      }
+    } catch (IOException e) {
+      env.log().warning("Cannot tell how far the damaged files reach: " + e.getMessage());
+    }
+  }
+
+  /** Has the AOF fsynced before the next acknowledgement, even at {@code everysec}. */
+  void requireFsync() {
+    owesFsync = storage.durability() == Durability.EVERYSEC;
   }
 
   /** No earlier run can have acknowledged more than the primary held at {@code position}. */
@@ -346,6 +365,10 @@ final class VoterState {
     LogPosition reached = current;
     LogPosition kept = current;
     if (isDurable() || (savedMode == Mode.RELAXED && needsAof)) {
+      if (owesFsync && !storage.force()) {
+        return -1;
+      }
+      owesFsync = false;
       boolean syncs = isDurable() || storage.durability() == Durability.ALWAYS;
       boolean all =
           (syncs ? storage.isDurable() : storage.isWritten())

@@ -30,6 +30,7 @@ public final class Group {
   final LongSupplier fsyncMs;
   final GroupManager manager = new GroupManager(this);
   final Roster roster = new Roster(this);
+  final UnlistedPeers unlisted = new UnlistedPeers(this);
   final PrimaryWatch watch = new PrimaryWatch(this);
   final Nomination nomination = new Nomination(this);
   final Hearsay hearsay = new Hearsay(this);

@@ -49,6 +49,7 @@ final class GroupManager implements Manager {
       group.watch.requireMajority();
     }
     group.watch.observe();
+    group.unlisted.step();
     group.outside.step();
     if (mayAct) {
       if (!group.donors.step()) {
@@ -205,6 +206,9 @@ final class GroupManager implements Manager {
     if (admitted) {
       group.roster.askedBy(peer);
       group.founding.askedBy(peer);
+    }
+    if (accepted && session.identity().mayActAsSentinel()) {
+      group.unlisted.askedBy(peer);
     }
     group.controls().askedBy(peer, session);
     return accepted;

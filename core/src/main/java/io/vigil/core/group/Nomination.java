@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Status;
@@ -69,8 +70,9 @@ final class Nomination {
           ? group.clocks.objection()
           : "waiting for the other nodes to recover the group";
     }
-    if (controls.awaitsRecovery()) {
-      return "a majority has lost its state, and an absent node may have a better copy";
+    String obstacle = controls.recoveryObstacle();
+    if (obstacle != null) {
+      return obstacle;
     }
     if (!group.consensus().view().isActive()) {
       return group.founding.obstacle();
@@ -91,8 +93,9 @@ final class Nomination {
     if (group.self() == null) {
       return "this node has yet to find itself in vigil-group";
     }
-    boolean recovers = !group.controls().recoverers().isEmpty();
-    if (recovers && !group.roster.any(this::mayRecover)) {
+    List<String> recoverers = group.controls().recoverers();
+    boolean recovers = !recoverers.isEmpty();
+    if (recovers && !group.roster.any(peer -> recoverers.contains(peer.id()) && mayRecover(peer))) {
       return null;
     }
     if (!recovers && !group.consensus().isVoter()) {
@@ -186,9 +189,13 @@ final class Nomination {
     }
   }
 
-  /** The voters may have changed so much that this node's view has no majority left. */
+  /**
+   * The voters may have changed so much that this node's view has no majority left. At a relaxed
+   * level a wiped node fetches the view too, since the only node that has it may have no vote.
+   */
   private boolean hasOutdatedView(Status own) {
-    return own.has(Status.ACTIVE)
+    boolean wiped = own.has(Status.FORMED) && group.settings.durability() != Durability.ALWAYS;
+    return (own.has(Status.ACTIVE) || wiped)
         && group.roster.any(
             peer ->
                 peer.isMember()

@@ -78,6 +78,7 @@ final class Roster {
     if (group.primary() != null) {
       addresses.add(group.primary());
     }
+    group.unlisted.addTo(addresses);
     addresses.remove(found);
     return List.copyOf(addresses);
   }

@@ -262,7 +262,8 @@ public final class Node {
                 loading,
                 persistence.state(),
                 aof,
-                () -> scripting.functions().current().sources()));
+                () -> scripting.functions().current().sources(),
+                functions));
     data.share(state);
     return state;
   }

@@ -44,19 +44,23 @@ public record SyncOffer(Position start, String previousId, String voter) {
         : new SyncOffer(start, fields[1], fields.length > 2 ? fields[2] : null);
   }
 
+  /** True if the primary's history contains all of that which ends at {@code own}. */
+  public boolean includes(Position own) {
+    return own.replicationId().equals(start.replicationId())
+        || (own.replicationId().equals(previousId) && own.offset() <= start.offset());
+  }
+
   /**
    * True if the primary may lack writes of the node at {@code own}.
    *
    * @param tookWrites whether that node has been a primary since it last synchronized
    */
   public boolean mayLack(Position own, boolean tookWrites) {
-    if (own.replicationId().equals(start.replicationId())) {
+    if (includes(own)) {
       return false;
     }
-    if (own.replicationId().equals(previousId)) {
-      return own.offset() > start.offset();
-    }
     return tookWrites
+        || own.replicationId().equals(previousId)
         || !own.has(Position.SYNCED)
         || (own.has(Position.EXACT) && own.isAfter(start));
   }

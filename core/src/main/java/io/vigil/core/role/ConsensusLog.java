@@ -60,6 +60,11 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean isDamaged() {
+    return node.repair.isPending();
+  }
+
+  @Override
   public Address source() {
     return node.role.primary();
   }

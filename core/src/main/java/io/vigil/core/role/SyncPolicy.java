@@ -73,13 +73,24 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
                   + " replicaof here.");
       return false;
     }
-    String objection = consensus().handshakes().accept(source, fullSync);
+    boolean extendsOwn = !fullSync || (offer != null && offer.includes(node.lineage.announced()));
+    String objection = consensus().handshakes().accept(source, fullSync, extendsOwn);
     if (objection != null) {
       node.log().warning("Synchronization refused under strong consistency: " + objection + ".");
     }
     node.service.offeredOffset = source == null ? 0 : source.position().offset();
     node.service.acknowledgedOffset = 0;
     return objection == null;
+  }
+
+  @Override
+  public boolean losesAcknowledged() {
+    return consensus().discards.losesAcknowledged();
+  }
+
+  @Override
+  public void discarding() {
+    consensus().discards.check();
   }
 
   @Override

@@ -123,7 +123,7 @@ final class Trace {
   /** The node's replication handshake with {@code source}; returns its objection, or null. */
   String handshake(Status source) {
     node.handshakes().claim();
-    String objection = node.handshakes().accept(source, false);
+    String objection = node.handshakes().accept(source, false, true);
     log.linked = objection == null;
     return objection;
   }
@@ -233,6 +233,11 @@ final class Trace {
     @Override
     public long offset() {
       return offset;
+    }
+
+    @Override
+    public boolean isDamaged() {
+      return false;
     }
 
     @Override

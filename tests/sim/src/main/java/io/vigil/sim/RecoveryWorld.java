@@ -23,6 +23,7 @@ import java.util.Set;
  *   <li>No primary commits a new entry once one of a later epoch has served.
  *   <li>The group becomes whole without an operator, and keeps its users and settings.
  *   <li>Writes are lost only if a majority has lost its state, and that is recorded.
+ *   <li>While one node keeps its state, no write from before the faults is lost.
  *   <li>At everysec, power cuts lose only the last moments.
  *   <li>A client that stays connected has lost none of its writes.
  * </ul>
@@ -33,6 +34,9 @@ final class RecoveryWorld {
 
   /** A second between fsyncs, the tick that starts one, and the fsync itself. */
   private static final long UNSYNCED_MS = 1_500;
+
+  /** A healthy node has every answered write after this long. */
+  private static final long LAG_MS = 500;
 
   private static final long WATCH_MS = 2;
   private static final long WRITE_MS = 25;
@@ -56,6 +60,7 @@ final class RecoveryWorld {
   private long servedEpoch;
   private long keys;
   private long firstCutMs;
+  private long firstFaultMs;
   private boolean writing;
 
   RecoveryWorld(long seed, Durability level, PlantedBug bug, boolean loud) {
@@ -100,14 +105,16 @@ final class RecoveryWorld {
   private void disturb() {
     forgetful.clear();
     wiped.clear();
+    firstFaultMs = scenario.nowMs();
     firstCutMs = Long.MAX_VALUE;
     for (int faults = 1 + rng.nextInt(2 * group.nodes().size()); faults > 0; faults--) {
       SimMachine node = group.node(rng.nextInt(group.nodes().size()));
-      switch (rng.nextInt(8)) {
+      switch (rng.nextInt(9)) {
         case 0 -> scenario.partition(List.of(node), group.others(node), rng.nextInt(8_000));
         case 1 -> scenario.delay(List.of(node), group.others(node), 200, rng.nextInt(3_000));
         case 2, 3 -> stop(node, false);
         case 4 -> group.nodes().forEach(each -> stop(each, rng.nextInt(2) == 0));
+        case 5 -> scenario.network.reject(Scenario.ways(List.of(node), group.others(node)));
         default -> stop(node, true);
       }
       scenario.run(rng.nextInt(3) == 0 ? rng.nextInt(2_000) : rng.nextInt(20));
@@ -163,6 +170,9 @@ final class RecoveryWorld {
         Violation.check(majority, NEEDLESS_LOSS + ": " + write.key);
         Violation.check(recorded, "The loss of " + write.key + " is not recorded");
         Violation.check(!write.client.isOpen, "The client that wrote " + write.key + " is open");
+        Violation.check(
+            forgetful.size() == group.nodes().size() || write.answeredMs > firstFaultMs - LAG_MS,
+            write.key + " is lost although a node kept its copy");
         boolean synced = level == Durability.EVERYSEC && wiped.isEmpty();
         Violation.check(
             !synced || write.answeredMs > firstCutMs - UNSYNCED_MS,

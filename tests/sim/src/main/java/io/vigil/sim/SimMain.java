@@ -31,6 +31,8 @@ import java.util.function.LongFunction;
  *
  * <p>{@code --restarts} restarts groups as a supervisor does ({@link RestartWorld}).
  *
+ * <p>{@code --copies} loses a majority while a copy survives ({@link BestCopyWorld}).
+ *
  * <p>{@code --shards} grows and shrinks a sharded deployment ({@link ShardWorld}).
  *
  * <p>{@code --search} checks search indexes through faults ({@link SearchWorld}).
@@ -50,7 +52,8 @@ public final class SimMain {
       System.err.println(
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
               + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]"
-              + " | --restarts [--bug NAME] | --shards [--bug NAME] | --search [--bug NAME]]"
+              + " | --restarts [--bug NAME] | --copies [--bug NAME]"
+              + " | --shards [--bug NAME] | --search [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -65,6 +68,8 @@ public final class SimMain {
       summary = relaxed(range[0], range[1], words);
     } else if (words.contains("--restarts")) {
       summary = restarts(range[0], range[1], words);
+    } else if (words.contains("--copies")) {
+      summary = copies(range[0], range[1], words);
     } else if (words.contains("--shards")) {
       summary = shards(range[0], range[1], words);
     } else if (words.contains("--search")) {
@@ -192,6 +197,11 @@ public final class SimMain {
   /** Runs seeds of supervised restarts, small disks and garbage tails. */
   static Summary<RestartWorld.Counts> restarts(long first, long last, List<String> options) {
     return seeds("--restarts ", first, last, options, new RestartWorld.Counts(), RestartWorld::run);
+  }
+
+  /** Runs seeds in which a copy outlasts the majority. */
+  static Summary<BestCopyWorld.Counts> copies(long first, long last, List<String> options) {
+    return seeds("--copies ", first, last, options, new BestCopyWorld.Counts(), BestCopyWorld::run);
   }
 
   /** Runs seeds of shards that join and leave. */

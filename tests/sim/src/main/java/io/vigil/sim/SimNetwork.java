@@ -48,6 +48,7 @@ final class SimNetwork {
   private final Trace trace;
   private final Map<String, Listening> listeners = new LinkedHashMap<>();
   private final Map<Way, Integer> cuts = new LinkedHashMap<>();
+  private final Set<Way> rejected = new LinkedHashSet<>();
   private final Map<Way, Long> slowNanos = new LinkedHashMap<>();
   private final List<Direction> directions = new ArrayList<>();
   private final Map<String, Supplier<String>> names = new LinkedHashMap<>();
@@ -107,6 +108,22 @@ final class SimNetwork {
   void cut(List<Way> ways, long durationMs) {
     ways.forEach(this::cut);
     scheduler.after(durationMs * 1_000_000, () -> ways.forEach(this::mend));
+  }
+
+  /** A firewall resets the connections on these ways, and refuses new ones. */
+  void reject(List<Way> ways) {
+    rejected.addAll(ways);
+    for (Direction each : List.copyOf(directions)) {
+      if (ways.contains(new Way(each.source.process.machine(), each.target.process.machine()))) {
+        each.waiting.clear();
+        each.source.fail("Connection reset by peer");
+      }
+    }
+  }
+
+  /** The firewall lets connections be opened in this direction again. */
+  void admit(Way way) {
+    rejected.remove(way);
   }
 
   /** Slows these ways for so long. */
@@ -191,6 +208,7 @@ final class SimNetwork {
   void heal() {
     nameless.clear();
     cuts.clear();
+    rejected.clear();
     slowNanos.clear();
     pumpAll();
   }
@@ -261,7 +279,7 @@ final class SimNetwork {
     String address = host + ":" + port;
     String machine = machineAt(host);
     Listening listening = machine == null ? null : listeners.get(machine + ":" + port);
-    if (listening == null) {
+    if (listening == null || rejected.contains(new Way(near.process.machine(), machine))) {
       scheduler.after(
           delayNanos(machine, near.process.machine()), () -> near.fail("Connection refused"));
       return;

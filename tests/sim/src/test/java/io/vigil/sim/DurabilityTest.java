@@ -194,9 +194,9 @@ class DurabilityTest {
   @Test
   void aMajorityThatRestartedGoesOnWithoutAnAbsentNodeWhichLaterJoins() {
     start("memory");
-    scenario.partition(List.of(primary), group.others(primary), 10_000);
+    scenario.partition(List.of(primary), group.others(primary), 130_000);
     List.of(first, second).forEach(node -> node.kill().start());
-    scenario.run(2_500);
+    scenario.run(119_500);
     assertThat(first.info("vigil_group_waiting_for")).contains("better copy");
     group.awaitSuccessor(primary, 3_000).require("SET", "other", "1");
     assertLossRecorded();

@@ -28,7 +28,12 @@ final class DivergedData {
 
   /** Starts to save, unless an earlier attempt at the same sync has done so. */
   void save() {
-    if (!saving && !saved && side.settings.tailFiles() > 0 && !side.dataSet.isEmpty()) {
+    // Acknowledged writes are saved even at a level that otherwise keeps no data files.
+    int files =
+        side.group.losesAcknowledged()
+            ? side.settings.vigilTailFiles.getInt()
+            : side.settings.tailFiles();
+    if (!saving && !saved && files > 0 && !side.dataSet.isEmpty()) {
       saving = true;
       saved = true;
       start();
@@ -81,7 +86,7 @@ final class DivergedData {
   }
 
   private void deleteOldFiles() {
-    int files = Math.min(MAX_FILES, side.settings.tailFiles());
+    int files = Math.min(MAX_FILES, side.settings.vigilTailFiles.getInt());
     side.env
         .offload()
         .submit(

@@ -34,6 +34,12 @@ public interface ReplicaGroup {
   /** {@code offer} is null for a primary that sent none. */
   boolean mayCopy(SyncOffer offer, boolean fullSync);
 
+  /** True if the accepted source has gone on without writes that may have been acknowledged. */
+  boolean losesAcknowledged();
+
+  /** Call right before data are dropped, replaced or truncated; asserts that they may be. */
+  void discarding();
+
   /** The offset for an acknowledgement that is sent now. */
   long acknowledgement();
 

@@ -815,7 +815,11 @@ public final class ReplicaSide implements SyncTarget {
   void fullSyncOffered(SyncOffer offer) {
     boolean inTail = lineage.isSynced() && tail.isOnlyLoss();
     boolean wanted = yields || holdsOtherData || !lineage.isManaged();
-    if (offer != null && !wanted && !inTail && offer.mayLack(lineage.announced(), tookWrites)) {
+    if (group.losesAcknowledged()
+        || (offer != null
+            && !wanted
+            && !inTail
+            && offer.mayLack(lineage.announced(), tookWrites))) {
       diverged.save();
     }
     tail.discarded();
@@ -828,6 +832,7 @@ public final class ReplicaSide implements SyncTarget {
 
   @Override
   public void commit(DataSet.Loading loading) {
+    group.discarding();
     persistence.cancel();
     replacing.run();
     loading.commit();
@@ -836,6 +841,7 @@ public final class ReplicaSide implements SyncTarget {
 
   @Override
   public void dropData() {
+    group.discarding();
     // A snapshot would keep the memory of the old data.
     persistence.cancel();
     replacing.run();

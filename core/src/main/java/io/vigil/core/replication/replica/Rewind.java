@@ -208,6 +208,7 @@ public final class Rewind {
       resume(common);
       return;
     }
+    side.group.discarding();
     files.run(
         path,
         cut.fileBytes(),

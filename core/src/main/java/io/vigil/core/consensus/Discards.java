@@ -1,0 +1,98 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.base.Invariant;
+
+/**
+ * Decides whether a member may give up its data. It does so only for a copy that is known to
+ * include all acknowledged writes, or after an operator has said so. The exception is a relaxed
+ * durability level that has gone on without them. Writes that are lost are saved and reported.
+ *
+ * <p>{@link #review} judges each replication handshake. Whatever then drops, replaces or truncates
+ * the data calls {@link #check} first. A node that the operator takes out of its group stops being
+ * a member before its data go.
+ */
+public final class Discards {
+  /** Why the data may go. */
+  private enum Reason {
+    /** The source has them, except for writes that never committed. */
+    INCLUDED(""),
+    OPERATOR("CONSISTENCY ACCEPT-LOSS"),
+    RECOVERY("a recovery");
+
+    final String cause;
+
+    Reason(String cause) {
+      this.cause = cause;
+    }
+  }
+
+  private final Consensus node;
+
+  /** The node whose data may replace this one's; null if there is none. */
+  private Status source;
+
+  private Reason reason = Reason.INCLUDED;
+
+  Discards(Consensus node) {
+    this.node = node;
+  }
+
+  /**
+   * Why the data of {@code offered} must be refused, or null.
+   *
+   * @param extendsOwn whether its replication history contains all of this node's
+   */
+  String review(Status offered, boolean extendsOwn) {
+    String objection = node.status().objectionTo(offered);
+    source = objection == null ? offered : null;
+    reason = source == null || extendsOwn ? Reason.INCLUDED : reasonFor(source);
+    return objection;
+  }
+
+  /** A later log has all that has committed, unless an election since then has recorded a loss. */
+  private Reason reasonFor(Status later) {
+    View view = node.view();
+    if (ForcedPromotions.separate(view.epoch(), later.position().epoch())) {
+      return Reason.OPERATOR;
+    }
+    long lossEpoch = later.survival().lossEpoch();
+    return lossEpoch == 0 || lossEpoch == view.loss().epoch() ? Reason.INCLUDED : Reason.RECOVERY;
+  }
+
+  /** True if the source may lack acknowledged writes, so that the data must be saved first. */
+  public boolean losesAcknowledged() {
+    return holdsData() && reason != Reason.INCLUDED;
+  }
+
+  /** Call right before data are dropped, replaced or truncated. */
+  public void check() {
+    if (!holdsData()) {
+      return;
+    }
+    LogPosition held = node.position();
+    Invariant.check(
+        source != null
+            && node.leadership() == null
+            && source.has(Status.COMPLETE)
+            && source.group().equals(node.view().group())
+            && !held.isAfter(source.position()),
+        "a member gives up its data without a later copy");
+    if (reason != Reason.INCLUDED) {
+      node.env
+          .log()
+          .warning(
+              "Discarding writes that may have been acknowledged, up to offset "
+                  + held.offset()
+                  + " of epoch "
+                  + held.epoch()
+                  + ": the group has gone on without them after "
+                  + reason.cause
+                  + ".");
+      reason = Reason.INCLUDED;
+    }
+  }
+
+  private boolean holdsData() {
+    return node.isMember() && node.view().isFormed() && node.log.isIntact();
+  }
+}

@@ -1,0 +1,89 @@
+package io.vigil.core.consensus;
+
+import io.vigil.core.base.PlantedBug;
+
+/**
+ * Lets only an operator overrule CONSISTENCY ACCEPT-LOSS. Each forced promotion starts a new
+ * generation, which is the high bits of the epoch, and no election leaves its view's generation.
+ *
+ * <p>A node that hears of a later generation promises that generation's epoch 0. The promise is
+ * saved and passed on like any other, and ends the node's part in all earlier epochs.
+ */
+final class ForcedPromotions {
+  static final String OVERRULED =
+      "CONSISTENCY ACCEPT-LOSS has promoted another node, with which this one has yet to"
+          + " synchronize";
+
+  private static final int LOW_BITS = 24;
+
+  /** Lower epochs are all in generation 0, however many of them earlier releases have skipped. */
+  private static final long FIRST_GENERATION = 1 << 16;
+
+  /** The start of 2025. Counted from there, epochs fit a double until 2042. */
+  private static final long ORIGIN_SECONDS = 1_735_689_600;
+
+  /** Keeps a clock that is far off from using up the epochs. */
+  private static final long MAX_SECONDS = 1L << 32;
+
+  private static final int WIDE_SKIP = 1_000_000;
+
+  /** Leaves room for thousands of skips in one generation. */
+  private static final int NARROW_SKIP = 2_000;
+
+  private final Consensus node;
+
+  ForcedPromotions(Consensus node) {
+    this.node = node;
+  }
+
+  private static long generation(long epoch) {
+    return epoch >> LOW_BITS < FIRST_GENERATION ? 0 : epoch >> LOW_BITS;
+  }
+
+  /** True if a forced promotion lies between the two epochs. */
+  static boolean separate(long earlier, long later) {
+    return generation(later) > generation(earlier);
+  }
+
+  /** The clock only orders promotions that know nothing of each other: the later one holds. */
+  long forcedEpoch() {
+    long seconds = node.env.clock().wallMs() / 1000 - ORIGIN_SECONDS;
+    long next =
+        Math.max(
+            generation(node.highestKnownEpoch()) + 1,
+            Math.clamp(seconds, FIRST_GENERATION, MAX_SECONDS));
+    return node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID)
+        ? distantEpoch()
+        : (next << LOW_BITS) + 1 + node.random().nextInt(WIDE_SKIP);
+  }
+
+  /** An epoch of this generation beyond those that nodes may have used and forgotten. */
+  long distantEpoch() {
+    long known = node.highestKnownEpoch();
+    int skip = generation(known) == 0 ? WIDE_SKIP : NARROW_SKIP;
+    return known + skip + node.random().nextInt(skip);
+  }
+
+  /** True if the voters of this view have lost their right to elect a primary. */
+  boolean overrule(View view) {
+    return view.isActive() && separate(view.epoch(), node.voter.promised());
+  }
+
+  /** Takes note of a member's status, from a reply or a request. */
+  void heard(Status peer) {
+    View view = node.view();
+    if (!separate(Math.max(view.epoch(), node.voter.promised()), peer.promised())) {
+      return;
+    }
+    boolean belongs =
+        peer.group().isEmpty() ? peer.has(Status.FORMED) : peer.group().equals(view.group());
+    if (belongs && node.isMember()) {
+      node.env.log().warning(OVERRULED + ". Until then it neither serves nor elects a primary.");
+      node.stepDown("the operator has promoted another node");
+      // If the save fails, the promise still holds in this run and the save is retried.
+      node.ballot.promise(generation(peer.promised()) << LOW_BITS, "");
+      node.refresh();
+      node.stepSoon();
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A recovery never destroys the best copy. */
+class BestCopyTest {
+  private static final int KINDS = BestCopyWorld.Kind.values().length;
+
+  @Test
+  void theFirstSeedsHold() {
+    var summary = SimMain.copies(1, 2 * KINDS, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void everySeedHolds() {
+    var summary = SimMain.copies(1, 500, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+    assertThat(summary.totals().missing()).isEmpty();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({
+    "NON_VOTER_COPY_IGNORED, NON_VOTER, is lost",
+    "ABSENT_COPY_NOT_AWAITED, REJECTED, is lost",
+    "SAVED_USERS_IGNORED, LOGINS, revoked",
+    "FORCED_PROMOTION_OUTBID, OVERRULED, overrules the operator"
+  })
+  void eachRuleIsNeeded(PlantedBug bug, BestCopyWorld.Kind kind, String violation) {
+    boolean found =
+        LongStream.range(0, 30)
+            .mapToObj(i -> BestCopyWorld.run(i * KINDS + kind.ordinal(), bug, false).violation())
+            .anyMatch(text -> text != null && text.contains(violation));
+    assertThat(found).isTrue();
+  }
+}
