@@ -35,9 +35,11 @@ class Progress:
     def __init__(self, file: Path, conditions: str) -> None:
         self.sources = sources_id()
         self._file = file
-        self._key = f"{self.sources} {conditions}"
-        saved = json.loads(file.read_text()) if self.sources and file.exists() else {}
-        self._passed = saved.get(self._key, {})
+        try:
+            self._saved = json.loads(file.read_text()) if self.sources and file.exists() else {}
+        except json.JSONDecodeError:
+            raise SystemExit(f"vigil test: {file} is damaged; add --restart") from None
+        self._passed = self._saved.setdefault(f"{self.sources} {conditions}", {})
 
     def restore(self, job: Job) -> bool:
         """Whether the job has passed before; it then has that result."""
@@ -49,10 +51,11 @@ class Progress:
 
     def record(self, job: Job) -> None:
         # An edit during the run makes bin/ rebuild, so the job may have tested other sources.
-        if job.count.passed and not job.count.failed and sources_id() == self.sources:
+        lacks_linter = job.kind == "static" and job.count.skipped
+        if job.count.passed and not job.count.failed and not lacks_linter and sources_id() == self.sources:
             self._passed[job.name] = [astuple(job.count), job.seconds, job.cpu_seconds]
         else:
             self._passed.pop(job.name, None)
         new = self._file.with_suffix(".new")
-        new.write_text(json.dumps({self._key: self._passed}))
+        new.write_text(json.dumps(self._saved))
         new.replace(self._file)

@@ -105,7 +105,9 @@ class RunnerTest(unittest.TestCase):
         self.assertFalse(Progress(file, "another user").restore(good))
         sources.return_value = "b"
         self.assertFalse(Progress(file, "root").restore(good))
+        Progress(file, "root").record(good)
         sources.return_value = "a"
+        self.assertTrue(Progress(file, "root").restore(good))
         scheduler.run([self.job("good", "false")], 1, Progress(file, "root").record)
         self.assertFalse(Progress(file, "root").restore(good))
 
