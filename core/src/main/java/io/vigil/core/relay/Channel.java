@@ -178,7 +178,7 @@ public final class Channel implements Attachment {
   public boolean isExemptFromTimeout() {
     return listens()
         || waitingSinceMs != NOT_WAITING
-        || (isBusy() && session.connection().written().isEmpty());
+        || (isBusy() && flow.awaitsPrimary(hold == Hold.WINDOW));
   }
 
   @Override

@@ -47,6 +47,14 @@ public final class FlowControl {
     return unreadBytes() <= relay.outputWindow() || (held && !isBackedUp());
   }
 
+  /**
+   * For a client with unanswered commands: true if a primary is why it is silent. It has nothing to
+   * read, or is {@code held} in the middle of writing a pipeline.
+   */
+  public boolean awaitsPrimary(boolean held) {
+    return unreadBytes() == 0 || (held && !isBackedUp());
+  }
+
   /** Some input is read behind a suspended command, to notice if the client leaves; but no more. */
   public boolean hasBacklog() {
     return session.parser().pendingBytes() >= BACKLOG_BYTES;

@@ -31,7 +31,12 @@ final class Replies {
 
   /** True for the relay's error. Only use it for commands whose text no user can choose. */
   static boolean isShardDown(byte[] reply) {
-    return hasAt(reply, 0, "-MASTERDOWN ");
+    return isShardDown(reply, 0, reply.length);
+  }
+
+  static boolean isShardDown(byte[] bytes, int offset, int length) {
+    String code = "-MASTERDOWN ";
+    return length >= code.length() && hasAt(bytes, offset, code);
   }
 
   /** True for what a subscriber or MONITOR gets unasked. */

@@ -72,6 +72,19 @@ final class Request extends Exchange {
     return this;
   }
 
+  /**
+   * True if its client may go on as if it had run. After MASTERDOWN, the rest of a pipeline would
+   * then run as another user, in another database or without its WATCH.
+   */
+  boolean isReliedOn() {
+    if (muted) {
+      return true;
+    }
+    return transaction != null
+        ? kind == Kind.EXEC && transaction.changesState
+        : kind == Kind.WATCH || kind.order == Kind.Order.STATE;
+  }
+
   boolean is(String name) {
     return command != null && command.fullName().equals(name);
   }

@@ -29,6 +29,8 @@ import java.util.List;
  * </pre>
  */
 final class RoutedClient implements Attachment {
+  static final String UNSERVED = "no shard has run a command that its next ones rely on";
+
   private static final int OWN_BYTES = 500;
   private static final int REQUEST_BYTES = 110;
 
@@ -273,7 +275,7 @@ final class RoutedClient implements Attachment {
   private static boolean isInspected(Request request, byte type) {
     return request == null
         || request.replacement != null
-        || (type == '-' && (request.transaction != null || request.watch != null));
+        || (type == '-' && (request.transaction != null || request.watch != null || request.muted));
   }
 
   /** What is not read stays with the shard, under its limits. */
@@ -372,6 +374,9 @@ final class RoutedClient implements Attachment {
 
   private void write(Request request, byte[] bytes, int offset, int length) {
     Invariant.check(!request.done, "a request is answered twice");
+    if (!request.emitted && Replies.isShardDown(bytes, offset, length) && request.isReliedOn()) {
+      closeAfterReplies(UNSERVED);
+    }
     request.emitted = true;
     if (request.muted) {
       return;
@@ -614,7 +619,7 @@ final class RoutedClient implements Attachment {
   @Override
   public boolean isExemptFromTimeout() {
     return subscriber.isActive()
-        || (isBusy() && (dispatch.mayBeBlocked() || session.connection().written().isEmpty()));
+        || (isBusy() && (dispatch.mayBeBlocked() || flow.awaitsPrimary(intake.isSuspended())));
   }
 
   @Override

@@ -131,6 +131,9 @@ final class Transaction {
       return false;
     }
     if (error != null) {
+      if (request.isReliedOn()) {
+        client.closeAfterReplies(RoutedClient.UNSERVED);
+      }
       client.answer(request, request == multi ? Replies.OK : replyAfterError(request));
       return true;
     }
@@ -161,7 +164,6 @@ final class Transaction {
 
   /** Unless it has ended, it is queued again with its next request. Nothing may be in flight. */
   void leaveLane() {
-
     boolean hasEnded = last.done && (last.kind == Kind.EXEC || last.kind == Kind.DISCARD);
     if (!hasEnded && lane != null && lane.closeReason == null) {
       client.lanes.closeIf(each -> each == lane);

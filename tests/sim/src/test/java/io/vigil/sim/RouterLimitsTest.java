@@ -85,6 +85,20 @@ class RouterLimitsTest extends ShardFixture {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theTimeoutSparesAWriterThatAFrozenPrimaryHoldsUp(boolean routed) {
+    groups = new ShardedGroups(scenario, "timeout 1", "vigil-group-timeout 4000");
+    groups.add(routed ? ShardedGroups.line("vigil-shards", 0) : "");
+    groups.awaitPrimary(0);
+    groups.primary(0).require("SET", "page", VALUE);
+    RawClient client = connect(replica(0)).stopReading().write("GET page\r\n".repeat(20));
+    assertThat(connect(replica(0)).send("STRLEN page").read(200)).isEqualTo(":20000");
+    groups.primary(0).pause(2_800);
+    writeBeforeReading(client, ("EXISTS " + VALUE + "\r\n").repeat(100));
+    assertReads(client, bulk(VALUE).repeat(20) + ":0\r\n".repeat(100));
+  }
+
   private RawClient connectToSmallProxy() {
     long usual = scenario.dataLimitBytes;
     scenario.dataLimitBytes = 8 << 20;
@@ -187,6 +201,29 @@ class RouterLimitsTest extends ShardFixture {
     assertThat(client.readBytes(1_900).lines())
         .hasSize(40)
         .allMatch(line -> line.matches(":\\d+|-MASTERDOWN .*"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"WATCH B", "MULTI,INCR B,SELECT 1,EXEC", "CLIENT REPLY SKIP,INCR B,DBSIZE"})
+  void nothingRunsBehindAnUnservedCommandThatItReliesOn(String commands) {
+    start(2, "vigil-group-client-timeout 500");
+    RawClient client = connect(replica(0));
+    groups.shard(1).forEach(SimMachine::kill);
+    call(client, (commands + ",INCR A").split(","));
+    scenario.await("the close", 3_000, client::isClosed);
+    assertThat(call(connect(replica(0)), "GET A")).isEqualTo("$-1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SELECT 1", "AUTH default word", "HELLO 3"})
+  void anUnservedChangeOfTheConnectionClosesIt(String command) {
+    start(1);
+    RawClient client = connect(proxy(0));
+    assertThat(call(client, "INCR A")).isEqualTo(":1");
+    groups.shard(0).forEach(SimMachine::kill);
+    assertThat(client.send(command).read(5_000)).startsWith("-MASTERDOWN ");
+    assertThat(client.isClosed()).isTrue();
   }
 
   @Test
