@@ -123,7 +123,8 @@ def cheap_servers() -> Iterator[None]:
 
 
 def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> list[str]:
-    progress = Progress(tests.logs / "passed.json", f"{sorted(tests.missing)} {tests.isolated} {os.getuid()}")
+    settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_"))
+    progress = Progress(tests.logs / "passed.json", f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings}")
     left = jobs if options.chosen else [job for job in jobs if not progress.restore(job)]
     notes = [f"sources: {progress.sources or 'not a Git clone, so a run cannot resume'}"]
     if len(left) < len(jobs):

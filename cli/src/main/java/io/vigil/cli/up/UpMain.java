@@ -67,6 +67,7 @@ public final class UpMain {
       Supervisor supervisor = new Supervisor(options, folder, announcer);
       Runtime.getRuntime()
           .addShutdownHook(new Thread(() -> stop(supervisor, announcer, done), "stop"));
+      announcer.plain("starting " + folder.layout().all().size() + " processes");
       supervisor.run();
       return 0;
     } catch (UpException e) {
