@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Invariant;
+import java.util.List;
 
 /**
  * Decides whether a member may give up its data. It does so only for a copy that is known to
@@ -26,7 +27,15 @@ public final class Discards {
     }
   }
 
+  /** The node that should go first may be unable to synchronize. */
+  private static final long TURN_MS = 60_000;
+
   private final Consensus node;
+
+  /** The data for which {@link #mayDropEarly} was last asked, and when it first was. */
+  private LogPosition waitsAt = LogPosition.START;
+
+  private long waitsSinceMs;
 
   /** The node whose data may replace this one's; null if there is none. */
   private Status source;
@@ -62,6 +71,33 @@ public final class Discards {
   /** True if the source may lack acknowledged writes, so that the data must be saved first. */
   public boolean losesAcknowledged() {
     return holdsData() && reason != Reason.INCLUDED;
+  }
+
+  /**
+   * Whether the data may go before their replacement has arrived. The best copy beside the
+   * primary's goes last, so that a crash of the primary meanwhile loses nothing.
+   */
+  public boolean mayDropEarly() {
+    if (source == null || !source.has(Status.LEADING)) {
+      return true;
+    }
+    Status own = node.status();
+    if (!own.position().equals(waitsAt)) {
+      waitsAt = own.position();
+      waitsSinceMs = node.nowMs();
+    }
+    List<Status> others =
+        node.recovery.others().stream().filter(each -> !each.id().equals(source.id())).toList();
+    return others.isEmpty()
+        || others.stream().anyMatch(each -> outlasts(each, own))
+        || node.nowMs() - waitsSinceMs >= TURN_MS;
+  }
+
+  private static boolean outlasts(Status peer, Status own) {
+    return peer.has(Status.COMPLETE)
+        && (peer.position().equals(own.position())
+            ? peer.id().compareTo(own.id()) > 0
+            : peer.position().isAfter(own.position()));
   }
 
   /** Call right before data are dropped, replaced or truncated. */

@@ -180,9 +180,7 @@ final class Recovery {
     }
     return best == null
         || !everyNodeReplies()
-        || damaged.stream()
-            .anyMatch(
-                each -> each.isAmnesic() && each.remembered().position().isAfter(best.position()));
+        || damaged.stream().anyMatch(each -> each.hasSetAsideMoreThan(best));
   }
 
   private Plan withLoss(View view, List<Status> all, List<String> present, int amnesic) {

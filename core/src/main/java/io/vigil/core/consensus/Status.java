@@ -125,6 +125,11 @@ public record Status(
     return String.join(",", id, nodeId, origin, group, numbers, flags) + end;
   }
 
+  /** True if its damaged files reached further than the data of {@code other}. */
+  public boolean hasSetAsideMoreThan(Status other) {
+    return has(DAMAGED) && isAmnesic() && remembered.position().isAfter(other.position);
+  }
+
   /** True if its vote counts only in a {@link Recovery}. */
   public boolean isAmnesic() {
     return remembered != null;

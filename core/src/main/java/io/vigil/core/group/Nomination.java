@@ -191,7 +191,8 @@ final class Nomination {
 
   /**
    * The voters may have changed so much that this node's view has no majority left. At a relaxed
-   * level a wiped node fetches the view too, since the only node that has it may have no vote.
+   * level a wiped node fetches the view too, since the only node that has it may have no vote. A
+   * damaged node fetches no older copy, which would end its repair.
    */
   private boolean hasOutdatedView(Status own) {
     boolean wiped = own.has(Status.FORMED) && group.settings.durability() != Durability.ALWAYS;
@@ -200,6 +201,7 @@ final class Nomination {
             peer ->
                 peer.isMember()
                     && !peer.status().has(Status.WITHHOLDS)
+                    && !own.hasSetAsideMoreThan(peer.status())
                     && peer.status().isAheadOf(own));
   }
 

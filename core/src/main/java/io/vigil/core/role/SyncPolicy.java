@@ -89,6 +89,11 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public boolean mayDropEarly() {
+    return consensus().discards.mayDropEarly();
+  }
+
+  @Override
   public void discarding() {
     consensus().discards.check();
   }

@@ -37,6 +37,9 @@ public interface ReplicaGroup {
   /** True if the accepted source has gone on without writes that may have been acknowledged. */
   boolean losesAcknowledged();
 
+  /** False while the group needs these data until their replacement has arrived. */
+  boolean mayDropEarly();
+
   /** Call right before data are dropped, replaced or truncated; asserts that they may be. */
   void discarding();
 

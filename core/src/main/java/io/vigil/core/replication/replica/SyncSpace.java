@@ -62,6 +62,10 @@ final class SyncSpace {
       side.log().notice("MASTER <-> REPLICA sync: postponed while the old data are in use");
       return false;
     }
+    if (drops && !side.group.mayDropEarly()) {
+      side.log().notice("MASTER <-> REPLICA sync: postponed until another replica has the data");
+      return false;
+    }
     if (drops) {
       side.log().notice("MASTER <-> REPLICA sync: Flushing old data");
       side.forgetData();
