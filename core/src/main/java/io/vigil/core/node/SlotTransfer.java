@@ -32,9 +32,6 @@ class SlotTransfer implements SlotData {
   /** What Valkey says between writes. */
   private static final List<String> FRAME = List.of("select", "multi", "exec", "ping");
 
-  /** The writes that may span slots. */
-  private static final List<String> SPLIT = List.of("mset", "del", "unlink");
-
   private final KeyPositions keys = new KeyPositions();
   private final Node node;
   private final int database;
@@ -90,7 +87,7 @@ class SlotTransfer implements SlotData {
     int slot = command == null ? NO_SLOT : slotOf(command, words);
     if (slot >= 0) {
       listener.written(slot, words);
-    } else if (slot == SEVERAL_SLOTS && SPLIT.contains(command.fullName())) {
+    } else if (slot == SEVERAL_SLOTS && command.routing().kind().splitsByKey()) {
       int step = command.fullName().equals("mset") ? 2 : 1;
       for (int at = 1; at < words.count(); at += step) {
         Arguments part =

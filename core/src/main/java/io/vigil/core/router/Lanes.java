@@ -44,6 +44,9 @@ final class Lanes {
   /** The latest request that a lane which is gone has answered, or null. */
   private Request answered;
 
+  /** Null until the client uses HIMPORT. */
+  private PreparedFields prepared;
+
   Lanes(RoutedClient client) {
     this.client = client;
     this.state = ConnectionState.INITIAL.updatedFrom(client.session);
@@ -89,7 +92,15 @@ final class Lanes {
     } else {
       backend.relay.begin(lane.session, from, password);
     }
+    if (prepared != null) {
+      prepared.repeatIn(lane);
+    }
     return lane;
+  }
+
+  PreparedFields prepared() {
+    prepared = prepared == null ? new PreparedFields() : prepared;
+    return prepared;
   }
 
   void close(Lane lane, String reason) {
@@ -158,6 +169,7 @@ final class Lanes {
   void reset() {
     state = without(state, TRACKING);
     password = null;
+    prepared = null;
     hasShownId = false;
     client.session.readOnly(false);
     closeIf(lane -> true);
@@ -199,7 +211,7 @@ final class Lanes {
   }
 
   long heapBytes() {
-    long bytes = state.heapBytes();
+    long bytes = state.heapBytes() + (prepared == null ? 0 : prepared.heapBytes());
     for (int i = 0; i < all.size(); i++) {
       bytes += all.get(i).heapBytes();
     }

@@ -191,6 +191,9 @@ final class StateChange extends Fanout {
       case CLIENT_ID -> lanes.hasShownId = true;
       default -> {
         noteLogin();
+        if (request.command.fullName().startsWith("himport|")) {
+          lanes.prepared().apply(command);
+        }
         lanes.adopt(lead);
         if (request.is("readonly") || request.is("readwrite")) {
           client.session.readOnly(request.is("readonly"));

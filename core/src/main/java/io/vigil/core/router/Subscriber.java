@@ -116,7 +116,8 @@ final class Subscriber {
     return lane;
   }
 
-  private void repeat(Lane lane, Arguments command) {
+  /** Gives a new lane state that its client relies on, or else closes it. */
+  static void repeat(Lane lane, Arguments command) {
     lane.send(
         new Exchange.Part(null) {
           @Override

@@ -161,7 +161,7 @@ final class HashImportCommands {
 
   static final CommandSpec HIMPORT =
       command("himport")
-          .routing(Routing.FIRST_GROUP)
+          .routing(Routing.CONNECTION.on(Routing.Node.PRIMARY))
           .group(CommandGroup.HASH)
           .since("8.10.0")
           .arity(-2)
