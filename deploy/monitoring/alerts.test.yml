@@ -309,6 +309,8 @@ tests:
       - {series: 'vigil_shards{instance="bad"}', values: 2x30}
       - {series: 'vigil_shards_member_has_primary{instance="good", shard="d:1"}', values: 1x19 0 1x10}
       - {series: 'vigil_shards_member_has_primary{instance="bad", shard="d:1"}', values: 0x30}
+      - {series: 'vigil_shards_cross_slot_errors_total{instance="good"}', values: 0 3x29}
+      - {series: 'vigil_shards_cross_slot_errors_total{instance="bad"}', values: 0x15 1x15}
       - {series: 'vigil_shard_waiting{instance="good"}', values: 0x15 1x15}
       - {series: 'vigil_shard_waiting{instance="bad"}', values: 1x30}
       - {series: 'vigil_shards_last_loss_timestamp_seconds{instance="good"}', values: 0x30}
@@ -324,6 +326,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations: {summary: "The shard of bad cannot join, or slots cannot move. Run vigil status."}
+      - alertname: VigilCrossSlotErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad refuses commands whose keys are in several slots."}
       - alertname: VigilShardLost
         eval_time: 20m
         exp_alerts:

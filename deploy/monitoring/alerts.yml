@@ -124,6 +124,12 @@ groups:
         annotations:
           summary: "The shard of {{ $labels.instance }} cannot join, or slots cannot move. Run vigil status."
 
+      - alert: VigilCrossSlotErrors
+        expr: increase(vigil_shards_cross_slot_errors_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} refuses commands whose keys are in several slots."
+
       - alert: VigilShardLost
         expr: vigil_shards_last_loss_timestamp_seconds > 0 and time() - vigil_shards_last_loss_timestamp_seconds < 3600
         labels: {severity: warning}

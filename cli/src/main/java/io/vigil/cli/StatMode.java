@@ -19,6 +19,9 @@ final class StatMode {
       "------- data ------ --------------------- load -------------------- - child -\n"
           + "keys       mem      clients blocked requests            connections          \n";
 
+  private static final String SHARDS_NOTE =
+      "The data are those of all shards, and the load is this node's.\n";
+
   private final CliSession session;
   private final Timing timing;
   private final LastingCalls calls;
@@ -39,19 +42,28 @@ final class StatMode {
       if (reply instanceof Reply.Failure failure) {
         throw new CliExit(1, "ERROR: " + failure.utf8());
       }
-      String line = line(NodeView.of(reply).info());
-      session.print(lines % LINES_PER_HEADER == 0 ? HEADER + line : line);
+      NodeView node = NodeView.of(reply);
+      String line = line(node);
+      String header = node.isOneOfSeveralShards() ? SHARDS_NOTE + HEADER : HEADER;
+      session.print(lines % LINES_PER_HEADER == 0 ? header + line : line);
       timing.pause(intervalMs);
     }
   }
 
-  private String line(InfoFields info) {
+  private String line(NodeView node) {
+    InfoFields info = node.info();
     long requests = number(info, "total_commands_processed");
     long more = requestsBefore == 0 ? 0 : requests - requestsBefore;
     requestsBefore = requests;
     StringBuilder line = new StringBuilder(80);
-    column(line, 11, Long.toString(keys(info)));
-    column(line, 8, size(number(info, "used_memory")));
+    if (node.isOneOfSeveralShards()) {
+      boolean known = info.has("vigil_shards_keys");
+      column(line, 11, known ? info.text("vigil_shards_keys") : "?");
+      column(line, 8, known ? size(info.number("vigil_shards_used_memory")) : "?");
+    } else {
+      column(line, 11, Long.toString(keys(info)));
+      column(line, 8, size(number(info, "used_memory")));
+    }
     line.append(' ');
     column(line, 8, Long.toString(number(info, "connected_clients")));
     column(line, 8, Long.toString(number(info, "blocked_clients")));

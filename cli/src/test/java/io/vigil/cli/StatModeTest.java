@@ -71,4 +71,15 @@ class StatModeTest {
     assertThat(parts).hasSize(3);
     assertThat(parts[1].lines()).hasSize(22);
   }
+
+  @Test
+  void theDataOfShardsAreTheirTotals() throws IOException {
+    String shard = "db0:keys=5 vigil_shards_count:2";
+    Watcher.Result result =
+        run(
+            info(10, 1, shard + " vigil_shards_keys:11 vigil_shards_used_memory:25"),
+            info(10, 1, shard),
+            "-ERR no\r\n");
+    assertThat(result.out()).contains("all shards", "\n11         25B ", "\n?          ? ");
+  }
 }

@@ -93,7 +93,7 @@ enum Check {
   NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
   CROSS_SLOT_COMMANDS(
       "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"
-          + " SPREAD."),
+          + " SPREAD. docs/shards.md has the remedies for Redisson and Django."),
   SHARD_WAITING("Provide what it waits for. SHARDS STATUS and its log have the details."),
   SHARD_UNREACHABLE(
       "Restore a majority of its nodes, or the network between the shards. If its files are gone"

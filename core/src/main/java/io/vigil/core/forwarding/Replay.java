@@ -5,6 +5,7 @@ import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.resp.RequestParser;
+import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.CommandRunner;
@@ -113,7 +114,8 @@ final class Replay {
     return command.length(0) == Relay.REFUSED.length()
         && command.count() == 3
         && command.text(0).equals(Relay.REFUSED)
-        && CODES.contains(command.text(1, "ERR ".length()));
+        && (CODES.contains(command.text(1, "ERR ".length()))
+            || command.text(1, Byte.MAX_VALUE).equals(LocalSlots.CROSS_SLOT));
   }
 
   static void refuse(Session session, String error) {

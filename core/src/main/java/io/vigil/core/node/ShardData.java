@@ -6,8 +6,11 @@ import io.vigil.core.config.Durability;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.persist.store.LibraryStore;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.session.Session;
 import io.vigil.core.shards.ShardHost;
+import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Binds the shards to the node's keyspace and functions. */
 final class ShardData extends SlotTransfer implements ShardHost {
@@ -18,6 +21,17 @@ final class ShardData extends SlotTransfer implements ShardHost {
     super(node, spread);
     this.node = node;
     this.spread = spread;
+  }
+
+  /** Subscribers listen to every shard, and have had these keys' events from the source. */
+  @Override
+  public boolean apply(Session source, BitSet slots, Arguments words) {
+    node.events.mute(spread, slots);
+    try {
+      return super.apply(source, slots, words);
+    } finally {
+      node.events.mute(spread, null);
+    }
   }
 
   @Override
@@ -58,6 +72,19 @@ final class ShardData extends SlotTransfer implements ShardHost {
         node.keyspace.database(spread).size(),
         node.observed.stats.commands,
         node.eviction.isEnabled() && node.settings.maxMemoryPolicy.text().startsWith("allkeys"));
+  }
+
+  @Override
+  public long wholeKeys() {
+    return IntStream.range(0, node.keyspace.databaseCount())
+        .filter(i -> i != spread)
+        .mapToLong(i -> node.keyspace.database(i).size())
+        .sum();
+  }
+
+  @Override
+  public long crossSlotErrors() {
+    return node.observed.errors.countOf("CROSSSLOT");
   }
 
   @Override

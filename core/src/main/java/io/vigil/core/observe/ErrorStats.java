@@ -19,6 +19,10 @@ public final class ErrorStats {
     }
   }
 
+  public long countOf(String code) {
+    return counts.getOrDefault(code, 0L);
+  }
+
   /** {@code total_error_replies}. */
   public long total() {
     return total;

@@ -1,10 +1,12 @@
 package io.vigil.core.propagation;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.KeySlot;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.pubsub.PubSub;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Events on keys as messages: {@code __keyspace@0__:key} says the event, {@code
@@ -13,6 +15,11 @@ import java.util.Arrays;
 public final class KeyspaceEvents {
   private final PubSub pubSub;
   private int classes;
+
+  /** Null unless a move is writing to these slots of {@link #mutedDatabase}. */
+  private BitSet mutedSlots;
+
+  private int mutedDatabase;
 
   /** Null outside a group. */
   private Recorder recorder;
@@ -36,10 +43,21 @@ public final class KeyspaceEvents {
     recorder = value;
   }
 
+  /** Drops the events of these slots, until the next call; null drops none. */
+  public void mute(int database, BitSet slots) {
+    mutedDatabase = database;
+    mutedSlots = slots;
+  }
+
   /** Publishes an event, when its class was chosen. */
   public void event(
       NotifyClass type, String event, int database, byte[] key, int offset, int length) {
     if ((classes & type.mask()) == 0 || (recorder == null && !pubSub.hasListeners())) {
+      return;
+    }
+    if (mutedSlots != null
+        && database == mutedDatabase
+        && mutedSlots.get(KeySlot.of(key, offset, length))) {
       return;
     }
     byte[] word = event.getBytes(StandardCharsets.ISO_8859_1);

@@ -5,11 +5,13 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Gives a client's requests to its lanes, in order. Once the directory has changed or a lane has
@@ -152,6 +154,7 @@ final class Dispatch {
       return request.transaction.send(request);
     }
     if (request.replacement != null) {
+      countIfCrossSlot(request, () -> client.lanes.to(router.anyUp()));
       client.answer(request, request.replacement);
       return true;
     }
@@ -178,6 +181,14 @@ final class Dispatch {
     }
     alone = request.kind.order != Kind.Order.SLOT && inFlight > 0;
     return true;
+  }
+
+  /** Shards count the router's CROSSSLOT errors too, because a proxy has no statistics. */
+  static void countIfCrossSlot(Request request, Supplier<Lane> lane) {
+    if (request.replacement.startsWith("-CROSSSLOT")) {
+      lane.get()
+          .send(new Exchange.Part(null), Arguments.of(Relay.REFUSED, LocalSlots.CROSS_SLOT, ""));
+    }
   }
 
   /** Null if one lane can answer it. */

@@ -15,6 +15,9 @@ public interface LocalSlots {
   /** The request {@code SCRIPT source} caches a script as EVAL would. */
   String SCRIPT = "vigil script";
 
+  /** The text of the refusal with which a router has a shard count one of its own errors. */
+  String CROSS_SLOT = "CROSSSLOT refused by the router";
+
   static boolean isPart(Arguments request) {
     return request.length(0) == PART.length()
         && request.count() > 2

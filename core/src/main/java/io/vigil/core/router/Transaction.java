@@ -257,6 +257,7 @@ final class Transaction {
       }
     } else if (request.replacement != null) {
       client.dispatch.noteSent(lane, request);
+      Dispatch.countIfCrossSlot(request, () -> lane);
       lane.send(request, Arguments.of(REFUSAL));
       return;
     }

@@ -6,6 +6,7 @@ import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.View;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
+import io.vigil.core.shards.guard.Library;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -276,7 +277,10 @@ final class Admission {
         ? null
         : "clients have sent commands that would get CROSSSLOT ("
             + seen
-            + "). Give their keys a hash tag or another database, then run SHARDS SPREAD";
+            + ")."
+            + Library.adviceFor(seen)
+            + " Give keys that are used together a hash tag or another database, then run SHARDS"
+            + " SPREAD";
   }
 
   private void admit(Shard shard) {

@@ -44,6 +44,10 @@ final class Joining implements RespLink.Events {
     return "the first group to confirm this shard's slots, for which all shards must reply";
   }
 
+  boolean hasLeft() {
+    return node.entries.note(LEFT) != null;
+  }
+
   void polled() {
     polledMs = node.nowMs();
     problem = "";
@@ -61,7 +65,7 @@ final class Joining implements RespLink.Events {
       return;
     }
     calledMs = node.nowMs();
-    if (node.entries.note(LEFT) != null) {
+    if (hasLeft()) {
       waitFor(
           "nothing: this shard has been removed. Stop it, or delete its nodes' files to add it"
               + " again");

@@ -23,6 +23,7 @@ import java.util.SortedMap;
  *
  * <pre>
  *   JOIN id database empty|data nodes map state   to the first group
+ *   TOTALS                                    to the first group, from any node
  *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
  *   POLL  first epoch -                       from the first group; each gets a ShardReport
  *   COPY  first epoch changes
@@ -52,6 +53,10 @@ final class Orders {
     in.redact(2);
     if (!node.group.isOfAnyShard(in.session()) || !in.mayBlock()) {
       throw new CommandError("NOPERM Only the nodes of a shard may send this");
+    }
+    if (in.is(2, Totals.REQUEST)) {
+      in.reply().bulk(node.coordinator == null ? "" : node.totals.text());
+      return;
     }
     if (!node.own.isFree() || !node.entries.mayPublish()) {
       throw NOT_NOW;

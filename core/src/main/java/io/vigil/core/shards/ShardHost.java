@@ -17,6 +17,12 @@ public interface ShardHost extends SlotData {
 
   Load load();
 
+  /** The keys of the databases that are not spread. */
+  long wholeKeys();
+
+  /** How many CROSSSLOT errors this node has counted. */
+  long crossSlotErrors();
+
   /** True without a key in any database. */
   boolean isEmpty();
 

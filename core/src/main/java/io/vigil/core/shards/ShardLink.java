@@ -36,6 +36,9 @@ final class ShardLink implements RespLink.Events {
   /** When the shard last replied, even with an error; at first, when this object was made. */
   long heardMs;
 
+  /** When {@link #report} arrived. */
+  long reportedMs;
+
   private final Coordinator coordinator;
   private final Shards node;
   private RespLink link;
@@ -160,6 +163,7 @@ final class ShardLink implements RespLink.Events {
       node.soon(0);
     }
     heardMs = node.nowMs();
+    reportedMs = heardMs;
     report = next;
     askedAt = at;
     problem = "";

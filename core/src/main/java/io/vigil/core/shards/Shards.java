@@ -54,6 +54,8 @@ public final class Shards {
   final OwnShard own;
   final Orders orders = new Orders(this);
   final Joining joining = new Joining(this);
+  final Totals totals = new Totals(this);
+  private final OutsideReplicas outsiders = new OutsideReplicas(this);
 
   /** Null unless this node leads the first group. */
   Coordinator coordinator;
@@ -111,6 +113,7 @@ public final class Shards {
       timer.cancel();
     }
     resign();
+    totals.close();
     directory.stop();
   }
 
@@ -119,6 +122,7 @@ public final class Shards {
       List<CommandSpec> specs, ConfigRegistry config, LoadedScripts scripts) {
     List<CommandSpec> all =
         new ArrayList<>(new FirstGroupCommands(this, config, scripts).adapt(specs));
+    all.replaceAll(outsiders::adapt);
     all.add(new ShardsCommand(this).spec());
     return all;
   }
@@ -236,6 +240,8 @@ public final class Shards {
     }
     updateSlots();
     report();
+    outsiders.step();
+    totals.step();
     if (leads && !own.moves.isIdle()) {
       soon(BUSY_MS);
     }
@@ -299,6 +305,8 @@ public final class Shards {
       out.field("vigil_shards_state", status.text("state"));
       out.field("vigil_shards_slots_to_move", status.number("slots_to_move"));
     }
+    out.field("vigil_shards_cross_slot_errors", host.crossSlotErrors());
+    totals.fields().all().forEach(out::field);
     out.field("vigil_shards_count", directory.shards().size());
     int index = 0;
     for (KnownShard shard : directory.shards()) {

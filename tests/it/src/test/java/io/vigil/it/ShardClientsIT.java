@@ -55,7 +55,12 @@ class ShardClientsIT {
         tallies(entries).forEach(Tally::forgetErrors);
 
         InfoFields status = shards.await("a status", each -> each.has("cross_slot_commands"));
-        assertThat(status.text("cross_slot_commands")).isEmpty();
+        if (libraries.contains("redisson")) { // It holds one lock at a time, so it is safe.
+          assertThat(status.text("cross_slot_commands")).isEqualTo("eval redisson");
+          GroupProcesses.ask(shards.entry, "SHARDS", "SPREAD");
+        } else {
+          assertThat(status.text("cross_slot_commands")).isEmpty();
+        }
         GroupProcesses second = shards.add();
         shards.killDuringMove("from");
         shards.awaitBalanced(2);

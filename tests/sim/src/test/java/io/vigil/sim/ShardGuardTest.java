@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a shard runs and refuses. Its cluster port shows that without a router in between. */
@@ -141,11 +142,12 @@ class ShardGuardTest {
     RawClient client = clusterClient(groups.primary(0));
     assertThat(client.call("MSET a 1 b 2", "RENAME a c", "SWAPDB 0 1", "SWAPDB 0 1", "DBSIZE"))
         .isEqualTo("+OK +OK +OK +OK :2");
+    assertThat(client.call("MULTI", "SPUBLISH a m", "GET b", "EXEC")).endsWith("$1 2");
     RawClient blocked = clusterClient(groups.primary(0)).send("BLMOVE {b}from {a}to LEFT LEFT 0");
     groups.add();
     scenario.run(5_000);
     assertThat(groups.primary(0).info("vigil_shards_cross_slot_commands"))
-        .contains("rename", "swapdb", "blmove")
+        .contains("rename", "swapdb", "blmove", "exec")
         .doesNotContain("mset");
     assertThat(client.call("GET c")).isEqualTo("$1 1");
 
@@ -156,13 +158,37 @@ class ShardGuardTest {
   }
 
   @Test
-  void redissonsProbeForAClusterDoesNotKeepTheGroupAlone() {
+  void redissonsProbeHoldsTheFirstMove() {
     start(1);
     RawClient client = new RawClient(scenario, node(0, false));
     String probe = "redis.call('get', KEYS[1]) redis.call('get', KEYS[2])";
     assertThat(eval(client, probe, "test1", "test2")).isEqualTo("$-1");
-    grow();
+    groups.add();
+    scenario.run(5_000);
+    assertThat(groups.status()).contains("state:waiting", "spread:0", "lockWatchdogBatchSize");
+    groups.primary(0).require("SHARDS", "SPREAD");
+    groups.awaitBalanced(2);
     assertThat(eval(client, probe, "test1", "test2")).startsWith("-CROSSSLOT");
+    assertThat(groups.primary(groups.ownerOf("test1")).log())
+        .anyMatch(line -> line.contains("refused. Redisson"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "EVAL return 2 a redisson_lock__channel:{a}, redisson",
+    "SET :1:page 5, django",
+    "SET shop:1:page \u0080N., django",
+    "SET {shop}:1:page \u0080N., ''",
+    "SET user:1:name Ann, ''"
+  })
+  void aLibraryIsNotedBeforeItCombinesSlots(String command, String noted) {
+    start(1);
+    RawClient client = new RawClient(scenario, node(0, false));
+    clusterClient(node(0, true)).call(command);
+    client.send("SELECT 1", command).read(500);
+    assertThat(groups.status()).contains("cross_slot_commands:\r");
+    client.send("SELECT 0", command).read(500);
+    assertThat(groups.status()).contains("cross_slot_commands:" + noted + "\r");
   }
 
   @ParameterizedTest

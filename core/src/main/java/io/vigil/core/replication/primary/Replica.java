@@ -164,6 +164,11 @@ public final class Replica implements Peer {
     return observes;
   }
 
+  /** True for a tool that asks for one file without keys. */
+  public boolean wantsOnlyFunctions() {
+    return onlyDataFile && wantsNoKeys;
+  }
+
   public boolean isOnline() {
     return state == State.ONLINE;
   }

@@ -148,6 +148,10 @@ public final class ClusterFacade {
   }
 
   private CommandSpec adaptSubcommand(CommandSpec spec) {
+    if (spec.name().equals("keyslot")) { // Clients of the main port need it to check hash tags.
+      return spec.withHandler(
+          in -> ((DataInvocation) in).reply().integer(KeySlot.of(in.arguments(), 2)));
+    }
     return onPort(
         spec,
         in -> {
@@ -158,7 +162,6 @@ public final class ClusterFacade {
             case "nodes" -> reply.verbatim("txt", nodes());
             case "info" -> reply.verbatim("txt", info());
             case "myid" -> reply.bulk(ownId());
-            case "keyslot" -> reply.integer(KeySlot.of(in.arguments(), 2));
             case "countkeysinslot" -> reply.integer(count(in));
             case "getkeysinslot" -> keys(in);
             case "links" -> reply.emptyArray();

@@ -5,6 +5,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Transaction;
 import io.vigil.core.session.Watches;
+import io.vigil.core.spec.ChannelUse;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyPositions;
@@ -23,6 +24,8 @@ final class Placement {
   static final int SEVERAL_SLOTS = -3;
   static final int ALL_SLOTS = -4;
   static final int SEVERAL_DATABASES = -5;
+
+  private static final Routing.DatabaseFinder SELECTED = Routing.DatabaseFinder.at(1);
 
   private final int spread;
   private final int databases;
@@ -103,16 +106,26 @@ final class Placement {
     return NOWHERE;
   }
 
+  /** True for a SELECT of a number that is out of range. */
+  boolean selectsNoDatabase(Command command, Arguments arguments) {
+    long selected = command.fullName().equals("select") ? SELECTED.find(arguments, 0) : 0;
+    return selected < 0 || selected >= databases;
+  }
+
   /** Of the queued commands. */
   int ofTransaction(Session session) {
     int place = NOWHERE;
     int database = session.database();
     for (Transaction.Queued queued : session.transaction().commands()) {
       if (queued.command().fullName().equals("select")) {
-        long selected = Routing.DatabaseFinder.at(1).find(queued.arguments(), database);
+        long selected = SELECTED.find(queued.arguments(), database);
         database = selected >= 0 && selected < databases ? (int) selected : database;
       }
       place = join(place, of(queued.command(), queued.arguments(), database));
+      if (database == spread && queued.command().spec().channels() == ChannelUse.PUBLISH) {
+        // A router sends SPUBLISH to its channel's slot, where cluster clients subscribe.
+        place = join(place, ofKeys(queued.command(), queued.arguments()));
+      }
     }
     return place;
   }

@@ -29,7 +29,9 @@ import io.vigil.core.spec.Refusal;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -45,10 +47,6 @@ import java.util.function.Consumer;
 public final class SlotGuard {
   private static final String REMEDY = ", or use a database that is not spread over the shards";
 
-  /** Redisson sends this when it starts, and takes CROSSSLOT for the sign of a cluster. */
-  private static final String REDISSON_PROBE =
-      "redis.call('get', KEYS[1]) redis.call('get', KEYS[2])";
-
   private static final Refusal SUBSCRIBER =
       Refusal.error(
           "ERR The cluster port gets only this shard's messages: use SSUBSCRIBE, or subscribe on"
@@ -62,6 +60,9 @@ public final class SlotGuard {
   private final Placement placement;
   private final Consumer<BlockedCommands.Judge> reviewBlocked;
   private final List<Runnable> waiting = new ArrayList<>();
+
+  /** The commands and libraries whose refusal has been logged. */
+  private final Set<String> warned = new HashSet<>();
 
   /** The slots that are foreign or held. */
   private final BitSet unserved = new BitSet();
@@ -130,22 +131,18 @@ public final class SlotGuard {
       // It removes a rule from before the first move. Like a flush, it makes a move start over.
       return slots.held().isEmpty() ? admit(in, KeySlot.of(in.arguments(), 1)) : await(in);
     }
-    return requests.onlyCaches() || isHarmlessProbe(in) ? null : admit(in, place);
-  }
-
-  /** Redisson works with either reply, so this must not keep the first group from spreading. */
-  private boolean isHarmlessProbe(Invocation in) {
-    return in.count() == 5
-        && isAlone()
-        && in.spec().name().equals("eval")
-        && in.arguments().text(1, REDISSON_PROBE.length() + 1).equals(REDISSON_PROBE)
-        && in.text(3).equals("test1")
-        && in.text(4).equals("test2");
+    return requests.onlyCaches() ? null : admit(in, place);
   }
 
   /** A lane's transaction is placed at EXEC: no shard would take it if it has several slots. */
   private Refusal checkQueued(Invocation in, Kind kind) {
     Session session = in.session();
+    if (!isAlone()
+        && !session.isClusterClient()
+        && placement.selectsNoDatabase(in.command(), in.arguments())) {
+      // A proxy does not know how many there are, and would send the rest to the wrong shard.
+      return Refusal.error("ERR DB index is out of range");
+    }
     int database = session.transaction().database(session.database());
     int place = kind == Kind.WATCH ? NOWHERE : placement.of(in.command(), in.arguments(), database);
     return Placement.isCrossSlot(place) || session.isClusterClient() ? admit(in, place) : null;
@@ -203,6 +200,9 @@ public final class SlotGuard {
     }
     if (Placement.isCrossSlot(place)) {
       String error = crossSlot(place, in.command());
+      if (error != null) {
+        warnOnce(in, error);
+      }
       return error == null ? null : Refusal.elsewhere(error);
     }
     if (slots.owns(place)) {
@@ -213,6 +213,18 @@ public final class SlotGuard {
     }
     String redirection = redirection(place);
     return redirection == null ? suspend(in) : Refusal.elsewhere(redirection);
+  }
+
+  private void warnOnce(Invocation in, String error) {
+    Library library = Library.mayShowIn(in.spec()) ? Library.of(in.spec(), in.arguments()) : null;
+    String name = in.command().fullName();
+    if (warned.add(library == null ? name : library.label())) {
+      String advice = library == null ? error : library.advice;
+      services
+          .env()
+          .log()
+          .warning("A client's '" + name + "' spans slots and was refused. " + advice + ".");
+    }
   }
 
   private boolean isAlone() {
@@ -250,9 +262,6 @@ public final class SlotGuard {
 
   /** A script that has begun can neither wait nor move, so it keeps to the place that it named. */
   public ScriptSlots slotsOf(Invocation in) {
-    if (isHarmlessProbe(in)) {
-      return (session, command, arguments) -> null;
-    }
     Session client = in.session();
     Command script = in.command();
     int declared =
@@ -271,8 +280,27 @@ public final class SlotGuard {
     };
   }
 
-  /** Takes note of time series whose compaction rules lead to another slot. */
+  private void noteLibrary(DataInvocation in) {
+    if (isAlone()
+        && in.databaseIndex() == slots.database()
+        && !in.origin().mustObey()
+        && !in.client().isClusterClient()) {
+      Library library = Library.of(in.spec(), in.arguments());
+      if (library != null) {
+        slots.sawCrossSlot(library.label());
+      }
+    }
+  }
+
+  /** Takes note of a {@link Library}, and of compaction rules that lead to another slot. */
   public CommandSpec adapt(CommandSpec spec) {
+    if (Library.mayShowIn(spec)) {
+      return spec.withHandler(
+          context -> {
+            noteLibrary((DataInvocation) context);
+            spec.handler().run(context);
+          });
+    }
     if (!spec.name().startsWith("ts.") || !spec.has(CommandFlag.WRITE)) {
       return spec;
     }

@@ -1,0 +1,109 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.link.LinkPolicy;
+import io.vigil.core.link.RespLink;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
+import java.util.List;
+
+/**
+ * The keys and memory of all shards, for INFO. The first group's primary adds up the shards'
+ * reports, and every other node polls it. A sum that would lack a shard is left out.
+ */
+final class Totals implements RespLink.Events {
+  static final String REQUEST = "TOTALS";
+  private static final long VALID_MS = 3_000;
+
+  /** After an error, as from a primary of release 0.4.0. */
+  private static final long RETRY_MS = 2_000;
+
+  private final Shards node;
+  private RespLink link;
+  private Address dialed;
+  private long nextPollMs = Long.MIN_VALUE;
+  private long validUntilMs = Long.MIN_VALUE;
+  private String received = "";
+
+  Totals(Shards node) {
+    this.node = node;
+  }
+
+  /** In the format of INFO; empty while they are unknown. */
+  String text() {
+    if (!node.slots.isSpread()) {
+      return sum(List.of(node.host.load()));
+    }
+    if (node.coordinator == null) {
+      return node.nowMs() < validUntilMs ? received : "";
+    }
+    List<ShardHost.Load> loads =
+        node.coordinator.links.values().stream()
+            .filter(each -> each.report != null && node.nowMs() - each.reportedMs < VALID_MS)
+            .map(each -> each.report.load())
+            .toList();
+    return node.map() != null && loads.size() == node.map().shards().size() ? sum(loads) : "";
+  }
+
+  /** Runs in the first group, which alone has the other databases. */
+  private String sum(List<ShardHost.Load> loads) {
+    long keys = node.host.wholeKeys() + loads.stream().mapToLong(ShardHost.Load::keys).sum();
+    long usedBytes = loads.stream().mapToLong(ShardHost.Load::usedBytes).sum();
+    return "vigil_shards_keys:" + keys + "\r\nvigil_shards_used_memory:" + usedBytes + "\r\n";
+  }
+
+  InfoFields fields() {
+    return InfoFields.parse(text());
+  }
+
+  void step() {
+    boolean polls =
+        node.coordinator == null
+            && node.map() != null
+            && node.map().spread()
+            && !node.isDisplaced()
+            && !node.joining.hasLeft();
+    Address primary = polls ? node.directory.first().primary() : null;
+    if (link != null
+        && (!dialed.equals(primary)
+            || (link.pendingReplies() > 0 && link.isStale(LinkPolicy.RELAY)))) {
+      close();
+    }
+    if (primary == null || node.nowMs() < nextPollMs) {
+      return;
+    }
+    nextPollMs = node.nowMs() + ShardLink.POLL_MS;
+    if (link == null) {
+      dialed = primary;
+      link = node.log.connect(primary, LinkPolicy.RELAY, this);
+    } else if (link.isOpen() && link.pendingReplies() == 0) {
+      opened();
+    }
+  }
+
+  @Override
+  public void opened() {
+    link.send(this::replied, node.own.request(List.of(REQUEST)));
+  }
+
+  private void replied(Reply reply) {
+    if (reply instanceof Reply.Bulk totals) {
+      received = totals.text();
+      validUntilMs = node.nowMs() + VALID_MS;
+    } else {
+      nextPollMs = node.nowMs() + RETRY_MS;
+    }
+  }
+
+  @Override
+  public void closed(String reason) {
+    link = null;
+  }
+
+  void close() {
+    if (link != null) {
+      link.close();
+      link = null;
+    }
+  }
+}
