@@ -490,7 +490,11 @@ final class RoutedClient implements Attachment {
     boolean ranNothing =
         promise != null
             || (router.env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK) && !lane.inputEnded);
-    boolean mattered = lane.inFlight > 0 || (lane.backend.isNeeded() && !lane.inputEnded);
+    // A shard that recovers from a loss may not have claimed its slots again yet.
+    boolean mattered =
+        lane.inFlight > 0
+            || (lane.backend.isNeeded() && !lane.inputEnded)
+            || Relay.DATA_LOST.equals(reason);
     boolean fatal = mattered && (!ranNothing || lane.listens);
     if (!moved && !fatal && lane.hasServed && lanes.tracks()) {
       fatal = !invalidateAll(lane);
