@@ -134,7 +134,8 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
         .number(node.table.generation())
         .number(nowMs - openedMs)
         .number(held ? 0 : 1)
-        .number(node.sessions.settings().timeoutSeconds.get());
+        .number(node.sessions.settings().timeoutSeconds.get())
+        .number(node.silenceMs());
     send(Frame.PONG, 0);
     if (held) {
       awaitingLease.forEach(channel -> channel.leaseRenewed(nowMs - openedMs));

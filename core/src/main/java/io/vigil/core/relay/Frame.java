@@ -48,7 +48,7 @@ public enum Frame {
   CLOSED(21),
   /**
    * The generation of the reply table, the link's age, whether the lease has lapsed, {@code
-   * timeout}.
+   * timeout}, the silence to tolerate.
    */
   PONG(22),
   /** Channel, {@link Opening#messagesFrom}, and the rest of a {@link #CHECKPOINT}. */

@@ -46,6 +46,9 @@ public final class Relay implements CommandRunner {
   private static final int MAX_OUTPUT_WINDOW = 512 * 1024;
   private static final long AVAILABLE = Long.MAX_VALUE;
 
+  /** What a silent link leaves of the client timeout for another dial. */
+  private static final long LAST_DIAL_MS = 1_000;
+
   /** The lease must outlast several ticks, however short the timeout is. */
   private static final long MIN_PROMISE_MS = 1_000;
 
@@ -648,10 +651,8 @@ public final class Relay implements CommandRunner {
       primaryBusyMs = nowMs();
       unavailableSinceMs = Math.max(unavailableSinceMs, primaryBusyMs);
     }
-    if (link != null && nowMs() - Math.max(link.lastHeardMs(), primaryBusyMs) > site.silenceMs()) {
-      linkFailed("no reply");
-    } else if (link != null) {
-      link.ping();
+    if (link != null) {
+      checkLink();
     }
     updateWindow();
     boolean timedOut = hasTimedOut();
@@ -668,6 +669,22 @@ public final class Relay implements CommandRunner {
       epoch = 0; // Nothing is in doubt any more, and the group may be formed anew.
     }
     review();
+  }
+
+  /** A new link costs its clients their WATCH and tracking, so short stalls are tolerated. */
+  private void checkLink() {
+    long heardMs = Math.max(link.lastHeardMs(), primaryBusyMs);
+    long patienceMs = Math.max(site.silenceMs(), link.primarySilenceMs);
+    long latestMs = Math.max(0, site.timeoutMs() - LAST_DIAL_MS);
+    long limitMs = Math.max(LinkPolicy.RELAY.silenceMs(), Math.min(patienceMs, latestMs));
+    if (nowMs() - heardMs <= limitMs) {
+      link.ping();
+      return;
+    }
+    linkFailed("no reply");
+    // The silence counts towards the client timeout, unless this process has stalled itself.
+    long waitedMs = Math.min(nowMs() - Math.max(heardMs, stallEndedMs), latestMs);
+    unavailableSinceMs = Math.min(unavailableSinceMs, nowMs() - waitedMs);
   }
 
   /** An error says that a command has not been applied, so one in doubt gets none. */

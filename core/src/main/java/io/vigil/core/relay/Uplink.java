@@ -25,6 +25,9 @@ final class Uplink extends Link implements Framing.Receiver {
 
   private long reportedAtMs;
 
+  /** The primary's {@link Relay.Site#silenceMs}, which a proxy cannot know; 0 if unreported. */
+  long primarySilenceMs;
+
   Uplink(Relay relay, Clock clock, Address address, Greeting greeting) {
     super(clock);
     this.relay = relay;
@@ -123,6 +126,7 @@ final class Uplink extends Link implements Framing.Receiver {
           ping(); // Commands wait for the lease.
         }
         relay.idleTimeout(in.numberOr(0));
+        primarySilenceMs = in.numberOr(0);
       }
       case ROLL_CALL -> relay.roster.report(this, relay.nowMs());
       case KILL -> relay.roster.kill(in.number());

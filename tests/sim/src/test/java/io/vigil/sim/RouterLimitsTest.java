@@ -99,6 +99,26 @@ class RouterLimitsTest extends ShardFixture {
     assertReads(client, bulk(VALUE).repeat(20) + ":0\r\n".repeat(100));
   }
 
+  @Test
+  void aProxyToleratesAStallThatTheGroupTolerates() {
+    start(1, "vigil-group-timeout 8000");
+    RawClient client = connect(scenario.proxy("10.0.1.1", ShardedGroups.addresses(0)));
+    call(client, "HELLO 3", "CLIENT TRACKING ON", "GET cached", "WATCH A");
+    groups.primary(0).pause(4_000);
+    assertThat(client.read(5_000)).isEmpty();
+    assertThat(call(client, "MULTI", "INCR A", "EXEC")).isEqualTo("+OK +QUEUED *1 :1");
+  }
+
+  @Test
+  void theSilenceOfAFrozenShardCountsTowardsTheClientTimeout() {
+    start(2, "vigil-group-timeout 4000", "vigil-group-client-timeout 5000");
+    RawClient client = connect(replica(0));
+    assertThat(call(client, "GET B")).isEqualTo("$-1");
+    groups.shard(1).forEach(node -> node.pause(30_000));
+    assertThat(client.send("GET " + b).read(4_500)).isEmpty();
+    assertThat(client.read(1_000)).startsWith("-MASTERDOWN ");
+  }
+
   private RawClient connectToSmallProxy() {
     long usual = scenario.dataLimitBytes;
     scenario.dataLimitBytes = 8 << 20;
