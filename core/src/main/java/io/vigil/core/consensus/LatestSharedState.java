@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.RecoverableState;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
@@ -16,25 +17,12 @@ public final class LatestSharedState {
   private static final LinkPolicy POLICY = LinkPolicy.timeout(5_000);
   private static final long RETRY_MS = 200;
 
-  /** This node's shared state. Its content is opaque here. */
-  public interface Store {
-    boolean isComplete();
-
-    List<String> export();
-
-    /** Replaces the state on a primary that has just been elected. */
-    void publish(List<String> content);
-
-    /** While set, the state in effect and on disk stays, whatever arrives with the data. */
-    void pin(boolean pinned);
-  }
-
   private record Copy(String group, LogPosition position, List<String> content) {}
 
   private final Consensus node;
 
   /** Null outside a self-managed group. */
-  private Store store;
+  private RecoverableState store;
 
   /** Null unless a state has been fetched, or set aside before older data were copied. */
   private Copy held;
@@ -46,7 +34,7 @@ public final class LatestSharedState {
     this.node = node;
   }
 
-  public void bind(Store own) {
+  public void bind(RecoverableState own) {
     store = node.hasBug(PlantedBug.SAVED_USERS_IGNORED) ? null : own;
   }
 

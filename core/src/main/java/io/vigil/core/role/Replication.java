@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.base.RecoverableState;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRewriter;
@@ -223,6 +224,16 @@ public final class Replication {
   /** See {@link Consensus#sharedStateSaved}. */
   public void sharedStateSaved() {
     consensus.sharedStateSaved();
+  }
+
+  /** Has a recovery carry over the latest of this state. */
+  public void recoverWith(RecoverableState state) {
+    consensus.sharedState.bind(state);
+  }
+
+  /** See {@link Consensus#requireFsync}. */
+  public void requireFsync() {
+    consensus.requireFsync();
   }
 
   public Consensus consensus() {

@@ -1,8 +1,8 @@
 package io.vigil.core.shared;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.RecoverableState;
 import io.vigil.core.base.SharedRecord;
-import io.vigil.core.consensus.LatestSharedState;
 import io.vigil.core.env.Log;
 import io.vigil.core.persist.store.LibraryStore;
 import io.vigil.core.rdb.RdbException;
@@ -13,7 +13,7 @@ import java.util.Objects;
 
 /** The entries and function libraries as a recovery passes them from node to node. */
 record RecoveredState(SharedState state, SharedState.Data data, Log log)
-    implements LatestSharedState.Store {
+    implements RecoverableState {
   private static final String LIBRARY = "library ";
 
   @Override

@@ -162,6 +162,7 @@ final class BestCopyWorld {
     String other = oneOf(survivors).id();
     scenario.network.admit(
         rng.nextInt(2) == 0 ? new SimNetwork.Way(one, other) : new SimNetwork.Way(other, one));
+    oneOf(old).slowDisk(rng.nextInt(2) * 100);
     scenario.run(15_000);
     for (SimMachine node : old) {
       Violation.check(!consensus(node).isServing(), node + " overrules the operator");
@@ -174,13 +175,14 @@ final class BestCopyWorld {
 
   private void damaged() {
     SimMachine primary = start(3, Durability.EVERYSEC);
-    primary.require("SET", "late", "1");
+    primary.require("SET", "late", "the last");
     scenario.run(3_000);
+    String value = oneOf(List.of("original", "the last"));
     group.nodes().forEach(SimMachine::powerOff);
     SimMachine intact = rng.nextInt(3) == 0 ? null : oneOf(group.nodes());
     for (SimMachine node : group.others(intact)) {
-      for (String path : filesWith(node, "original")) {
-        String changed = text(node, path).replace("original", "oriGinal");
+      for (String path : filesWith(node, value)) {
+        String changed = text(node, path).replace(value, "oriGinal");
         node.disk().install(path, changed.getBytes(StandardCharsets.ISO_8859_1));
       }
     }

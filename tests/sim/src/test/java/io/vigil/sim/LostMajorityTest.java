@@ -276,6 +276,21 @@ class LostMajorityTest {
   }
 
   @Test
+  void aCopyThatArrivesQuicklyWaitsForTheSaveOfTheOldData() {
+    start("always");
+    isolate(second);
+    force(second, "forced");
+    for (int i = 0; i < 30; i++) {
+      primary.require("SET", "overruled" + i, "v".repeat(100_000));
+    }
+    primary.call("BGREWRITEAOF"); // The common point leaves the AOF, so it takes a full sync.
+    scenario.run(3_000);
+    primary.slowDisk(100);
+    assertThat(keysOnceHealed()).doesNotContain("overruled");
+    assertSavedAndReported(primary, "overruled29");
+  }
+
+  @Test
   void theLaterOfTwoForcedPromotionsHolds() {
     start("always");
     group.nodes().forEach(this::isolate);

@@ -337,8 +337,9 @@ final class SegmentWriter implements AofSink {
     boolean staysSynced = !hasEffects && syncedBytes == fileBytes;
     if (writeFailure == null && (hasEffects || force || running == null || writesAtOnce())) {
       staysSynced &= !annotate(force);
-      if (!hasEffects) {
-        noteLastSync();
+      // With an fsync for each write, the voter's record shows such damage instead.
+      if (!hasEffects && noteLastSync() && syncsEverySecond()) {
+        staysSynced = false;
       }
     }
     if (!buffer.isEmpty() && !writeBuffer()) {
@@ -352,15 +353,17 @@ final class SegmentWriter implements AofSink {
 
   /**
    * A group's node cuts off damage in writes that no later trailer reports as fsynced, so the last
-   * ones before a pause get such a trailer too.
+   * ones before a pause get such a trailer too. True if this has added one.
    */
-  private void noteLastSync() {
+  private boolean noteLastSync() {
     if (durable.appendedBytes > notedBytes
         && settings.vigilGroup.isSet()
         && env.clock().monotonicMs() - lastSyncMs >= NOTE_SYNC_AFTER_MS) {
       notedBytes = durable.appendedBytes;
       buffer.write(ChecksumChain.line(ChecksumChain.SYNCED));
+      return true;
     }
+    return false;
   }
 
   /** True if the annotation has a new view, which is as important as data. */

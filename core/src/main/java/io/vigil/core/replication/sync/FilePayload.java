@@ -131,6 +131,14 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
     link.connection().pauseReading();
     writePiece(pieceLength);
     piece = new byte[0];
+    side.whenKept(this::syncAndLoad);
+  }
+
+  /** Cancels any snapshot, so the one that saves the old data must have ended. */
+  private void syncAndLoad() {
+    if (over) {
+      return;
+    }
     store.persistence().cancel();
     store
         .env()
