@@ -129,13 +129,20 @@ class StoredFormatsIT {
   }
 
   private void assertArchiveOpens(Object... options) throws IOException {
-    try (BackupTool tool = new BackupTool(folder)) {
-      tool.call("verify", options).expect(0);
-      String event = tool.call("list").expect(0).replaceAll("(?s).*\\s(\\S+)\\s+FLUSHALL.*", "$1");
-      Stream<Object> target = Stream.of("--before", event, "--rdb", folder.resolve("dump.rdb"));
-      tool.call("restore", Stream.concat(target, Stream.of(options)).toArray()).expect(0);
-    }
+    runBackup(options, "verify");
+    String event =
+        runBackup(new Object[0], "list").replaceAll("(?s).*\\s(\\S+)\\s+FLUSHALL.*", "$1");
+    runBackup(options, "restore", "--before", event, "--rdb", "dump.rdb");
     assertOpens();
+  }
+
+  /** In a process, since the tests' class path lacks the libraries for encryption. */
+  private String runBackup(Object[] options, String... arguments) throws IOException {
+    List<Object> command = new ArrayList<>(List.of(Programs.root().resolve("vigil"), "backup"));
+    command.addAll(List.of(arguments));
+    command.addAll(List.of("--from", folder.resolve("archive")));
+    command.addAll(List.of(options));
+    return Tool.run(folder, command.toArray()).expect(0);
   }
 
   /** One node is behind, and can only catch up without a full sync from the backlog files. */
