@@ -113,6 +113,11 @@ public final class Handshakes {
     return leaderEpoch != 0 && node.log.isLinked();
   }
 
+  /** See {@link Manager#missesPrimary}. */
+  public boolean missesPrimary() {
+    return node.manager.missesPrimary();
+  }
+
   /** The offset for an acknowledgement that is sent now. */
   public long acknowledgement() {
     if (leaderEpoch == 0) {

@@ -96,6 +96,11 @@ public interface Manager {
     return false;
   }
 
+  /** True if heartbeats show no primary, which they do long before a replication link times out. */
+  default boolean missesPrimary() {
+    return false;
+  }
+
   /** The pre-vote: why a node that has nominated itself must not request votes now, or null. */
   default String objectionToStanding() {
     return null;

@@ -215,6 +215,11 @@ final class GroupManager implements Manager {
   }
 
   @Override
+  public boolean missesPrimary() {
+    return group.primary() == null;
+  }
+
+  @Override
   public String objectionTo(Status peer) {
     String objection = group.identities.objectionTo(peer);
     return objection == null ? group.sharding.objectionTo(peer) : objection;

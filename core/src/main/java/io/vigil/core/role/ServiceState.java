@@ -113,6 +113,9 @@ public final class ServiceState implements Obstacle.Source {
     if (!consensus.handshakes().isVoting() || acknowledgedOffset < offeredOffset) {
       return "it has yet to catch up with its primary";
     }
+    if (consensus.handshakes().missesPrimary()) {
+      return "its primary does not reply";
+    }
     return consensus.isVoter() ? null : "it has no vote yet";
   }
 

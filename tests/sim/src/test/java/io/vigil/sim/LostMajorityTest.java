@@ -84,6 +84,17 @@ class LostMajorityTest {
   }
 
   @Test
+  void aReplicaBehindASilentPartitionIsNotReady() {
+    start("always");
+    isolate(second);
+    scenario.run(2_000);
+    assertThat(second.telemetry().readiness().problem()).isEqualTo("its primary does not reply");
+    assertThat(first.info("vigil_ready")).isEqualTo("1");
+    scenario.network.heal();
+    scenario.await("readiness", 5_000, () -> second.info("vigil_ready").equals("1"));
+  }
+
+  @Test
   void theOperatorCanEndTheWait() {
     start("memory");
     isolate(primary);
