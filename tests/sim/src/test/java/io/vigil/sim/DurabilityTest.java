@@ -11,7 +11,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code vigil-group-durability} promises at its relaxed levels. */
@@ -21,7 +20,7 @@ class DurabilityTest {
   private static final String LIBRARY =
       "#!lua name=l\nredis.register_function('f', function() return 7 end)";
 
-  private final Scenario scenario = new Scenario(1);
+  private Scenario scenario = new Scenario(1);
   private OneLineGroup group;
   private SimMachine primary;
   private SimMachine first;
@@ -206,23 +205,35 @@ class DurabilityTest {
   @ParameterizedTest
   @ValueSource(strings = {"everysec", "memory"})
   void nothingIsGivenUpWhileAMajorityMayBeRunning(String level) {
-    start(level);
-    scenario.partition(List.of(primary), List.of(second), 60_000);
-    primary.require("SET", "late", "1");
-    scenario.partition(List.of(primary), List.of(first), 60_000);
-    first.powerOff().start();
-    scenario.run(50_000);
+    restartOneWhileThePrimaryIsAway(level);
     assertThat(group.primary()).isNull();
     assertKeptWithoutLoss();
     assertThat(second.call("GET", "late")).isEqualTo("1");
   }
 
   @Test
+  void aRecoveryThatIsTooEagerLosesThatWrite() {
+    scenario = new Scenario(1, PlantedBug.RECOVERY_TOO_EAGER, false);
+    restartOneWhileThePrimaryIsAway("memory");
+    assertThat(group.primary().call("GET", "late")).isEqualTo("nil");
+  }
+
+  /** For longer than a recovery waits for an absent node. */
+  private void restartOneWhileThePrimaryIsAway(String level) {
+    start(level);
+    scenario.partition(List.of(primary), List.of(second), 140_000);
+    primary.require("SET", "late", "1");
+    scenario.partition(List.of(primary), List.of(first), 140_000);
+    first.powerOff().start();
+    scenario.run(130_000);
+  }
+
+  @Test
   void nodesWithoutFilesWaitForAllOthers() {
     start("memory");
-    scenario.partition(List.of(primary), group.others(primary), 30_000);
+    scenario.partition(List.of(primary), group.others(primary), 140_000);
     List.of(first, second).forEach(node -> node.kill().wipe().start());
-    scenario.run(25_000);
+    scenario.run(130_000);
     assertThat(group.primary()).isNull();
     assertLossRecorded();
     assertThat(first.call("GET", "key")).isEqualTo("1");
@@ -382,9 +393,9 @@ class DurabilityTest {
   }
 
   @Tag("slow")
-  @ParameterizedTest
-  @EnumSource(names = {"AMNESIA_IGNORED", "RECOVERY_TOO_EAGER"})
-  void eachRuleIsNeeded(PlantedBug bug) {
+  @Test
+  void amnesiaMustBeNoticed() {
+    PlantedBug bug = PlantedBug.AMNESIA_IGNORED;
     assertThat(
             LongStream.rangeClosed(1, 300)
                 .mapToObj(seed -> new RecoveryWorld(seed, Durability.EVERYSEC, bug, false).run())
