@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConfigLoaderTest {
@@ -231,6 +232,7 @@ class ConfigLoaderTest {
 
   /** The file that Debian installs; skipped where the package is not. */
   @Test
+  @Tag("extended")
   void filesOfDebianAreTaken() throws Exception {
     for (String name : List.of("redis.conf", "sentinel.conf")) {
       Path file = Path.of("/etc/redis", name);
