@@ -29,6 +29,8 @@ public final class SlotMigration {
   /** Bytes of the snapshot that the source has sent. */
   long copiedBytes;
 
+  int failedSlot = -1;
+
   private State state;
   private String message = "";
 
@@ -128,6 +130,11 @@ public final class SlotMigration {
   /** Why it ended; empty where there is nothing to say. */
   public String message() {
     return message;
+  }
+
+  /** At the source, the slot of the key that made the move fail; -1 if no key is known to have. */
+  public int failedSlot() {
+    return failedSlot;
   }
 
   void become(State newState, String newMessage, long nowSeconds) {
