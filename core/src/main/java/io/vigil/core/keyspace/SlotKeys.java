@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * The keys of a database by hash slot, as a node of a cluster needs them: at a cost that depends on
@@ -203,19 +202,18 @@ public final class SlotKeys {
     return next;
   }
 
-  /**
-   * Tells the bytes that some keys of a slot take, each with its value.
-   *
-   * @param cursor 0 at first, then what the last call returned
-   * @return the next cursor; 0 at the end
-   */
-  public long measure(int slot, long cursor, LongConsumer bytes) {
-    return table().stepInSlot(slot, cursor, record -> bytes.accept(bytes(record)));
+  /** The slot's share of the key tables. */
+  public long tableBytes(int slot) {
+    return (long) ((double) table().blockBytes() * count(slot) / Math.max(1, database.size()));
   }
 
-  /** Without a share of the tables, which is most of it where there are few keys. */
-  private long bytes(long record) {
-    return database.records().totalBytes(record);
+  /** The key that a {@link SlotWalk} found, or any other if it is gone; null in an empty slot. */
+  public byte[] largestKey(int slot, long found) {
+    long record = KeyTable.slotOf(found) == slot ? table().findHash(found) : 0;
+    if (record != 0) {
+      return database.key(record);
+    }
+    return count(slot) == 0 ? null : list(slot, 1).getFirst();
   }
 
   /**

@@ -156,6 +156,10 @@ public abstract class Structure {
     contents.chargeObjects(bytes);
   }
 
+  final long chargedBytes() {
+    return chargedBytes;
+  }
+
   final boolean isOwned() {
     return owners > 0;
   }

@@ -23,7 +23,6 @@ import io.vigil.core.role.Replication;
 import io.vigil.core.session.ClientPause;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.LongConsumer;
 
 /** Binds a cluster to the parts of the server that is its node. */
 final class ClusterServer extends SlotTransfer implements LocalServer {
@@ -188,11 +187,6 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
   @Override
   public List<byte[]> keysIn(int slot, int most) {
     return keyspace.database(0).slotKeys().list(slot, most);
-  }
-
-  @Override
-  public long measureKeysIn(int slot, long cursor, LongConsumer bytes) {
-    return keyspace.database(0).slotKeys().measure(slot, cursor, bytes);
   }
 
   @Override

@@ -7,7 +7,9 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.persist.store.LibraryStore;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.session.Session;
+import io.vigil.core.shards.OwnSlots;
 import io.vigil.core.shards.ShardHost;
+import io.vigil.core.shards.SlotSizes;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,12 +17,15 @@ import java.util.stream.IntStream;
 /** Binds the shards to the node's keyspace and functions. */
 final class ShardData extends SlotTransfer implements ShardHost {
   private final Node node;
+  private final OwnSlots own;
   private final int spread;
+  private SlotSizes sizes;
 
-  ShardData(Node node, int spread) {
-    super(node, spread);
+  ShardData(Node node, OwnSlots own) {
+    super(node, own.database());
     this.node = node;
-    this.spread = spread;
+    this.own = own;
+    this.spread = own.database();
   }
 
   /** Subscribers listen to every shard, and have had these keys' events from the source. */
@@ -72,6 +77,17 @@ final class ShardData extends SlotTransfer implements ShardHost {
         node.keyspace.database(spread).size(),
         node.observed.stats.commands,
         node.eviction.isEnabled() && node.settings.maxMemoryPolicy.text().startsWith("allkeys"));
+  }
+
+  @Override
+  public SlotSizes slotSizes() {
+    if (sizes == null) {
+      sizes =
+          new SlotSizes(
+              node.env, node.keyspace.database(spread), () -> node.persistence.state().changes);
+    }
+    sizes.refresh(own.owned());
+    return sizes;
   }
 
   @Override

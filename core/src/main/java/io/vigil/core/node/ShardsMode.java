@@ -80,7 +80,7 @@ final class ShardsMode extends GroupMode {
                 log,
                 group,
                 new ShardEntries(node.shared),
-                new ShardData(node, slots.database()),
+                new ShardData(node, slots),
                 directory,
                 slots,
                 forwarding::announce));

@@ -5,6 +5,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.persist.aof.CommandsTarget;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.Persistence;
@@ -63,6 +64,11 @@ class SlotTransfer implements SlotData {
   @Override
   public long keysIn(int slot) {
     return keyspace.database(database).slotKeys().count(slot);
+  }
+
+  @Override
+  public SlotWalk measure(BitSet slots, SlotWalk.Sink sink) {
+    return new SlotWalk(keyspace.database(database), slots, sink);
   }
 
   @Override

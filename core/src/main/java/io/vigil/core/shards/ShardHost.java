@@ -17,6 +17,9 @@ public interface ShardHost extends SlotData {
 
   Load load();
 
+  /** Each call keeps them current; call it regularly, and not for each slot. */
+  SlotSizes slotSizes();
+
   /** The keys of the databases that are not spread. */
   long wholeKeys();
 

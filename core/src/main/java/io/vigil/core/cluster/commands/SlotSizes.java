@@ -2,28 +2,18 @@ package io.vigil.core.cluster.commands;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.keyspace.SlotWalk;
 import java.util.BitSet;
 
-/**
- * The memory that the keys of some slots take. Nobody keeps count of it while commands run: it is
- * added up when somebody asks, some thousand keys in each turn of the loop, so that a node with
- * many keys serves its clients meanwhile. What changes behind the place that was reached counts as
- * it was.
- */
+/** The memory of some slots, measured for one reply of CLUSTER SLOT-STATS. */
 final class SlotSizes {
-  private static final int KEYS_PER_TURN = 5000;
-
   private final ClusterContext context;
-  private final BitSet slots;
   private final long[] bytes = new long[KeySlot.COUNT];
-  private int slot;
-  private long cursor;
-  private int keys;
+  private final SlotWalk walk;
 
   SlotSizes(ClusterContext context, BitSet slots) {
     this.context = context;
-    this.slots = slots;
-    this.slot = slots.nextSetBit(0);
+    this.walk = context.server().measure(slots, (slot, sum, largest) -> bytes[slot] = sum);
   }
 
   /** Bytes of a slot that has been measured. */
@@ -33,19 +23,7 @@ final class SlotSizes {
 
   /** Goes on for a turn; true when all is measured. */
   boolean step() {
-    keys = 0;
-    while (slot >= 0 && keys < KEYS_PER_TURN) {
-      cursor = context.server().measureKeysIn(slot, cursor, this::add);
-      if (cursor == 0) {
-        slot = slots.nextSetBit(slot + 1);
-      }
-    }
-    return slot < 0;
-  }
-
-  private void add(long keyBytes) {
-    bytes[slot] += keyBytes;
-    keys++;
+    return walk.step();
   }
 
   /** Goes on in further turns, and then calls {@code ready}. */

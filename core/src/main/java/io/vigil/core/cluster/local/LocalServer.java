@@ -3,7 +3,6 @@ package io.vigil.core.cluster.local;
 import io.vigil.core.session.ClientPause.Purpose;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.LongConsumer;
 
 /** The server that this node of a cluster is: what the cluster must know of it, and orders it. */
 public interface LocalServer extends LocalReplication, SlotData {
@@ -34,14 +33,6 @@ public interface LocalServer extends LocalReplication, SlotData {
 
   /** At most {@code most} of the keys that it holds in a slot. */
   List<byte[]> keysIn(int slot, int most);
-
-  /**
-   * Tells the bytes that some keys of a slot take.
-   *
-   * @param cursor 0 at first, then what the last call returned
-   * @return the next cursor; 0 at the end
-   */
-  long measureKeysIn(int slot, long cursor, LongConsumer bytes);
 
   /** True when it holds any key. */
   boolean hasKeys();

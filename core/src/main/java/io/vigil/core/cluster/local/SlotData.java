@@ -2,6 +2,7 @@ package io.vigil.core.cluster.local;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.session.Session;
 import java.util.BitSet;
 import java.util.List;
@@ -55,6 +56,9 @@ public interface SlotData {
 
   /** How many keys it holds in a slot. */
   long keysIn(int slot);
+
+  /** A walk that has yet to take its first step. */
+  SlotWalk measure(BitSet slots, SlotWalk.Sink sink);
 
   /** Deletes up to {@code most} keys of a slot that others serve now, and says how many. */
   int deleteKeysIn(int slot, int most);
