@@ -656,6 +656,7 @@ public final class Keyspace {
   public BitSet typesInUse() {
     BitSet codes = new BitSet();
     codes.set(KeyIndexes.TYPE_CODE, hasIndexes());
+    codes.set(KeyIndexes.EXTENDED_CODE, hasIndexes() && indexes().hasExtended());
     for (Database database : databases) {
       database.contents().sizes.addTypesTo(codes);
     }

@@ -1,6 +1,8 @@
 package io.vigil.core.node;
 
 import io.vigil.core.eviction.MemoryReclaim;
+import io.vigil.core.keyspace.KeyIndexes;
+import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.search.Search;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.MemorySupply;
@@ -61,6 +63,16 @@ final class SearchConditions implements Search.Conditions {
   @Override
   public boolean isCommitted(long offset) {
     return !node.keyspace.isLinearizable() || node.replication.isCommitted(offset);
+  }
+
+  @Override
+  public String olderReplica() {
+    return node.replication.primary.replicas().stream()
+        .filter(each -> each.formats().isVigil() && each.listeningPort() != 0)
+        .filter(each -> !each.formats().hasModuleType(KeyIndexes.EXTENDED_NAME))
+        .map(Replica::name)
+        .findFirst()
+        .orElse(null);
   }
 
   @Override

@@ -38,7 +38,9 @@ public final class ReplicaFormats {
   public static String moduleCapability(DataTypes types) {
     return types.moduleTypes().stream()
         .map(type -> type.valueType().redisName())
-        .collect(Collectors.joining(",", MODULE_TYPES, "," + KeyIndexes.TYPE_NAME));
+        .collect(
+            Collectors.joining(
+                ",", MODULE_TYPES, "," + KeyIndexes.TYPE_NAME + "," + KeyIndexes.EXTENDED_NAME));
   }
 
   public boolean isVigil() {

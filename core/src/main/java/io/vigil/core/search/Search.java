@@ -36,6 +36,7 @@ public final class Search implements KeyIndexes.Factory {
   private final Env env;
   private final Keyspace keyspace;
   private final DataTypes types;
+  private final Conditions conditions;
 
   public enum Room {
     FREE,
@@ -56,6 +57,9 @@ public final class Search implements KeyIndexes.Factory {
     /** True outside strong mode. */
     boolean isCommitted(long offset);
 
+    /** The name of a replica that can hold only the indexes of Vigil 0.4.0, or null. */
+    String olderReplica();
+
     /** There is something new to save, which took so long to compute. */
     void changed(long nanos);
   }
@@ -65,6 +69,7 @@ public final class Search implements KeyIndexes.Factory {
     this.env = env;
     this.keyspace = keyspace;
     this.types = types;
+    this.conditions = conditions;
     builder = new Builder(this, env, propagation, conditions);
     keyspace.bindIndexes(this);
   }
@@ -198,6 +203,15 @@ public final class Search implements KeyIndexes.Factory {
   static void requireRights(DataInvocation call, Schema schema, KeyFlag use) {
     if (!hasRights(call, schema, use)) {
       throw DENIED;
+    }
+  }
+
+  /** Otherwise the replica would be cut off, which could cost a group its majority. */
+  void requireReplicasHold(Schema schema) {
+    String replica = schema.isExtended() ? conditions.olderReplica() : null;
+    if (replica != null) {
+      throw new CommandError(
+          "ERR the replica " + replica + " cannot hold this index. Upgrade it first");
     }
   }
 

@@ -30,17 +30,18 @@ public final class Graph {
   private final int efConstruction;
   private final Visited visited = new Visited();
 
-  /** A graph of floats. With an {@code m} of 0 it has no links, and searches are exact. */
+  /** A field's graph. With an {@code m} of 0 it has no links, and searches are exact. */
   public Graph(
       Allocator allocator,
       Kernels kernels,
       int dimension,
+      Encoding type,
       Metric metric,
       int m,
       int efConstruction) {
     this(
         allocator,
-        new Vectors(allocator, kernels, dimension, metric, Encoding.FLOAT32),
+        new Vectors(allocator, kernels, dimension, metric, type),
         new Layers(allocator, m == 0 ? 0 : Math.clamp(m, 2, MAX_M)),
         efConstruction);
   }
@@ -88,14 +89,14 @@ public final class Graph {
   }
 
   /** True if adding the vector would store the bits that the node has. */
-  public boolean holds(int node, float[] vector) {
+  public boolean holds(int node, byte[] vector) {
     return vectors.holds(node, probe(vector));
   }
 
   // ---- Changes ----
 
   /** Adds a node as the last one. {@code keyHash} decides its level and must agree on replicas. */
-  public int add(int label, long keyHash, float[] vector) {
+  public int add(int label, long keyHash, byte[] vector) {
     return add(label, keyHash, probe(vector), efConstruction);
   }
 
@@ -158,11 +159,17 @@ public final class Graph {
 
   // ---- Queries ----
 
-  public Probe probe(float[] vector) {
+  /** From the components of a field's vector. */
+  public Probe probe(byte[] vector) {
     return vectors.encode(vector);
   }
 
   public float distance(Probe probe, int node) {
+    return (float) exactDistance(probe, node);
+  }
+
+  /** Searches and links round the distances of FLOAT64 vectors to floats; this does not. */
+  public double exactDistance(Probe probe, int node) {
     return vectors.distance(probe, node);
   }
 
@@ -360,7 +367,7 @@ public final class Graph {
   }
 
   /** Gives a loaded node its vector. The links stay as they are. */
-  public void setVector(int node, float[] vector) {
+  public void setVector(int node, byte[] vector) {
     vectors.set(node, probe(vector));
   }
 

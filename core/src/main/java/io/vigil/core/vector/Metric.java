@@ -6,6 +6,6 @@ public enum Metric {
   L2,
   /** One minus the dot product. */
   IP,
-  /** One minus the cosine. Vectors are stored normalized; a zero vector is at distance 1. */
+  /** One minus the cosine. A zero vector is at distance 1. */
   COSINE
 }

@@ -31,7 +31,7 @@ final class Search {
     this.links = new int[layers.capacity(0)];
     this.distances = new float[links.length];
     this.distancesLeft = maxDistances - 1;
-    this.start = Neighbors.pair(vectors.distance(probe, layers.entry()), layers.entry());
+    this.start = Neighbors.pair((float) vectors.distance(probe, layers.entry()), layers.entry());
   }
 
   /** The answer to a query, or null if it needs too many distances. */
@@ -46,7 +46,7 @@ final class Search {
         if (expansionsLeft <= 0 || --distancesLeft < 0) {
           break;
         }
-        offer(vectors.distance(probe, node), node);
+        offer((float) vectors.distance(probe, node), node);
         expand(0, false);
       }
     }

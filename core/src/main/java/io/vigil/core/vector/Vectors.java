@@ -8,6 +8,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.DoubleBuffer;
+import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -65,22 +67,50 @@ final class Vectors {
         : encoding.bytes(dimension) - segment * SEGMENT_BYTES;
   }
 
-  Probe encode(float[] vector) {
-    double squares = 0;
+  Probe encode(byte[] components) {
+    byte[] bytes = Arrays.copyOf(components, encoding.bytes(dimension));
     if (metric == Metric.COSINE) {
-      for (float component : vector) {
-        squares += (double) component * component;
+      ByteBuffer buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+      if (encoding.keepsNorm()) {
+        buffer.putDouble(componentBytes, kernel(bytes, 0, bytes, 0, componentBytes));
+      } else if (encoding == Encoding.FLOAT64) {
+        normalize(buffer.asDoubleBuffer());
+      } else {
+        normalize(buffer.asFloatBuffer());
       }
     }
-    double scale = squares == 0 ? 1 : 1 / Math.sqrt(squares);
-    float[] scaled = new float[dimension];
-    for (int i = 0; i < scaled.length; i++) {
-      scaled[i] = (float) (vector[i] * scale);
-    }
-    // A load runs this before it is optimized, when only a bulk copy is fast.
-    byte[] bytes = new byte[componentBytes];
-    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(scaled);
     return new Probe(bytes);
+  }
+
+  private void normalize(FloatBuffer components) {
+    // A load runs this before it is optimized, when only a bulk copy is fast.
+    float[] vector = new float[dimension];
+    components.get(0, vector);
+    double squares = 0;
+    for (float component : vector) {
+      squares += (double) component * component;
+    }
+    double scale = squares == 0 ? 1 : 1 / Math.sqrt(squares);
+    for (int i = 0; i < dimension; i++) {
+      vector[i] = (float) (vector[i] * scale);
+    }
+    components.put(0, vector);
+  }
+
+  /** Divides by the largest component first, because its square could overflow. */
+  private void normalize(DoubleBuffer components) {
+    double largest = 0;
+    for (int i = 0; i < dimension; i++) {
+      largest = Math.max(largest, Math.abs(components.get(i)));
+    }
+    double squares = 0;
+    for (int i = 0; largest > 0 && i < dimension; i++) {
+      double scaled = components.get(i) / largest;
+      squares += scaled * scaled;
+    }
+    for (int i = 0; largest > 0 && i < dimension; i++) {
+      components.put(i, components.get(i) / largest / Math.sqrt(squares));
+    }
   }
 
   void addZero() {
@@ -134,7 +164,7 @@ final class Vectors {
 
   /** A cautious estimate that is the same on every machine. */
   int nanosPerDistance() {
-    return 100 + componentBytes / 3;
+    return 100 + (encoding.keepsNorm() ? dimension * Float.BYTES : componentBytes) / 3;
   }
 
   /**
@@ -172,7 +202,7 @@ final class Vectors {
       }
     }
     for (; i < count; i++) {
-      into[i] = distance(probe, nodes[i]);
+      into[i] = (float) distance(probe, nodes[i]);
     }
   }
 
@@ -224,17 +254,16 @@ final class Vectors {
       }
     }
     for (int i = 0; i < count; i++) {
-      into[from + i] = finish(batch.sums[i], 0, nodes[from + i]);
+      into[from + i] = (float) finish(batch.sums[i], 0, nodes[from + i]);
     }
   }
 
-  float distance(Probe probe, int node) {
+  double distance(Probe probe, int node) {
     double sum = partial(probe.bytes(), 0, 0, node);
     for (int i = 1; i < segments.length; i++) {
       sum += partial(probe.bytes(), i * SEGMENT_BYTES, i, node);
     }
-    return finish(
-        sum, encoding == Encoding.Q8 ? (float) FLOAT.get(probe.bytes(), dimension) : 0, node);
+    return finish(sum, trailer(probe.bytes(), componentBytes), node);
   }
 
   float distance(int one, int other) {
@@ -243,7 +272,7 @@ final class Vectors {
       long address = segments[i].address(one);
       sum += partial(pages.array(address), Pages.index(address), i, other);
     }
-    return finish(sum, encoding == Encoding.Q8 ? range(one) : 0, other);
+    return (float) finish(sum, encoding == Encoding.FLOAT32 ? 0 : trailer(one), other);
   }
 
   private double partial(byte[] a, int aAt, int segment, int node) {
@@ -258,9 +287,12 @@ final class Vectors {
           ? kernels.squaredDistance(a, aAt, b, bAt, bytes)
           : kernels.dot(a, aAt, b, bAt, bytes);
     }
-    return encoding == Encoding.Q8
-        ? kernels.dotBytes(a, aAt, b, bAt, bytes)
-        : differingBits(a, aAt, b, bAt, bytes);
+    if (encoding == Encoding.Q8) {
+      return kernels.dotBytes(a, aAt, b, bAt, bytes);
+    }
+    return encoding == Encoding.BINARY
+        ? differingBits(a, aAt, b, bAt, bytes)
+        : FieldKernels.sum(encoding, metric == Metric.L2, a, aAt, b, bAt, bytes);
   }
 
   private static int differingBits(byte[] a, int aAt, byte[] b, int bAt, int bytes) {
@@ -271,17 +303,22 @@ final class Vectors {
     return count;
   }
 
-  private float finish(double sum, float otherRange, int node) {
+  /** Only FLOAT64 has more than a float's precision. */
+  private double finish(double sum, double otherTrailer, int node) {
     distances++;
-    float distance = (float) sum;
+    double distance;
     if (encoding == Encoding.Q8) {
-      return quantizedDistance(distance, otherRange, range(node));
+      return quantizedDistance((float) sum, (float) otherTrailer, (float) trailer(node));
     } else if (encoding == Encoding.BINARY) {
-      distance = distance * 2 / dimension;
-    } else if (metric != Metric.L2) {
-      distance = 1 - distance;
+      distance = (float) sum * 2 / dimension;
+    } else if (encoding == Encoding.FLOAT64) {
+      distance = metric == Metric.L2 ? sum : 1 - sum;
+    } else if (metric == Metric.COSINE && encoding.keepsNorm()) {
+      distance = sum == 0 ? 1 : (float) (1 - sum / Math.sqrt(otherTrailer * trailer(node)));
+    } else {
+      distance = metric == Metric.L2 ? (float) sum : 1 - (float) sum;
     }
-    return Float.isNaN(distance) ? Float.POSITIVE_INFINITY : distance;
+    return Double.isNaN(distance) ? Double.POSITIVE_INFINITY : distance;
   }
 
   private static float quantizedDistance(float dot, float range, float otherRange) {
@@ -292,8 +329,18 @@ final class Vectors {
     return cosine > 1 ? 0 : cosine < -1 ? 2 : 1 - cosine;
   }
 
-  private float range(int node) {
+  private double trailer(int node) {
     int last = segments.length - 1;
-    return Float.intBitsToFloat(segments[last].getInt(node, dimension - last * SEGMENT_BYTES));
+    long address = segments[last].address(node);
+    return trailer(
+        pages.array(address), Pages.index(address) + componentBytes - last * SEGMENT_BYTES);
+  }
+
+  /** The number that follows the components, or 0 if there is none. */
+  private double trailer(byte[] bytes, int at) {
+    if (encoding == Encoding.Q8) {
+      return (float) FLOAT.get(bytes, at);
+    }
+    return encoding.keepsNorm() ? Double.longBitsToDouble((long) LONG.get(bytes, at)) : 0;
   }
 }

@@ -29,7 +29,7 @@ class GraphTest {
   private final List<float[]> byLabel = new ArrayList<>();
 
   private Graph graph(int dimension, Metric metric, int m) {
-    return new Graph(allocator, Kernels.SCALAR, dimension, metric, m, 60);
+    return new Graph(allocator, Kernels.SCALAR, dimension, Encoding.FLOAT32, metric, m, 60);
   }
 
   private float[] random(int dimension) {
@@ -40,10 +40,16 @@ class GraphTest {
     return vector;
   }
 
+  private static byte[] blob(float[] vector) {
+    ByteBuffer bytes = ByteBuffer.allocate(4 * vector.length).order(ByteOrder.LITTLE_ENDIAN);
+    bytes.asFloatBuffer().put(vector);
+    return bytes.array();
+  }
+
   private void add(float[] vector, Graph... graphs) {
     long hash = rng.nextLong();
     for (Graph graph : graphs) {
-      graph.add(byLabel.size(), hash, vector);
+      graph.add(byLabel.size(), hash, blob(vector));
     }
     byLabel.add(vector);
   }
@@ -89,7 +95,7 @@ class GraphTest {
   private double recall(Graph graph) {
     int hits = 0;
     for (int query = 0; query < 100; query++) {
-      Probe probe = graph.probe(random(8));
+      Probe probe = graph.probe(blob(random(8)));
       double tenth =
           IntStream.range(0, graph.count())
               .mapToDouble(node -> graph.distance(probe, node))
@@ -127,7 +133,7 @@ class GraphTest {
     Graph.View view = graph.freeze();
     for (int node = 0; node < view.count(); node++) {
       assertThat(loaded.addSaved(view.label(node), view.links(node))).isEqualTo(node);
-      loaded.setVector(node, byLabel.get(view.label(node)));
+      loaded.setVector(node, blob(byLabel.get(view.label(node))));
     }
     assertThat(loaded.finishSaved(view.entry())).isTrue();
     List<String> frozen = shape(view);
@@ -160,7 +166,8 @@ class GraphTest {
     }
     assertThat(reachable(graph)).isEqualTo(graph.count());
     assertThat(recall(graph)).isGreaterThan(0.95);
-    assertThat(graph.search(graph.probe(new float[8]), 500, null, 2000).distance(499)).isZero();
+    assertThat(graph.search(graph.probe(blob(new float[8])), 500, null, 2000).distance(499))
+        .isZero();
   }
 
   @ParameterizedTest
@@ -170,7 +177,7 @@ class GraphTest {
     for (int i = 0; i < 500; i++) {
       add(random(8), graph);
     }
-    Probe probe = graph.probe(random(8));
+    Probe probe = graph.probe(blob(random(8)));
     assertThat(graph.search(probe, 10, label -> label % 100 == 0, 1000).size()).isEqualTo(5);
     long before = graph.distances();
     assertThat(graph.search(probe, 10, label -> label % 100 == 0, 200)).isNull();
@@ -193,7 +200,7 @@ class GraphTest {
       }
       churn(40, loaded);
       loaded.verify();
-      assertThat(loaded.search(loaded.probe(random(8)), 1000, null, 1000).size())
+      assertThat(loaded.search(loaded.probe(blob(random(8))), 1000, null, 1000).size())
           .isEqualTo(loaded.count());
     }
   }
@@ -206,16 +213,16 @@ class GraphTest {
     float[] b = random(dimension);
     add(a, graph);
     double exact = IntStream.range(0, dimension).mapToDouble(i -> Math.pow(a[i] - b[i], 2)).sum();
-    assertThat(graph.distance(graph.probe(b), 0) / exact).isCloseTo(1, within(1e-5));
-    assertThat(graph.holds(0, a)).isTrue();
+    assertThat(graph.distance(graph.probe(blob(b)), 0) / exact).isCloseTo(1, within(1e-5));
+    assertThat(graph.holds(0, blob(a))).isTrue();
     a[dimension - 1]++;
-    assertThat(graph.holds(0, a)).isFalse();
+    assertThat(graph.holds(0, blob(a))).isFalse();
     for (int i = 0; i < 20; i++) {
       add(random(dimension), graph);
     }
-    Neighbors found = graph.search(graph.probe(b), 20, null, 1000);
+    Neighbors found = graph.search(graph.probe(blob(b)), 20, null, 1000);
     for (int i = 0; i < 20; i++) {
-      assertThat(found.distance(i)).isEqualTo(graph.distance(graph.probe(b), found.node(i)));
+      assertThat(found.distance(i)).isEqualTo(graph.distance(graph.probe(blob(b)), found.node(i)));
     }
   }
 
@@ -224,14 +231,16 @@ class GraphTest {
   void extremeComponentsGiveNoNaN(Metric metric, float component, float expected) {
     Graph graph = graph(2, metric, 4);
     add(new float[] {component, component}, graph);
-    assertThat(graph.distance(graph.probe(new float[] {3e38f, -3e38f}), 0)).isEqualTo(expected);
+    assertThat(graph.distance(graph.probe(blob(new float[] {3e38f, -3e38f})), 0))
+        .isEqualTo(expected);
   }
 
   @Test
   void theWorkOfAChangeIsBounded() {
-    Graph graph = new Graph(allocator, Kernels.SCALAR, 32768, Metric.L2, 512, 1 << 30);
+    Graph graph =
+        new Graph(allocator, Kernels.SCALAR, 32768, Encoding.FLOAT32, Metric.L2, 512, 1 << 30);
     for (int node = 0; node < 800; node++) {
-      graph.addUnlinked(node, 0, graph.probe(random(32768)));
+      graph.addUnlinked(node, 0, graph.probe(blob(random(32768))));
       for (int back = 1; back < 100; back++) {
         graph.linkSaved(node - back, 0);
       }

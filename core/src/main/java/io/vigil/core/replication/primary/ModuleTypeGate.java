@@ -62,6 +62,7 @@ final class ModuleTypeGate {
       uses.add(new Use(type.valueType().redisName(), type.valueType().code()));
     }
     uses.add(new Use(KeyIndexes.TYPE_NAME, KeyIndexes.TYPE_CODE));
+    uses.add(new Use(KeyIndexes.EXTENDED_NAME, KeyIndexes.EXTENDED_CODE));
     for (Use use : uses) {
       unused |= 1 << use.code;
     }
@@ -138,7 +139,7 @@ final class ModuleTypeGate {
 
   private static String explanation(Replica replica, Use use) {
     return "the dataset has "
-        + (use.code == KeyIndexes.TYPE_CODE ? "search indexes" : "keys of type " + use.name)
+        + (use.code >= KeyIndexes.TYPE_CODE ? "search indexes" : "keys of type " + use.name)
         + (replica.formats.isVigil()
             ? ", which the replica's release of Vigil cannot hold. Upgrade the replica"
             : ", which the replica can hold only with a module. If it has the module, set"

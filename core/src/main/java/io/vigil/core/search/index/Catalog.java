@@ -134,6 +134,11 @@ public final class Catalog implements KeyIndexes {
   }
 
   @Override
+  public boolean hasExtended() {
+    return indexes.values().stream().anyMatch(SearchIndex::isExtended);
+  }
+
+  @Override
   public void changed(byte[] key, int offset, int length) {
     for (int n = prefixLengths.previousSetBit(length);
         n >= 0;

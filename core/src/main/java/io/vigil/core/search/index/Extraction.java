@@ -40,7 +40,7 @@ final class Extraction implements DocumentType.Sink {
   private static final int TERM_BYTES = 256;
 
   /** By field; null where there is none. They are read even if another field is invalid. */
-  final float[][] vectors;
+  final byte[][] vectors;
 
   /** Why the key stays out of the index, or null. */
   String failure;
@@ -82,7 +82,7 @@ final class Extraction implements DocumentType.Sink {
       IntPredicate skipsField) {
     this.schema = schema;
     keyspace = database.keyspace();
-    vectors = new float[paths.size()][];
+    vectors = new byte[paths.size()][];
     for (; fieldIndex < paths.size() && !lacksRoom; fieldIndex++) {
       if (skipsField.test(fieldIndex)) {
         continue;
@@ -114,9 +114,8 @@ final class Extraction implements DocumentType.Sink {
       numbers.add(textFields++, new FieldNumber(fieldIndex, position));
     } else if (field.type() == Field.Type.VECTOR) {
       require(valueCount == field.vector().dimension(), "Invalid vector length");
-      for (float component : vectors[fieldIndex]) {
-        require(Float.isFinite(component), "A vector component is not finite");
-      }
+      require(
+          field.vector().type().isFinite(vectors[fieldIndex]), "A vector component is not finite");
     }
   }
 
@@ -156,13 +155,8 @@ final class Extraction implements DocumentType.Sink {
       case VECTOR -> {
         valueCount = field.vector().dimension();
         require(
-            !schema.isJson() && value.length == valueCount * Float.BYTES,
-            "Invalid vector blob size");
-        vectors[fieldIndex] = new float[valueCount];
-        ByteBuffer.wrap(value)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .asFloatBuffer()
-            .get(vectors[fieldIndex]);
+            !schema.isJson() && value.length == field.vector().bytes(), "Invalid vector blob size");
+        vectors[fieldIndex] = value;
       }
     }
   }
@@ -172,10 +166,12 @@ final class Extraction implements DocumentType.Sink {
     if (field.type() == Field.Type.VECTOR) {
       require(valueCount < field.vector().dimension(), "Invalid vector length");
       if (valueCount == 0) {
-        reserve((long) field.vector().dimension() * Float.BYTES);
-        vectors[fieldIndex] = new float[field.vector().dimension()];
+        reserve(field.vector().bytes());
+        vectors[fieldIndex] = new byte[field.vector().bytes()];
       }
-      vectors[fieldIndex][valueCount++] = (float) value;
+      require(
+          field.vector().type().put(vectors[fieldIndex], valueCount++, value),
+          "Invalid vector element");
     } else {
       require(field.type() == Field.Type.NUMERIC, "Invalid JSON type: a number");
       require(!Double.isNaN(value), "Invalid numeric value");

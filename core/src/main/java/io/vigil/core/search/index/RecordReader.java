@@ -99,7 +99,7 @@ public final class RecordReader {
     if (!index
         .database()
         .keyspace()
-        .canLoad(pairs.size() / 2 * (4L * options.dimension() + 8L * options.m() + 100))) {
+        .canLoad(pairs.size() / 2 * (options.bytes() + 8L * options.m() + 100))) {
       throw new CommandError(
           "OOM no memory for the vectors of the index "
               + SearchErrors.brief(index.schema().name()));

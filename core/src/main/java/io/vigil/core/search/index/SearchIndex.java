@@ -9,6 +9,7 @@ import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ItemStream;
+import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.search.schema.Field;
 import io.vigil.core.search.schema.Schema;
@@ -17,6 +18,7 @@ import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.structure.SortedPairs;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DocumentType;
+import io.vigil.core.vector.Encoding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +49,7 @@ public final class SearchIndex extends Structure {
 
   private List<DocumentType.Path> paths = List.of();
   private Schema schema;
+  private boolean isExtended;
   private boolean isDropped;
   private long workUnits;
   private long heapBytes;
@@ -76,6 +79,8 @@ public final class SearchIndex extends Structure {
     int known = paths.size();
     paths = wider.fields().stream().map(this::parsePath).toList();
     schema = wider;
+    isExtended = wider.isExtended();
+    contents.keyspace.storedTypes |= isExtended ? 1 << KeyIndexes.EXTENDED_CODE : 0;
     for (int i = known; i < paths.size(); i++) {
       Field field = wider.fields().get(i);
       ranges.add(
@@ -110,6 +115,10 @@ public final class SearchIndex extends Structure {
 
   public Schema schema() {
     return schema;
+  }
+
+  boolean isExtended() {
+    return isExtended;
   }
 
   public DocumentType documentType() {
@@ -162,7 +171,8 @@ public final class SearchIndex extends Structure {
 
   /** The work of one distance, in units of about 50 ns. */
   public int distanceUnits(int field) {
-    return 1 + schema.fields().get(field).vector().dimension() / 128;
+    Field.Vector vector = schema.fields().get(field).vector();
+    return 1 + vector.dimension() / (vector.type() == Encoding.FLOAT32 ? 128 : 48);
   }
 
   /** The work of all updates so far, in the same units. */
@@ -223,7 +233,7 @@ public final class SearchIndex extends Structure {
 
     setEntry(document, isValid ? found.encode(terms::intern) : new byte[Entry.HEADER_BYTES]);
     for (VectorField each : vectors) {
-      float[] vector = found == null ? null : found.vectors[each.field];
+      byte[] vector = found == null ? null : found.vectors[each.field];
       if (each.isHnsw && build.isRestoring()) {
         int node = each.nodeOf(document);
         if (node >= 0 && vector != null) {

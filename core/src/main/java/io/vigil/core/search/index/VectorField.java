@@ -27,6 +27,7 @@ public final class VectorField {
             allocator,
             kernels,
             options.dimension(),
+            options.type(),
             options.metric(),
             isHnsw ? options.m() : 0,
             options.efConstruction());
@@ -48,12 +49,12 @@ public final class VectorField {
   }
 
   /** Null stands for no vector, here and below. */
-  boolean holds(int document, float[] vector) {
+  boolean holds(int document, byte[] vector) {
     int node = nodeOf(document);
     return node < 0 ? vector == null : vector != null && graph.holds(node, vector);
   }
 
-  void update(int document, byte[] key, float[] vector) {
+  void update(int document, byte[] key, byte[] vector) {
     if (holds(document, vector)) {
       return;
     }

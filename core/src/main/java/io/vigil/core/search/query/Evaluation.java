@@ -166,7 +166,7 @@ final class Evaluation {
       case Query.Circle circle -> circle(circle);
       case Query.VectorRange range -> {
         VectorSearch search = vectorSearch(range.field(), range.vector(), range.distanceName());
-        float radius = (float) range.radius();
+        double radius = search.rounded(range.radius());
         yield new Composed(
             search.rangeEstimate(),
             () -> search.within(radius),
@@ -180,9 +180,9 @@ final class Evaluation {
     return parts.stream().map(this::compile).toList();
   }
 
-  VectorSearch vectorSearch(int field, Query.Floats vector, String distanceName) {
-    slice.hold(2L * vector.values.length * Float.BYTES);
-    VectorSearch search = new VectorSearch(this, field, vector.values);
+  VectorSearch vectorSearch(int field, Query.Vector vector, String distanceName) {
+    slice.hold(2L * vector.components.length);
+    VectorSearch search = new VectorSearch(this, field, vector.components);
     if (distanceName != null) {
       distances.put(distanceName, search);
     }

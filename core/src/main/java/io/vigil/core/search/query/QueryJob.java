@@ -97,8 +97,8 @@ abstract class QueryJob implements SlicedReads.Job {
     VectorSearch vectors = selection.evaluation.distances.get(name);
     if (vectors != null) {
       return (document, record) -> {
-        float distance = vectors.distance(document);
-        return Float.isNaN(distance) ? null : (Object) (double) distance;
+        double distance = vectors.distance(document);
+        return Double.isNaN(distance) ? null : (Object) distance;
       };
     }
     if (name.equals(Input.KEY)) {

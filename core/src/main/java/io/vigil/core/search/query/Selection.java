@@ -193,8 +193,8 @@ final class Selection implements Documents.Watcher {
   private boolean offer(int document) {
     slice.spend(1);
     double score = document >= 0 && tested.add(document) ? score(document) : Clause.NO_MATCH;
-    float distance = score < 0 ? Float.NaN : vectors == null ? 0 : vectors.distance(document);
-    if (!Float.isNaN(distance)) {
+    double distance = score < 0 ? Double.NaN : vectors == null ? 0 : vectors.distance(document);
+    if (!Double.isNaN(distance)) {
       matches.add(document);
       if (vectors != null) {
         ranking.add(new Hit(SortedPairs.keyOf(distance), null, document, version(document)));

@@ -3,6 +3,7 @@ package io.vigil.core.search.query;
 import io.vigil.core.search.index.VectorField;
 import io.vigil.core.search.query.Clause.Source;
 import io.vigil.core.search.schema.Field;
+import io.vigil.core.vector.Encoding;
 import io.vigil.core.vector.Graph;
 import io.vigil.core.vector.Neighbors;
 import io.vigil.core.vector.Probe;
@@ -28,7 +29,7 @@ final class VectorSearch {
   private final Probe probe;
   private final int distanceUnits;
 
-  VectorSearch(Evaluation evaluation, int field, float[] vector) {
+  VectorSearch(Evaluation evaluation, int field, byte[] vector) {
     this.evaluation = evaluation;
     this.field = evaluation.index.vectorField(field);
     options = evaluation.index.schema().fields().get(field).vector();
@@ -37,12 +38,12 @@ final class VectorSearch {
   }
 
   /** NaN if the document has no vector. */
-  float distance(int document) {
+  double distance(int document) {
     int node = field.nodeOf(document);
     evaluation.spend(distanceUnits);
     return node < 0 || evaluation.isExpired(document, field.field)
-        ? Float.NaN
-        : field.graph.distance(probe, node);
+        ? Double.NaN
+        : field.graph.exactDistance(probe, node);
   }
 
   /**
@@ -63,6 +64,11 @@ final class VectorSearch {
     return documents(found, count);
   }
 
+  /** A radius in the precision of the distances. */
+  double rounded(double radius) {
+    return options.type() == Encoding.FLOAT64 ? radius : (float) radius;
+  }
+
   long rangeEstimate() {
     return Math.min(
         evaluation.documentCount,
@@ -70,7 +76,7 @@ final class VectorSearch {
   }
 
   /** Widens the walk until half of what it finds lies outside the radius. */
-  Source within(float radius) {
+  Source within(double radius) {
     long endUnits = evaluation.units() + MAX_WALK_UNITS;
     for (int ef = Math.max(FIRST_RANGE_EF, options.efRuntime()); ; ef *= 4) {
       Neighbors found = walk(ef, evaluation.documentCount, null, endUnits);
@@ -98,7 +104,14 @@ final class VectorSearch {
         graph.search(probe, ef, accepts, (endUnits - evaluation.units()) / distanceUnits);
     boolean isWhole = evaluation.units() <= endUnits;
     evaluation.spend((graph.distances() - before) * distanceUnits);
-    return isWhole ? found : null;
+    return isWhole && found != null && !exceedsFloats(found) ? found : null;
+  }
+
+  /** A walk compares floats, so it is blind where all distances overflow or vanish in them. */
+  private boolean exceedsFloats(Neighbors found) {
+    float farthest = found.size() == 0 ? 0 : Math.abs(found.distance(found.size() - 1));
+    return options.type() == Encoding.FLOAT64
+        && (farthest < Float.MIN_NORMAL || Float.isInfinite(farthest));
   }
 
   private Source documents(Neighbors found, int count) {

@@ -1,6 +1,7 @@
 package io.vigil.core.search.schema;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.vector.Encoding;
 import io.vigil.core.vector.Metric;
 import java.util.List;
 
@@ -42,12 +43,18 @@ public record Field(
 
   public record Vector(
       boolean isHnsw,
+      Encoding type,
       int dimension,
       Metric metric,
       int m,
       int efConstruction,
       int efRuntime,
-      double epsilon) {}
+      double epsilon) {
+    /** The size of a vector in a hash or a query. */
+    public int bytes() {
+      return type.componentBytes(dimension);
+    }
+  }
 
   public boolean has(Option option) {
     return (options & 1 << option.ordinal()) != 0;
@@ -61,7 +68,7 @@ public record Field(
       out.addAll(List.of("SEPARATOR", String.valueOf(separator)));
     } else if (type == Type.VECTOR) {
       out.addAll(vector.isHnsw ? List.of("HNSW", "14") : List.of("FLAT", "6"));
-      out.addAll(List.of("TYPE", "FLOAT32", "DIM", Integer.toString(vector.dimension)));
+      out.addAll(List.of("TYPE", vector.type.name(), "DIM", Integer.toString(vector.dimension)));
       out.addAll(List.of("DISTANCE_METRIC", vector.metric.name()));
       if (vector.isHnsw) {
         out.addAll(List.of("M", Integer.toString(vector.m)));

@@ -13,6 +13,7 @@ import io.vigil.core.rdb.RdbInput;
 import io.vigil.core.search.schema.Field.Option;
 import io.vigil.core.search.schema.Field.Type;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.vector.Encoding;
 import io.vigil.core.vector.Metric;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +47,6 @@ public final class RedisDefinitions {
 
   /** The bit that Redis has for each {@link Option}. Case sensitivity is saved apart. */
   private static final int[] OPTION_BITS = {0, 0x1, 0x20, 0x2, 0x4, 0x40, 0x100, 0x200};
-
-  private static final List<String> VECTOR_TYPES =
-      List.of("FLOAT32", "FLOAT64", "BFLOAT16", "FLOAT16", "INT8", "UINT8");
 
   private final RdbInput input;
   private int version;
@@ -178,8 +176,7 @@ public final class RedisDefinitions {
       integer(); // When Redis removes deleted nodes.
     }
     int type = count();
-    require(type < VECTOR_TYPES.size());
-    refuseIf(type != 0, "vector TYPE " + VECTOR_TYPES.get(type));
+    require(type < Encoding.FIELD_TYPES.size());
     int dimension = count();
     int metric = count();
     require(metric < Metric.values().length);
@@ -192,6 +189,7 @@ public final class RedisDefinitions {
     }
     return new Field.Vector(
         isHnsw,
+        Encoding.FIELD_TYPES.get(type),
         dimension,
         Metric.values()[metric],
         isHnsw ? count() : VECTOR_DEFAULTS.m(),

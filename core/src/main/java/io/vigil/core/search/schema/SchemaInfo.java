@@ -76,7 +76,7 @@ public final class SchemaInfo {
 
   private static void vector(ReplyWriter out, Field.Vector vector) {
     pair(out, "algorithm", vector.isHnsw() ? "HNSW" : "FLAT");
-    pair(out, "data_type", "FLOAT32");
+    pair(out, "data_type", vector.type().name());
     pair(out, "dim", vector.dimension());
     pair(out, "distance_metric", vector.metric().name());
     if (vector.isHnsw()) {

@@ -11,6 +11,7 @@ import io.vigil.core.search.schema.Field.Option;
 import io.vigil.core.search.schema.Field.Type;
 import io.vigil.core.search.text.Tokenizer;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.vector.Encoding;
 import io.vigil.core.vector.Metric;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +33,8 @@ public final class SchemaParser {
   public static final int MAX_EF_CONSTRUCTION = 4096;
   public static final int MAX_EF_RUNTIME = 1_000_000;
 
-  static final Field.Vector VECTOR_DEFAULTS = new Field.Vector(false, 0, null, 16, 200, 10, 0.01);
+  static final Field.Vector VECTOR_DEFAULTS =
+      new Field.Vector(false, null, 0, null, 16, 200, 10, 0.01);
 
   private final Arguments args;
   private int at = 2;
@@ -236,7 +238,7 @@ public final class SchemaParser {
     if (count % 2 != 0) {
       throw bad("vector similarity number of parameters", "expected an even number");
     }
-    boolean hasType = false;
+    Encoding type = null;
     int dimension = 0;
     Metric metric = null;
     int m = VECTOR_DEFAULTS.m();
@@ -249,10 +251,7 @@ public final class SchemaParser {
         throw bad("algorithm FLAT", option);
       }
       switch (option) {
-        case "TYPE" -> {
-          requireValue("vector TYPE", "FLOAT32");
-          hasType = true;
-        }
+        case "TYPE" -> type = vectorType();
         case "DIM" -> dimension = integer(option, 1, MAX_DIMENSION);
         case "DISTANCE_METRIC" -> metric = metric();
         case "M" -> m = integer(option, 2, MAX_M);
@@ -263,8 +262,8 @@ public final class SchemaParser {
         default -> throw bad("algorithm " + algorithm, previous());
       }
     }
-    if (!hasType || dimension == 0 || metric == null) {
-      String missing = !hasType ? "TYPE" : dimension == 0 ? "DIM" : "DISTANCE_METRIC";
+    if (type == null || dimension == 0 || metric == null) {
+      String missing = type == null ? "TYPE" : dimension == 0 ? "DIM" : "DISTANCE_METRIC";
       throw arguments(
           "Missing mandatory parameter: cannot create "
               + algorithm
@@ -272,7 +271,15 @@ public final class SchemaParser {
               + missing
               + " argument");
     }
-    return new Field.Vector(isHnsw, dimension, metric, m, efConstruction, efRuntime, epsilon);
+    return new Field.Vector(isHnsw, type, dimension, metric, m, efConstruction, efRuntime, epsilon);
+  }
+
+  private Encoding vectorType() {
+    Encoding type = constantAt(next("vector TYPE"), Encoding.FIELD_TYPES.toArray(Encoding[]::new));
+    if (type == null) {
+      throw bad("vector TYPE", "expected one of " + Encoding.FIELD_TYPES);
+    }
+    return type;
   }
 
   private Metric metric() {

@@ -49,19 +49,19 @@ public sealed interface Query {
   record Missing(int field) implements Query {}
 
   /** {@code distanceName} is null if the distance is not returned. */
-  record VectorRange(int field, Floats vector, double radius, String distanceName)
+  record VectorRange(int field, Vector vector, double radius, String distanceName)
       implements Query {}
 
   /** Only at the root. {@code ef} is 0 for the field's default. */
-  record Nearest(Query filter, int field, Floats vector, int k, int ef, String distanceName)
+  record Nearest(Query filter, int field, Vector vector, int k, int ef, String distanceName)
       implements Query {}
 
-  /** A vector of the field's dimension, with finite components. */
-  final class Floats {
-    public final float[] values;
+  /** A vector of the field's type and dimension, with finite components. */
+  final class Vector {
+    public final byte[] components;
 
-    public Floats(float[] values) {
-      this.values = values;
+    public Vector(byte[] components) {
+      this.components = components;
     }
   }
 }

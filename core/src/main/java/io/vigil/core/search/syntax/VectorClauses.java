@@ -11,8 +11,6 @@ import io.vigil.core.search.schema.Schema;
 import io.vigil.core.search.schema.SchemaParser;
 import io.vigil.core.search.syntax.Lexer.Kind;
 import io.vigil.core.search.syntax.Lexer.Token;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
@@ -46,7 +44,7 @@ final class VectorClauses {
     if (field < 0 || schema.fields().get(field).type() != Field.Type.VECTOR) {
       throw Lexer.error(field < 0 ? "Unknown field" : "Expected a VECTOR field", name);
     }
-    Query.Floats vector = vector(field);
+    Query.Vector vector = vector(field);
     Map<String, String> attributes = new TreeMap<>();
     while (!lexer.accept("]")) {
       String option = lexer.expect(Kind.WORD).text().toUpperCase(Locale.ROOT);
@@ -111,24 +109,21 @@ final class VectorClauses {
     return name;
   }
 
-  private Query.Floats vector(int field) {
+  private Query.Vector vector(int field) {
     String blob = lexer.raw(lexer.expect(Kind.PARAMETER));
-    float[] values = new float[schema.fields().get(field).vector().dimension()];
-    if (blob.length() != values.length * Float.BYTES) {
+    Field.Vector options = schema.fields().get(field).vector();
+    if (blob.length() != options.bytes()) {
       throw arguments(
           "Error parsing vector similarity query: query vector blob size ("
               + blob.length()
               + ") does not match index's expected size ("
-              + values.length * Float.BYTES
+              + options.bytes()
               + ").");
     }
-    ByteBuffer bytes = ByteBuffer.wrap(blob.getBytes(ISO_8859_1)).order(ByteOrder.LITTLE_ENDIAN);
-    bytes.asFloatBuffer().get(values);
-    for (float value : values) {
-      if (!Float.isFinite(value)) {
-        throw arguments("Error parsing vector similarity query: a component is not finite");
-      }
+    byte[] components = blob.getBytes(ISO_8859_1);
+    if (!options.type().isFinite(components)) {
+      throw arguments("Error parsing vector similarity query: a component is not finite");
     }
-    return new Query.Floats(values);
+    return new Query.Vector(components);
   }
 }

@@ -87,6 +87,15 @@ public class RedisDefinitionsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"1, FLOAT64", "2, BFLOAT16", "3, FLOAT16", "4, INT8", "5, UINT8"})
+  void readsEachVectorType(int number, String name) {
+    String values =
+        "1 idx! 83 1 v! 0 16 0 -1 8 0 " + number + " 4 0 0 HASH! 1 ! 0 0 0 0 1.0 0 0 0 0";
+    assertThat(RedisDefinitions.parse(record(26, values)).getFirst().schema().toArguments())
+        .containsSequence("TYPE", name, "DIM", "4");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "22, 83, encoding version 22",
     "28, 83, encoding version 28",
@@ -94,7 +103,6 @@ public class RedisDefinitionsTest {
     "26, 83 1 s! 0 32, GEOSHAPE",
     "26, 83 1 t! 0 1 8, PHONETIC",
     "26, 83 1 v! 0 16 0 -1 8 2 3, SVS-VAMANA",
-    "26, 83 1 v! 0 16 0 -1 8 0 1, FLOAT64",
     "26, 83 0 HASH! 0 1, FILTER"
   })
   void namesWhatItCannotLoad(int version, String values, String feature) {

@@ -67,7 +67,7 @@ class SchemaParserTest {
           SCHEMA v VECTOR FLAT 4 TYPE FLOAT32 DIM 3, without specifying DISTANCE_METRIC
           SCHEMA v VECTOR FLAT 2 DIM 32769, from 1 to 32768
           SCHEMA v VECTOR FLAT 2 M 4, algorithm FLAT: M
-          SCHEMA v VECTOR FLAT 2 TYPE FLOAT16, TYPE FLOAT16 is not supported
+          SCHEMA v VECTOR FLAT 2 TYPE Q8, Bad arguments for vector TYPE
           SCHEMA v VECTOR SVS-VAMANA 0, SVS-VAMANA is not supported
           SCHEMA s GEOSHAPE, GEOSHAPE is not supported
           SCHEMA t TEXT PHONETIC dm:en, PHONETIC is not supported
