@@ -88,6 +88,7 @@ record Embedding(Shape shape, Probe probe, float norm) {
             case FLOAT32 -> in.getFloat() * length;
             case Q8 -> in.get() * range / Q8_STEPS * length;
             case BINARY -> (in.get(i / 8) >> i % 8 & 1) * 2 - 1;
+            default -> throw new IllegalStateException("no vector set is " + shape.encoding());
           };
     }
     return vector;
