@@ -30,6 +30,7 @@ record Shape(int dimension, int inputDimension, Encoding encoding, int m) {
       case FLOAT32 -> "f32";
       case Q8 -> "int8";
       case BINARY -> "bin";
+      default -> throw new IllegalStateException("no vector set is " + encoding);
     };
   }
 }
