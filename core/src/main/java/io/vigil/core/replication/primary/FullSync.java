@@ -50,6 +50,9 @@ final class FullSync {
   /** The running stream; null when none runs. */
   private StreamTarget streaming;
 
+  /** When an observer last got a snapshot. */
+  long observerSnapshotMs = Long.MAX_VALUE;
+
   FullSync(Env env, PrimarySide primary, Settings settings, Persistence persistence) {
     this.env = env;
     this.primary = primary;
@@ -77,11 +80,16 @@ final class FullSync {
     } else if (prefersDiskless()
         && replica.takesEndMark
         && settings.replDisklessSyncDelaySeconds.get() > 0
-        && replica.voter == null) {
+        && !isUrgent(replica)) {
       env.log().notice("Delay next BGSAVE for diskless SYNC");
     } else {
       start();
     }
+  }
+
+  /** A majority may depend on a voter, and a backup has a gap until its snapshot begins. */
+  private static boolean isUrgent(Replica replica) {
+    return replica.voter != null || replica.isObserver();
   }
 
   /** A node that keeps no data files may have no room for one. */
@@ -112,12 +120,12 @@ final class FullSync {
     }
     int waiting = 0;
     long longestWaitMs = 0;
-    boolean voterWaits = false; // A majority may depend on it.
+    boolean urgent = false;
 
     for (Replica replica : primary.links()) {
       if (replica.state == Replica.State.WAITING_FOR_SNAPSHOT) {
         waiting++;
-        voterWaits |= replica.voter != null;
+        urgent |= isUrgent(replica);
         longestWaitMs = Math.max(longestWaitMs, primary.nowMs() - replica.askedMs);
       }
     }
@@ -126,7 +134,7 @@ final class FullSync {
             && waiting >= settings.replDisklessSyncMaxReplicas.get();
     if (waiting > 0
         && (!prefersDiskless()
-            || voterWaits
+            || urgent
             || enough
             || longestWaitMs >= settings.replDisklessSyncDelaySeconds.get() * 1000L)) {
       start();
@@ -197,6 +205,9 @@ final class FullSync {
     replica.state = Replica.State.SNAPSHOT_RUNS;
     replica.cursor = place;
     replica.catchesUp = true;
+    if (replica.isObserver() && replica.onlyDataFile) {
+      observerSnapshotMs = primary.nowMs();
+    }
     primary.cursorsChanged();
     // Whoever reads the stream from here on knows no selected database.
     if (!primary.isSealed()) {

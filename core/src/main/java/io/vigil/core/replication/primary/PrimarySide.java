@@ -178,6 +178,15 @@ public final class PrimarySide {
     return all;
   }
 
+  public boolean hasObserver() {
+    return links().stream().anyMatch(Replica::isObserver);
+  }
+
+  /** Since when an observer has a snapshot to go with its stream; the largest number if never. */
+  public long observedSinceMs() {
+    return hasObserver() ? fullSync.observerSnapshotMs : Long.MAX_VALUE;
+  }
+
   /** Those that asked for data, in the order in which they did. */
   public List<Replica> links() {
     List<Replica> all = new ArrayList<>();
