@@ -1,6 +1,7 @@
 package io.vigil.core.eviction;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Log;
@@ -16,6 +17,7 @@ import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.role.Replication;
+import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandClock;
 
@@ -67,6 +69,12 @@ public final class Eviction {
   /** Those of the group's smallest nodes. Exceeding them evicts keys, but refuses no command. */
   private MemoryLimits peers = MemoryLimits.NONE;
 
+  /** That of the running import into a shard, or null. */
+  private Reservation reservation;
+
+  /** The excess that an import has left. It goes with that import's keys, so it evicts no other. */
+  private long toleratedBytes;
+
   private Timers.Timer timer;
   private final SpanTime exceeded;
 
@@ -108,10 +116,11 @@ public final class Eviction {
    * @return true when it is short all the same, and no key may go
    */
   public boolean lacksMemory() {
-    if (settings.maxMemoryBytes.get() == 0 && softExcessBytes() <= 0) {
-      return false;
-    }
-    return mayEvict() && run() == State.FAILED;
+    boolean fits =
+        reservation == null
+            ? settings.maxMemoryBytes.get() == 0 && softExcessBytes() <= 0
+            : reservation.coversCommand();
+    return !fits && mayEvict() && run() == State.FAILED;
   }
 
   /**
@@ -166,15 +175,93 @@ public final class Eviction {
   }
 
   private State run() {
-    long limit = settings.maxMemoryBytes.get();
-    long excess = limit == 0 ? 0 : memory.countedBytes() - messageBytes() - limit;
+    long excess = excessBytes();
     long most = Math.max(excess, softExcessBytes());
-    State state = most <= 0 ? State.KEPT : free(most);
+    toleratedBytes = Math.clamp(most, 0, toleratedBytes);
+    State state = most <= toleratedBytes ? State.KEPT : free(most - toleratedBytes);
     // Without evictable keys the data may still fill their pages.
-    state = excess <= 0 ? State.KEPT : state;
+    state = excess <= toleratedBytes ? State.KEPT : state;
     exceeded.now(state != State.KEPT);
     return state;
   }
+
+  /** The excess that refuses writes if no key may go. */
+  private long excessBytes() {
+    long reserved = reservedBytes();
+    if (reserved > 0) {
+      return reserved - roomBytes();
+    }
+    long limit = settings.maxMemoryBytes.get();
+    return limit == 0 ? 0 : countedBytes() - limit;
+  }
+
+  /** Without the buffer of an import's link, which holds each value only until it is stored. */
+  private long countedBytes() {
+    long linkBytes = reservation == null ? 0 : sessions.memory().bytes(reservation.link);
+    return memory.countedBytes() - messageBytes() - linkBytes;
+  }
+
+  // ---- imports into a shard
+
+  public ImportRoom roomFor(Session link, long bytes, boolean drains) {
+    return new Reservation(this, memory, link, bytes, drains);
+  }
+
+  void reserve(Reservation room) {
+    reservation = room;
+  }
+
+  void release(Reservation room) {
+    if (reservation == room) {
+      reservation = null;
+      toleratedBytes = room.mayEvict() ? 0 : Math.max(0, -roomBytes());
+    }
+  }
+
+  private long reservedBytes() {
+    return reservation == null ? 0 : reservation.unusedBytes();
+  }
+
+  /** True if a client's write of this size would take room that an import has reserved. */
+  boolean isReserved(long bytes) {
+    long reserved = reservedBytes();
+    return reserved > 0 && bytes > roomBytes() - reserved;
+  }
+
+  /** False while an import that must not evict may be what fills the buffers. */
+  boolean evictsForBuffers() {
+    return reservation == null || reservation.mayEvict();
+  }
+
+  boolean evictsAnyKey() {
+    return hasPolicy() && !keyspace.settings().evictionPolicy.onlyWithDeadline();
+  }
+
+  /** The lowest {@code maxmemory} that applies here. */
+  private long maxMemoryBytes() {
+    long own = settings.maxMemoryBytes.get();
+    long lowest = hasPolicy() ? peers.maxMemoryBytes() : MemoryLimits.UNLIMITED;
+    return own == 0 ? lowest : Math.min(own, lowest);
+  }
+
+  long importLimitBytes() {
+    return Math.min(maxMemoryBytes(), heapLimitBytes());
+  }
+
+  /** What can be added before any key is evicted or any write refused, reserved or not. */
+  long roomBytes() {
+    return Math.min(
+        maxMemoryBytes() - countedBytes(), heapLimitBytes() - memory.countedDataBytes());
+  }
+
+  /** By how much the backlog can still grow, if it counts against a limit. */
+  long backlogRoomBytes() {
+    return maxMemoryBytes() == MemoryLimits.UNLIMITED
+        ? 0
+        : Math.max(0, settings.replBacklogBytes.get() - memory.streamBytes());
+  }
+
+  // ---- limits
 
   private boolean hasPolicy() {
     return keyspace.settings().evictionPolicy != EvictionPolicy.NOEVICTION;
@@ -188,7 +275,7 @@ public final class Eviction {
     long excess = memory.countedDataBytes() - heapLimitBytes();
     return peers.maxMemoryBytes() == MemoryLimits.UNLIMITED
         ? excess
-        : Math.max(excess, memory.countedBytes() - messageBytes() - peers.maxMemoryBytes());
+        : Math.max(excess, countedBytes() - peers.maxMemoryBytes());
   }
 
   void peerLimits(MemoryLimits limits) {

@@ -111,7 +111,8 @@ public final class MemoryAdmission {
   public boolean isFull(Invocation in) {
     long bytes = EXTRA_DATA_BYTES + in.arguments().totalBytes();
     if (in.origin() == Origin.CLIENT) {
-      return reclaim.exceedsDataLimit(bytes) && !eviction.isEnabled();
+      return (reclaim.exceedsDataLimit(bytes) || eviction.isReserved(bytes - EXTRA_DATA_BYTES))
+          && !eviction.isEnabled();
     }
     if (in.spec().has(RUNS_QUEUE) && in.session().inTransaction()) {
       bytes += in.session().transaction().argumentBytes();

@@ -147,7 +147,9 @@ public final class MemoryReclaim implements MemorySupply {
   }
 
   private Progress evictStep(MemoryDemand demand) {
-    long evictable = eviction.isEnabled() ? memory.countedDataBytes() - protectedBytes(demand) : 0;
+    boolean evicts =
+        eviction.isEnabled() && (demand.dataBytes() > 0 || eviction.evictsForBuffers());
+    long evictable = evicts ? memory.countedDataBytes() - protectedBytes(demand) : 0;
     if (bytesToEvict == 0 && evictable < shortfall(demand)) {
       return Progress.EXHAUSTED;
     }

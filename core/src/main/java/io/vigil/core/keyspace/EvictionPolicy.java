@@ -63,7 +63,7 @@ public enum EvictionPolicy {
   }
 
   /** True when only keys with a deadline may go. */
-  boolean onlyWithDeadline() {
+  public boolean onlyWithDeadline() {
     return onlyWithDeadline;
   }
 

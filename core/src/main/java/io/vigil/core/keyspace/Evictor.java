@@ -36,6 +36,9 @@ public final class Evictor {
    */
   private static final int BATCHED_FROM_KEYS = 2048;
 
+  /** Fruitless attempts after which all keys with a TTL are taken to be of unserved slots. */
+  private static final int UNSERVED_TRIES = 100;
+
   /** What came of an attempt. */
   public enum Outcome {
     /** A key is gone. */
@@ -66,6 +69,7 @@ public final class Evictor {
   /** Evictions until large databases are sampled again. */
   private int batchLeft;
 
+  private int fruitless;
   private Database sampled;
   private int lastDatabase;
   private long drawn;
@@ -112,6 +116,13 @@ public final class Evictor {
 
   /** Nothing was found to let go: is there anything? Keys of unserved slots stay. */
   private Outcome afterNothing() {
+    Database spread = keyspace.database(keyspace.slotDatabase());
+    if (pooledFor.onlyWithDeadline()
+        && spread.slotKeys().servedSize() < spread.size()
+        && ++fruitless == UNSERVED_TRIES) {
+      fruitless = 0;
+      return Outcome.NOTHING_LEFT;
+    }
     for (int i = 0; i < keyspace.databaseCount(); i++) {
       if (hasCandidates(keyspace.database(i)) && keyspace.database(i).slotKeys().servedSize() > 0) {
         return Outcome.NOT_YET;
@@ -250,6 +261,7 @@ public final class Evictor {
     byte[] name = length > key.length ? new byte[length] : key;
     database.records().copyKey(record, name, 0);
     database.store().remove(record);
+    fruitless = 0;
     keyspace.stats().evictedKeys++;
     keyspace.effects().evicted(database.index(), name, 0, length);
   }

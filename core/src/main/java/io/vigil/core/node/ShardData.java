@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.config.Durability;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.persist.store.LibraryStore;
@@ -88,6 +89,16 @@ final class ShardData extends SlotTransfer implements ShardHost {
     }
     sizes.refresh(own.owned());
     return sizes;
+  }
+
+  @Override
+  public long tableBytes(int slot) {
+    return node.keyspace.database(spread).slotKeys().tableBytes(slot);
+  }
+
+  @Override
+  public ImportRoom importRoom(Session link, long bytes, boolean drains) {
+    return node.eviction.roomFor(link, bytes, drains);
   }
 
   @Override

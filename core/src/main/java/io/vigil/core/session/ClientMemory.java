@@ -54,6 +54,11 @@ public final class ClientMemory {
     return bytesByType[type.ordinal()];
   }
 
+  /** What is counted for one client. */
+  public long bytes(Session session) {
+    return ((Share) session).bytes;
+  }
+
   /**
    * Bytes that {@code maxmemory-clients} limits: also those that clients have announced and that
    * are still on their way.

@@ -198,7 +198,7 @@ final class Orders {
     copiedDigest = null;
   }
 
-  /** ESTABLISH SOURCE id NAME name SLOTSRANGE first last ... STRONG id */
+  /** ESTABLISH SOURCE id NAME name SLOTSRANGE first last ... and two words of {@link MoveFacts} */
   private void establish(Invocation in, List<String> words) {
     if (words.size() < 10 || words.size() % 2 != 0 || !words.get(4).matches("[0-9a-f]{40}")) {
       throw CommandError.SYNTAX;
@@ -207,6 +207,7 @@ final class Orders {
     for (int at = 6; at < words.size() - 2; at += 2) {
       slots.or(slots(words.get(at) + "-" + words.get(at + 1)));
     }
+    MoveFacts facts = MoveFacts.parse(words.get(words.size() - 2), words.getLast());
     ShardMap map = node.map();
     String source = words.get(2);
     if (map == null
@@ -217,12 +218,14 @@ final class Orders {
       throw new CommandError("ERR This shard cannot take these slots now");
     }
     in.session().database(node.slots.database());
+    node.own.awaitBackup(facts.observed());
     node.own.moves.take(
         words.get(4),
         slots,
         source,
         node.own.transfers.importHandoff(source, null),
         in.session(),
+        node.host.importRoom(in.session(), facts.bytes(), map.find(source).leaving()),
         in.defer());
   }
 

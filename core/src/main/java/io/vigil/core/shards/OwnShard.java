@@ -3,7 +3,9 @@ package io.vigil.core.shards;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.local.SlotData;
+import io.vigil.core.cluster.migration.Handoff;
 import io.vigil.core.cluster.migration.MigrationSite;
+import io.vigil.core.cluster.migration.SlotMigration;
 import io.vigil.core.cluster.migration.SlotMoves;
 import io.vigil.core.cluster.strong.LedgerKeeper;
 import io.vigil.core.cluster.strong.SlotLedger;
@@ -12,12 +14,14 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.ReplicatedLog;
 import io.vigil.core.env.Env;
+import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.router.KnownShard;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * This group's ledger, and its end of the moves. The ledger's id is {@code database.epoch}, with
@@ -25,6 +29,10 @@ import java.util.List;
  */
 final class OwnShard implements LedgerKeeper, MigrationSite {
   private static final long UNSETTLED = -1;
+  private static final long BACKUP_WAIT_MS = 10_000;
+
+  /** A backup's snapshot serves from a second after it began. */
+  private static final long BACKUP_LAG_MS = 1_500;
 
   final SlotTransfers transfers;
   final SlotMoves moves;
@@ -34,6 +42,7 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
   private SlotLedger ledger = SlotLedger.parse("");
   private String hashedGroup = "";
   private String id = "";
+  private long backupDueMs = Long.MIN_VALUE;
 
   /** The ledger for which left-over keys were last looked for. */
   private SlotLedger swept;
@@ -246,6 +255,43 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
   @Override
   public Credentials credentials() {
     return node.replication.links.credentials();
+  }
+
+  /** The size is measured anew, since the target must not refuse for an outdated one. */
+  @Override
+  public void establishArguments(SlotMigration move, Handoff handoff, Consumer<List<String>> then) {
+    long[] sum = {0};
+    SlotWalk walk =
+        server()
+            .measure(
+                move.slots(),
+                (slot, bytes, largest) -> sum[0] += bytes + node.host.tableBytes(slot));
+    boolean observed = node.replication.primary.hasObserver();
+    finish(walk, move, () -> then.accept(new MoveFacts(sum[0], observed).words()));
+  }
+
+  /** A backup can restore a new shard's first slots only from a snapshot that precedes them. */
+  void awaitBackup(boolean sourceIsObserved) {
+    long waitMs = Math.min(BACKUP_WAIT_MS, node.settings.replTimeoutSeconds.get() * 1000 / 2);
+    backupDueMs =
+        sourceIsObserved && ledger().owned().isEmpty() ? nowMs() + waitMs : Long.MIN_VALUE;
+  }
+
+  @Override
+  public boolean mayImport() {
+    return nowMs() >= backupDueMs
+        || node.replication.primary.observedSinceMs() <= nowMs() - BACKUP_LAG_MS;
+  }
+
+  private void finish(SlotWalk walk, SlotMigration move, Runnable then) {
+    if (move.isOver()) {
+      return;
+    }
+    if (walk.step()) {
+      then.run();
+    } else {
+      schedule(0, () -> finish(walk, move, then));
+    }
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.cluster.local.SlotData;
+import io.vigil.core.session.Session;
 import java.util.List;
 
 /** The node's data, as far as shards need them. */
@@ -19,6 +21,15 @@ public interface ShardHost extends SlotData {
 
   /** Each call keeps them current; call it regularly, and not for each slot. */
   SlotSizes slotSizes();
+
+  /** A slot's share of the key tables, which {@link #measure} leaves out. */
+  long tableBytes(int slot);
+
+  /**
+   * @param bytes what the slots take at their source; 0 if it does not say
+   * @param drains true if the source is leaving
+   */
+  ImportRoom importRoom(Session link, long bytes, boolean drains);
 
   /** The keys of the databases that are not spread. */
   long wholeKeys();

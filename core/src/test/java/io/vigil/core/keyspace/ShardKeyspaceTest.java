@@ -57,6 +57,19 @@ class ShardKeyspaceTest {
   }
 
   @Test
+  void evictionGivesUpIfOnlyKeysThatAreBeingImportedHaveATtl() {
+    keyspace.settings().evictionPolicy = EvictionPolicy.VOLATILE_LRU;
+    fill(spread, "{kept}", 10);
+    byte[] key = Ascii.bytes("imported");
+    spread.strings().set(key, 0, key.length, key, 0, 1, Long.MAX_VALUE / 2);
+    keyspace.unservedSlots(slots(slot("imported"), slot("imported") + 1));
+
+    assertThat(IntStream.range(0, 200).mapToObj(i -> keyspace.evictor().evictOne()))
+        .contains(Evictor.Outcome.NOTHING_LEFT)
+        .doesNotContain(Evictor.Outcome.EVICTED);
+  }
+
+  @Test
   void slotsConcernOnlyTheSpreadDatabaseAlsoAfterASwap() {
     List<String> keys = fill(keyspace.database(0), "a", 500);
     fill(spread, "b", 300);

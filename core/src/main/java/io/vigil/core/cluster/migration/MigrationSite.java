@@ -44,6 +44,17 @@ public interface MigrationSite {
   /** The command that carries these words as the first on a link. */
   String[] request(List<String> words);
 
+  /** Passes on the last words of ESTABLISH, now or later, unless the move has ended by then. */
+  default void establishArguments(
+      SlotMigration move, Handoff handoff, Consumer<List<String>> then) {
+    then.accept(handoff.establishArguments());
+  }
+
+  /** False while an announced import must wait for its first key. */
+  default boolean mayImport() {
+    return true;
+  }
+
   /** Stops the writes to at least {@link SlotMoves#held}, for {@code forMs} at most. */
   void hold(long forMs);
 

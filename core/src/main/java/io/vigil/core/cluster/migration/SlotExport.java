@@ -99,8 +99,12 @@ final class SlotExport implements SlotLink.Events, SlotData.Copy {
       awaitedAnswers++;
     }
     awaitedAnswers++;
+    site.establishArguments(record, handoff, this::announce);
+  }
+
+  private void announce(List<String> arguments) {
     List<String> announcement = SlotMoves.announcement(record);
-    announcement.addAll(handoff.establishArguments());
+    announcement.addAll(arguments);
     link.sendCommand(site.request(announcement));
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster.migration;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.cluster.migration.SlotMigration.State;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.resp.ReplyWriter;
@@ -30,6 +31,7 @@ final class SlotImport implements Dialog {
   private final Handoff handoff;
   private final SlotMigration record;
   private final Session session;
+  private final ImportRoom room;
   private final Pace pace;
 
   /** True once the keys that were here before are gone. */
@@ -44,13 +46,14 @@ final class SlotImport implements Dialog {
       SlotMoves migrations,
       Handoff handoff,
       SlotMigration record,
-      Session session) {
-
+      Session session,
+      ImportRoom room) {
     this.site = site;
     this.migrations = migrations;
     this.handoff = handoff;
     this.record = record;
     this.session = session;
+    this.room = room;
     this.pace = new Pace(site);
     this.heardMs = site.nowMs();
   }
@@ -81,13 +84,24 @@ final class SlotImport implements Dialog {
       end(State.FAILED, "The source disconnected");
       answer.complete(reply -> reply.error("ERR " + record.message()));
     } else if (!handoff.isReadyToImport()
+        || !site.mayImport()
         || record.slots.stream().anyMatch(slot -> site.server().keysIn(slot) > 0)) {
       site.schedule(CHECK_MS, () -> awaitEmptySlots(answer));
     } else {
-      prepared = true;
-      site.unserved().or(record.slots);
-      site.saveUnserved(error -> admit(answer, error));
+      prepare(answer);
     }
+  }
+
+  private void prepare(Deferred answer) {
+    String shortage = room.reserve();
+    if (shortage != null) {
+      finish(State.FAILED, shortage);
+      answer.complete(reply -> reply.error("OOM " + shortage));
+      return;
+    }
+    prepared = true;
+    site.unserved().or(record.slots);
+    site.saveUnserved(error -> admit(answer, error));
   }
 
   private void admit(Deferred answer, String error) {
@@ -124,7 +138,21 @@ final class SlotImport implements Dialog {
       heardMs = site.nowMs();
       record.heardSeconds = migrations.nowSeconds();
       follow(words.text(2).toUpperCase(Locale.ROOT));
-    } else if (!site.server().apply(session, record.slots, words)) {
+    } else {
+      apply(words);
+    }
+  }
+
+  private void apply(Arguments words) {
+    String shortage = room.enter(words.totalBytes());
+    boolean applied = false;
+    if (shortage == null) {
+      applied = site.server().apply(session, record.slots, words);
+      shortage = room.leave();
+    }
+    if (shortage != null) {
+      end(State.FAILED, shortage);
+    } else if (!applied) {
       end(
           State.FAILED,
           "The source sent "
@@ -273,6 +301,7 @@ final class SlotImport implements Dialog {
     if (record.isOver()) {
       return;
     }
+    room.release();
     migrations.become(record, state, message);
     if (state != State.SUCCESS && prepared) {
       site.tellReplicas(

@@ -2,6 +2,7 @@ package io.vigil.core.cluster.migration;
 
 import io.vigil.core.cluster.gossip.Membership;
 import io.vigil.core.cluster.local.ClusterContext;
+import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.cluster.migration.SlotMigration.State;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.command.common.Deferred;
@@ -42,7 +43,8 @@ public final class SlotMigrations extends SlotMoves {
       String sourceGroup,
       Session session,
       Deferred answer) {
-    take(name, slots, source.id(), policy.importHandoff(sourceGroup, standard), session, answer);
+    Handoff handoff = policy.importHandoff(sourceGroup, standard);
+    take(name, slots, source.id(), handoff, session, ImportRoom.UNRESERVED, answer);
   }
 
   /** The slots that move key by key instead. */

@@ -2,6 +2,7 @@ package io.vigil.core.cluster.migration;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.SlotRanges;
+import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.cluster.migration.SlotMigration.State;
 import io.vigil.core.command.common.Deferred;
@@ -97,12 +98,13 @@ public class SlotMoves implements SlotData.Changes {
       String sourceId,
       Handoff handoff,
       Session session,
+      ImportRoom room,
       Deferred answer) {
     SlotMigration record =
         new SlotMigration(
             name, false, slots, sourceId, site.selfId(), State.WAITING_FOR_ACK, nowSeconds());
     note(record);
-    SlotImport taken = new SlotImport(site, this, handoff, record, session);
+    SlotImport taken = new SlotImport(site, this, handoff, record, session, room);
     imports.add(taken);
     policy.importStarted();
     listen();

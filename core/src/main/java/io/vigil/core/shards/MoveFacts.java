@@ -1,0 +1,28 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.observe.InfoFields;
+import java.util.List;
+
+/**
+ * What a source tells the target in the last two words of ESTABLISH. Release 0.4.0 requires two
+ * words there, sends STRONG and its id, and reads neither.
+ *
+ * @param bytes what the slots take of the source's data limit; 0 if it does not say
+ * @param observed true if a backup follows the source
+ */
+record MoveFacts(long bytes, boolean observed) {
+  private static final String WORD = "FACTS";
+
+  /** Beyond any memory, and far from an overflow. */
+  private static final long MOST_BYTES = 1L << 56;
+
+  static MoveFacts parse(String word, String text) {
+    InfoFields fields = InfoFields.pairs(word.equals(WORD) ? text : "", ",");
+    return new MoveFacts(
+        Math.clamp(fields.number("bytes"), 0, MOST_BYTES), fields.is("observed", "1"));
+  }
+
+  List<String> words() {
+    return List.of(WORD, "bytes=" + bytes + ",observed=" + (observed ? 1 : 0));
+  }
+}
