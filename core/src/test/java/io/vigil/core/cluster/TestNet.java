@@ -15,6 +15,7 @@ import io.vigil.core.env.Dns;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Timers;
+import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
 import io.vigil.core.propagation.Position;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
 /**
  * Nodes of a cluster in one test, each with a server that only notes what it is told and a disk of
@@ -395,8 +395,8 @@ final class TestNet {
     }
 
     @Override
-    public long measureKeysIn(int slot, long cursor, LongConsumer bytes) {
-      return 0;
+    public SlotWalk measure(BitSet slots, SlotWalk.Sink sink) {
+      throw new UnsupportedOperationException("these nodes have no keyspace");
     }
 
     @Override
