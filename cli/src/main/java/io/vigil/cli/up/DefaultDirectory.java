@@ -1,9 +1,12 @@
 package io.vigil.cli.up;
 
+import io.vigil.core.router.ShardMap;
 import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** Chooses the directory when {@code --dir} is absent, so that each topology keeps its own data. */
 final class DefaultDirectory {
@@ -17,13 +20,35 @@ final class DefaultDirectory {
    */
   static Path choose(Path base, int port, int cluster, int shards, boolean selfManaged) {
     if (selfManaged) {
-      return base.resolve(port + (shards < 0 ? "-group" : "-shards-" + shards));
+      return shards < 0 ? base.resolve(port + "-group") : forShards(base, port, shards);
     }
     Path byPort = base.resolve(Integer.toString(port));
     // Version 0.1.0 stored clusters by port alone, and their data must still be found.
     return cluster < 0 || holdsCluster(byPort, cluster)
         ? byPort
         : base.resolve(port + "-cluster-" + cluster);
+  }
+
+  /**
+   * The directory that was created for this number, or else the one that is to grow or shrink: the
+   * only one created for another number, or the plain group's if there is none.
+   */
+  private static Path forShards(Path base, int port, int shards) {
+    Path own = base.resolve(port + "-shards-" + shards);
+    List<Path> sharded =
+        IntStream.rangeClosed(1, ShardMap.MAX_SHARDS)
+            .mapToObj(count -> base.resolve(port + "-shards-" + count))
+            .filter(DefaultDirectory::isUsed)
+            .toList();
+    Path plain = base.resolve(port + "-group");
+    if (sharded.isEmpty() && isUsed(plain)) {
+      return plain;
+    }
+    return sharded.size() == 1 ? sharded.getFirst() : own;
+  }
+
+  private static boolean isUsed(Path directory) {
+    return Files.exists(directory.resolve("group.properties"));
   }
 
   private static boolean holdsCluster(Path directory, int primaries) {

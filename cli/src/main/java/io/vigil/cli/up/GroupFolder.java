@@ -23,13 +23,16 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The folder of a group, locked while this process uses it.
  *
  * <pre>
  *   lock               held by the running `up`; its pid inside, empty after an orderly stop
- *   group.properties   kind, ports, numbers, consistency and password, as first asked for
+ *   group.properties   kind, ports, numbers, consistency and password, as first asked for;
+ *                      how many shards have folders, and how far a change of that number is
  *   node-PORT/         vigil.conf (rewritten by the node itself when its role changes), dump.rdb, server.log;
  *                      nodes.conf in a cluster
  *   sentinel-PORT/     sentinel.conf (rewritten by the Sentinel as it learns), sentinel.log
@@ -44,6 +47,10 @@ final class GroupFolder implements Closeable {
   private static final int DOWN_AFTER_MS = 1000;
   private static final int FAILOVER_TIMEOUT_MS = 10_000;
   private static final int CLUSTER_TIMEOUT_MS = 2000;
+  private static final String WANTED = "wanted-shards";
+
+  /** The index of an empty shard whose folders are being deleted. */
+  private static final String DISCARDED = "discarded-shard";
 
   /**
    * Of a member's folder: the files in it hold the password, and the member that writes them anew
@@ -55,7 +62,6 @@ final class GroupFolder implements Closeable {
   private final Path directory;
   private final FileChannel lockFile;
   private final boolean wasKilled;
-  private final GroupLayout layout;
   private final String password;
   private final boolean selfManaged;
   private final boolean strong;
@@ -63,6 +69,15 @@ final class GroupFolder implements Closeable {
 
   /** As first asked for; null for the default. */
   private final String durability;
+
+  /** Includes the shards that are yet to be drained. */
+  private GroupLayout layout;
+
+  /** 0 unless a change of their number is under way. */
+  private int wantedShards;
+
+  /** 0 for none, since the first group always stays. */
+  private int discardedShard;
 
   private GroupFolder(UpOptions options, FileChannel lockFile) throws IOException {
     this.directory = options.directory();
@@ -99,6 +114,11 @@ final class GroupFolder implements Closeable {
               sharded);
       this.password = stored.getProperty("password");
       this.durability = stored.getProperty("durability");
+      discardedShard = shardNumber(stored, DISCARDED);
+      wantedShards = options.shards() > 0 ? options.shards() : shardNumber(stored, WANTED);
+      if (isResizing()) {
+        layout = layout.withShards(Math.max(wantedShards, layout.primaries()));
+      }
     }
   }
 
@@ -164,12 +184,6 @@ final class GroupFolder implements Closeable {
           directory
               + " holds a replication group, not a cluster. Choose another directory with --dir.");
     }
-    if (options.shards() > 0 && !stored.containsKey("shards")) {
-      throw new UpException(
-          directory
-              + " was created without --shards. Omit it, or choose another directory with --dir.");
-    }
-    check("shards", options.shards(), stored);
     check("cluster", options.cluster(), stored);
     check("replicas", options.replicas(), stored);
     check("sentinels", options.sentinels(), stored);
@@ -216,8 +230,70 @@ final class GroupFolder implements Closeable {
     }
   }
 
+  private int shardNumber(Properties stored, String name) {
+    return selfManaged && stored.containsKey(name) ? Math.max(0, number(stored, name)) : 0;
+  }
+
   GroupLayout layout() {
     return layout;
+  }
+
+  boolean isResizing() {
+    return wantedShards > 0;
+  }
+
+  /** The number of shards that are to remain. */
+  int wantedShards() {
+    return isResizing() ? wantedShards : layout.primaries();
+  }
+
+  void endResizing() throws IOException {
+    wantedShards = 0;
+    storeShards();
+  }
+
+  /**
+   * Deletes the data of a stopped group that is empty and no shard. If it is still wanted, it keeps
+   * its configuration and logs; otherwise it must be the last.
+   */
+  void discard(List<Member> group) throws IOException {
+    discardedShard = layout.groups().indexOf(group);
+    if (discardedShard >= wantedShards()) {
+      layout = layout.withShards(discardedShard);
+    }
+    storeShards();
+    deleteDiscarded();
+  }
+
+  private void deleteDiscarded() throws IOException {
+    boolean stays = discardedShard < layout.primaries();
+    for (Member node : layout.withShards(discardedShard + 1).groups().getLast()) {
+      Set<Path> kept =
+          stays ? Set.of(node.directory(), node.configuration(), node.log()) : Set.of();
+      if (Files.exists(node.directory())) {
+        try (Stream<Path> files = Files.walk(node.directory())) {
+          for (Path file : files.filter(each -> !kept.contains(each)).toList().reversed()) {
+            Files.delete(file);
+          }
+        }
+      }
+    }
+    discardedShard = 0;
+    storeShards();
+  }
+
+  private void storeShards() throws IOException {
+    List<String> lines = new ArrayList<>(Files.readAllLines(directory.resolve("group.properties")));
+    lines.removeIf(
+        line -> line.matches("\\s*(cluster|shards|%s|%s)\\b.*".formatted(WANTED, DISCARDED)));
+    lines.add("shards=" + layout.primaries());
+    if (isResizing()) {
+      lines.add(WANTED + "=" + wantedShards);
+    }
+    if (discardedShard > 0) {
+      lines.add(DISCARDED + "=" + discardedShard);
+    }
+    writeProperties(String.join("\n", lines) + "\n");
   }
 
   /** True if the nodes elect their primary without Sentinels or a cluster. */
@@ -245,6 +321,11 @@ final class GroupFolder implements Closeable {
     lockFile.write(
         ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)),
         0);
+    if (discardedShard > 0) {
+      deleteDiscarded();
+    } else if (isResizing()) {
+      storeShards();
+    }
     for (Member member : layout.all()) {
       Files.createDirectories(member.directory());
       if (Platform.POSIX) {
@@ -255,6 +336,7 @@ final class GroupFolder implements Closeable {
       prepareCluster();
     } else if (selfManaged) {
       configureNewNodes();
+      addShardsLine();
     } else {
       prepareGroup();
     }
@@ -279,6 +361,24 @@ final class GroupFolder implements Closeable {
         write(node.configuration(), nodeConfiguration(node));
       }
     }
+  }
+
+  /** For a group that was created without {@code --shards}. */
+  private void addShardsLine() throws IOException {
+    for (Member node : isResizing() ? layout.groups().getFirst() : List.<Member>of()) {
+      MemberConfiguration file = MemberConfiguration.read(node);
+      if (file.settings().vigilShards.get().isEmpty()) {
+        write(
+            node.configuration(),
+            file.loader().fileText().replaceFirst("\n?\\z", "\n") + shardsLine());
+      }
+    }
+  }
+
+  private String shardsLine() {
+    return layout.groups().getFirst().stream()
+        .map(each -> each.address().toString())
+        .collect(Collectors.joining(" ", "vigil-shards ", "\n"));
   }
 
   private void prepareGroup() throws IOException {
@@ -321,7 +421,7 @@ final class GroupFolder implements Closeable {
     if (password != null) {
       text.append("password=").append(password.replace("\\", "\\\\")).append('\n');
     }
-    write(directory.resolve("group.properties"), text.toString());
+    writeProperties(text.toString());
   }
 
   /** The port of the node that is, or was when the group stopped, the primary. */
@@ -389,11 +489,10 @@ final class GroupFolder implements Closeable {
     } else if (file.hasIncludes()) {
       lines.add("replicaof no one"); // An included file may name a primary.
     }
-    String text = String.join("\n", lines) + "\n";
-    write(node.configuration(), text.getBytes(StandardCharsets.ISO_8859_1));
+    write(node.configuration(), String.join("\n", lines) + "\n");
   }
 
-  private String nodeConfiguration(Member node) {
+  private String nodeConfiguration(Member node) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("bind ").append(Member.HOST).append('\n');
     text.append("port ").append(node.port()).append('\n');
@@ -403,12 +502,8 @@ final class GroupFolder implements Closeable {
     if (selfManaged) {
       text.append("vigil-group");
       layout.groupOf(node).forEach(each -> text.append(' ').append(each.address()));
-      if (layout.isSharded()) {
-        text.append("\nvigil-shards");
-        List<Member> first = layout.groupOf(layout.nodes().getFirst());
-        first.forEach(each -> text.append(' ').append(each.address()));
-      }
-      text.append("\nvigil-group-name ").append(MASTER_NAME).append('\n');
+      text.append('\n').append(layout.isSharded() ? shardsLine() : "");
+      text.append("vigil-group-name ").append(MASTER_NAME).append('\n');
       if (durability != null) {
         text.append("vigil-group-durability ").append(durability).append('\n');
       }
@@ -419,7 +514,12 @@ final class GroupFolder implements Closeable {
       text.append("cluster-enabled yes\n");
       text.append("cluster-node-timeout ").append(CLUSTER_TIMEOUT_MS).append('\n');
     }
-    if (password != null) {
+    if (layout.isSharded() && !layout.groups().getFirst().contains(node)) {
+      // It needs these to join, and they may have been edited since the folder was made.
+      MemberConfiguration.read(layout.nodes().getFirst())
+          .linesOf("requirepass", "masteruser", "masterauth", "vigil-shards-database")
+          .forEach(line -> text.append(line).append('\n'));
+    } else if (password != null) {
       text.append("requirepass ").append(quoted(password)).append('\n');
     }
     if (password != null && !selfManaged) {
@@ -458,8 +558,13 @@ final class GroupFolder implements Closeable {
     return out.toString(StandardCharsets.ISO_8859_1);
   }
 
+  private void writeProperties(String text) throws IOException {
+    write(directory.resolve("group.properties"), text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** {@code text} has one character per byte. */
   private static void write(Path file, String text) throws IOException {
-    write(file, text.getBytes(StandardCharsets.UTF_8));
+    write(file, text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /** Writes a file that may hold a password: for its owner only, whole or not at all. */

@@ -92,6 +92,18 @@ final class GroupLayout {
     return nodes.subList(first, first + size);
   }
 
+  /** The self-managed groups, in the order of their ports. */
+  List<List<Member>> groups() {
+    return nodes.stream().map(this::groupOf).distinct().toList();
+  }
+
+  /** The same groups as shards, with more or fewer at the end. */
+  GroupLayout withShards(int shards) {
+    Member first = nodes.getFirst();
+    return new GroupLayout(
+        first.directory().getParent(), first.port(), shards, replicas(), 0, true);
+  }
+
   /** How many primaries there are. */
   int primaries() {
     return primaries;

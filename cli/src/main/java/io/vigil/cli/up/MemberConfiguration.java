@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * A member's configuration, read by the member's own loader. Invalid lines and warnings are left
@@ -77,6 +78,19 @@ record MemberConfiguration(Settings settings, ConfigLoader loader) {
   List<String> linesWithoutRole() {
     return List.of(loader.fileText().split("\n")).stream()
         .filter(line -> !namesPrimary(SplitArguments.of(line)))
+        .toList();
+  }
+
+  /** The file's own lines that set one of these directives, one character per byte. */
+  List<String> linesOf(String... directives) {
+    return loader
+        .fileText()
+        .lines()
+        .filter(
+            line -> {
+              List<String> words = SplitArguments.of(line);
+              return words != null && Stream.of(directives).anyMatch(d -> startsWith(words, d));
+            })
         .toList();
   }
 

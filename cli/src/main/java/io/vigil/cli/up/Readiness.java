@@ -4,6 +4,7 @@ import io.vigil.admin.discovery.NodeView;
 import io.vigil.admin.discovery.Survey;
 import io.vigil.core.observe.InfoFields;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,7 +17,8 @@ import java.util.Set;
 record Readiness(boolean serves, String problem) {
   private static final int VOTERS_FOR_FAILOVER = 3;
 
-  static Readiness check(GroupLayout layout, Admin admin, Set<Integer> primaryPorts) {
+  static Readiness check(GroupFolder folder, Admin admin, Set<Integer> primaryPorts) {
+    GroupLayout layout = folder.layout();
     Map<Member, InfoFields> reports = new LinkedHashMap<>();
     Map<Member, NodeView> views = Survey.of(layout.nodes(), admin::info).answers();
     for (Member node : layout.nodes()) {
@@ -35,22 +37,31 @@ record Readiness(boolean serves, String problem) {
     if (!layout.isSharded() || !groups.serves) {
       return groups;
     }
-    Readiness shards = ofShards(reports, primaryPorts.size(), layout.primaries());
+    if (primaryPorts.size() < layout.primaries()) {
+      return new Readiness(
+          false, primaryPorts.size() + " of " + layout.primaries() + " shards have a primary");
+    }
+    List<InfoFields> wanted =
+        reports.keySet().stream()
+            .filter(node -> primaryPorts.contains(node.port()))
+            .limit(folder.wantedShards())
+            .map(reports::get)
+            .toList();
+    Readiness shards = ofShards(wanted);
     return shards.problem == null ? groups : shards;
   }
 
-  /** Clients must wait for the first join, which a cross-slot command would prevent. */
-  static Readiness ofShards(Map<Member, InfoFields> reports, int primaries, int shards) {
-    InfoFields first =
-        reports.values().stream()
-            .filter(info -> info.has("vigil_shards_state"))
-            .findFirst()
-            .orElse(null);
-    if (primaries < shards || first == null) {
-      return new Readiness(false, primaries + " of " + shards + " shards have a primary");
-    }
-    if (first.is("vigil_shards_state", "balanced")
-        && first.number("vigil_shards_count") >= shards) {
+  /**
+   * Clients must wait for the first join, which a cross-slot command would prevent, but not for a
+   * drain.
+   *
+   * @param primaries the INFO of each shard that is to remain
+   */
+  static Readiness ofShards(List<InfoFields> primaries) {
+    InfoFields first = primaries.getFirst();
+    long expected = primaries.stream().filter(info -> !Resizing.hasBeenRemoved(info)).count();
+    long count = first.number("vigil_shards_count");
+    if (count > expected || (count == expected && first.is("vigil_shards_state", "balanced"))) {
       return new Readiness(true, null);
     }
     String awaited = first.text("vigil_shard_waiting_for");

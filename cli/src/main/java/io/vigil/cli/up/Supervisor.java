@@ -47,16 +47,17 @@ final class Supervisor {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration QUIET_START = Duration.ofSeconds(10);
   private static final Duration READINESS_POLL = Duration.ofMillis(100);
+  private static final Duration RESIZING_POLL = Duration.ofMillis(500);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   private final UpOptions options;
   private final GroupFolder folder;
-  private final GroupLayout layout;
   private final Announcer announcer;
   private final Admin admin;
   private final SentinelEvents sentinelEvents = new SentinelEvents();
   private final ConsolePorts consoles = new ConsolePorts();
   private final FailoverSteps failovers;
+  private final Resizing resizing;
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
   private final Map<Integer, MemberProcess> processes = new TreeMap<>();
   private final Map<Integer, Duration> delays = new TreeMap<>();
@@ -64,6 +65,7 @@ final class Supervisor {
   private final Map<Integer, SentinelWatch> watches = new TreeMap<>();
   private final CompletableFuture<Void> stopAsked = new CompletableFuture<>();
   private volatile boolean stopping;
+  private long resizedNanos = System.nanoTime();
 
   /** The node whose end takes long, or null. */
   private volatile MemberProcess lingering;
@@ -84,10 +86,30 @@ final class Supervisor {
   Supervisor(UpOptions options, GroupFolder folder, Announcer announcer) {
     this.options = options;
     this.folder = folder;
-    this.layout = folder.layout();
     this.announcer = announcer;
     this.admin = new Admin(folder.password());
-    this.failovers = new FailoverSteps(layout, announcer::say);
+    this.failovers = new FailoverSteps(layout(), announcer::say);
+    this.resizing = new Resizing(folder, admin, new ShardProcesses(), announcer::say);
+  }
+
+  private final class ShardProcesses implements Resizing.Processes {
+    @Override
+    public void start(List<Member> group) throws IOException {
+      for (Member node : group) {
+        startAgain(node);
+      }
+    }
+
+    @Override
+    public void stop(List<Member> group) throws IOException, InterruptedException {
+      stopNodes(group);
+      group.forEach(node -> processes.remove(node.port()));
+      restarts.removeIf(restart -> group.contains(restart.member));
+    }
+  }
+
+  private GroupLayout layout() {
+    return folder.layout();
   }
 
   /**
@@ -101,7 +123,7 @@ final class Supervisor {
       awaitServing();
       introduce();
       while (!stopping) {
-        supervise(Long.MAX_VALUE);
+        supervise(folder.isResizing() ? RESIZING_POLL.toNanos() : Long.MAX_VALUE);
       }
     } finally {
       stopping = true;
@@ -116,6 +138,16 @@ final class Supervisor {
       handle(event);
     }
     restartDue();
+    resizeIfDue();
+  }
+
+  private void resizeIfDue() throws IOException, InterruptedException {
+    if (!stopping
+        && folder.isResizing()
+        && System.nanoTime() - resizedNanos >= RESIZING_POLL.toNanos()) {
+      resizing.step();
+      resizedNanos = System.nanoTime();
+    }
   }
 
   /**
@@ -126,7 +158,7 @@ final class Supervisor {
     long started = System.nanoTime();
     String announced = null;
     while (!stopping) {
-      Readiness readiness = Readiness.check(layout, admin, primaryPorts());
+      Readiness readiness = Readiness.check(folder, admin, primaryPorts());
       boolean late = System.nanoTime() - started > QUIET_START.toNanos();
       if (readiness.problem() == null || late && readiness.serves()) {
         return;
@@ -138,6 +170,7 @@ final class Supervisor {
         supervise(READINESS_POLL.toNanos());
       } else {
         Thread.sleep(READINESS_POLL);
+        resizeIfDue();
       }
     }
   }
@@ -159,16 +192,16 @@ final class Supervisor {
   }
 
   private void startAll() throws IOException, InterruptedException {
-    for (Member node : layout.nodes()) {
+    for (Member node : layout().nodes()) {
       start(node);
     }
-    for (Member node : layout.nodes()) {
+    for (Member node : layout().nodes()) {
       awaitListening(processes.get(node.port()));
     }
-    for (Member sentinel : layout.sentinels()) {
+    for (Member sentinel : layout().sentinels()) {
       start(sentinel);
     }
-    for (Member sentinel : layout.sentinels()) {
+    for (Member sentinel : layout().sentinels()) {
       awaitListening(processes.get(sentinel.port()));
       watch(processes.get(sentinel.port()));
     }
@@ -235,10 +268,12 @@ final class Supervisor {
     Set<Integer> primaries = primaryPorts();
     announcer.plain("Vigil %s: %s; Ctrl-C stops them all".formatted(Version.VIGIL, contents()));
     consoles
-        .url(layout, folder.isSelfManaged())
+        .url(
+            folder.isResizing() ? layout().withShards(folder.wantedShards()) : layout(),
+            folder.isSelfManaged())
         .ifPresent(url -> announcer.plain("Console: " + url));
     announcer.plain("%-9s %-16s %8s  %s".formatted("role", "address", "pid", "folder"));
-    for (Member member : layout.all()) {
+    for (Member member : layout().all()) {
       String role =
           !member.isNode() ? "sentinel" : primaries.contains(member.port()) ? "primary" : "replica";
       announcer.plain(
@@ -249,18 +284,18 @@ final class Supervisor {
   }
 
   private String contents() {
-    if (layout.isSharded()) {
+    if (layout().isSharded()) {
       return "%s of %d nodes, strong consistency"
-          .formatted(counted(layout.primaries(), "shard"), layout.replicas() + 1);
+          .formatted(counted(layout().primaries(), "shard"), layout().replicas() + 1);
     }
     if (folder.isSelfManaged()) {
-      return "a group of " + layout.nodes().size() + " nodes, strong consistency";
+      return "a group of " + layout().nodes().size() + " nodes, strong consistency";
     }
-    String replicas = counted(layout.replicas(), "replica");
+    String replicas = counted(layout().replicas(), "replica");
     String members =
-        layout.isCluster()
-            ? "a cluster of " + layout.primaries() + " primaries with " + replicas + " each"
-            : "a primary, " + replicas + ", " + counted(layout.sentinels().size(), "Sentinel");
+        layout().isCluster()
+            ? "a cluster of " + layout().primaries() + " primaries with " + replicas + " each"
+            : "a primary, " + replicas + ", " + counted(layout().sentinels().size(), "Sentinel");
     return members + (folder.isStrong() ? ", strong consistency" : "");
   }
 
@@ -270,13 +305,13 @@ final class Supervisor {
 
   /** A group has none during an election, when several nodes may have the role without serving. */
   private Set<Integer> primaryPorts() throws IOException {
-    if (!layout.isCluster() && !folder.isSelfManaged()) {
-      int named = admin.primaryPort(layout.sentinels());
+    if (!layout().isCluster() && !folder.isSelfManaged()) {
+      int named = admin.primaryPort(layout().sentinels());
       return Set.of(named != 0 ? named : folder.primaryPort());
     }
-    Map<Member, NodeView> views = Survey.of(layout.nodes(), admin::info).answers();
+    Map<Member, NodeView> views = Survey.of(layout().nodes(), admin::info).answers();
     Predicate<NodeView> leads =
-        layout.isCluster() ? view -> view.info().is("role", "master") : NodeView::isPrimary;
+        layout().isCluster() ? view -> view.info().is("role", "master") : NodeView::isPrimary;
     views.values().removeIf(leads.negate());
     return views.keySet().stream().map(Member::port).collect(Collectors.toSet());
   }
@@ -285,7 +320,11 @@ final class Supervisor {
     switch (event) {
       case Event.Died died -> died(died.process());
       case Event.Answers answers -> answers(answers.process());
-      case Event.LogLine line -> failovers.report(line.member(), line.line());
+      case Event.LogLine line -> {
+        if (processes.containsKey(line.member().port())) {
+          failovers.report(line.member(), line.line());
+        }
+      }
       case Event.Published published -> {
         String text = sentinelEvents.describe(published.name(), published.details());
         if (text != null) {
@@ -301,10 +340,10 @@ final class Supervisor {
   }
 
   private void died(MemberProcess process) {
-    if (stopping) {
+    Member member = process.member();
+    if (stopping || processes.get(member.port()) != process) {
       return;
     }
-    Member member = process.member();
     if (process.age().compareTo(STEADY) > 0) {
       delays.remove(member.port());
     }
@@ -349,8 +388,8 @@ final class Supervisor {
   private void restart(Restart restart) throws IOException {
     Member member = restart.member;
     // In strong mode any role is safe to start in, and the majority may need this node.
-    if (member.isNode() && !layout.sentinels().isEmpty() && !folder.isStrong()) {
-      int primary = admin.primaryPort(layout.sentinels());
+    if (member.isNode() && !layout().sentinels().isEmpty() && !folder.isStrong()) {
+      int primary = admin.primaryPort(layout().sentinels());
       Duration dead = Duration.ofNanos(System.nanoTime() - restart.diedNanos);
       boolean undecided = primary == 0 || primary == member.port();
       if (undecided && anyOtherNodeRuns(member) && dead.compareTo(PATIENCE_FOR_FAILOVER) < 0) {
@@ -361,6 +400,10 @@ final class Supervisor {
         folder.setReplicaOf(member, primary == member.port() ? 0 : primary);
       }
     }
+    startAgain(member);
+  }
+
+  private void startAgain(Member member) throws IOException {
     start(member);
     MemberProcess process = processes.get(member.port());
     if (process != null) {
@@ -369,7 +412,7 @@ final class Supervisor {
   }
 
   private boolean anyOtherNodeRuns(Member member) {
-    for (Member node : layout.nodes()) {
+    for (Member node : layout().nodes()) {
       MemberProcess process = processes.get(node.port());
       if (node.port() != member.port() && process != null && process.isAlive()) {
         return true;
@@ -383,7 +426,7 @@ final class Supervisor {
     String role = "";
     if (!member.isNode()) {
       watch(process);
-    } else if (!layout.isCluster() && !folder.isSelfManaged()) {
+    } else if (!layout().isCluster() && !folder.isSelfManaged()) {
       int primary = folder.replicaOf(member);
       role = primary == 0 ? " as primary" : " as replica of " + primary;
     }
@@ -397,14 +440,18 @@ final class Supervisor {
    */
   private void stopAll() throws IOException, InterruptedException {
     watches.values().forEach(SentinelWatch::stop);
-    stop(layout.sentinels());
+    stop(layout().sentinels());
+    stopNodes(layout().nodes());
+  }
+
+  private void stopNodes(List<Member> nodes) throws IOException, InterruptedException {
     Set<Integer> ports =
-        layout.isCluster() || folder.isSelfManaged()
+        layout().isCluster() || folder.isSelfManaged()
             ? primaryPorts()
             : Set.of(folder.primaryPort());
     List<Member> primaries = new ArrayList<>();
     List<Member> replicas = new ArrayList<>();
-    for (Member node : layout.nodes()) {
+    for (Member node : nodes) {
       (ports.contains(node.port()) ? primaries : replicas).add(node);
     }
     stop(folder.isSelfManaged() ? replicas : primaries);

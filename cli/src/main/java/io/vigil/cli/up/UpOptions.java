@@ -48,7 +48,8 @@ record UpOptions(
         and restarts processes that die. Ctrl-C stops everything.
 
         --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
-        --shards N      with --group: start N groups (1 to 16) that share the keys, and serve as one
+        --shards N      with --group: start N groups (1 to 16) that share the keys, and serve as one;
+                        an existing group grows or is drained to N, and drained nodes' folders are deleted
         --durability L  of a new group: always (default) fsyncs each write, everysec once a second, memory has no data files
         --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
         --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)

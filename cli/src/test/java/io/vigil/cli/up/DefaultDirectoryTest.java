@@ -24,6 +24,22 @@ class DefaultDirectoryTest {
   }
 
   @Test
+  void shardsResizeTheOnlyDirectoryThatTheyCanMean() throws IOException {
+    storeGroup("6379-group");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, 3, true)).hasFileName("6379-group");
+    storeGroup("6379-shards-2");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, 3, true)).hasFileName("6379-shards-2");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, -1, true)).hasFileName("6379-group");
+    storeGroup("6379-shards-4");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, 4, true)).hasFileName("6379-shards-4");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, 3, true)).hasFileName("6379-shards-3");
+  }
+
+  private void storeGroup(String name) throws IOException {
+    Files.createFile(Files.createDirectory(base.resolve(name)).resolve("group.properties"));
+  }
+
+  @Test
   void aClusterLeavesTheSentinelGroupsDirectoryAlone() throws IOException {
     assertThat(DefaultDirectory.choose(base, 6379, 3, -1, false)).hasFileName("6379-cluster-3");
     storeByPort(1);

@@ -71,8 +71,54 @@ class GroupFolderTest {
         .contains("vigil-group 127.0.0.1:7003 127.0.0.1:7004 127.0.0.1:7005\n")
         .contains("vigil-shards 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002\n")
         .doesNotContain("cluster-enabled");
-    assertThatThrownBy(() -> open("--group", "--shards", "3"))
-        .hasMessageContaining("created with --shards 2, not 3");
+  }
+
+  @Test
+  void aPlainGroupOfAnEarlierReleaseGrowsWithItsEditedFiles() throws IOException {
+    Files.writeString(
+        directory.resolve("group.properties"),
+        "port=7000\ncluster=1\nreplicas=2\nsentinels=0\nself-managed=yes\nconsistency=strong\n"
+            + "password=old\n");
+    String edited = "# café\nrequirepass né\nvigil-shards-database 2";
+    Files.createDirectory(node(7000).getParent());
+    Files.writeString(node(7000), edited);
+
+    for (int run = 0; run < 2; run++) {
+      try (GroupFolder folder = open("--group", "--shards", "2")) {
+        folder.prepare();
+      }
+    }
+
+    String line = "vigil-shards 127.0.0.1:7000 127.0.0.1:7001 127.0.0.1:7002\n";
+    assertThat(Files.readString(node(7000))).isEqualTo(edited + "\n" + line);
+    assertThat(Files.readString(node(7005)))
+        .contains(line, "requirepass né\nvigil-shards-database 2\n")
+        .doesNotContain("\"old\"");
+    try (GroupFolder folder = open()) {
+      assertThat(folder.layout().groups()).hasSize(2);
+      assertThat(folder.password()).isEqualTo("old");
+    }
+  }
+
+  @Test
+  void anInterruptedDeletionIsFinishedBeforeItsPortsAreUsedAgain() throws IOException {
+    try (GroupFolder folder = open("--group", "--shards", "2", "--port", "7000")) {
+      folder.prepare();
+    }
+    Path properties = directory.resolve("group.properties");
+    Files.writeString(
+        properties,
+        Files.readString(properties).replace("shards=2", "shards=1\ndiscarded-shard=1"));
+    Path stale = Files.createFile(node(7004).resolveSibling("dump.rdb"));
+    Path kept = Files.createFile(node(7002).resolveSibling("dump.rdb"));
+
+    try (GroupFolder folder = open("--group", "--shards", "2")) {
+      folder.prepare();
+    }
+
+    assertThat(stale).doesNotExist();
+    assertThat(kept).exists();
+    assertThat(properties).content().doesNotContain("discarded");
   }
 
   @ParameterizedTest

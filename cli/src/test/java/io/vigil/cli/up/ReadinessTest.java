@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.observe.InfoFields;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,5 +40,20 @@ class ReadinessTest {
             new Member(Member.Kind.NODE, 2, Path.of("2")),
                 fields("master_link_status:up", replica));
     assertThat(Readiness.of(reports, Set.of(1), 2)).isEqualTo(new Readiness(serves, problem));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "vigil_shards_count:1, '', false",
+    "vigil_shards_count:1, this shard has been removed, true",
+    "vigil_shards_count:2, '', true",
+    "vigil_shards_count:3 vigil_shards_state:moving, '', true"
+  })
+  void clientsWaitForAJoinButNotForAShardThatLeaves(String first, String second, boolean ready) {
+    List<InfoFields> primaries =
+        List.of(
+            fields("vigil_shards_state:balanced", first),
+            new InfoFields(Map.of("vigil_shard_waiting_for", second)));
+    assertThat(Readiness.ofShards(primaries).serves()).isEqualTo(ready);
   }
 }

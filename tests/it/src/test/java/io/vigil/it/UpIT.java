@@ -144,6 +144,33 @@ class UpIT {
     }
   }
 
+  @Test
+  void aGroupGrowsAndShrinksAlsoWhenItIsInterrupted() throws Exception {
+    int port = Ports.block(9);
+    try (RunningUp up = up("plain.log", "--group", "--port", "" + port)) {
+      up.awaitTable(3);
+      assertThat(Resp.text(port, "MSET", "a", "1", "b", "2", "c", "3")).isEqualTo("OK");
+    }
+    try (RunningUp up = up("grow.log", "--group", "--shards", "3")) {
+      up.awaitLine("3 shards are balanced");
+      assertThat(Resp.text(port + 8, "GET", "a")).isEqualTo("1");
+    }
+    try (RunningUp up = up("interrupted.log", "--group", "--shards", "1")) {
+      up.awaitLine("draining nodes " + (port + 6));
+    }
+    try (RunningUp up = up("back.log", "--group", "--shards", "2")) {
+      up.awaitLine("2 shards are balanced");
+    }
+    try (RunningUp up = up("drain.log", "--group", "--shards", "1")) {
+      up.awaitLine("one shard has all slots");
+      assertThat(Resp.ask(port, "MGET", "a", "b", "c").elements())
+          .extracting(Reply::utf8)
+          .containsExactly("1", "2", "3");
+    }
+    assertThat(directory.resolve("the group").toFile().list((any, name) -> name.startsWith("node")))
+        .containsExactlyInAnyOrder("node-" + port, "node-" + (port + 1), "node-" + (port + 2));
+  }
+
   private static RunningUp.Row primaryOf(List<RunningUp.Row> rows) {
     return rows.stream().filter(row -> row.role().equals("primary")).findFirst().orElseThrow();
   }
