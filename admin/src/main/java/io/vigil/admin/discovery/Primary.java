@@ -11,7 +11,7 @@ import java.util.List;
  * @param members the latest samples of all nodes that answer, in any shard
  * @param epoch in a cluster; with {@code vigil-shards}, -1 minus the spread database
  * @param open slots that are migrating or importing, key by key
- * @param required false for a cluster node that has no part in any slot
+ * @param required false for a cluster node or a shard that has no part in any slot
  */
 public record Primary(
     Address address,

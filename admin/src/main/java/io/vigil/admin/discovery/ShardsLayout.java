@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +20,14 @@ import java.util.Set;
  * lists them, and each primary speaks for its own slots.
  */
 final class ShardsLayout implements Layout {
+  /** Shorter than the silence after which a shard's loss can be accepted. */
+  private static final long FAREWELL_MS = 3000;
+
   private final GroupLayout group;
   private final Map<String, Primary> lastById = new HashMap<>();
+
+  /** By id: when a shard last answered, if that was recently. */
+  private final Map<String, Long> answeredMs = new LinkedHashMap<>();
 
   /** The latest INFO that had the map; null without one. */
   private NodeView guide;
@@ -59,22 +67,77 @@ final class ShardsLayout implements Layout {
     guide = first == null || withMap(first) == null ? guide : first;
     // While it is alone, a group may be reached by other addresses than those in the map.
     boolean alone = guide.shards().size() == 1 && guide.shards().getFirst().is("id", ownId);
+    List<Primary> primaries = new ArrayList<>();
     if (alone && !own.isEmpty()) {
       Primary primary = own.getFirst();
-      return List.of(describe(ownId, primary.address(), primary.sample(), primary.members()));
+      primaries.add(describe(ownId, primary.address(), primary.sample(), primary.members()));
+    } else {
+      guide.shards().forEach(shard -> primaries.add(find(shard, samples)));
+      excuseEmptyShards(primaries);
     }
-    List<Primary> primaries = new ArrayList<>();
-    for (InfoFields shard : guide.shards()) {
-      List<Address> nodes = NodeView.nodesOf(shard);
-      List<Sample> members =
-          samples.stream().filter(each -> nodes.contains(each.address())).toList();
-      Sample primary = primaryOf(shard, members);
-      Primary last = lastById.get(shard.text("id"));
-      Address address =
-          primary != null ? primary.address() : last != null ? last.address() : nodes.getFirst();
-      primaries.add(describe(shard.text("id"), address, primary, members));
-    }
+    primaries.addAll(departed(nowMs));
     return primaries;
+  }
+
+  private Primary find(InfoFields shard, List<Sample> samples) {
+    List<Address> nodes = NodeView.nodesOf(shard);
+    List<Sample> members = samples.stream().filter(each -> nodes.contains(each.address())).toList();
+    Sample primary = primaryOf(shard, members);
+    Primary last = lastById.get(shard.text("id"));
+    Address address =
+        primary != null ? primary.address() : last != null ? last.address() : nodes.getFirst();
+    return describe(shard.text("id"), address, primary, members);
+  }
+
+  /** A silent shard is known to have no slot only while the others have all. */
+  private static void excuseEmptyShards(List<Primary> primaries) {
+    BitSet claimed = new BitSet();
+    primaries.stream()
+        .filter(each -> each.sample() != null)
+        .forEach(each -> claimed.or(claimsOf(each.sample())));
+    for (int i = 1; i < primaries.size(); i++) { // The first group has the other databases.
+      Primary shard = primaries.get(i);
+      if (shard.sample() == null
+          ? claimed.cardinality() == KeySlot.COUNT
+          : claimsOf(shard.sample()).isEmpty()) {
+        primaries.set(i, withoutSlots(shard, shard.sample()));
+      }
+    }
+  }
+
+  /** Includes the slots in the last step of a move, at both its ends. */
+  private static BitSet claimsOf(Sample primary) {
+    BitSet slots = slotsOf(primary);
+    slots.or(SlotRanges.parse(primary.info().text("vigil_shard_held_ranges")));
+    return slots;
+  }
+
+  private static Primary withoutSlots(Primary shard, Sample sample) {
+    return new Primary(
+        shard.address(), sample, shard.members(), shard.epoch(), new BitSet(), shard.open(), false);
+  }
+
+  /**
+   * A shard that leaves the map while it answers has been drained, unless a new group has its
+   * addresses. It stays for a moment, so that its end is not taken for a loss of data.
+   */
+  private List<Primary> departed(long nowMs) {
+    Set<Address> listed = new HashSet<>();
+    Set<String> ids = new HashSet<>();
+    for (InfoFields shard : guide.shards()) {
+      String id = shard.text("id");
+      ids.add(id);
+      listed.addAll(NodeView.nodesOf(shard));
+      if (lastById.get(id).sample() != null) {
+        answeredMs.put(id, nowMs);
+      }
+    }
+    answeredMs.values().removeIf(ms -> nowMs - ms > FAREWELL_MS);
+    return answeredMs.keySet().stream()
+        .filter(id -> !ids.contains(id))
+        .map(id -> withoutSlots(lastById.get(id), null))
+        .filter(shard -> !listed.contains(shard.address()))
+        .toList();
   }
 
   private static Sample withMap(Sample node) {

@@ -68,17 +68,48 @@ class ShardBackupIT {
         backup.awaitNow();
         backup.stop();
       }
-      for (Interval range : backup.ranges()) {
-        long stepMs = Math.max(150, (range.to() - range.from()) / 30);
-        for (long ms = range.from(); ms <= range.to(); ms += stepMs) {
-          Path file = folder.resolve(ms + ".rdb");
-          assertThat(
-                  backup.call("restore", "--at", Instant.ofEpochMilli(ms), "--rdb", file).expect(0))
-              .containsPattern("Wrote 4,?000 keys");
-        }
-      }
+      assertEveryMomentHasEveryKey(backup);
       assertRestoresInto(3, backup, Instant.ofEpochMilli(spreadMs), "spread");
       assertRestoresInto(1, backup, "latest", "drained");
+    }
+  }
+
+  @Test
+  void joinsAndDrainsLeaveNoGap() throws IOException {
+    try (BackupTool backup = new BackupTool(folder);
+        ShardProcesses shards = new ShardProcesses(folder)) {
+      backup.environment.put("REDISCLI_AUTH", GroupProcesses.PASSWORD);
+      shards.start();
+      fill(shards.entry, "alone");
+      backup.start(shards.entry);
+      for (int round = 0; round < 2; round++) {
+        GroupProcesses second = shards.add();
+        shards.awaitBalanced(2);
+        fill(shards.entry, "spread");
+        shards.remove(second);
+        shards.awaitBalanced(1);
+        second.close();
+        fill(shards.entry, "drained");
+        backup.awaitNow();
+      }
+      backup.stop();
+
+      String list = backup.call("list").expect(0);
+      assertThat(backup.ranges()).as(list + backup.log()).hasSize(1);
+      assertThat(list).doesNotContain("new history");
+      assertEveryMomentHasEveryKey(backup);
+    }
+  }
+
+  private void assertEveryMomentHasEveryKey(BackupTool backup) throws IOException {
+    for (Interval range : backup.ranges()) {
+      long stepMs = Math.max(150, (range.to() - range.from()) / 30);
+      for (long ms = range.from(); ms <= range.to(); ms += stepMs) {
+        Path file = folder.resolve(ms + ".rdb");
+        assertThat(
+                backup.call("restore", "--at", Instant.ofEpochMilli(ms), "--rdb", file).expect(0))
+            .containsPattern("Wrote 4,?000 keys");
+      }
     }
   }
 
