@@ -77,7 +77,7 @@ public final class Tokenizer {
     }
   }
 
-  /** Lower case, by Unicode's mapping of single characters. */
+  /** Lower case, by Unicode's mapping without regard to context. */
   public static String fold(String text) {
     int same = 0;
     while (same < text.length() && isFolded(text.charAt(same))) {
@@ -99,7 +99,9 @@ public final class Tokenizer {
         if (lower == character) {
           folded.append(text, at, at + width);
         } else {
-          folded.append(new String(Character.toString(lower).getBytes(UTF_8), ISO_8859_1));
+          // The capital I with a dot is the one character that becomes two.
+          String small = character == 0x130 ? "i\u0307" : Character.toString(lower);
+          folded.append(new String(small.getBytes(UTF_8), ISO_8859_1));
         }
       }
       at += width;

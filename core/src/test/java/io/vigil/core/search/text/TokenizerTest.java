@@ -36,6 +36,7 @@ class TokenizerTest {
   @Test
   void foldsUnicodeAndKeepsInvalidBytes() {
     assertThat(words("ÉCOLE Привет 東京 𐐀")).containsExactly("école", "привет", "東京", "𐐨");
+    assertThat(words("İz")).containsExactly("i\u0307z");
     assertThat(Tokenizer.fold("A\377\303B\342\202")).isEqualTo("a\377\303b\342\202");
   }
 
