@@ -30,6 +30,9 @@ public final class IndexRecord {
   /** Redis's own definitions, whose first byte is the RDB opcode of module data. */
   public static final byte REDIS = (byte) 247;
 
+  /** The module type of such a record that has spelling dictionaries instead. */
+  public static final String REDIS_DICTIONARIES = "scdtype00";
+
   public static final String PREFIX = FIELD + ":";
 
   private IndexRecord() {}

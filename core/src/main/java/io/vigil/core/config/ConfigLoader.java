@@ -376,7 +376,7 @@ public final class ConfigLoader {
     if (words.size() > 2) {
       throw new Malformed(
           "This module is built in and takes no arguments. Use its directives instead, such as"
-              + " bf-error-rate or ts-retention-policy");
+              + " bf-error-rate, ts-retention-policy or search-timeout");
     }
   }
 

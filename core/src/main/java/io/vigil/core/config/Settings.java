@@ -379,6 +379,7 @@ public final class Settings {
           text("ts-ignore-max-val-diff", "0.000000").check(TimeSeriesDefaults::checkIgnoreValue));
   public final NumberDirective tsThreads =
       with(number("ts-num-threads", 1, 16, 3), IMMUTABLE, HIDDEN);
+  public final SearchSettings search = new SearchSettings(all::add);
   public final NumberDirective replBacklogBytes =
       bytes("repl-backlog-size", 1, LONG_MAX, 1L << 20).clamped(16 << 10, LONG_MAX);
   public final NumberDirective maxMemoryBytes = unsignedBytes("maxmemory", 0, -1, 0);
@@ -618,6 +619,13 @@ public final class Settings {
       flag("vigil-always-sync-module-types", false);
 
   /**
+   * Whether a Redis file or primary is loaded without the search indexes and spelling dictionaries
+   * that Vigil cannot hold. The log names them.
+   */
+  public final FlagDirective vigilSkipUnsupportedIndexes =
+      flag("vigil-skip-unsupported-indexes", false);
+
+  /**
    * The Redis version to report: 7.2 or 8.8. It also selects the spelling of doubles, encoding
    * names, ACL rules and errors.
    */
@@ -755,6 +763,8 @@ public final class Settings {
   private void declareWithoutEffect() {
     flag("dual-channel-replication-enabled", false);
     flag("extended-redis-compatibility", false);
+    flag("ts-topology-events", true);
+    choice("ts-libmr-protocol", "INTERNAL", "INTERNAL", "GEARS");
     flag("vset-force-single-threaded-execution", false);
     choice("cluster-config-save-behavior", "sync", "sync", "best-effort");
     choice("rdb-version-check", "strict", "strict", "relaxed");
@@ -836,7 +846,7 @@ public final class Settings {
     directive.setUnavailable(() -> directive.get() != 0 ? needs(directive, what) : null);
   }
 
-  private static void missing(TextDirective directive, String what) {
+  static void missing(TextDirective directive, String what) {
     directive.setUnavailable(() -> directive.isSet() ? needs(directive, what) : null);
   }
 

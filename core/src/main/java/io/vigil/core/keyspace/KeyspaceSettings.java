@@ -1,5 +1,6 @@
 package io.vigil.core.keyspace;
 
+import io.vigil.core.config.SearchSettings;
 import io.vigil.core.config.Settings;
 import io.vigil.core.config.TimeSeriesDefaults;
 import io.vigil.core.env.Kernels;
@@ -39,6 +40,12 @@ public final class KeyspaceSettings {
   /** The {@code ts-*} directives. */
   public TimeSeriesDefaults timeSeries;
 
+  /** The {@code search-*} directives. */
+  public final SearchSettings search;
+
+  /** {@code vigil-skip-unsupported-indexes}. */
+  public boolean skipsUnsupportedIndexes;
+
   /** For the distances in vector sets. */
   public Kernels kernels = Kernels.SCALAR;
 
@@ -46,6 +53,7 @@ public final class KeyspaceSettings {
 
   KeyspaceSettings(Settings config) {
     this.config = config;
+    search = config.search;
     refresh();
   }
 
@@ -77,5 +85,6 @@ public final class KeyspaceSettings {
             config.cfExpansionFactor.get(),
             config.cfMaxExpansions.get());
     timeSeries = TimeSeriesDefaults.of(config);
+    skipsUnsupportedIndexes = config.vigilSkipUnsupportedIndexes.get();
   }
 }

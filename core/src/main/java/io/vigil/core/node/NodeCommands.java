@@ -21,6 +21,7 @@ import io.vigil.core.persist.store.DumpCommands;
 import io.vigil.core.persist.store.RestorePartsCommand;
 import io.vigil.core.persist.store.SaveCommands;
 import io.vigil.core.role.ReplicationCommands;
+import io.vigil.core.search.SearchConfigCommand;
 import io.vigil.core.spec.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,7 @@ final class NodeCommands {
     specs.addAll(node.mode.clusterCommands().all());
     specs.addAll(node.scripting.commands(node.functions));
     specs.addAll(node.search.commands());
+    specs.add(new SearchConfigCommand(node.observed.config).spec());
     return node.mode.adapt(specs).stream().map(node.search::adapt).toList();
   }
 }

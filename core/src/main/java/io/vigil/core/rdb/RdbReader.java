@@ -228,13 +228,10 @@ public final class RdbReader {
     }
   }
 
-  /**
-   * Skips a record that holds only zeros, such as the count of dictionaries that an unused
-   * RediSearch 2 writes into every file of Redis Stack.
-   */
+  /** Skips a record that holds only zeros, as an unused module may write it. */
   private void moduleAux(long at) throws RdbException {
     String module = ModuleId.name(input.identifier());
-    if (module.equals(KeyIndexes.TYPE_NAME)) {
+    if (module.equals(KeyIndexes.TYPE_NAME) || module.equals(IndexRecord.REDIS_DICTIONARIES)) {
       redisIndexes(at);
       return;
     }
@@ -251,14 +248,10 @@ public final class RdbReader {
           "The RDB file contains AUX module data I can't load: no matching module '"
               + module
               + "'"
-              + switch (module) {
-                case "Vk-Search" ->
-                    ". Drop valkey-search's indexes with FT.DROPINDEX, which keeps the keys, and"
-                        + " create them again in Vigil";
-                case "scdtype00" ->
-                    ". Vigil has no spelling correction: empty the dictionaries with FT.DICTDEL";
-                default -> "";
-              });
+              + (module.equals("Vk-Search")
+                  ? ". Drop valkey-search's indexes with FT.DROPINDEX, which keeps the keys, and"
+                      + " create them again in Vigil"
+                  : ""));
     }
   }
 

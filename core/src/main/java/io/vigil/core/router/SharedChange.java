@@ -27,7 +27,10 @@ final class SharedChange extends Fanout {
           words);
     }
     // A client needs the reply of SCRIPT LOAD or FUNCTION LOAD even if a shard lags.
-    boolean mayFail = request.is("config|set") || request.command.fullName().startsWith("acl");
+    boolean mayFail =
+        request.is("config|set")
+            || request.is("ft.config|set")
+            || request.command.fullName().startsWith("acl");
     // The primary knows best whether there are other shards. In a rolling restart it may lack
     // SHARDS.
     lane.send(

@@ -43,7 +43,7 @@ final class Builder {
   }
 
   /** Follows FT.CREATE and FT.ALTER. A small database is indexed within the command. */
-  void begin(DataInvocation call, SearchIndex index) {
+  void begin(DataInvocation call, Arguments words, SearchIndex index) {
     if (!call.origin().mustObey() || !index.hasHnsw()) {
       List<byte[]> keys =
           index.database().size() > INLINE_KEYS ? List.of() : work(index, Long.MAX_VALUE);
@@ -51,8 +51,8 @@ final class Builder {
         index.build.finish();
       }
       if (guides(index)) {
-        byte[][] command = new byte[call.count()][];
-        Arrays.setAll(command, call.arguments()::copy);
+        byte[][] command = new byte[words.count()][];
+        Arrays.setAll(command, words::copy);
         call.alsoPropagate(command);
         call.rewrite(IndexRecord.command(index.build.report(keys)));
       }

@@ -16,6 +16,7 @@ import io.vigil.core.command.data.SlicedReads.Slice;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.search.index.SearchIndex;
 import io.vigil.core.search.query.IndexJob;
+import io.vigil.core.search.schema.Analysis;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.search.schema.SchemaParser;
 import io.vigil.core.search.schema.SearchErrors;
@@ -28,6 +29,7 @@ import io.vigil.core.spec.Handler;
 import io.vigil.core.spec.KeyFlag;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The commands that create, change and drop indexes and aliases. */
 final class IndexCommands {
@@ -44,7 +46,8 @@ final class IndexCommands {
     ArgumentSpec alias = arg("alias", Type.STRING);
     ArgumentSpec fields = arg("field", Type.STRING).multiple();
     String building = "O(N) for N keys, in the background";
-    Handler<DataInvocation> create = this::create;
+    Handler<DataInvocation> create =
+        call -> create(call, call.origin().mustObey() ? call.arguments() : withSettings(call));
     Handler<DataInvocation> alter = this::alter;
     Handler<DataInvocation> drop = this::drop;
     Handler<DataInvocation> setAlias = this::setAlias;
@@ -66,6 +69,7 @@ final class IndexCommands {
             .handler(alter));
     all.add(
         declare("ft.dropindex", -2, "Drops an index, and with DD its keys.", WRITE)
+            .categories(AclCategory.DANGEROUS)
             .arguments(index, flag("dd", "DD").optional())
             .complexity("O(N) for N deleted keys")
             .handler(drop));
@@ -92,30 +96,7 @@ final class IndexCommands {
             .arguments(arg("record", Type.STRING))
             .systemCommand()
             .handler((DataInvocation call) -> restore(call)));
-    for (String prefix : List.of("ft._", "_ft._")) {
-      all.add(replicated(prefix.concat("createifnx"), -5, create));
-      all.add(replicated(prefix.concat("alterifnx"), -6, alter));
-      all.add(replicated(prefix.concat("dropindexifx"), -2, drop));
-      all.add(replicated(prefix.concat("dropifx"), -2, drop));
-      all.add(replicated(prefix.concat("aliasaddifnx"), 3, setAlias));
-      all.add(replicated(prefix.concat("aliasdelifx"), 2, deleteAlias));
-    }
-    all.add(replicated("_ft.aliasupdate", 3, setAlias));
     return all;
-  }
-
-  /** A form that Redis sends to replicas. Clients could use it to get around an ACL rule. */
-  private static CommandSpec replicated(String name, int arity, Handler<DataInvocation> handler) {
-    return declare(name, arity, "Applies a Redis primary's change of an index.", WRITE)
-        .arguments(arg("argument", Type.STRING).multiple())
-        .systemCommand()
-        .handler(
-            (DataInvocation call) -> {
-              if (!call.origin().mustObey()) {
-                throw new CommandError("ERR only a primary may send " + name);
-              }
-              handler.run(call);
-            });
   }
 
   private static void done(DataInvocation call) {
@@ -134,8 +115,22 @@ final class IndexCommands {
     }
   }
 
-  private void create(DataInvocation call) {
-    SchemaParser.Creation creation = SchemaParser.create(call.arguments());
+  /** The command with this node's settings for text, which replicas and the AOF must keep. */
+  Arguments withSettings(DataInvocation call) {
+    List<String> options = Analysis.of(call.keyspace().settings().search).toArguments();
+    if (options.isEmpty()) {
+      return call.arguments();
+    }
+    List<String> words = new ArrayList<>(List.of("FT.CREATE", call.text(1)));
+    words.addAll(options);
+    IntStream.range(2, call.count()).forEach(i -> words.add(call.text(i)));
+    Arguments command = Arguments.of(words.toArray(String[]::new));
+    call.rewrite(command);
+    return command;
+  }
+
+  void create(DataInvocation call, Arguments command) {
+    SchemaParser.Creation creation = SchemaParser.create(command);
     Schema schema = creation.schema();
     if (!call.origin().mustObey()) {
       requireRoomForIndex(call);
@@ -154,12 +149,12 @@ final class IndexCommands {
       } else {
         index.build.begin();
       }
-      search.builder.begin(call, index);
+      search.builder.begin(call, command, index);
     }
     done(call);
   }
 
-  private void alter(DataInvocation call) {
+  void alter(DataInvocation call) {
     SearchIndex index = search.find(call, 1);
     if (index.build.isRestoring()) {
       throw IndexJob.RESTORING;
@@ -172,14 +167,15 @@ final class IndexCommands {
       }
       index.extend(wider);
       index.build.begin();
-      search.builder.begin(call, index);
+      search.builder.begin(call, call.arguments(), index);
     }
     done(call);
   }
 
-  private void drop(DataInvocation call) {
+  void drop(DataInvocation call) {
     boolean deletesKeys = call.count() == 3 && call.is(2, "DD");
     if (call.origin().mustObey()) {
+      search.catalog().forgetSkipped(call.text(1));
       // Any deletions come as commands of their own.
       drop(call, search.lookUp(call.text(1)));
     } else if (deletesKeys) {
@@ -192,10 +188,10 @@ final class IndexCommands {
     }
   }
 
-  private void drop(DataInvocation call, SearchIndex index) {
+  void drop(DataInvocation call, SearchIndex index) {
     if (index != null) {
       search.catalog().drop(index);
-      search.cursors.dropIndex(index.schema().name());
+      search.cursors.closeOrphans();
       call.rewrite(Arguments.of("FT.DROPINDEX", index.schema().name()));
     }
     done(call);
@@ -258,9 +254,13 @@ final class IndexCommands {
     }
   }
 
-  private void setAlias(DataInvocation call) {
+  void setAlias(DataInvocation call) {
     String alias = call.text(1);
-    SearchIndex index = search.find(call, 2);
+    // An alias that moves to a skipped index ends here.
+    SearchIndex index =
+        call.origin().mustObey() && call.keyspace().settings().skipsUnsupportedIndexes
+            ? search.lookUp(call.text(2))
+            : search.find(call, 2);
     SearchIndex old = search.lookUp(alias);
     if (!call.origin().mustObey()) {
       if (alias.length() > SchemaParser.MAX_NAME_BYTES) {
@@ -279,7 +279,7 @@ final class IndexCommands {
     done(call);
   }
 
-  private void deleteAlias(DataInvocation call) {
+  void deleteAlias(DataInvocation call) {
     SearchIndex index = search.catalog().aliased(call.text(1));
     if (index != null) {
       Search.requireRights(call, index.schema(), KeyFlag.ACCESS);

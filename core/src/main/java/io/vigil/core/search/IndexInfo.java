@@ -24,8 +24,9 @@ record IndexInfo(ReplyWriter out, SearchIndex index, Cursors cursors) {
     named("cursor_stats").map(4);
     named("global_idle").integer(cursors.count());
     named("global_total").integer(cursors.count());
-    named("index_capacity").integer(Cursors.MAX_PER_INDEX);
-    named("index_total").integer(cursors.count(index.schema().name()));
+    named("index_capacity")
+        .integer(index.database().keyspace().settings().search.cursorsPerIndex.get());
+    named("index_total").integer(cursors.count(index));
     SchemaInfo.writeStopwords(out, index.schema());
     named("total_index_memory_sz_mb").doubleValue(index.blockBytes() / MEGABYTE);
     named("Index Errors").map(4);

@@ -12,9 +12,9 @@ import io.vigil.core.search.query.IndexJob;
 import io.vigil.core.search.query.SearchJob;
 import io.vigil.core.search.query.TagValuesJob;
 import io.vigil.core.search.schema.Schema;
+import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
-import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.Routing;
@@ -49,6 +49,7 @@ final class QueryCommands {
             .handler((DataInvocation call) -> run(call, this::aggregation)),
         declare("ft.tagvals", 3, "Lists the distinct tags of a field.", READONLY)
             .routing(Routing.QUERY)
+            .categories(AclCategory.DANGEROUS)
             .arguments(index, arg("field", Type.STRING))
             .complexity("O(N) for N tags")
             .handler((DataInvocation call) -> run(call, TagValuesJob::new)),
@@ -56,6 +57,7 @@ final class QueryCommands {
             .arguments(index)
             .handler((DataInvocation call) -> info(call)),
         declare("ft._list", 1, "Lists the indexes.", READONLY)
+            .categories(AclCategory.ADMIN)
             .handler((DataInvocation call) -> list(call)));
   }
 
@@ -70,12 +72,7 @@ final class QueryCommands {
         index,
         slice,
         search.cursors,
-        reader -> {
-          if (!index.isLive()) {
-            throw new CommandError("The index was dropped while the cursor was idle");
-          }
-          Search.requireRights(reader, index.schema(), KeyFlag.ACCESS);
-        });
+        reader -> Search.requireRights(reader, index.schema(), KeyFlag.ACCESS));
   }
 
   private SearchIndex findWhole(DataInvocation call) {

@@ -80,7 +80,9 @@ public final class Search implements KeyIndexes.Factory {
   }
 
   public List<CommandSpec> commands() {
-    List<CommandSpec> all = new ArrayList<>(new IndexCommands(this).all());
+    IndexCommands indexes = new IndexCommands(this);
+    List<CommandSpec> all = new ArrayList<>(indexes.all());
+    all.addAll(new RedisPrimaryCommands(this, indexes).all());
     all.addAll(new QueryCommands(this).all());
     all.replaceAll(this::onLiveData);
     all.add(cursors.spec());
@@ -130,6 +132,7 @@ public final class Search implements KeyIndexes.Factory {
   public void tick() {
     if (keyspace.usesIndexes) {
       all().forEach(index -> index.maintain(env.log()));
+      cursors.closeOrphans();
       builder.wake();
     }
   }
@@ -144,6 +147,7 @@ public final class Search implements KeyIndexes.Factory {
     out.field(
         "search_errors_indexing_failures",
         all.stream().mapToLong(index -> index.documents.failures()).sum());
+    out.field("vigil_skipped_indexes", keyspace.indexes() == null ? 0 : catalog().skippedCount());
   }
 
   public void stop() {

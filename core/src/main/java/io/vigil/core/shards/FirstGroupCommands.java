@@ -18,11 +18,12 @@ record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scri
 
   private CommandSpec adapt(String name, CommandSpec spec) {
     return switch (name) {
-      case "acl", "config", "function", "script" ->
+      case "acl", "config", "ft.config", "function", "script" ->
           spec.withSubcommands(each -> adapt(name + "|" + each.name(), each));
       case "acl|setuser",
           "acl|deluser",
           "acl|load",
+          "ft.config|set",
           "function|load",
           "function|delete",
           "function|flush",

@@ -25,12 +25,16 @@ public enum BundledModule {
     return wireName;
   }
 
+  /** The error for a search command that Vigil leaves out. */
+  public static String leftOutError(String command) {
+    return "ERR unknown command '" + command + "': it is not supported by Vigil's search";
+  }
+
   /** True for the upper-case name of a search command that Redis has and Vigil does not. */
-  static boolean leavesOut(String command) {
+  public static boolean leavesOut(String command) {
     return command.startsWith("FT.")
         && command
             .substring(3)
-            .matches(
-                "HYBRID|PROFILE|SPELLCHECK|CONFIG|DROP|ADD|DEL|M?GET|(EXPLAIN|SUG|SYN|DICT).*");
+            .matches("HYBRID|PROFILE|SPELLCHECK|DROP|ADD|DEL|M?GET|(EXPLAIN|SUG|SYN|DICT).*");
   }
 }

@@ -190,8 +190,7 @@ public final class Dispatcher {
     }
     String name = preview(arguments, 0, PREVIEW_BYTES).toUpperCase(java.util.Locale.ROOT);
     if (context.origin() == Origin.CLIENT && BundledModule.leavesOut(name)) {
-      return Refusal.error(
-          "ERR unknown command '" + name + "': it is not supported by Vigil's search");
+      return Refusal.error(BundledModule.leftOutError(name));
     }
     StringBuilder text = new StringBuilder("ERR unknown command '");
     text.append(preview(arguments, 0, PREVIEW_BYTES)).append('\'');

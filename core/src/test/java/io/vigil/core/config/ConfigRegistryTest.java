@@ -50,7 +50,7 @@ class ConfigRegistryTest {
             .filter(
                 name ->
                     name.matches(
-                        "(vigil|commandlog|stream-idmp|array|ts|cluster-slot-stats)-.*"
+                        "(vigil|commandlog|stream-idmp|array|ts|search|cluster-slot-stats)-.*"
                             + "|.*slot-migration-.*|backup.*|import-mode|[bc]f-.*"))
             .count();
     assertThat(all.size() - others).isEqualTo(expected.size());

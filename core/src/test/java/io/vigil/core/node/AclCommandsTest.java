@@ -67,7 +67,7 @@ class AclCommandsTest {
 
   @Test
   void usersAreDescribedByRulesThatMakeThem() {
-    as("x", "+@all", "-@dangerous", "+keys", "~k*", "%R~r", "%W~r", "(&c -@all +get)");
+    as("x", "+@all", "-@dangerous", "-@admin", "+keys", "~k*", "%R~r", "%W~r", "(&c -@all +get)");
     String line = listed("x");
     assertThat(line).startsWith("user x on #").contains(" ~k* ~r resetchannels +@all -@admin ");
     assertThat(line).endsWith(" (resetchannels &c -@all +get)").doesNotContain("keys ");

@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.resp.Reply;
+import io.vigil.core.spec.BundledModule;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -121,6 +122,8 @@ class CommandsPageTest {
           }
         });
     declared.removeAll(known.keySet());
+    // These exist only so that a Redis primary's stream can be followed.
+    declared.removeIf(name -> BundledModule.leavesOut(name.toUpperCase(java.util.Locale.ROOT)));
     page.append("\n## Only in Vigil\n\n");
     declared.forEach(
         name -> page.append("- `").append(name.toUpperCase(java.util.Locale.ROOT)).append("`\n"));

@@ -248,7 +248,7 @@ class IndexUpkeepTest {
     corpus.run("ACL SETUSER default resetkeys");
     assertThat(corpus.run(read)).startsWith("-NOPERM");
     corpus.run("FLUSHALL");
-    assertThat(corpus.run(read)).contains("dropped");
+    assertThat(corpus.run(read)).contains("Cursor not found");
   }
 
   @Test

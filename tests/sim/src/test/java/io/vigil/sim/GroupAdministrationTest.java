@@ -152,6 +152,16 @@ class GroupAdministrationTest implements GroupFixture {
   }
 
   @Test
+  void ftConfigSetReachesEveryNode() {
+    assertThat(call(proxy, "FT.CONFIG SET DEFAULT_DIALECT 3")).isEqualTo("+OK");
+    assertThat(call(replica, "FT.CONFIG SET DEFAULT_DIALECT 2")).isEqualTo("+OK");
+    connect(primary).send("FAILOVER").read(3_000);
+    for (SimMachine entry : entries) {
+      assertThat(call(entry, "FT.CONFIG GET DEFAULT_DIALECT")).endsWith("$1 2");
+    }
+  }
+
+  @Test
   void aMixedConfigSetThatFailsChangesNothing() {
     for (String bad : List.of(MIXED + "x", MIXED + " nope 1", MIXED + " port", MIXED + " hz x")) {
       assertThat(call(replica, bad)).startsWith("-ERR").isEqualTo(call(primary, bad));

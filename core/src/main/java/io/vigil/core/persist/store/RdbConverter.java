@@ -59,7 +59,7 @@ public final class RdbConverter implements RdbVisitor {
 
   @Override
   public void indexRecord(byte[] record) throws RdbException {
-    RecordReader.definitions(record)
+    RecordReader.definitions(record, each -> unsupported.accept("the search " + each.subject()))
         .forEach(
             each ->
                 unsupported.accept(

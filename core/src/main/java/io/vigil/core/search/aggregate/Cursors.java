@@ -2,6 +2,7 @@ package io.vigil.core.search.aggregate;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.config.SearchSettings;
 import io.vigil.core.env.Timers;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec;
@@ -10,7 +11,6 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,17 +22,20 @@ import java.util.function.Consumer;
  */
 public final class Cursors {
   public static final int DEFAULT_COUNT = 1000;
-  public static final long MAX_IDLE_MS = 300_000;
-  public static final int MAX_PER_INDEX = 128;
 
   /** JavaScript clients hold an id in a double. */
   private static final long ID_MASK = (1L << 53) - 1;
 
   private final Map<Long, Cursor> open = new TreeMap<>();
 
+  /** An index. Its cursors end with it, be it dropped, flushed or replaced. */
+  public interface Owner {
+    boolean isLive();
+  }
+
   private final class Cursor {
     long id;
-    String index;
+    Owner index;
     String user;
     Consumer<DataInvocation> guard;
     Results results;
@@ -55,16 +58,18 @@ public final class Cursors {
       }
     }
 
+    /** As in Redis, only a read that falls short is the last, even if it has no row. */
     void read(DataInvocation call) {
+      boolean goesOn = results.remaining() >= count;
       call.reply().array(2);
       results.write(call.reply(), count);
       close();
-      if (results.remaining() > 0) {
+      if (goesOn) {
         open.put(id, this);
         charge(results.heldBytes());
         timer = call.services().env().timers().schedule(maxIdleMs, this::close);
       }
-      call.reply().integer(results.remaining() > 0 ? id : 0);
+      call.reply().integer(goesOn ? id : 0);
     }
   }
 
@@ -74,16 +79,17 @@ public final class Cursors {
    */
   public void open(
       DataInvocation call,
-      String index,
+      Owner index,
       Consumer<DataInvocation> guard,
       Results results,
       int count,
       long maxIdleMs) {
     Cursor cursor = new Cursor();
     cursor.count = count > 0 ? count : DEFAULT_COUNT;
-    if (results.remaining() > cursor.count && count(index) >= MAX_PER_INDEX) {
-      throw new CommandError(
-          "INDEX_CURSOR_LIMIT of " + MAX_PER_INDEX + " has been reached for an index");
+    SearchSettings settings = call.keyspace().settings().search;
+    long most = settings.cursorsPerIndex.get();
+    if (results.remaining() >= cursor.count && count(index) >= most) {
+      throw new CommandError("INDEX_CURSOR_LIMIT of " + most + " has been reached for an index");
     }
     while (cursor.id == 0 || open.containsKey(cursor.id)) {
       cursor.id = call.services().env().entropy().nextLong() & ID_MASK;
@@ -92,25 +98,23 @@ public final class Cursors {
     cursor.guard = guard;
     cursor.user = call.session().identity().name();
     cursor.results = results;
-    cursor.maxIdleMs = maxIdleMs > 0 ? Math.min(maxIdleMs, MAX_IDLE_MS) : MAX_IDLE_MS;
+    cursor.maxIdleMs =
+        Math.min(maxIdleMs > 0 ? maxIdleMs : Long.MAX_VALUE, settings.cursorMaxIdleMs.get());
     cursor.budget = call.budget();
     cursor.read(call);
   }
 
-  public void dropIndex(String index) {
-    of(index).forEach(Cursor::close);
+  /** Frees the cursors of indexes that have ended. */
+  public void closeOrphans() {
+    open.values().stream().filter(cursor -> !cursor.index.isLive()).toList().forEach(Cursor::close);
   }
 
-  public int count(String index) {
-    return of(index).size();
+  public long count(Owner index) {
+    return open.values().stream().filter(cursor -> cursor.index == index).count();
   }
 
-  public int count() {
-    return open.size();
-  }
-
-  private List<Cursor> of(String index) {
-    return open.values().stream().filter(cursor -> cursor.index.equals(index)).toList();
+  public long count() {
+    return open.values().stream().filter(cursor -> cursor.index.isLive()).count();
   }
 
   public CommandSpec spec() {
@@ -145,7 +149,11 @@ public final class Cursors {
   /** Null if the user has no such cursor. */
   private Cursor find(DataInvocation call) {
     Cursor cursor = open.get(call.integer(3, new CommandError("Bad cursor ID")));
-    return cursor != null && cursor.user.equals(call.session().identity().name()) ? cursor : null;
+    return cursor != null
+            && cursor.index.isLive()
+            && cursor.user.equals(call.session().identity().name())
+        ? cursor
+        : null;
   }
 
   private void read(DataInvocation call) {

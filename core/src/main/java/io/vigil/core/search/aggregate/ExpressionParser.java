@@ -1,5 +1,6 @@
 package io.vigil.core.search.aggregate;
 
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
@@ -22,17 +23,19 @@ final class ExpressionParser {
 
   private final String text;
   private final ToIntFunction<String> columnOf;
+  private final RedisVersion version;
   private int at;
   private int nesting;
   private int operands;
 
-  private ExpressionParser(String text, ToIntFunction<String> columnOf) {
+  private ExpressionParser(String text, ToIntFunction<String> columnOf, RedisVersion version) {
+    this.version = version;
     this.text = text;
     this.columnOf = columnOf;
   }
 
-  static Expression parse(String text, ToIntFunction<String> columnOf) {
-    ExpressionParser parser = new ExpressionParser(text, columnOf);
+  static Expression parse(String text, ToIntFunction<String> columnOf, RedisVersion version) {
+    ExpressionParser parser = new ExpressionParser(text, columnOf, version);
     Expression expression = parser.binary(0);
     if (parser.at < text.length()) {
       throw parser.syntaxError();
@@ -102,7 +105,7 @@ final class ExpressionParser {
     }
   }
 
-  private static Expression combine(String operator, Expression left, Expression right) {
+  private Expression combine(String operator, Expression left, Expression right) {
     return switch (operator) {
       case "||" -> (row, meter) -> truth(holds(left, row, meter) || holds(right, row, meter));
       case "&&" -> (row, meter) -> truth(holds(left, row, meter) && holds(right, row, meter));
@@ -115,7 +118,10 @@ final class ExpressionParser {
       case "+" -> arithmetic(left, right, (a, b) -> a + b);
       case "-" -> arithmetic(left, right, (a, b) -> a - b);
       case "*" -> arithmetic(left, right, (a, b) -> a * b);
-      case "/" -> arithmetic(left, right, (a, b) -> b == 0 ? Double.NaN : a / b);
+      // Redis Stack has no infinite quotients.
+      case "/" ->
+          arithmetic(
+              left, right, (a, b) -> b == 0 && version == RedisVersion.V7 ? Double.NaN : a / b);
       case "%" -> arithmetic(left, right, (a, b) -> a % b);
       default -> arithmetic(left, right, ExpressionParser::power);
     };

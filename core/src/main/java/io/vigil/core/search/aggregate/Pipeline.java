@@ -2,6 +2,7 @@ package io.vigil.core.search.aggregate;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.search.schema.Field;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.search.schema.SearchErrors;
@@ -28,6 +29,7 @@ public final class Pipeline {
   private record Load(Input input, int column, boolean folds) {}
 
   private final Schema schema;
+  private final RedisVersion version;
   private final Columns sourceColumns = new Columns();
   private final List<Load> loads = new ArrayList<>();
   private final List<Stage> stages = new ArrayList<>();
@@ -45,7 +47,8 @@ public final class Pipeline {
   private Results results;
 
   /** {@code computed} names what the source supplies unasked, such as distances and scores. */
-  public Pipeline(Schema schema, List<String> computed) {
+  public Pipeline(Schema schema, List<String> computed, RedisVersion version) {
+    this.version = version;
     this.schema = schema;
     for (String name : computed) {
       loads.add(new Load(new Input(name, -1), columns.add(name), false));
@@ -54,7 +57,7 @@ public final class Pipeline {
 
   /** One that accepts any property, and only serves to find where the steps end. */
   public static Pipeline lenient(Schema schema) {
-    Pipeline outline = new Pipeline(schema, List.of());
+    Pipeline outline = new Pipeline(schema, List.of(), RedisVersion.V8);
     outline.loadsAll = true;
     return outline;
   }
@@ -159,11 +162,8 @@ public final class Pipeline {
   }
 
   /** Redis reads such a field from its sorting table, in lower case, unless it is loaded. */
-  private boolean isNormalized(Field field) {
-    return !schema.isJson()
-        && field.has(Field.Option.SORTABLE)
-        && !field.has(Field.Option.UNF)
-        && !field.has(Field.Option.CASESENSITIVE);
+  private static boolean isNormalized(Field field) {
+    return field.has(Field.Option.SORTABLE) && !field.has(Field.Option.UNF);
   }
 
   private int parseGroupBy(Arguments words, int from) {
@@ -207,7 +207,7 @@ public final class Pipeline {
       throw new CommandError(
           "ERR expressions are limited to " + MAX_EXPRESSION_BYTES + " bytes in all");
     }
-    return ExpressionParser.parse(text, this::column);
+    return ExpressionParser.parse(text, this::column, version);
   }
 
   private int parseApply(Arguments words, int at) {

@@ -102,7 +102,8 @@ public final class Results extends Stage {
   /** Writes a whole reply with the next rows, and forgets them. */
   public void write(ReplyWriter out, int maxRows) {
     int rows = Math.min(maxRows, remaining());
-    writeHead(out, total, rows);
+    long shownTotal = rows == 0 && sent > 0 ? 0 : total;
+    writeHead(out, shownTotal, rows);
     for (long left = replyBytes(rows); left > 0; ) {
       int length = (int) Math.min(left, buffer.headLength());
       out.raw(buffer.headArray(), buffer.headOffset(), length);
@@ -110,7 +111,7 @@ public final class Results extends Stage {
       left -= length;
     }
     sent += rows;
-    writeTail(out, total);
+    writeTail(out, shownTotal);
   }
 
   /** What precedes the rows of FT.SEARCH and FT.AGGREGATE. */

@@ -8,6 +8,8 @@ import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.search.schema.Analysis;
+import io.vigil.core.search.schema.Omission;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.type.DataType;
@@ -18,7 +20,9 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,6 +33,7 @@ public final class Catalog implements KeyIndexes {
   private final Env env;
   private final Map<String, SearchIndex> indexes = new TreeMap<>();
   private final Map<String, String> aliases = new TreeMap<>();
+  private final Set<String> skipped = new TreeSet<>();
 
   /** Dropped indexes that the open snapshot may still read; null without one. */
   private List<SearchIndex> retired;
@@ -83,6 +88,7 @@ public final class Catalog implements KeyIndexes {
             .orElseThrow();
     SearchIndex index =
         new SearchIndex(contents, schema, type, contents.keyspace.settings().kernels);
+    forgetSkipped(schema.name());
     SearchIndex replaced = indexes.put(schema.name(), index);
     if (replaced != null) {
       retire(replaced);
@@ -96,9 +102,36 @@ public final class Catalog implements KeyIndexes {
   }
 
   public void drop(SearchIndex index) {
-    aliases.values().removeIf(index.schema().name()::equals);
+    dropAliases(index);
     indexes.remove(index.schema().name());
     retire(index);
+  }
+
+  void dropAliases(SearchIndex index) {
+    aliases.values().removeIf(index.schema().name()::equals);
+  }
+
+  /** For new indexes. */
+  public Analysis analysis() {
+    return Analysis.of(contents.keyspace.settings().search);
+  }
+
+  /** Throws unless {@code vigil-skip-unsupported-indexes} allows it. */
+  public void skip(Omission omission) {
+    if (!contents.keyspace.settings().skipsUnsupportedIndexes) {
+      omission.refuse();
+    } else if (skipped.add(omission.subject())) {
+      env.log().warning(Omission.WARNING + omission.text() + ".");
+    }
+  }
+
+  /** Redis has dropped the index too, or it has been created here. */
+  public void forgetSkipped(String index) {
+    skipped.remove(Omission.subject(index));
+  }
+
+  public int skippedCount() {
+    return skipped.size();
   }
 
   private void retire(SearchIndex index) {
@@ -210,6 +243,8 @@ public final class Catalog implements KeyIndexes {
     Catalog next = (Catalog) successor;
     next.aliases.putAll(aliases);
     aliases.clear();
+    next.skipped.addAll(skipped);
+    skipped.clear();
     for (SearchIndex index : all()) {
       next.rebuild(index);
       drop(index);

@@ -7,10 +7,12 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.search.schema.Analysis;
 import io.vigil.core.search.schema.Field;
 import io.vigil.core.search.schema.Field.Option;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.search.schema.SearchErrors;
+import io.vigil.core.search.text.Chinese;
 import io.vigil.core.search.text.Stemmer;
 import io.vigil.core.search.text.Tokenizer;
 import io.vigil.core.spec.CommandError;
@@ -32,9 +34,6 @@ import java.util.function.ToIntFunction;
  */
 final class Extraction implements DocumentType.Sink {
   private static final CommandError NO_ROOM = new CommandError("No memory for the value");
-
-  /** Keeps a phrase from spanning two elements of an array. */
-  private static final int ELEMENT_GAP = 100;
 
   /** What a distinct term takes at most besides its text, here and in the index. */
   private static final int TERM_BYTES = 256;
@@ -213,22 +212,51 @@ final class Extraction implements DocumentType.Sink {
 
   private void text(byte[] value) {
     require(position < 1 << 30, "Too many values");
-    position += valueCount++ == 0 ? 0 : ELEMENT_GAP;
+    position += valueCount++ == 0 ? 0 : schema.analysis().elementDistance() - 1;
     if (value.length == 0 && field.has(Option.INDEXEMPTY)) {
       word("");
     }
-    Tokenizer.split(value, this::word);
+    if (schema.analysis().isChinese()) {
+      reserve(2L * value.length);
+      Chinese.split(value, this::piece);
+    } else {
+      Tokenizer.split(value, this::word);
+    }
+  }
+
+  /** Stopwords stay among the ideographs, since they may be parts of longer words. */
+  private void piece(String piece) {
+    if (!Chinese.isRun(piece)) {
+      word(piece);
+      return;
+    }
+    Chinese.forEachIdeograph(
+        piece,
+        (alone, pair) -> {
+          advance(alone);
+          if (pair != null) {
+            occur(term(Terms.WORDS, pair));
+          }
+        });
+  }
+
+  private Occurrences advance(String word) {
+    position++;
+    length += Math.max(1, (int) field.weight());
+    Occurrences own = term(Terms.WORDS, word);
+    occur(own);
+    return own;
   }
 
   private void word(String word) {
     if (schema.isStopword(word)) {
       return;
     }
-    position++;
-    length += Math.max(1, (int) field.weight());
-    Occurrences own = term(Terms.WORDS, word);
-    occur(own);
-    if (!field.has(Option.NOSTEM)) {
+    Occurrences own = advance(word);
+    Analysis analysis = schema.analysis();
+    if (!field.has(Option.NOSTEM)
+        && !analysis.isChinese()
+        && word.length() >= analysis.minStemBytes()) {
       if (own.stem == null) {
         String stem = Stemmer.stem(word);
         own.stem = stem.equals(word) ? own : term(Terms.STEMS, stem);

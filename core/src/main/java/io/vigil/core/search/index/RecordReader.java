@@ -6,7 +6,9 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbInput;
+import io.vigil.core.search.schema.Analysis;
 import io.vigil.core.search.schema.Field;
+import io.vigil.core.search.schema.Omission;
 import io.vigil.core.search.schema.RedisDefinitions;
 import io.vigil.core.search.schema.RedisDefinitions.Definition;
 import io.vigil.core.search.schema.SchemaParser;
@@ -15,6 +17,7 @@ import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Reads and applies one {@link IndexRecord}, which may come from a client. */
 public final class RecordReader {
@@ -28,12 +31,16 @@ public final class RecordReader {
 
   /** The indexes that a record defines. Throws if it is damaged or needs what Vigil lacks. */
   public static List<Definition> definitions(byte[] record) throws RdbException {
+    return definitions(record, Omission::refuse);
+  }
+
+  public static List<Definition> definitions(byte[] record, Consumer<Omission> omissions)
+      throws RdbException {
     try {
       RecordReader reader = new RecordReader(record);
       return switch ((byte) reader.input.octet()) {
         case IndexRecord.DEFINITION -> List.of(reader.definition());
-        case IndexRecord.REDIS ->
-            RedisDefinitions.parse(Arrays.copyOfRange(record, 1, record.length));
+        case IndexRecord.REDIS -> reader.redisDefinitions(Analysis.DEFAULT, omissions);
         default -> List.of();
       };
     } catch (CommandError e) {
@@ -45,7 +52,15 @@ public final class RecordReader {
   void applyTo(Catalog catalog) throws RdbException {
     switch ((byte) input.octet()) {
       case IndexRecord.DEFINITION -> define(catalog, definition(), number());
-      case IndexRecord.REDIS -> definitions(record).forEach(each -> define(catalog, each, 0));
+      case IndexRecord.REDIS -> {
+        for (Definition each : redisDefinitions(catalog.analysis(), catalog::skip)) {
+          try {
+            define(catalog, each, 0);
+          } catch (CommandError unsupportedPath) {
+            catalog.skip(Omission.of(each.schema().name(), unsupportedPath));
+          }
+        }
+      }
       case IndexRecord.MEMBERS -> {
         SearchIndex index = restored(catalog);
         rest(index, 1).forEach(key -> expect(index, key));
@@ -71,6 +86,11 @@ public final class RecordReader {
     }
   }
 
+  private List<Definition> redisDefinitions(Analysis analysis, Consumer<Omission> omissions) {
+    return RedisDefinitions.parse(
+        Arrays.copyOfRange(record, 1, record.length), analysis, omissions);
+  }
+
   private Definition definition() throws RdbException {
     input.littleEndian(Long.BYTES);
     Arguments command = Arguments.of(texts().toArray(String[]::new));
@@ -79,6 +99,7 @@ public final class RecordReader {
 
   private static void define(Catalog catalog, Definition definition, long flags) {
     SearchIndex index = catalog.create(definition.schema());
+    catalog.dropAliases(index); // Those of an index that it replaces.
     definition.aliases().forEach(alias -> catalog.setAlias(alias, index));
     Build build = index.build;
     build.isPartial = (flags & IndexSnapshot.PARTIAL) != 0;

@@ -11,6 +11,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.keyspace.Structure;
+import io.vigil.core.search.aggregate.Cursors;
 import io.vigil.core.search.schema.Field;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.search.schema.SchemaParser;
@@ -29,7 +30,7 @@ import java.util.function.IntPredicate;
  * One index. Its postings are a function of the keyspace. Its HNSW graphs also depend on the order
  * of the writes, so they change only at points of the replication stream, and are saved.
  */
-public final class SearchIndex extends Structure {
+public final class SearchIndex extends Structure implements Cursors.Owner {
   private static final int FIELD_OBJECT_BYTES = 1024;
 
   public final Documents documents;
@@ -134,6 +135,7 @@ public final class SearchIndex extends Structure {
   }
 
   /** False once it has been dropped, flushed or replaced; its memory must then not be used. */
+  @Override
   public boolean isLive() {
     return !isDropped && database().contents() == contents;
   }

@@ -21,6 +21,7 @@ public final class AggregateJob extends QueryJob implements Meter {
   private final Consumer<DataInvocation> cursorGuard;
   private final Pipeline pipeline;
   private final List<Column> inputs = new ArrayList<>();
+  private final long maxRows;
   private boolean addsScores;
   private boolean hasCursor;
   private int cursorCount;
@@ -37,13 +38,18 @@ public final class AggregateJob extends QueryJob implements Meter {
     this.cursors = cursors;
     this.cursorGuard = cursorGuard;
     // The steps need the query's names, and the query needs the PARAMS that follow them.
-    Request request = new Request(call.arguments(), index.schema());
+    Request request = new Request(call, index.schema());
+    maxRows = request.settings.maxAggregateResults.get();
     List<Integer> steps = new ArrayList<>();
     Pipeline outline = Pipeline.lenient(index.schema());
     while (request.hasNext()) {
       int end = outline.parse(request.words, request.at);
       if (end > request.at) {
         steps.add(request.at);
+        if (request.accept("LIMIT")) {
+          long offset = request.integer("LIMIT", 0, Long.MAX_VALUE);
+          request.checkLimit(offset, request.integer("LIMIT", 0, Long.MAX_VALUE), maxRows);
+        }
         request.at = end;
       } else {
         option(request, request.option());
@@ -62,7 +68,7 @@ public final class AggregateJob extends QueryJob implements Meter {
     if (addsScores) {
       computed.add(SCORE);
     }
-    pipeline = new Pipeline(index.schema(), computed);
+    pipeline = new Pipeline(index.schema(), computed, call.redisVersion());
     steps.forEach(at -> pipeline.parse(request.words, at));
     for (Input input : pipeline.inputs()) {
       inputs.add(
@@ -122,10 +128,9 @@ public final class AggregateJob extends QueryJob implements Meter {
     }
     slice.releaseAll();
     if (hasCursor) {
-      cursors.open(
-          call, index.schema().name(), cursorGuard, pipeline.results(), cursorCount, maxIdleMs);
+      cursors.open(call, index, cursorGuard, pipeline.results(), cursorCount, maxIdleMs);
     } else {
-      pipeline.results().write(call.reply(), Integer.MAX_VALUE);
+      pipeline.results().write(call.reply(), (int) Math.min(maxRows, Integer.MAX_VALUE));
     }
     return true;
   }

@@ -51,6 +51,7 @@ final class Evaluation {
   boolean hidesExpired;
 
   final Slice slice;
+  private final Map<String, List<Clause>> branches = new LinkedHashMap<>();
   private final ExpiredFields expired;
   private long units;
   private int occurrences;
@@ -134,13 +135,13 @@ final class Evaluation {
           scanning((document, entry) -> isAmong(document, keys) ? 0 : Clause.NO_MATCH);
       case Query.None none -> or(List.of());
       case Query.And and -> and(compile(and.parts()));
-      case Query.Or or -> or(compile(or.parts()));
+      case Query.Or or -> or(or.parts().stream().map(this::branch).toList());
       case Query.Not not -> {
-        Clause part = compile(not.part());
+        Clause part = branch(not.part());
         yield scanning((document, entry) -> part.score(document, entry) < 0 ? 0 : Clause.NO_MATCH);
       }
       case Query.Optional optional -> {
-        Clause part = compile(optional.part());
+        Clause part = branch(optional.part());
         yield scanning((document, entry) -> Math.max(0, part.score(document, entry)));
       }
       case Query.Weighted weighted -> {
@@ -154,6 +155,7 @@ final class Evaluation {
             });
       }
       case Query.Word word -> new WordClause(this, word);
+      case Query.Run run -> near(new Query.Near(List.of(run), 0, true));
       case Query.Near near -> near(near);
       case Query.Tags tags -> new TermClause(this, tags.field(), tags.patterns());
       case Query.Missing missing -> missing(missing.field());
@@ -174,6 +176,24 @@ final class Evaluation {
       }
       case Query.Nearest nearest -> compile(nearest.filter());
     };
+  }
+
+  /** A part that may fail in a match. The distances that it names are then absent. */
+  private Clause branch(Query query) {
+    int earlier = distances.size();
+    Clause clause = compile(query);
+    if (distances.size() > earlier) {
+      distances.keySet().stream()
+          .skip(earlier)
+          .forEach(name -> branches.computeIfAbsent(name, any -> new ArrayList<>()).add(clause));
+    }
+    return clause;
+  }
+
+  /** Whether a match has the named distance. */
+  boolean yields(String name, int document) {
+    return branches.getOrDefault(name, List.of()).stream()
+        .allMatch(branch -> score(branch, document) >= 0);
   }
 
   private List<Clause> compile(List<Query> parts) {
@@ -250,12 +270,13 @@ final class Evaluation {
   }
 
   private Clause near(Query.Near near) {
-    List<List<WordClause>> parts = new ArrayList<>();
+    List<List<Proximity.Run>> parts = new ArrayList<>();
     for (Query part : near.parts()) {
       List<Query> words = part instanceof Query.Or or ? or.parts() : List.of(part);
-      parts.add(words.stream().map(word -> (WordClause) compile(word)).toList());
+      parts.add(words.stream().map(this::run).toList());
     }
-    Clause all = and(parts.stream().map(this::or).toList());
+    Clause all =
+        and(parts.stream().map(runs -> or(runs.stream().map(this::allTerms).toList())).toList());
     Proximity proximity = new Proximity(this, parts, near.slop(), near.inOrder());
     return new Composed(
         all.estimate(),
@@ -264,6 +285,15 @@ final class Evaluation {
           double score = all.score(document, entry);
           return score >= 0 && proximity.holds(entry) ? score : Clause.NO_MATCH;
         });
+  }
+
+  private Proximity.Run run(Query word) {
+    List<? extends Query> terms = word instanceof Query.Run run ? run.terms() : List.of(word);
+    return new Proximity.Run(terms.stream().map(term -> (WordClause) compile(term)).toList());
+  }
+
+  private Clause allTerms(Proximity.Run run) {
+    return run.terms().size() == 1 ? run.terms().getFirst() : and(List.copyOf(run.terms()));
   }
 
   /** The candidates lie in a band of latitudes. */

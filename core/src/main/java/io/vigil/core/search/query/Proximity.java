@@ -4,36 +4,81 @@ import io.vigil.core.search.index.Entry;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
-/** Whether words lie near each other. Each part is a list of alternatives. */
-record Proximity(Evaluation evaluation, List<List<WordClause>> parts, int slop, boolean inOrder) {
-  /** The entry must have every part. */
+/**
+ * Whether words lie near each other. Each part is a list of alternatives. A span is the first and
+ * the last position of an occurrence, in the halves of a long.
+ */
+record Proximity(Evaluation evaluation, List<List<Run>> parts, int slop, boolean inOrder) {
+  /** The terms of one word, at consecutive positions. Only a Chinese word has several. */
+  record Run(List<WordClause> terms) {}
+
   boolean holds(Entry entry) {
-    int[][] positions = new int[parts.size()][];
-    for (int i = 0; i < positions.length; i++) {
-      IntStream.Builder found = IntStream.builder();
-      parts.get(i).forEach(word -> word.forEachPosition(entry, found));
-      positions[i] = found.build().toArray();
-      Arrays.sort(positions[i]);
-      evaluation.spend(4L + positions[i].length);
+    long[][] spans = new long[parts.size()][];
+    for (int i = 0; i < spans.length; i++) {
+      LongStream.Builder found = LongStream.builder();
+      for (Run run : parts.get(i)) {
+        for (int start : starts(run, entry)) {
+          found.add((long) start << 32 | (start + run.terms.size() - 1));
+        }
+      }
+      spans[i] = found.build().toArray();
+      if (spans[i].length == 0) {
+        return false;
+      }
+      Arrays.sort(spans[i]);
     }
-    return inOrder ? holdsInOrder(positions) : holdsInAnyOrder(positions);
+    return inOrder ? holdsInOrder(spans) : holdsInAnyOrder(spans);
   }
 
-  private boolean holdsInOrder(int[][] positions) {
-    int[] at = new int[positions.length];
-    for (int first : positions[0]) {
-      evaluation.spend(positions.length / 8);
-      int last = first;
-      for (int i = 1; i < positions.length; i++) {
-        while (positions[i][at[i]] <= last) {
-          if (++at[i] == positions[i].length) {
+  private int[] starts(Run run, Entry entry) {
+    int[] starts = positions(run.terms.getFirst(), entry);
+    for (int i = 1; i < run.terms.size() && starts.length > 0; i++) {
+      int[] later = positions(run.terms.get(i), entry);
+      int kept = 0;
+      for (int start : starts) {
+        starts[kept] = start;
+        kept += Arrays.binarySearch(later, start + i) < 0 ? 0 : 1;
+      }
+      starts = Arrays.copyOf(starts, kept);
+    }
+    return starts;
+  }
+
+  /** Ascending if the clause is a single term. */
+  private int[] positions(WordClause word, Entry entry) {
+    IntStream.Builder found = IntStream.builder();
+    word.forEachPosition(entry, found);
+    int[] positions = found.build().toArray();
+    evaluation.spend(4L + positions.length);
+    return positions;
+  }
+
+  private static int first(long span) {
+    return (int) (span >>> 32);
+  }
+
+  private static int last(long span) {
+    return (int) span;
+  }
+
+  private boolean holdsInOrder(long[][] spans) {
+    int[] at = new int[spans.length];
+    for (long start : spans[0]) {
+      evaluation.spend(spans.length / 8);
+      int last = last(start);
+      int between = 0;
+      for (int i = 1; i < spans.length; i++) {
+        while (first(spans[i][at[i]]) <= last) {
+          if (++at[i] == spans[i].length) {
             return false;
           }
         }
-        last = positions[i][at[i]];
+        between += first(spans[i][at[i]]) - last - 1;
+        last = last(spans[i][at[i]]);
       }
-      if (last - first - (positions.length - 1) <= slop) {
+      if (between <= slop) {
         return true;
       }
     }
@@ -41,21 +86,24 @@ record Proximity(Evaluation evaluation, List<List<WordClause>> parts, int slop, 
   }
 
   /** Moves a window over the text by advancing its leftmost word. */
-  private boolean holdsInAnyOrder(int[][] positions) {
-    int[] at = new int[positions.length];
+  private boolean holdsInAnyOrder(long[][] spans) {
+    int[] at = new int[spans.length];
     while (true) {
-      evaluation.spend(positions.length / 8);
+      evaluation.spend(spans.length / 8);
       int leftmost = 0;
       int last = 0;
-      for (int i = 0; i < positions.length; i++) {
-        leftmost = positions[i][at[i]] < positions[leftmost][at[leftmost]] ? i : leftmost;
-        last = Math.max(last, positions[i][at[i]]);
+      int covered = 0;
+      for (int i = 0; i < spans.length; i++) {
+        long span = spans[i][at[i]];
+        leftmost = span < spans[leftmost][at[leftmost]] ? i : leftmost;
+        last = Math.max(last, last(span));
+        covered += last(span) - first(span) + 1;
       }
-      int span = last - positions[leftmost][at[leftmost]];
-      if (span > 0 && span - (positions.length - 1) <= slop) {
+      long start = spans[leftmost][at[leftmost]];
+      if (last > last(start) && last - first(start) + 1 - covered <= slop) {
         return true;
       }
-      if (++at[leftmost] == positions[leftmost].length) {
+      if (++at[leftmost] == spans[leftmost].length) {
         return false;
       }
     }

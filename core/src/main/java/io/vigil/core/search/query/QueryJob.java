@@ -97,6 +97,9 @@ abstract class QueryJob implements SlicedReads.Job {
     VectorSearch vectors = selection.evaluation.distances.get(name);
     if (vectors != null) {
       return (document, record) -> {
+        if (!selection.evaluation.yields(name, document)) {
+          return null;
+        }
         double distance = vectors.distance(document);
         return Double.isNaN(distance) ? null : (Object) distance;
       };

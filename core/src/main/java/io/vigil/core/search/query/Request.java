@@ -5,11 +5,15 @@ import static io.vigil.core.search.schema.SearchErrors.unsupported;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.config.SearchSettings;
+import io.vigil.core.search.schema.Analysis;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.search.syntax.Query;
 import io.vigil.core.search.syntax.QueryOptions;
 import io.vigil.core.search.syntax.QueryParser;
+import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -29,21 +33,26 @@ final class Request {
   int at = 3;
 
   long timeoutMs;
-  Scoring scoring = Scoring.BM25STD;
+  Scoring scoring;
+  final SearchSettings settings;
 
   private final Schema schema;
   private final Map<String, String> parameters = new TreeMap<>();
   private final List<Query> filters = new ArrayList<>();
-  private int dialect = 1;
+  private int dialect;
   private boolean verbatim;
   private boolean keepsStopwords;
   private int slop = -1;
   private boolean inOrder;
   private BitSet textFields;
 
-  Request(Arguments words, Schema schema) {
-    this.words = words;
+  Request(DataInvocation call, Schema schema) {
     this.schema = schema;
+    words = call.arguments();
+    settings = call.keyspace().settings().search;
+    dialect = settings.defaultDialect.getInt();
+    timeoutMs = settings.timeoutMs.get();
+    scoring = Scoring.named(settings.defaultScorer.get());
     if (words.totalBytes() > 4L * QueryParser.MAX_BYTES) {
       throw SearchErrors.limit("bytes in the arguments of a query", 4L * QueryParser.MAX_BYTES);
     }
@@ -106,7 +115,8 @@ final class Request {
         }
       }
       case "SCORER" -> scoring = Scoring.named(text(option));
-      case "LANGUAGE" -> requireValue(option, "ENGLISH");
+      // The index decides how text is split. Chinese has no stems.
+      case "LANGUAGE" -> verbatim |= Analysis.isChinese(text(option));
       case "FORMAT" -> requireValue(option, "STRING");
       case "WITHCOUNT", "WITHOUTCOUNT" -> {} // The count is always exact.
       case "HIGHLIGHT", "SUMMARIZE", "EXPANDER", "EXPLAINSCORE", "PAYLOAD" ->
@@ -135,6 +145,16 @@ final class Request {
     }
   }
 
+  /** Checks a LIMIT against the directives; {@code most} is that for the command's results. */
+  void checkLimit(long offset, long count, long most) {
+    long mostSkipped = settings.maxSearchResults.get();
+    if (count > most && most < SearchSettings.UNLIMITED) {
+      throw new CommandError("LIMIT exceeds maximum of " + most);
+    } else if (offset > mostSkipped && mostSkipped < SearchSettings.UNLIMITED) {
+      throw new CommandError("OFFSET exceeds maximum of " + mostSkipped);
+    }
+  }
+
   /** INKEYS, FILTER or GEOFILTER. */
   void filter(String option) {
     if (filters.size() == MAX_FILTERS) {
@@ -153,7 +173,15 @@ final class Request {
   /** After the options. */
   Query query() {
     QueryOptions options =
-        new QueryOptions(dialect, parameters, verbatim, keepsStopwords, slop, inOrder, textFields);
+        new QueryOptions(
+            dialect,
+            parameters,
+            verbatim,
+            keepsStopwords,
+            slop,
+            inOrder,
+            textFields,
+            settings.minPrefixBytes.get());
     Query query = QueryParser.parse(words.text(2), schema, options);
     return query instanceof Query.Nearest knn
         ? new Query.Nearest(

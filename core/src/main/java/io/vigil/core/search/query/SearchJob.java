@@ -41,10 +41,11 @@ public final class SearchJob extends QueryJob {
   public SearchJob(DataInvocation call, SearchIndex index, Slice slice) {
     super(index, slice);
     rows = new StagedReply(call, slice);
-    Request request = new Request(call.arguments(), index.schema());
+    Request request = new Request(call, index.schema());
     while (request.hasNext()) {
       option(request, request.option());
     }
+    limit = Math.clamp(request.settings.maxSearchResults.get() - toSkip, 0, limit);
     select(request);
     selection.sort(order(), limit == 0 ? 0 : toSkip + limit);
     chooseColumns();
@@ -65,6 +66,7 @@ public final class SearchJob extends QueryJob {
       case "LIMIT" -> {
         toSkip = request.integer(option, 0, Long.MAX_VALUE / 2);
         limit = request.integer(option, 0, Long.MAX_VALUE / 2);
+        request.checkLimit(toSkip, limit, request.settings.maxSearchResults.get());
       }
       case "SORTBY" -> {
         String name = request.text(option);
@@ -86,7 +88,7 @@ public final class SearchJob extends QueryJob {
       columns.put(sortName, column(sortName));
     }
     for (int i = 0; returned != null && i < returned.size(); i++) {
-      Column column = column(returned.get(i));
+      Column column = typedColumn(returned.get(i));
       if (i + 1 < returned.size() && returned.get(i + 1).equalsIgnoreCase("AS")) {
         i += 2;
         if (i == returned.size()) {

@@ -5,7 +5,7 @@ import static io.vigil.core.search.schema.SearchErrors.unsupported;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.Quote;
+import io.vigil.core.base.IndexRecord;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbException;
@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Reads the index definitions that Redis Stack 7.2 to Redis 8.10 save in an RDB file.
@@ -44,62 +45,103 @@ public final class RedisDefinitions {
   private static final int HAS_SYNONYMS = 0x100;
   private static final int TEMPORARY = 0x200;
   private static final int PHONETIC = 0x8;
+  private static final int GEOSHAPE = 32;
+  private static final int SVS_INTEGERS = 10;
 
   /** The bit that Redis has for each {@link Option}. Case sensitivity is saved apart. */
   private static final int[] OPTION_BITS = {0, 0x1, 0x20, 0x2, 0x4, 0x40, 0x100, 0x200};
 
+  private static final List<String> LANGUAGES =
+      List.of(
+          ("english arabic basque catalan chinese danish dutch finnish french german greek hindi"
+                  + " hungarian italian indonesian irish lithuanian nepali norwegian portuguese"
+                  + " romanian russian spanish swedish tamil turkish armenian serbian yiddish")
+              .split(" ", 0));
+
   private final RdbInput input;
+  private final Analysis analysis;
+  private final List<Omission> omissions = new ArrayList<>();
+  private final List<Definition> definitions = new ArrayList<>();
   private int version;
   private String indexName;
 
+  /** The first feature of the present index that Vigil lacks, or null. */
+  private String missing;
+
   public record Definition(Schema schema, List<String> aliases) {}
 
-  private RedisDefinitions(byte[] record) {
+  private RedisDefinitions(byte[] record, Analysis analysis) {
     input = RdbInput.of(record, LONGEST_STRING);
+    this.analysis = analysis;
   }
 
   /**
    * Parses a module AUX record, without its opcode.
    *
-   * @throws CommandError if it is damaged or uses a feature that Vigil lacks
+   * @param analysis the settings, which Redis does not save
+   * @param omissions receives what is damaged or needs a feature that Vigil lacks, and may throw
    */
-  public static List<Definition> parse(byte[] record) {
-    RedisDefinitions reader = new RedisDefinitions(record);
+  public static List<Definition> parse(
+      byte[] record, Analysis analysis, Consumer<Omission> omissions) {
+    RedisDefinitions reader = new RedisDefinitions(record, analysis);
     try {
-      return reader.definitions(record.length);
+      reader.record(record.length);
     } catch (RdbException e) {
-      throw reader.failure(e.getMessage());
+      reader.omissions.add(new Omission("indexes", e.getMessage()));
     } catch (CommandError e) {
-      throw reader.failure(e.text().substring(e.text().indexOf(' ') + 1));
+      reader.omissions.add(new Omission("indexes", Omission.reason(e)));
     }
+    reader.omissions.forEach(omissions);
+    return reader.definitions;
   }
 
-  private CommandError failure(String reason) {
-    String what =
-        indexName == null ? "indexes" : "index " + Quote.of(SearchErrors.brief(indexName));
-    return new CommandError("ERR cannot load Redis's search " + what + ": " + reason);
-  }
-
-  private List<Definition> definitions(int length) throws RdbException {
+  private void record(int length) throws RdbException {
     long id = input.identifier();
-    require(ModuleId.name(id).equals("ft_index0"));
     version = ModuleId.version(id);
     integer(); // Whether the record precedes or follows the keys.
-    long count = integer();
+    int count = count();
+    if (ModuleId.name(id).equals(IndexRecord.REDIS_DICTIONARIES)) {
+      dictionaries(count);
+      return;
+    }
+    require(ModuleId.name(id).equals("ft_index0"));
     if (count != 0 && (version < OLDEST_VERSION || version > NEWEST_VERSION)) {
       throw unsupported("encoding version " + version);
     }
-    List<Definition> definitions = new ArrayList<>();
-    for (long i = 0; i < count; i++) {
-      definitions.add(definition());
-      indexName = null;
+    for (int i = 0; i < count; i++) {
+      index();
     }
-    require(count >= 0 && input.length() == ModuleValue.END && input.offset() == length);
-    return definitions;
+    require(input.length() == ModuleValue.END && input.offset() == length);
+  }
+
+  /** RediSearch 2 also saves those that have been emptied. */
+  private void dictionaries(int count) throws RdbException {
+    for (int i = 0; i < count; i++) {
+      name();
+      if (integer() != 0) {
+        omissions.add(Omission.DICTIONARIES);
+        return;
+      }
+    }
+  }
+
+  /** Reads an unsupported index to its end too, for the sake of those that follow. */
+  private void index() throws RdbException {
+    indexName = name();
+    missing = null;
+    Definition unchecked = definition();
+    try {
+      if (missing != null) {
+        throw unsupported(missing);
+      }
+      Arguments command = Arguments.of(unchecked.schema.toArguments().toArray(String[]::new));
+      definitions.add(new Definition(SchemaParser.create(command).schema(), unchecked.aliases));
+    } catch (CommandError e) {
+      omissions.add(Omission.of(indexName, e));
+    }
   }
 
   private Definition definition() throws RdbException {
-    indexName = name();
     long flags = integer();
     refuseIf((flags & HAS_SYNONYMS) != 0, "FT.SYNUPDATE");
     refuseIf((flags & TEMPORARY) != 0, "TEMPORARY");
@@ -111,34 +153,45 @@ public final class RedisDefinitions {
     require(keyType.equals("HASH") || keyType.equals("JSON"));
     List<String> prefixes = names();
     for (String option : List.of("FILTER", "LANGUAGE_FIELD", "SCORE_FIELD", "PAYLOAD_FIELD")) {
-      refuseIf(integer() != 0, option);
+      if (integer() != 0) {
+        refuseIf(true, option);
+        name();
+      }
     }
     double score = real();
-    refuseIf(integer() != 0, "a LANGUAGE other than English");
+    int code = count();
+    String language = code < LANGUAGES.size() ? LANGUAGES.get(code) : "number " + code;
+    refuseIf(code != 0 && !language.equals("chinese"), "LANGUAGE " + language);
     refuseIf(version >= INDEX_ALL_SINCE && integer() != 0, "INDEXALL");
     SortedSet<String> stopwords = (flags & HAS_STOPWORDS) == 0 ? null : new TreeSet<>();
     for (int left = stopwords == null ? 0 : count(); left > 0; left--) {
       stopwords.add(string());
     }
+    for (int left = (flags & HAS_SYNONYMS) == 0 ? 0 : count(); left > 0; left--) {
+      name();
+      names(); // The term's groups.
+    }
     integer(); // The timeout of a temporary index.
-    List<String> aliases = names();
-    Schema unchecked =
-        new Schema(indexName, keyType.equals("JSON"), prefixes, stopwords, score, fields);
-    Arguments command = Arguments.of(unchecked.toArguments().toArray(String[]::new));
-    return new Definition(SchemaParser.create(command).schema(), aliases);
+    Analysis own =
+        new Analysis(
+            language.equals("chinese"), analysis.minStemBytes(), analysis.elementDistance());
+    return new Definition(
+        new Schema(indexName, keyType.equals("JSON"), prefixes, stopwords, score, own, fields),
+        names());
   }
 
   private Field field() throws RdbException {
     String name = name();
     String path = integer() == 0 ? name : name();
+    int code = count();
+    refuseIf(code == GEOSHAPE, "GEOSHAPE");
     Type type =
-        switch (count()) {
+        switch (code) {
           case 1 -> Type.TEXT;
           case 2 -> Type.NUMERIC;
-          case 4 -> Type.GEO;
+          case 4, GEOSHAPE -> Type.GEO;
           case 8 -> Type.TAG;
           case 16 -> Type.VECTOR;
-          case 32 -> throw unsupported("GEOSHAPE");
           default -> throw damaged();
         };
     long saved = integer();
@@ -158,6 +211,8 @@ public final class RedisDefinitions {
       String text = string();
       require(text.length() == 1);
       separator = text.charAt(0);
+    } else if (code == GEOSHAPE) {
+      integer(); // The coordinate system.
     }
     Field.Vector vector = type == Type.VECTOR ? vector() : null;
     if (vector != null && vector.isHnsw() && version >= RERANK_SINCE) {
@@ -171,8 +226,14 @@ public final class RedisDefinitions {
     long algorithm = integer();
     boolean isHnsw = algorithm == 2;
     require(isHnsw || algorithm == 0);
-    if (isHnsw) {
-      refuseIf(integer() != 1, "SVS-VAMANA");
+    if (isHnsw && integer() != 1) {
+      refuseIf(true, "SVS-VAMANA");
+      for (int i = 0; i < SVS_INTEGERS; i++) {
+        integer();
+      }
+      real();
+      return null;
+    } else if (isHnsw) {
       integer(); // When Redis removes deleted nodes.
     }
     int type = count();
@@ -251,9 +312,9 @@ public final class RedisDefinitions {
     return new CommandError("ERR the definition is damaged at byte " + input.offset());
   }
 
-  private static void refuseIf(boolean used, String feature) {
-    if (used) {
-      throw unsupported(feature);
+  private void refuseIf(boolean used, String feature) {
+    if (used && missing == null) {
+      missing = feature;
     }
   }
 }

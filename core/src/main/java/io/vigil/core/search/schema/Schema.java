@@ -19,6 +19,7 @@ public record Schema(
     List<String> prefixes,
     SortedSet<String> customStopwords,
     double defaultScore,
+    Analysis analysis,
     List<Field> fields) {
 
   /** The position of the field that queries call {@code fieldName}, or -1. */
@@ -33,8 +34,9 @@ public record Schema(
 
   /** True if Vigil 0.4.0 would refuse it. */
   public boolean isExtended() {
-    return fields.stream()
-        .anyMatch(field -> field.vector() != null && field.vector().type() != Encoding.FLOAT32);
+    return !analysis.equals(Analysis.DEFAULT)
+        || fields.stream()
+            .anyMatch(field -> field.vector() != null && field.vector().type() != Encoding.FLOAT32);
   }
 
   public boolean isStopword(String word) {
@@ -50,6 +52,7 @@ public record Schema(
       out.addAll(List.of("STOPWORDS", Integer.toString(customStopwords.size())));
       out.addAll(customStopwords);
     }
+    out.addAll(analysis.toArguments());
     out.addAll(List.of("SCORE", Numbers.doubleText(defaultScore), "SCHEMA"));
     for (Field field : fields) {
       field.addArguments(out);

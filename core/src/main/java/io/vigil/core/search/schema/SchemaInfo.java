@@ -19,9 +19,12 @@ public final class SchemaInfo {
     out.simple("index_options");
     out.emptyArray();
     out.simple("index_definition");
-    out.map(4);
+    out.map(schema.analysis().isChinese() ? 5 : 4);
     pair(out, "key_type", schema.isJson() ? "JSON" : "HASH");
     list(out, "prefixes", schema.prefixes());
+    if (schema.analysis().isChinese()) {
+      pair(out, "default_language", "chinese");
+    }
     out.simple("default_score");
     out.doubleValue(schema.defaultScore());
     pair(out, "indexes_all", "false");

@@ -69,6 +69,7 @@ public final class SchemaParser {
             schema.prefixes(),
             schema.customStopwords(),
             schema.defaultScore(),
+            schema.analysis(),
             parser.fields(schema.fields(), schema.isJson())));
   }
 
@@ -93,6 +94,9 @@ public final class SchemaParser {
     boolean isJson = false;
     boolean skipsScan = false;
     double score = 1;
+    boolean isChinese = false;
+    int minStemBytes = Analysis.DEFAULT.minStemBytes();
+    int elementDistance = Analysis.DEFAULT.elementDistance();
     List<String> prefixes = List.of();
     SortedSet<String> stopwords = null;
     while (!accept("SCHEMA")) {
@@ -106,7 +110,9 @@ public final class SchemaParser {
         case "STOPWORDS" -> stopwords = folded(names(option, MAX_STOPWORDS));
         case "SCORE" -> score = number(option, 1);
         case "SKIPINITIALSCAN" -> skipsScan = true;
-        case "LANGUAGE" -> requireValue(option, "ENGLISH");
+        case "LANGUAGE" -> isChinese = Analysis.isChinese(name(option));
+        case "MINSTEMLEN" -> minStemBytes = integer(option, 2, Integer.MAX_VALUE);
+        case "MULTI_TEXT_SLOP" -> elementDistance = integer(option, 1, 100_000);
         case "INDEXALL" -> requireValue(option, "DISABLE");
         // These make Redis store less. Vigil answers as if they were absent.
         case "MAXTEXTFIELDS", "NOHL", "NOOFFSETS", "NOFIELDS", "NOFREQS" -> {}
@@ -117,7 +123,9 @@ public final class SchemaParser {
     }
     prefixes = prefixes.isEmpty() ? List.of("") : prefixes;
     List<Field> fields = fields(List.of(), isJson);
-    return new Creation(new Schema(name, isJson, prefixes, stopwords, score, fields), skipsScan);
+    Analysis analysis = new Analysis(isChinese, minStemBytes, elementDistance);
+    return new Creation(
+        new Schema(name, isJson, prefixes, stopwords, score, analysis, fields), skipsScan);
   }
 
   private static boolean isJson(String keyType) {
@@ -185,7 +193,8 @@ public final class SchemaParser {
         break;
       }
     }
-    boolean keepsCase = type == Type.NUMERIC || (options & bit(Option.CASESENSITIVE)) != 0;
+    boolean keepsCase =
+        isJson || type == Type.NUMERIC || (options & bit(Option.CASESENSITIVE)) != 0;
     if (keepsCase && (options & bit(Option.SORTABLE)) != 0) {
       options |= bit(Option.UNF);
     }

@@ -28,9 +28,12 @@ public sealed interface Query {
   /** A word in one of some text fields; with {@code stems}, also its other forms. */
   record Word(BitSet fields, Pattern pattern, boolean stems) implements Query {}
 
+  /** A Chinese word: terms at consecutive positions. */
+  record Run(List<Word> terms) implements Query {}
+
   /**
-   * Parts that must lie near each other: a phrase, or SLOP and INORDER. Each part is a {@link Word}
-   * or an {@link Or} of them.
+   * Parts that must lie near each other: a phrase, or SLOP and INORDER. Each part is a {@link
+   * Word}, a {@link Run} or an {@link Or} of them.
    *
    * @param slop how many other words may lie between them in all
    */

@@ -8,6 +8,7 @@ import java.util.Map;
  *
  * @param slop -1 if none is given
  * @param textFields the schema positions that INFIELDS names, or null
+ * @param minPrefixBytes a shorter prefix, suffix or infix matches nothing
  */
 public record QueryOptions(
     int dialect,
@@ -16,4 +17,5 @@ public record QueryOptions(
     boolean keepsStopwords,
     int slop,
     boolean inOrder,
-    BitSet textFields) {}
+    BitSet textFields,
+    long minPrefixBytes) {}

@@ -13,6 +13,7 @@ import io.vigil.core.search.schema.Field.Type;
 import io.vigil.core.search.schema.Schema;
 import io.vigil.core.search.syntax.Lexer.Kind;
 import io.vigil.core.search.syntax.Lexer.Token;
+import io.vigil.core.search.text.Chinese;
 import io.vigil.core.search.text.Tokenizer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -74,7 +75,8 @@ public final class QueryParser {
     for (int i = 0; i < schema.fields().size(); i++) {
       Field field = schema.fields().get(i);
       scope.set(i, field.type() == Type.TEXT && !field.has(Option.NOINDEX));
-      stemmed.set(i, !field.has(Option.NOSTEM) && !options.verbatim());
+      stemmed.set(
+          i, !field.has(Option.NOSTEM) && !options.verbatim() && !schema.analysis().isChinese());
       withEmpty.set(i, field.has(Option.INDEXEMPTY));
     }
     if (options.textFields() != null) {
@@ -100,7 +102,7 @@ public final class QueryParser {
 
   /** The same as {@code @field:[bounds]}, for the options FILTER and GEOFILTER. */
   public static Query filter(String field, String bounds, Schema schema) {
-    QueryOptions strict = new QueryOptions(2, new TreeMap<>(), false, false, -1, false, null);
+    QueryOptions strict = new QueryOptions(2, new TreeMap<>(), false, false, -1, false, null, 1);
     QueryParser parser = new QueryParser(bounds, schema, strict);
     Query filter = parser.bracketed(new Token(Kind.FIELD, field, Pattern.Kind.EXACT, 0));
     parser.lexer.expect(Kind.END);
@@ -189,9 +191,13 @@ public final class QueryParser {
   }
 
   private static boolean hasPositions(Query query) {
-    return query instanceof Query.Word
-        || (query instanceof Query.Or or
-            && or.parts().stream().allMatch(Query.Word.class::isInstance));
+    return query instanceof Query.Or or
+        ? or.parts().stream().allMatch(QueryParser::isWord)
+        : isWord(query);
+  }
+
+  private static boolean isWord(Query query) {
+    return query instanceof Query.Word || query instanceof Query.Run;
   }
 
   private Query clause() {
@@ -271,27 +277,106 @@ public final class QueryParser {
 
   private Query term(Token token) {
     if (!token.isPlain()) {
-      return word(pattern(token, false), false);
+      return starred(token);
     }
     String text = lexer.raw(token);
     if (text.isEmpty()) {
       requireEmptyIndexed(scope.isEmpty() || scope.intersects(withEmpty), token);
       return word(Pattern.exact(""), false);
     }
-    if (token.kind() != Kind.QUOTED) {
-      return wordUnlessStopword(Tokenizer.fold(Lexer.unescape(text)), scope.intersects(stemmed));
+    if (token.kind() == Kind.QUOTED) {
+      return phrase(text.getBytes(ISO_8859_1));
+    }
+    String folded = Tokenizer.fold(Lexer.unescape(text));
+    if (!schema.analysis().isChinese()) {
+      return wordUnlessStopword(folded, scope.intersects(stemmed));
     }
     List<Query> words = new ArrayList<>();
-    Tokenizer.split(text.getBytes(ISO_8859_1), word -> words.add(wordUnlessStopword(word, false)));
+    Chinese.pieces(folded, piece -> words.add(isIgnored(piece) ? null : piece(piece)));
+    return all(words, options.slop(), options.inOrder());
+  }
+
+  /** Chinese stopwords have positions, so a phrase needs them. */
+  private Query phrase(byte[] text) {
+    List<Query> words = new ArrayList<>();
+    if (schema.analysis().isChinese()) {
+      Chinese.split(
+          text,
+          piece -> words.add(isIgnored(piece) && !Chinese.isRun(piece) ? null : piece(piece)));
+    } else {
+      Tokenizer.split(text, word -> words.add(wordUnlessStopword(word, false)));
+    }
     return all(words, 0, true);
+  }
+
+  private Query piece(String piece) {
+    if (!Chinese.isRun(piece)) {
+      return word(Pattern.exact(piece), false);
+    }
+    List<Query.Word> run = new ArrayList<>();
+    Chinese.forEachIdeograph(
+        piece, (alone, pair) -> run.add(word(Pattern.exact(pair == null ? alone : pair), false)));
+    return run.size() == 1 ? run.getFirst() : new Query.Run(run);
+  }
+
+  /** A prefix, suffix, infix or wildcard. Ideographs match inside a text in any case. */
+  private Query starred(Token token) {
+    Pattern pattern = pattern(token, false);
+    if (isTooShort(token)) {
+      return NONE;
+    }
+    List<String> pieces =
+        chinesePieces(
+            Tokenizer.fold(Lexer.unescape(lexer.raw(token))),
+            token.match() == Pattern.Kind.WILDCARD);
+    if (pieces.isEmpty()) {
+      return word(pattern, false);
+    }
+    List<Query> words = new ArrayList<>();
+    for (String piece : pieces) {
+      boolean opensLeft = words.isEmpty() && token.match() != Pattern.Kind.PREFIX;
+      boolean opensRight =
+          words.size() == pieces.size() - 1 && token.match() != Pattern.Kind.SUFFIX;
+      words.add(
+          Chinese.isRun(piece) || !(opensLeft || opensRight)
+              ? piece(piece)
+              : word(
+                  Pattern.of(opensLeft ? Pattern.Kind.SUFFIX : Pattern.Kind.PREFIX, piece), false));
+    }
+    return all(words, 0, true);
+  }
+
+  /** Empty unless the index is Chinese and the text has ideographs. */
+  private List<String> chinesePieces(String text, boolean needsWordBounds) {
+    List<String> pieces = new ArrayList<>();
+    if (schema.analysis().isChinese()) {
+      Chinese.pieces(text, pieces::add);
+    }
+    if (pieces.stream().noneMatch(Chinese::isRun)) {
+      return List.of();
+    } else if (needsWordBounds) {
+      throw unsupported("a wildcard or fuzzy term in Chinese");
+    }
+    return pieces;
+  }
+
+  private boolean isTooShort(Token token) {
+    return options.minPrefixBytes() > 1
+        && !token.isPlain()
+        && token.match() != Pattern.Kind.WILDCARD
+        && Lexer.unescape(lexer.raw(token)).length() < options.minPrefixBytes();
+  }
+
+  private boolean isIgnored(String word) {
+    return schema.isStopword(word) && !options.keepsStopwords();
   }
 
   private Query wordUnlessStopword(String text, boolean stems) {
     Query word = word(Pattern.exact(text), stems);
-    return schema.isStopword(text) && !options.keepsStopwords() ? null : word;
+    return isIgnored(text) ? null : word;
   }
 
-  private Query word(Pattern pattern, boolean stems) {
+  private Query.Word word(Pattern pattern, boolean stems) {
     countTerm();
     return new Query.Word(scope, pattern, stems);
   }
@@ -305,6 +390,7 @@ public final class QueryParser {
     for (int i = 0; i < distance; i++) {
       lexer.expect("%");
     }
+    chinesePieces(text, true);
     return word(Pattern.fuzzy(text, distance), false);
   }
 
@@ -412,7 +498,9 @@ public final class QueryParser {
         requireEmptyIndexed(!tag.isEmpty() || field < 0 || withEmpty.get(field), first);
         pattern = Pattern.exact(tag.toString());
       }
-      patterns.add(pattern);
+      if (!isTooShort(first)) {
+        patterns.add(pattern);
+      }
     } while (lexer.accept("|"));
     lexer.expect("}");
     return field < 0 ? NONE : new Query.Tags(field, patterns);

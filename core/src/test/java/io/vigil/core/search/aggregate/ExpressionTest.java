@@ -3,6 +3,7 @@ package io.vigil.core.search.aggregate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.spec.CommandError;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExpressionTest {
   private static String evaluate(String text) {
     Object value =
-        ExpressionParser.parse(text, List.of("n", "s", "missing")::indexOf)
+        ExpressionParser.parse(text, List.of("n", "s", "missing")::indexOf, RedisVersion.V7)
             .evaluate(new Object[] {3.0, "Hello", null}, new CountingMeter());
     return value instanceof Double ? Values.text(value) : value.toString();
   }

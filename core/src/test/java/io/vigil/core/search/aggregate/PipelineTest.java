@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.search.schema.Schemas;
 import io.vigil.core.spec.CommandError;
@@ -30,7 +31,8 @@ class PipelineTest {
 
   /** The total and the rows' names and values, separated by spaces. */
   private String run(String steps, List<Map<String, Object>> documents) {
-    Pipeline pipeline = new Pipeline(Schemas.of("SCHEMA g TAG n NUMERIC"), List.of());
+    Pipeline pipeline =
+        new Pipeline(Schemas.of("SCHEMA g TAG n NUMERIC"), List.of(), RedisVersion.V7);
     Arguments arguments = Arguments.of(steps.split(" "));
     for (int at = 0; at < arguments.count(); ) {
       at = assertThat(pipeline.parse(arguments, at)).isGreaterThan(at).actual();

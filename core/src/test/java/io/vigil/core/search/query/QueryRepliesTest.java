@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.within;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
-import io.vigil.core.search.aggregate.Cursors;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The options and replies of FT.SEARCH, FT.AGGREGATE, FT.CURSOR and FT.INFO. */
 class QueryRepliesTest {
@@ -132,8 +132,65 @@ class QueryRepliesTest {
   }
 
   @Test
+  void onlyAShortReadEndsACursor() {
+    String id = openCursor();
+    assertThat(run("FT.CURSOR READ i " + id + " COUNT 2")).endsWith("[n 3]] " + id + "]");
+    assertThat(run("FT.CURSOR READ i " + id)).isEqualTo("[[0] 0]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"FT.DROPINDEX i", "FT.DROPINDEX i DD", "FLUSHALL", "SWAPDB 0 1"})
+  void cursorsEndWithTheirIndex(String end) {
+    IntStream.range(0, 127).forEach(i -> openCursor());
+    String id = openCursor();
+    run(end);
+    run("FT.CREATE i SCHEMA n NUMERIC");
+    run("HSET a n 1");
+    assertThat(run("FT.INFO i")).contains("global_total 0", "index_total 0");
+    assertThat(run("FT.CURSOR READ i " + id)).startsWith("Cursor not found");
+    assertThat(run("FT.CURSOR DEL i " + openCursor())).isEqualTo("OK");
+  }
+
+  @Test
+  void onlyABranchThatMatchedYieldsItsDistance() {
+    String query = "@n:[3^3]|@v:[VECTOR_RANGE^1^$q]=>{$YIELD_DISTANCE_AS:d}";
+    String rest = " PARAMS 2 q AAAA DIALECT 2";
+    assertThat(run("FT.SEARCH i " + query + " RETURN 1 d SORTBY d DESC" + rest))
+        .isEqualTo("[2 a [d 0] c []]");
+    assertThat(run("FT.AGGREGATE i " + query + " LOAD 1 n" + rest))
+        .isEqualTo("[2 [d 0 n 1] [n 3]]");
+  }
+
+  @Test
+  void aSortableJsonFieldKeepsItsCase() {
+    run("FT.CREATE j ON JSON SCHEMA $.s AS s TEXT SORTABLE");
+    run("JSON.SET x $ {\"s\":\"ant\"}");
+    run("JSON.SET y $ {\"s\":\"Bee\"}");
+    assertThat(run("FT.SEARCH j * NOCONTENT SORTBY s")).isEqualTo("[2 y x]");
+    assertThat(run("FT.AGGREGATE j * SORTBY 1 @s")).isEqualTo("[2 [s Bee] [s ant]]");
+    assertThat(run("FT.INFO j")).contains("SORTABLE UNF");
+  }
+
+  @Test
+  void aReturnedNumberIsNormalized() {
+    run("HSET a n 07.50");
+    assertThat(run("FT.SEARCH i big RETURN 1 n")).isEqualTo("[1 a [n 7.5]]");
+    assertThat(run("FT.SEARCH i big")).contains("n 07.50");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, 7/0, inf", "8, -7/0, -inf", "8, 0/0, nan", "7, 7/0, nan"})
+  void divisionByZeroDependsOnTheVersion(String version, String quotient, String expected) {
+    CommandTester node = new CommandTester("vigil-redis-version " + version);
+    node.run("FT.CREATE i SCHEMA n NUMERIC".split(" "));
+    node.run("HSET a n 1".split(" "));
+    assertThat(flat(node.run("FT.AGGREGATE", "i", "*", "APPLY", quotient, "AS", "x")))
+        .isEqualTo("[1 [x " + expected + "]]");
+  }
+
+  @Test
   void cursorsAreLimitedAndExpire() {
-    IntStream.range(0, Cursors.MAX_PER_INDEX).forEach(i -> openCursor());
+    IntStream.range(0, 128).forEach(i -> openCursor());
     assertThat(run("FT.AGGREGATE i * WITHCURSOR COUNT 1")).startsWith("INDEX_CURSOR_LIMIT");
     tester.world().advanceMs(501);
     assertThat(run("FT.CURSOR DEL i " + openCursor())).isEqualTo("OK");

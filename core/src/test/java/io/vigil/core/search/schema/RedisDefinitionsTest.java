@@ -7,19 +7,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.ModuleValue;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 public class RedisDefinitionsTest {
   private static final byte LENGTH_64 = (byte) 0x81;
 
   /** Encodes integers, doubles and strings. In a string, {@code !} stands for NUL. */
   public static byte[] record(int version, String values) {
-    ByteBuffer out =
-        ByteBuffer.allocate(4096).put(LENGTH_64).putLong(ModuleId.of("ft_index0", version));
+    return record("ft_index0", version, values);
+  }
+
+  private static List<RedisDefinitions.Definition> parse(byte[] record) {
+    return RedisDefinitions.parse(record, Analysis.DEFAULT, Omission::refuse);
+  }
+
+  public static byte[] record(String module, int version, String values) {
+    ByteBuffer out = ByteBuffer.allocate(4096).put(LENGTH_64).putLong(ModuleId.of(module, version));
     for (String value : ("1 " + values).split(" +")) {
       if (value.matches("-?\\d+")) {
         out.put((byte) ModuleValue.INTEGER).put(LENGTH_64).putLong(Long.parseLong(value));
@@ -66,24 +75,24 @@ public class RedisDefinitionsTest {
                 + " 14 TYPE FLOAT32 DIM 4 DISTANCE_METRIC COSINE M 8 EF_CONSTRUCTION 100 EF_RUNTIME"
                 + " 20 EPSILON "
                 + epsilon);
-    assertThat(RedisDefinitions.parse(record))
+    assertThat(parse(record))
         .containsExactly(new RedisDefinitions.Definition(expected, List.of("alias")));
     for (int length = 0; length < record.length; length++) {
       byte[] truncated = Arrays.copyOf(record, length);
-      assertThatThrownBy(() -> RedisDefinitions.parse(truncated)).hasMessageContaining("damaged");
+      assertThatThrownBy(() -> parse(truncated)).hasMessageContaining("damaged");
     }
   }
 
   @Test
   void aJsonTagHasNoSeparator() {
     byte[] record = record(24, "1 idx! 83 1 g! 1 $.g! 8 0 -1 6 ! JSON! 1 ! 0 0 0 0 1.0 0 0 0 0");
-    assertThat(RedisDefinitions.parse(record).getFirst().schema())
+    assertThat(parse(record).getFirst().schema())
         .isEqualTo(Schemas.of("ON JSON SCHEMA $.g AS g TAG"));
   }
 
   @Test
   void anyEncodingWithoutIndexesLoads() {
-    assertThat(RedisDefinitions.parse(record(99, "0"))).isEmpty();
+    assertThat(parse(record(99, "0"))).isEmpty();
   }
 
   @ParameterizedTest
@@ -91,22 +100,44 @@ public class RedisDefinitionsTest {
   void readsEachVectorType(int number, String name) {
     String values =
         "1 idx! 83 1 v! 0 16 0 -1 8 0 " + number + " 4 0 0 HASH! 1 ! 0 0 0 0 1.0 0 0 0 0";
-    assertThat(RedisDefinitions.parse(record(26, values)).getFirst().schema().toArguments())
+    assertThat(parse(record(26, values)).getFirst().schema().toArguments())
         .containsSequence("TYPE", name, "DIM", "4");
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {22, 28})
+  void refusesUnknownEncodings(int version) {
+    assertThatThrownBy(() -> parse(record(version, "1 idx! 83")))
+        .hasMessageContaining("encoding version " + version + " is not supported");
+  }
+
+  @ParameterizedTest
   @CsvSource({
-    "22, 83, encoding version 22",
-    "28, 83, encoding version 28",
-    "26, 339, FT.SYNUPDATE",
-    "26, 83 1 s! 0 32, GEOSHAPE",
-    "26, 83 1 t! 0 1 8, PHONETIC",
-    "26, 83 1 v! 0 16 0 -1 8 2 3, SVS-VAMANA",
-    "26, 83 0 HASH! 0 1, FILTER"
+    "339 1 n! 0 2 0 -1 HASH! 0 0 0 0 0 1.0 0 0 1 car! 2 g1! g2!, FT.SYNUPDATE",
+    "595 1 n! 0 2 0 -1 HASH! 0 0 0 0 0 1.0 0 0, TEMPORARY",
+    "83 1 s! 0 32 0 -1 1 HASH! 0 0 0 0 0 1.0 0 0, GEOSHAPE",
+    "83 1 t! 0 1 8 -1 0 1.0 HASH! 0 0 0 0 0 1.0 0 0, PHONETIC",
+    "83 1 v! 0 16 0 -1 8 2 3 9 0 2 0 0 0 32 200 0 10 0.01 HASH! 0 0 0 0 0 1.0 0 0, SVS-VAMANA",
+    "83 1 n! 0 2 0 -1 HASH! 0 1 @n>1! 0 0 0 1.0 0 0, FILTER",
+    "83 1 n! 0 2 0 -1 HASH! 0 0 0 1 s! 0 1.0 0 0, SCORE_FIELD",
+    "83 1 n! 0 2 0 -1 HASH! 0 0 0 0 0 1.0 9 0, LANGUAGE german"
   })
-  void namesWhatItCannotLoad(int version, String values, String feature) {
-    assertThatThrownBy(() -> RedisDefinitions.parse(record(version, "1 idx! " + values)))
-        .hasMessageEndingWith(feature + " is not supported");
+  void namesWhatItCannotLoadAndReadsOn(String values, String feature) {
+    String next = " next! 83 1 t! 0 1 0 -1 0 1.0 HASH! 1 ! 0 0 0 0 1.0 4 0 0 0";
+    List<Omission> omissions = new ArrayList<>();
+    byte[] record = record(26, "2 idx! " + values + " 0 0" + next);
+    assertThat(RedisDefinitions.parse(record, Analysis.DEFAULT, omissions::add))
+        .singleElement()
+        .matches(each -> each.schema().analysis().isChinese());
+    assertThat(omissions)
+        .map(Omission::text)
+        .containsExactly("index \"idx\": " + feature + " is not supported");
+  }
+
+  @Test
+  void onlyADictionaryWithWordsIsAnObstacle() {
+    assertThat(parse(record("scdtype00", 1, "2 a! 0 b! 0"))).isEmpty();
+    assertThatThrownBy(() -> parse(record("scdtype00", 1, "2 a! 0 b! 1 word! 1.0")))
+        .hasMessageContainingAll("FT.DICTDEL", "vigil-skip-unsupported-indexes");
   }
 }

@@ -35,7 +35,7 @@ class QueryParserTest {
 
   private static Query parse(int dialect, String text) {
     return QueryParser.parse(
-        text, SCHEMA, new QueryOptions(dialect, PARAMETERS, false, false, -1, false, null));
+        text, SCHEMA, new QueryOptions(dialect, PARAMETERS, false, false, -1, false, null, 1));
   }
 
   private static String show(List<Query> parts) {
