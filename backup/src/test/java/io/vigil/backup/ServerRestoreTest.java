@@ -347,6 +347,14 @@ class ServerRestoreTest {
     assertThat(nearest(probes)).isEqualTo(expected);
   }
 
+  @Test
+  void anUnsupportedIndexOfRedisIsReportedAndItsKeysReturn() throws IOException {
+    feed.write("FT._CREATEIFNX odd LANGUAGE german SCHEMA t TEXT", "HSET a t x");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(tool.output).contains("index \"odd\": LANGUAGE german is not supported");
+    assertThat(client.call("HGET", "a", "t").asText()).isEqualTo("x");
+  }
+
   private List<Reply> nearest(List<String> probes) throws IOException {
     List<Reply> replies = new ArrayList<>();
     for (String probe : probes) {

@@ -18,6 +18,7 @@ import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.search.schema.Omission;
 import io.vigil.server.ScratchNode;
 import io.vigil.transport.SystemText;
 import java.io.BufferedOutputStream;
@@ -33,6 +34,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * One shard as it was, on a node inside this process. Loading an AOF expires nothing, and the
@@ -43,6 +45,9 @@ final class Replay implements Closeable {
 
   /** Far more than a bucket holds. */
   private static final int RECENT_KEYS = 1000;
+
+  /** The indexes of a Redis source that were left out, because Vigil cannot hold them. */
+  final List<String> omissions = new CopyOnWriteArrayList<>();
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final ScratchNode node;
@@ -69,8 +74,15 @@ final class Replay implements Closeable {
         new ScratchNode(
             0,
             system -> new StoppedClock(system, atMs),
-            warning -> problem = warning,
+            this::warned,
             failure -> problem = failure.toString());
+  }
+
+  private void warned(String warning) {
+    problem = warning;
+    if (warning.startsWith(Omission.WARNING)) {
+      omissions.add("Warning: " + warning);
+    }
   }
 
   /**
@@ -89,6 +101,7 @@ final class Replay implements Closeable {
             "unixsocket " + Quote.ifNeeded(SystemText.encoded(socket.toString())),
             "databases " + files.databases,
             "proto-max-bulk-len 2gb",
+            "vigil-skip-unsupported-indexes yes",
             "vigil-rdb-format " + (forValkey ? "valkey" : "redis"),
             "preload-file "
                 + Quote.ifNeeded(

@@ -63,6 +63,7 @@ public final class Restoration implements Closeable {
           dataset.shared.merge(files.shared);
           replay.libraries().forEach(dataset::addLibrary);
           replay.exportIndexes(dataset);
+          plan.notes.addAll(replay.omissions);
           replay.export(request.pattern, entry -> sort(entry, files.part, seen, strays), progress);
           replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
         }
