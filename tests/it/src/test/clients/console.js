@@ -166,12 +166,13 @@ async function selfManaged(page) {
 async function shards(page) {
   write(first);
   await see(page, "#shards .badge", "balanced");
-  await see(page, "#shards tr", /serving8192 \(50%\)\d.*% of.*\d$/, 1);
+  await see(page, "#shards tr", /serving3 of 3 up8192 \(50%\)\d.*% of.*\d$/, 1);
   await see(page, "#doctor", "No findings");
   await capture(page, "shards");
   await capture(page, "shards-narrow", "dark", { width: 360, height: 700 });
   const text = await (await fetch(`${url}metrics`)).text();
   assert.match(text, new RegExp(`vigil_shards_member_slots{shard="127.0.0.1:${first + 3}"} 8192`));
+  await otherShardFails(page);
 
   // Slow snapshots make the drain outlast the doctor's period.
   await openNode(page, first);
@@ -183,6 +184,35 @@ async function shards(page) {
   await capture(page, "shards-moving");
   for (let i = 3; i < 6; i++) ok(first + i, "config", "set", "rdb-key-save-delay", "0");
   await see(page, "#shards tr", "16384 (100%)");
+}
+
+/** Freezes the second shard's primary, since `vigil up` would restart a killed one. */
+async function otherShardFails(page) {
+  await openNode(page, first);
+  await see(page, ".badge", "Ready to fail over");
+  await see(page, "#nodes tbody tr", /voter.*% of/, 5);
+  await see(page, "#charts", /Keys1in all 2 shards/);
+  const { nodes } = await (await fetch(`${url}console/status`)).json();
+  const ports = nodes.filter((node) => node.role === "primary").map((node) => Number(node.address.split(":")[1]));
+  const primary = Math.max(...ports);
+  const frozen = pid(primary);
+  process.kill(frozen, "SIGSTOP");
+  try {
+    await see(page, "#badges", /A shard cannot fail over.*5 of 6 nodes up/);
+    await see(page, "#problems", "Can lose a node now: no");
+    await see(page, "#nodes tr", new RegExp(`:${primary}.*down`));
+    await see(page, "#failovers", `:${primary} →`);
+    await capture(page, "shards-broken");
+    await page.click(`#shards a:has-text(":${first}")`);
+    await see(page, "#charts", "in this shard");
+    assert.equal(await page.locator("#nodes tbody tr").count(), 3);
+    assert.doesNotMatch(await page.innerText("#failovers"), new RegExp(`:${primary}`));
+    await see(page, "#badges", "A shard cannot fail over");
+    await page.click("#subject a");
+  } finally {
+    process.kill(frozen, "SIGCONT");
+  }
+  await see(page, "#badges", /Ready to fail over.*6 of 6 nodes up/);
 }
 
 async function cluster(page) {

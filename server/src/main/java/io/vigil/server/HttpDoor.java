@@ -324,9 +324,7 @@ final class HttpDoor {
     }
     Insider insider = new Insider(view, settings);
     return () ->
-        Doctor.examine(insider.self, insider.access())
-            .consoleJson()
-            .put("self", insider.self.toString());
+        Doctor.console(insider.self, insider.access()).put("self", insider.self.toString());
   }
 
   private Answer history(String group) {
@@ -340,7 +338,7 @@ final class HttpDoor {
   private Supplier<List<JsonObject>> chartPoints(String group) {
     List<ChartSample> own = history.of(telemetry.shownGroup(group));
     return Objects.requireNonNullElse(
-        telemetry.groupPoints(), () -> own.stream().map(ChartSample::toJson).toList());
+        telemetry.groupPoints(group), () -> own.stream().map(ChartSample::toJson).toList());
   }
 
   private Answer check(Supplier<Health> check, String role) {

@@ -18,7 +18,10 @@ import java.util.Map;
  * the node would use there anyway.
  */
 public final class Insider {
-  /** Bounds the memory and the connections that a large cluster costs. */
+  /**
+   * Bounds the memory and the connections that a large cluster costs. A router is connected to all
+   * nodes of the shards anyway.
+   */
   private static final int MAX_NODES = 32;
 
   public final LocalView view;
@@ -46,7 +49,7 @@ public final class Insider {
             : view.peers().logins().getOrDefault(announced, Credentials.NONE);
     logins.put(self, login(own));
     view.peers().logins().entrySet().stream()
-        .limit(MAX_NODES)
+        .limit(settings.vigilShards.isSet() ? Long.MAX_VALUE : MAX_NODES)
         .forEach(
             peer ->
                 logins.putIfAbsent(

@@ -115,9 +115,16 @@ public final class Member implements NodeView, AutoCloseable {
   private void addPeers(LocalView view) {
     readCluster(view.clusterNodes());
     if (isSelfManaged() && peers.isEmpty()) {
+      List<Address> otherShards =
+          shards().stream()
+              .map(NodeView::nodesOf)
+              .filter(nodes -> !nodes.contains(address))
+              .flatMap(List::stream)
+              .toList();
       peers =
           view.peers().logins().keySet().stream()
               .filter(each -> !each.equals(view.peers().self()))
+              .filter(each -> !otherShards.contains(Address.of(each.host(), each.port())))
               .map(each -> new InfoFields(Map.of("ip", each.host(), "port", "" + each.port())))
               .toList();
     }

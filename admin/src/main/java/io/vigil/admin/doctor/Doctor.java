@@ -6,6 +6,7 @@ import io.vigil.admin.discovery.Discovery;
 import io.vigil.admin.discovery.Insider;
 import io.vigil.admin.discovery.Member;
 import io.vigil.admin.discovery.Watch;
+import io.vigil.core.base.JsonObject;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +48,18 @@ public final class Doctor {
     }
   }
 
+  /** Both {@link #status} and {@link #examine}, for the web console. */
+  public static JsonObject console(Address seed, Access access) throws IOException {
+    try (Discovery found = new Discovery(access)) {
+      found.explore(seed);
+      Doctor doctor = new Doctor(found, access.insider());
+      List<Group> groups = doctor.groups(found.at(seed));
+      Status status = new Status(found, groups, doctor.run(found.at(seed), groups));
+      new CertificateChecks(access, doctor.report).run(found.members());
+      return doctor.report.consoleJson().put("overview", status.toJson());
+    }
+  }
+
   private Report run(Member seed, List<Group> groups) {
     for (Group group : groups) {
       if (!group.watches().isEmpty()) {
@@ -58,7 +71,7 @@ public final class Doctor {
       DifferenceChecks.within(group, report);
       report.guarantee(group, Guarantee.of(group));
     }
-    new ShardChecks(found, report).run(insider);
+    new ShardChecks(found, report).run();
     if (!seed.clusterView.isEmpty()) {
       DifferenceChecks.acrossShards(groups, report);
     }

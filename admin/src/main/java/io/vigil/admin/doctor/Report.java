@@ -51,15 +51,16 @@ public final class Report {
     return forConsole ? "a " + kind : kind + " " + name;
   }
 
-  /**
-   * The console's reader cannot choose its login, so there a gap is no finding. It loses the
-   * error's text, which can name a user.
-   */
+  /** In the console, a gap loses the error's text, which can name a user. */
+  String gapText(String gap) {
+    return forConsole ? gap.replaceFirst("(?s)(failed: [A-Z]+).*", "$1.") : gap;
+  }
+
+  /** The console's reader cannot choose its login, so there a gap is no finding. */
   void unchecked(boolean critical, Member member, String gap) {
     if (forConsole) {
       consoleGaps
-          .computeIfAbsent(
-              gap.replaceFirst("(?s)(failed: [A-Z]+).*", "$1."), any -> new LinkedHashSet<>())
+          .computeIfAbsent(gapText(gap), any -> new LinkedHashSet<>())
           .add(member.toString());
     } else {
       add(critical, Check.UNCHECKED, member, gap);
@@ -178,7 +179,7 @@ public final class Report {
   }
 
   /** The findings and each node's details, for the web console. */
-  public JsonObject consoleJson() {
+  JsonObject consoleJson() {
     return new JsonObject()
         .put("status", STATUSES.get(exitCode()))
         .put("findings", worstFirst().stream().map(this::json).toList())
@@ -196,7 +197,9 @@ public final class Report {
             "nodes",
             members.stream()
                 .filter(Member::isKnown)
-                .map(each -> NodeStatus.details(json(each), each.info))
+                .map(
+                    each ->
+                        NodeStatus.details(NodeStatus.describe(json(each), each.info), each.info))
                 .toList());
   }
 

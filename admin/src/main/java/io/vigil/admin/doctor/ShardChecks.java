@@ -2,7 +2,6 @@ package io.vigil.admin.doctor;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Discovery;
-import io.vigil.admin.discovery.Insider;
 import io.vigil.admin.discovery.Member;
 import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.observe.InfoFields;
@@ -19,15 +18,14 @@ record ShardChecks(Discovery found, Report report) {
     return "shard " + nodes.stream().map(Address::toString).sorted().findFirst().orElse("?");
   }
 
-  /** {@code insider} is null outside the console. */
-  void run(Insider insider) {
+  void run() {
     List<Member> nodes =
         found.dataNodes().stream().filter(each -> !each.shards().isEmpty()).toList();
     if (nodes.isEmpty()) {
       return;
     }
     nodes.forEach(this::check);
-    ShardTable table = read(nodes, insider);
+    ShardTable table = read(nodes);
     report.shards = table;
     for (InfoFields shard : table.shards()) {
       List<Address> addresses = NodeView.nodesOf(shard);
@@ -47,18 +45,12 @@ record ShardChecks(Discovery found, Report report) {
   }
 
   /** A router would hold the request while the first group has no primary. */
-  private ShardTable read(List<Member> nodes, Insider insider) {
+  private ShardTable read(List<Member> nodes) {
     Member asked =
         nodes.stream()
             .filter(each -> each.isPrimary() && each.info.has("vigil_shards_state"))
             .findFirst()
             .orElse(null);
-    if (asked == null && insider != null) {
-      Member self = found.at(insider.self);
-      boolean routes =
-          self.info.is("vigil_shard_is_first", "0") && !self.shards().getFirst().is("primary", "");
-      asked = routes ? self : null;
-    }
     InfoFields status = InfoFields.parse(asked == null ? "" : asked.askText("SHARDS", "STATUS"));
     return new ShardTable(
         status,

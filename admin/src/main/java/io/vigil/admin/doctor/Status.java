@@ -83,7 +83,8 @@ public final class Status {
     for (StatusRow row : rows) {
       Member member = row.member();
       if (member.isReachable() && !member.isKnown() && row.group() != null) {
-        reasons.add(member + ": " + String.join(" ", member.gaps));
+        reasons.add(
+            member + ": " + String.join(" ", member.gaps.stream().map(report::gapText).toList()));
       } else if (!member.isReachable() && !obstacles.isEmpty() && isHeardByOthers(row)) {
         reasons.add(member + ": The others hear it, but not this machine: " + member.failure + ".");
       }
@@ -174,12 +175,15 @@ public final class Status {
   }
 
   public String json() {
+    return toJson().put("shards", shards == null ? null : shards.json()).toString();
+  }
+
+  /** Without the shards, which the console has from the report. */
+  JsonObject toJson() {
     return new JsonObject()
         .put("status", verdict.name().toLowerCase(Locale.ROOT))
         .put("canLoseNode", verdict == Verdict.OK)
         .put("reasons", reasons)
-        .put("members", rows.stream().map(StatusRow::json).toList())
-        .put("shards", shards == null ? null : shards.json())
-        .toString();
+        .put("members", rows.stream().map(StatusRow::json).toList());
   }
 }

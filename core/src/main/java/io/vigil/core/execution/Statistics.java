@@ -101,7 +101,7 @@ public final class Statistics implements AfterCommand {
   private void logStriking(Invocation invocation, long nanos) {
     long micros = nanos / 1000;
     long replyBytes = invocation.takeReplyBytes();
-    if (exceeds(micros, settings.slowlogLogSlowerThanMicros)) {
+    if (exceeds(micros, settings.slowlogLogSlowerThanMicros) && !isBetweenShards(invocation)) {
       observed.stats.slowCommand(micros);
       log(observed.slowLog, invocation, micros, settings.slowlogMaxLen);
     }
@@ -123,6 +123,15 @@ public final class Statistics implements AfterCommand {
     if (!meters.isEmpty()) {
       meters.measured(invocation, nanos, requestBytes(words), replyBytes);
     }
+  }
+
+  /** The keys of a slot move, and the orders for it, would push out the clients' commands. */
+  private static boolean isBetweenShards(Invocation in) {
+    return in.origin() == Origin.SLOT_SOURCE
+        || (in.session().isNodeLink()
+            && in.count() > 1
+            && in.is(0, "REPLCONF")
+            && in.is(1, "SHARD"));
   }
 
   private static boolean exceeds(long measure, NumberDirective threshold) {

@@ -101,6 +101,10 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     this.state = opening.state();
   }
 
+  boolean isFromNode() {
+    return link.isTrusted();
+  }
+
   String relayId() {
     return link.relayId;
   }

@@ -2,7 +2,6 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.group.Member;
 import io.vigil.core.group.status.Workload;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.resp.RequestIndex;
@@ -26,9 +25,6 @@ public final class RoundTrips implements CommandRunner {
   private final Workload workload;
   private final List<Trip> pending = new ArrayList<>();
 
-  /** A node's run id is also the id of its relay. */
-  private List<String> nodeRelays = List.of();
-
   private long commands;
   private long stride = 1;
   private long untilSample;
@@ -47,7 +43,6 @@ public final class RoundTrips implements CommandRunner {
     stride = Math.max(1, commands / SAMPLES_PER_SECOND);
     untilSample = Math.min(untilSample, stride);
     commands = 0;
-    nodeRelays = node.group.members().stream().map(Member::runId).toList();
   }
 
   @Override
@@ -101,11 +96,9 @@ public final class RoundTrips implements CommandRunner {
     return workload.counts(last)
         && !last.spec().has(CommandFlag.BLOCKING)
         && !last.fullName().startsWith("wait")
-        && session.type().isClient()
         && !session.needsAuthentication()
         && Forwarding.outlivesRole(session)
-        && !(session.attachment() instanceof RelayedConnection relayed
-            && nodeRelays.contains(relayed.relayId()));
+        && Applications.entersHere(session);
   }
 
   /** Call before the transport takes output. */

@@ -43,6 +43,10 @@ final class Watchers {
     watcher.report();
   }
 
+  static boolean isWatcher(Session session) {
+    return session.attachment() instanceof Watcher;
+  }
+
   /** Call when this node may have begun or ceased to lead. */
   void review() {
     if (ledEpoch() != announcedEpoch) {

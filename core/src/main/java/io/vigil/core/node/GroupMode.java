@@ -1,9 +1,8 @@
 package io.vigil.core.node;
 
-import io.vigil.core.base.Address;
-import io.vigil.core.consensus.Controls;
 import io.vigil.core.env.Clock;
 import io.vigil.core.eviction.GroupEviction;
+import io.vigil.core.forwarding.Applications;
 import io.vigil.core.forwarding.Forwarding;
 import io.vigil.core.forwarding.ReserveRules;
 import io.vigil.core.forwarding.RoundTrips;
@@ -15,8 +14,7 @@ import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.group.status.GroupActivity;
 import io.vigil.core.group.status.GroupStatus;
 import io.vigil.core.group.status.Workload;
-import io.vigil.core.link.LinkPolicy;
-import io.vigil.core.link.RespLink;
+import io.vigil.core.link.PolledPeers;
 import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.observe.InfoFields;
@@ -24,6 +22,7 @@ import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.role.Fitness;
+import io.vigil.core.router.KnownShard;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.spec.CommandSpec;
@@ -35,6 +34,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   private final GroupClock clock;
   Group group;
   Forwarding forwarding;
+  PolledPeers peers;
   private GroupEviction eviction;
   private RoundTrips trips;
   private Startup startup;
@@ -97,6 +97,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   @Override
   void bind(ConsensusLog log) {
     ConsensusWiring.bind(node, log, group.manager());
+    peers = new PolledPeers(log::connect, node.env.timers());
     eviction =
         new GroupEviction(
             node.services, group, node.replication, node.keyspace, node.eviction, node.propagation);
@@ -197,7 +198,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public DeploymentStatus status() {
-    GroupActivity activity = new GroupActivity(group, node.env, node.settings, this);
+    GroupActivity activity = new GroupActivity(group, node.env, node.settings, peers, this);
     node.replication.historyRequests(activity::answer);
     return new GroupStatus(group, node.env.clock(), node.replication.handOver, activity);
   }
@@ -218,12 +219,17 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public ChartSample gauges() {
-    String info = node.observed.info.render(List.of("memory", "replication"));
+    String info = node.observed.info.render(List.of("memory", "stats", "replication", "keyspace"));
     return ChartSample.of("", InfoFields.parse(info), 0);
   }
 
   @Override
-  public RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events) {
-    return new Controls(node.replication.consensus()).connect(peer, policy, events);
+  public long clients() {
+    return Applications.count(node.sessions);
+  }
+
+  @Override
+  public List<KnownShard> shards() {
+    return List.of();
   }
 }

@@ -6,6 +6,7 @@ import io.vigil.core.link.Dialer;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.router.Directory;
+import io.vigil.core.router.KnownShard;
 import io.vigil.core.router.Router;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.CommandRunner;
@@ -82,6 +83,7 @@ final class ShardsMode extends GroupMode {
                 new ShardEntries(node.shared),
                 new ShardData(node, slots),
                 directory,
+                peers,
                 slots,
                 forwarding::announce));
     node.observed.info.section("replication", out -> shards.writeInfo(out::field));
@@ -96,6 +98,11 @@ final class ShardsMode extends GroupMode {
   @Override
   public boolean isSpread(int database) {
     return slots.isSpread() && database == slots.database();
+  }
+
+  @Override
+  public List<KnownShard> shards() {
+    return directory.shards();
   }
 
   @Override

@@ -19,7 +19,13 @@ public record ChartSample(
     long memoryBytes,
     long maxMemoryBytes,
     long memoryLimitBytes,
-    long lagBytes) {
+    long lagBytes,
+    long keys,
+    long clients,
+    Cache cache) {
+
+  /** The lookups and evicted keys since the node's start. */
+  public record Cache(long hits, long misses, long evicted) {}
 
   /** {@code info} includes the commandstats section. */
   public static ChartSample of(String source, InfoFields info, long atMs) {
@@ -45,7 +51,13 @@ public record ChartSample(
         NodeStatus.memoryLimitBytes(info),
         replica
             ? Math.max(0, info.number("slave_read_repl_offset") - info.number("slave_repl_offset"))
-            : slowestReplica(info));
+            : slowestReplica(info),
+        NodeStatus.keys(info),
+        info.number("connected_clients"),
+        new Cache(
+            info.number("keyspace_hits"),
+            info.number("keyspace_misses"),
+            info.number("evicted_keys")));
   }
 
   /** On a quiet server, these would dominate the mean. */
@@ -76,6 +88,11 @@ public record ChartSample(
         .put("memoryBytes", memoryBytes)
         .put("maxMemoryBytes", maxMemoryBytes)
         .put("memoryLimitBytes", memoryLimitBytes)
-        .put("lagBytes", lagBytes < 0 ? null : lagBytes);
+        .put("lagBytes", lagBytes < 0 ? null : lagBytes)
+        .put("keyCount", keys)
+        .put("clients", clients)
+        .put("hits", cache.hits)
+        .put("misses", cache.misses)
+        .put("evicted", cache.evicted);
   }
 }

@@ -10,6 +10,9 @@ public interface DeploymentStatus {
   /** {@code info} is this node's INFO. */
   void write(JsonObject out, InfoFields info);
 
+  /** Adds the load and failovers of the shard that has the node {@code shard}, or else of all. */
+  default void writeActivity(JsonObject out, String shard) {}
+
   default void addMetrics(Metrics out) {}
 
   /** Further fields that become metrics, to be appended to INFO. */
@@ -32,8 +35,8 @@ public interface DeploymentStatus {
     return false;
   }
 
-  /** Those points, or null. */
-  default Supplier<List<JsonObject>> points() {
+  /** Those points, or null. {@code shard} is as in {@link #writeActivity}. */
+  default Supplier<List<JsonObject>> points(String shard) {
     return null;
   }
 

@@ -60,7 +60,14 @@ public final class NodeStatus {
         .orElse(0);
   }
 
-  /** Adds what the console shows when a node is selected. */
+  static long keys(InfoFields info) {
+    return info.all().keySet().stream()
+        .filter(name -> name.startsWith("db"))
+        .mapToLong(name -> info.parts(name).number("keys"))
+        .sum();
+  }
+
+  /** Adds what the console's table and details show of a node. */
   public static JsonObject details(JsonObject node, InfoFields info) {
     node.put("uptimeSeconds", info.number("uptime_in_seconds"))
         .put("clients", info.number("connected_clients"))
@@ -68,15 +75,12 @@ public final class NodeStatus {
     if (info.has("sentinel_masters")) {
       return node;
     }
-    long keys =
-        info.all().keySet().stream()
-            .filter(name -> name.startsWith("db"))
-            .mapToLong(name -> info.parts(name).number("keys"))
-            .sum();
     return node.put("memoryBytes", info.number("used_memory"))
         .put("memoryLimitBytes", memoryLimitBytes(info))
         .put("policy", info.text("maxmemory_policy"))
-        .put("keyCount", keys)
+        .put("keyCount", keys(info))
+        .put("hits", info.number("keyspace_hits"))
+        .put("misses", info.number("keyspace_misses"))
         .put("evicted", info.number("evicted_keys"))
         .put("commandsPerSecond", info.number("instantaneous_ops_per_sec"))
         .put("aof", info.is("aof_enabled", "1"))

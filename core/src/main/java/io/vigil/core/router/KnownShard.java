@@ -43,6 +43,11 @@ public final class KnownShard {
     return listed.leaving();
   }
 
+  /** False if its addresses must not be dialed; see {@link Shard#located}. */
+  public boolean isLocated() {
+    return listed.located();
+  }
+
   /** Null while no node is known to lead. */
   public Address primary() {
     return finder.primary();

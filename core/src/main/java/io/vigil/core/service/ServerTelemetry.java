@@ -87,7 +87,15 @@ final class ServerTelemetry implements Telemetry {
     return InfoFields.parse(
         node.observed()
             .info
-            .render(List.of("memory", "persistence", "stats", "replication", "commandstats")));
+            .render(
+                List.of(
+                    "clients",
+                    "memory",
+                    "persistence",
+                    "stats",
+                    "replication",
+                    "commandstats",
+                    "keyspace")));
   }
 
   /** The browser adds the host by which it reached this node. */
@@ -105,8 +113,8 @@ final class ServerTelemetry implements Telemetry {
   }
 
   @Override
-  public Supplier<List<JsonObject>> groupPoints() {
-    return status.points();
+  public Supplier<List<JsonObject>> groupPoints(String shard) {
+    return status.points(shard);
   }
 
   @Override
@@ -156,5 +164,6 @@ final class ServerTelemetry implements Telemetry {
         .put("sample", ChartSample.of(self, info, nowMs).toJson())
         .put("consensus", NodeStatus.consensus(info));
     status.write(out, info);
+    status.writeActivity(out, group);
   }
 }

@@ -31,13 +31,17 @@ public interface Telemetry extends ChartHistory.Source {
   LocalView localView(String group);
 
   /**
-   * On a node of a group, the points of the group's charts, for use outside the core. Elsewhere
-   * null, and the charts come from {@link #samples}.
+   * On a node of a group, the points of the charts, for use outside the core. Elsewhere null, and
+   * the charts come from {@link #samples}.
    */
-  default Supplier<List<JsonObject>> groupPoints() {
+  default Supplier<List<JsonObject>> groupPoints(String shard) {
     return null;
   }
 
-  /** Writes what the web console shows. A Sentinel shows the named group, or else its first. */
+  /**
+   * Writes what the web console shows. A Sentinel shows the named group, or else its first. With
+   * shards, {@code group} may be the address of a node, to narrow the load and failovers to its
+   * shard.
+   */
   void writeStatus(JsonObject out, String group);
 }

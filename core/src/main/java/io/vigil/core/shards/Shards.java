@@ -11,6 +11,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.Member;
+import io.vigil.core.link.PolledPeers;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.relay.NodeReport;
 import io.vigil.core.replication.InfoLines;
@@ -50,6 +51,7 @@ public final class Shards {
   final ShardEntries entries;
   final ShardHost host;
   final Directory directory;
+  final PolledPeers peers;
   final OwnSlots slots;
   final OwnShard own;
   final Orders orders = new Orders(this);
@@ -82,6 +84,7 @@ public final class Shards {
       ShardEntries entries,
       ShardHost host,
       Directory directory,
+      PolledPeers peers,
       OwnSlots slots,
       Consumer<NodeReport.Sharding> announce) {}
 
@@ -94,6 +97,7 @@ public final class Shards {
     entries = parts.entries;
     host = parts.host;
     directory = parts.directory;
+    peers = parts.peers;
     slots = parts.slots;
     announce = parts.announce;
     own = new OwnShard(this);
@@ -113,7 +117,6 @@ public final class Shards {
       timer.cancel();
     }
     resign();
-    totals.close();
     directory.stop();
   }
 

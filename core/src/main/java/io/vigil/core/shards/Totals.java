@@ -1,8 +1,6 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.link.LinkPolicy;
-import io.vigil.core.link.RespLink;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.util.List;
@@ -11,7 +9,7 @@ import java.util.List;
  * The keys and memory of all shards, for INFO. The first group's primary adds up the shards'
  * reports, and every other node polls it. A sum that would lack a shard is left out.
  */
-final class Totals implements RespLink.Events {
+final class Totals {
   static final String REQUEST = "TOTALS";
   private static final long VALID_MS = 3_000;
 
@@ -19,8 +17,6 @@ final class Totals implements RespLink.Events {
   private static final long RETRY_MS = 2_000;
 
   private final Shards node;
-  private RespLink link;
-  private Address dialed;
   private long nextPollMs = Long.MIN_VALUE;
   private long validUntilMs = Long.MIN_VALUE;
   private String received = "";
@@ -64,26 +60,10 @@ final class Totals implements RespLink.Events {
             && !node.isDisplaced()
             && !node.joining.hasLeft();
     Address primary = polls ? node.directory.first().primary() : null;
-    if (link != null
-        && (!dialed.equals(primary)
-            || (link.pendingReplies() > 0 && link.isStale(LinkPolicy.RELAY)))) {
-      close();
+    if (primary != null && node.nowMs() >= nextPollMs) {
+      nextPollMs = node.nowMs() + ShardLink.POLL_MS;
+      node.peers.ask(primary, "SHARD", REQUEST, this::replied);
     }
-    if (primary == null || node.nowMs() < nextPollMs) {
-      return;
-    }
-    nextPollMs = node.nowMs() + ShardLink.POLL_MS;
-    if (link == null) {
-      dialed = primary;
-      link = node.log.connect(primary, LinkPolicy.RELAY, this);
-    } else if (link.isOpen() && link.pendingReplies() == 0) {
-      opened();
-    }
-  }
-
-  @Override
-  public void opened() {
-    link.send(this::replied, node.own.request(List.of(REQUEST)));
   }
 
   private void replied(Reply reply) {
@@ -92,18 +72,6 @@ final class Totals implements RespLink.Events {
       validUntilMs = node.nowMs() + VALID_MS;
     } else {
       nextPollMs = node.nowMs() + RETRY_MS;
-    }
-  }
-
-  @Override
-  public void closed(String reason) {
-    link = null;
-  }
-
-  void close() {
-    if (link != null) {
-      link.close();
-      link = null;
     }
   }
 }

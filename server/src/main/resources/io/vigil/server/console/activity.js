@@ -27,13 +27,11 @@ function consoleLink(node) {
   return link;
 }
 
-/** Links to the consoles of a group's other nodes. */
-export function showConsoles({ nodes }) {
+/** Links to the consoles of a group's other nodes, and names those whose history is missing. */
+export function showConsoles({ nodes, shards = [], shard }) {
   const others = nodes.filter((node) => node.console && !node.self);
   const unmeasured = nodes.filter((node) => node.unmeasured).map((node) => node.address);
-  render(
-    byId("consoles"),
-    others.length > 0 && el("p.muted", "Other consoles:", others.map(consoleLink)),
-    unmeasured.length > 0 && el("p.muted", `Missing from the charts and tables, as during an upgrade: ${unmeasured.join(", ")}`),
-  );
+  unmeasured.push(...shards.filter(({ name, measured }) => !measured && name === (shard ?? name)).map(({ name }) => `shard ${name}`));
+  render(byId("consoles"), others.length > 0 && el("p.muted", "Other consoles:", others.map(consoleLink)));
+  render(byId("unmeasured"), unmeasured.length > 0 && el("p.muted", `Missing from the charts, failovers and slow log: ${unmeasured.join(", ")}`));
 }

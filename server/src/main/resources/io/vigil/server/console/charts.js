@@ -1,11 +1,12 @@
-import { address, byId, bytes, clock, count, el, meter, micros, render, usage } from "./view.js";
+import { address, byId, bytes, clock, count, el, hitRate, meter, micros, percent, render, usage } from "./view.js";
 
 const KEPT_SECONDS = 3600;
 /** The node records a sample every five seconds, so a longer silence is a gap. */
 const GAP_MS = 8000;
 const MIN_WINDOW_SECONDS = 20;
-const HEIGHT = 120;
+const HEIGHT = 100;
 const BINARY_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
+const WHOLE_STEPS = Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((each) => each * 10 ** power)).flat();
 
 /** The ratio of two counters' growth; null across a restart, a reset or a change of primary. */
 function ratio(now, before, numerator, denominator, factor = 1) {
@@ -22,6 +23,31 @@ function limitName({ memoryLimitBytes, maxMemoryBytes }) {
 /** A group's nodes supply finished points; other nodes supply counters. */
 const isGroup = (sample) => sample.timeMs !== undefined;
 
+/** How many shards the charts should cover; undefined for a group that is not one of several. */
+let shardCount;
+
+function extent({ primaries }) {
+  if (!shardCount) return "in the whole group";
+  if (shardCount === 1) return "in this shard";
+  return primaries < shardCount ? `in ${primaries} of ${shardCount} shards` : `in all ${shardCount} shards`;
+}
+
+const where = (now) => (isGroup(now) ? extent(now) : `on ${address(now.source)}`);
+
+/** A group's nodes of release 0.4.0 do not record these figures. */
+const newer = (note) => (now) => (now.clients === undefined ? "needs all nodes upgraded" : note(now));
+
+function lookups(now, before) {
+  if (isGroup(now)) return hitRate(now.hits, now.misses);
+  const [hits, misses] = ["hits", "misses"].map((name) => ratio(now, before, name, "atMs"));
+  return hits === null || misses === null ? null : hitRate(hits, misses);
+}
+
+function evictions(now, before) {
+  if (!isGroup(now)) return ratio(now, before, "evicted", "atMs", 1000);
+  return now.evictedPerMinute === undefined ? null : now.evictedPerMinute / 60;
+}
+
 const percentiles = ({ p50, p999 }) => (p50 === undefined ? "no commands" : `p50 ${micros(p50)} (dotted) · p99.9 ${micros(p999)}`);
 
 const charts = [
@@ -29,7 +55,7 @@ const charts = [
     title: "Throughput",
     color: "#4c7bf4",
     format: count,
-    note: (now) => (isGroup(now) ? "commands/s in the whole group" : `commands/s on ${address(now.source)}`),
+    note: (now) => `commands/s ${where(now)}`,
     value: (now, before) => (isGroup(now) ? now.commandsPerMinute / 60 : ratio(now, before, "commands", "atMs", 1000)),
   },
   {
@@ -39,7 +65,7 @@ const charts = [
     note: (now) => (isGroup(now) ? percentiles(now) : "mean execution time"),
     value: (now, before) => (isGroup(now) ? (now.p99 ?? null) : ratio(now, before, "micros", "calls")),
     median: (now) => now.p50,
-    groupTitle: "Client latency, p99",
+    groupTitle: () => "Client latency, p99",
   },
   {
     title: "Memory",
@@ -48,7 +74,7 @@ const charts = [
     note: (now) => (now.memoryBytes === undefined ? "no primary" : `${usage(now.memoryBytes, now.memoryLimitBytes)} ${limitName(now)}`),
     limit: (now) => now.memoryLimitBytes || null,
     value: (now) => now.memoryBytes ?? null,
-    groupTitle: "Primary's memory",
+    groupTitle: () => (shardCount > 1 ? "Primaries' memory" : "Primary's memory"),
   },
   {
     title: "Replication lag",
@@ -56,6 +82,37 @@ const charts = [
     format: bytes,
     note: (now) => (now.replica ? "received, not yet applied" : "unacknowledged, slowest replica"),
     value: (now) => now.lagBytes ?? null,
+  },
+  {
+    title: "Keys",
+    color: "#14a38b",
+    format: count,
+    whole: true,
+    note: newer(where),
+    value: (now) => now.keyCount ?? null,
+  },
+  {
+    title: "Clients",
+    color: "#4c7bf4",
+    format: count,
+    whole: true,
+    note: newer((now) => `connected ${where(now)}`),
+    value: (now) => now.clients ?? null,
+  },
+  {
+    title: "Hit rate",
+    color: "#9a6cf0",
+    format: percent,
+    max: 100,
+    note: newer(() => "reads that found their key"),
+    value: lookups,
+  },
+  {
+    title: "Evictions",
+    color: "#dd8a1c",
+    format: count,
+    note: newer((now) => `keys/s ${where(now)}`),
+    value: evictions,
   },
 ].map(createChart);
 
@@ -85,7 +142,7 @@ function createChart(spec) {
     hooks: { setCursor: [showValue], setData: [showValue] },
     scales: {
       x: { range: ({ data: [times] }) => timeRange(times) },
-      y: { range: (_, min, max) => [0, max * 1.15 || 2] },
+      y: { range: (_, min, max) => [0, spec.max ?? (max * 1.15 || 2)] },
     },
     axes: [
       { ...axis, size: 22, space: 80, grid: { show: false }, values: (plot, ticks) => timeLabels(plot, ticks) },
@@ -96,6 +153,7 @@ function createChart(spec) {
         grid: { stroke: "#7d879926", width: 1 },
         values: (_, ticks) => ticks.map(spec.format),
         ...(spec.format === bytes && { incrs: BINARY_STEPS }),
+        ...(spec.whole && { incrs: WHOLE_STEPS }),
       },
     ],
     series: [{}, { stroke: spec.color, fill: `${spec.color}22`, width: 1.5, points: dots }, limitLine, medianLine],
@@ -147,7 +205,7 @@ function draw() {
   const shown = points.filter((each) => each.time > end - byId("window").value);
   charts.forEach((chart, index) => {
     const limit = previous && chart.limit?.(previous);
-    if (previous) chart.heading.textContent = (isGroup(previous) && chart.groupTitle) || chart.title;
+    if (previous) chart.heading.textContent = (isGroup(previous) && chart.groupTitle?.()) || chart.title;
     render(
       chart.caption,
       el("span", previous ? chart.note(previous) : "no data"),
@@ -188,6 +246,7 @@ export function addHistory(samples, status) {
 
 /** Without a status, the node is not answering. */
 export function addSample(status) {
+  if (status) shardCount = status.shard ? 1 : status.shards?.length;
   if (status?.activity) addGroupPoints(status.activity.points);
   else if (status?.sample) add(status.sample, status);
   else if (points.length > 0) addPoint(status ? status.wallMs / 1000 : points.at(-1).time + 1, undefined);

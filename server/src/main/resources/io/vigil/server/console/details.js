@@ -1,4 +1,4 @@
-import { findingRow, findingsOn, subjectOf } from "./doctor.js";
+import { findingRow, findingsOn } from "./doctor.js";
 import { address, byId, bytes, count, duration, el, meter, render, usage } from "./view.js";
 
 const dialog = byId("details");
@@ -11,6 +11,7 @@ function topologyRows(node, nodes) {
   return [
     ["Role", [node.role, node.voter && "voter", node.self && "this node"].filter(Boolean).join(" · ")],
     ["State", node.state],
+    ["Shard", node.shard],
     ["Node ID", node.slots && node.id],
     ["Slots", node.slots?.map(([first, last]) => (first === last ? first : `${first}–${last}`)).join(", ")],
     ["Primary", parent && address(parent.address)],
@@ -24,7 +25,7 @@ function reportedRows(facts) {
     ["Version", facts.version],
     ["Zone", facts.zone],
     ["Uptime", duration(facts.uptimeSeconds)],
-    ["Clients", `${facts.clients} of ${facts.maxClients}`],
+    ["Connections", `${facts.clients} of ${facts.maxClients}`],
   ];
   if (facts.memoryBytes === undefined) return common;
   const { memoryBytes: used, memoryLimitBytes: limit } = facts;
@@ -43,8 +44,7 @@ export function showDetails(status) {
   latest = status;
   const node = status.nodes.find((each) => each.id === selectedId);
   if (!node) return dialog.close();
-  const subject = subjectOf(node, status.doctor);
-  const facts = status.doctor?.nodes?.find((each) => each.address === subject);
+  const { facts } = node;
   const rows = [...topologyRows(node, status.nodes), ...(facts ? reportedRows(facts) : [])];
   render(byId("details-title"), el("bdi", address(node.address)));
   render(
@@ -55,8 +55,8 @@ export function showDetails(status) {
   );
 }
 
-byId("topology").addEventListener("click", ({ target }) => {
-  const box = target.closest(".node");
+document.querySelector("main").addEventListener("click", ({ target }) => {
+  const box = target.closest("button[data-id]");
   if (!box) return;
   selectedId = box.dataset.id;
   dialog.showModal();

@@ -35,7 +35,8 @@ function summary(doctor, { wallMs, nowMs }) {
   if (!doctor) return "Examining…";
   if (doctor.error) return `Could not run: ${doctor.error}`;
   const verdict = doctor.unchecked.length > 0 ? "No findings in what could be checked" : "No findings";
-  return `${doctor.findings.length > 0 ? "Examined" : verdict} at ${clock(wallMs - nowMs + doctor.atMs)}`;
+  const elsewhere = doctor.elsewhere > 0 ? ` · ${doctor.elsewhere} in other shards` : "";
+  return `${doctor.findings.length > 0 ? "Examined" : verdict} at ${clock(wallMs - nowMs + doctor.atMs)}${elsewhere}`;
 }
 
 export function showDoctor(status) {

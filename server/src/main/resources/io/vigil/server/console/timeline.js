@@ -41,14 +41,15 @@ function stepRow(step, index, steps) {
   );
 }
 
-function timeline(failover, index, { nowMs, wallMs }) {
+function timeline(failover, index, { nowMs, wallMs, nodes }) {
   const { from, to, steps, reason, leader, recorder, startedMs } = failover;
   const startedAt = startedMs ?? wallMs - nowMs + steps[0].atMs;
   const key = `${from} ${startedMs ?? steps[0].atMs}`;
   const when = `${new Date(startedAt).toLocaleDateString([], { dateStyle: "medium" })}, ${clock(startedAt)}`;
+  const shard = nodes.find((node) => node.address === (to ?? from))?.shard;
   const summary = el(
     "summary",
-    el("span", el("b", to ? `${from} → ${to}` : from), el("span.muted", when, leader && ` · recorded by the leader, ${leader}`, recorder && ` · recorded by ${recorder}`)),
+    el("span", el("b", to ? `${from} → ${to}` : from), el("span.muted", when, shard && ` · shard ${shard}`, leader && ` · recorded by the leader, ${leader}`, recorder && ` · recorded by ${recorder}`)),
     outcomeBadge(failover, nowMs),
   );
   const details = el(

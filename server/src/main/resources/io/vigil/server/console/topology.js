@@ -1,10 +1,10 @@
+import { shardLink } from "./deployment.js";
 import { findingsOn, worstTone } from "./doctor.js";
-import { address, byId, bytes, el, place, render } from "./view.js";
+import { address, byAddress, byId, bytes, el, place, render } from "./view.js";
 
 const SLOTS = 16384;
 const STATES = { down: "down", suspected: "not replying", unknown: "state unknown" };
 
-const byAddress = (a, b) => a.address.localeCompare(b.address, "en", { numeric: true });
 const firstSlot = (node) => node.slots?.[0]?.[0] ?? SLOTS;
 const slotCount = (node) => node.slots.reduce((sum, [first, last]) => sum + last - first + 1, 0);
 
@@ -17,7 +17,7 @@ function shardColor(index) {
   return `oklch(${LIGHTNESS[(hue + 3 * round) % HUES.length]} 0.15 ${HUES[hue]})`;
 }
 
-function linkText(node) {
+export function linkText(node) {
   if (node.state !== "up") return STATES[node.state];
   if (node.role !== "replica") return "";
   if (node.link === "down") return "link down";
@@ -28,7 +28,7 @@ function linkText(node) {
   return node.estimatedLagBytes === undefined ? "link up" : `lag ≈ ${bytes(node.estimatedLagBytes)}`;
 }
 
-function tone(node) {
+export function tone(node) {
   if (node.state === "down") return "bad";
   const impaired = node.role === "replica" && (node.link === "down" || node.link === "syncing" || node.lagSeconds > 2);
   return node.state !== "up" || impaired ? "warn" : "good";
@@ -88,17 +88,12 @@ function shardTitle(node, index) {
   return el("h3", swatch, ranges.length > 1 ? `${slotCount(node)} slots, ${ranges.length} ranges` : `Slots ${ranges[0]}`);
 }
 
-export function showTopology({ nodes, mode, quorum, doctor }) {
-  const cluster = mode === "cluster";
-  const withFindings = (node) => ({ ...node, findings: findingsOn(node, doctor) });
-  const sorted = nodes.map(withFindings).sort((a, b) => firstSlot(a) - firstSlot(b) || byAddress(a, b));
-  const sentinels = sorted.filter((node) => node.role === "sentinel");
-  const primaries = sorted.filter((node) => node.role === "primary");
-  const pending = new Set(sorted.filter((node) => node.role === "replica"));
-  const fansOut = !cluster && pending.size <= 3;
-  const trees = primaries.map((node, index) =>
-    el(fansOut ? "div.tree.fan" : "div.tree", cluster && shardTitle(node, index), tree(node, pending)),
-  );
+/** The trees of a cluster, a group, or one shard of several. */
+function treesOf(nodes, mode, fansOut) {
+  const primaries = nodes.filter((node) => node.role === "primary");
+  const pending = new Set(nodes.filter((node) => node.role === "replica"));
+  const selector = fansOut && pending.size <= 3 ? "div.tree.fan" : "div.tree";
+  const trees = primaries.map((node, index) => el(selector, mode === "cluster" && shardTitle(node, index), tree(node, pending)));
   if (mode === "group" && primaries.length === 0) {
     trees.push(el("div.sentinels", el("h3", "No primary"), el("div", [...pending].map(box))));
     pending.clear();
@@ -106,11 +101,21 @@ export function showTopology({ nodes, mode, quorum, doctor }) {
   for (const stray of pending) {
     trees.push(el("div.tree", el("h3", `Replicates from ${stray.parent ?? "an unknown node"}`), tree(stray, pending)));
   }
+  return trees;
+}
+
+export function showTopology({ nodes, mode, quorum, doctor, shards, shard }) {
+  const cluster = mode === "cluster";
+  const withFindings = (node) => ({ ...node, findings: findingsOn(node, doctor) });
+  const sorted = nodes.map(withFindings).sort((a, b) => firstSlot(a) - firstSlot(b) || byAddress(a.address, b.address));
+  const sentinels = sorted.filter((node) => node.role === "sentinel");
+  const shardTrees = ({ name }) => el("div", el("h3", shardLink(name)), treesOf(sorted.filter((node) => node.shard === name), mode, false));
+  const several = shards && !shard;
   render(
     byId("topology"),
     nodes.length === 0 && el("p.muted", "This Sentinel monitors no group."),
-    cluster && slotMap(primaries),
-    el(cluster ? "div.shards" : "div.stack", trees),
+    cluster && slotMap(sorted.filter((node) => node.role === "primary")),
+    el(cluster || several ? "div.shards" : "div.stack", several ? shards.map(shardTrees) : treesOf(sorted, mode, !cluster)),
     sentinels.length > 0 &&
       el("div.sentinels", el("h3", quorum ? `Sentinels · quorum ${quorum}` : "Connected Sentinels"), el("div", sentinels.map(box))),
   );

@@ -41,10 +41,10 @@ function migration({ slots, from, to, state, keys, sentBytes }, nodes) {
   );
 }
 
-export function showTransfers({ nodes, mode, migrations = [], doctor }) {
+export function showTransfers({ nodes, mode, migrations = [], doctor, shard }) {
   const rows = [...nodes.filter((node) => node.link === "syncing").map(sync), ...migrations.map((each) => migration(each, nodes))];
   const move = doctor?.shards?.move;
-  if (move) rows.push(row(`Slots ${move.ranges}: ${move.from} → ${move.to}`, "moving"));
-  const empty = mode === "sentinel" ? "None in progress." : "None in progress on this node.";
+  if (move && (!shard || [move.from, move.to].includes(`shard ${shard}`))) rows.push(row(`Slots ${move.ranges}: ${move.from} → ${move.to}`, "moving"));
+  const empty = mode === "sentinel" || mode === "group" ? "None in progress." : "None in progress on this node.";
   render(byId("transfers"), rows.length > 0 ? rows : el("p.muted", empty));
 }

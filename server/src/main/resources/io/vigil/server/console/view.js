@@ -13,7 +13,7 @@ export function el(selector, ...children) {
 
 /** Updates a container in place, so that focus, selected text and open panels survive a refresh. */
 export function render(container, ...children) {
-  const wanted = children.flat().filter(Boolean);
+  const wanted = children.flat().filter(Boolean).map((each) => (typeof each === "string" ? new Text(each) : each));
   wanted.forEach((next, index) => {
     const current = container.childNodes[index];
     if (!current) container.append(next);
@@ -49,6 +49,8 @@ export const bytes = (value) => scaled(value, 1024, [" B", " KiB", " MiB", " GiB
 export const count = (value) => scaled(value, 1000, ["", "k", "M", "G"]);
 export const micros = (value) => scaled(value, 1000, [" µs", " ms", " s"]);
 export const millis = (value) => scaled(value, 1000, [" ms", " s"]);
+export const percent = (value) => `${Number(value.toFixed(1))}%`;
+export const hitRate = (hits, misses) => (hits + misses > 0 ? (100 * hits) / (hits + misses) : null);
 export const usage = (used, limit) => (limit ? `${Math.round((100 * used) / limit) || "<1"}% of ${bytes(limit)}` : "no limit");
 export const clock = (ms) => new Date(ms).toLocaleTimeString([], { hourCycle: "h23" });
 
@@ -56,6 +58,8 @@ export function duration(seconds) {
   const [size, unit] = [[86400, "d"], [3600, "h"], [60, "min"]].find(([each]) => seconds >= 2 * each) ?? [1, "s"];
   return `${Math.floor(seconds / size)} ${unit}`;
 }
+
+export const byAddress = (a, b) => a.localeCompare(b, "en", { numeric: true });
 
 /** A node that does not know its own host reports only ":port". */
 export const address = (text) => (text.startsWith(":") ? location.hostname + text : text);

@@ -8,16 +8,18 @@ import io.vigil.core.env.Env;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.Member;
 import io.vigil.core.group.status.Observation.Kind;
-import io.vigil.core.link.LinkPolicy;
-import io.vigil.core.link.RespLink;
+import io.vigil.core.link.PolledPeers;
 import io.vigil.core.observe.ChartSample;
+import io.vigil.core.router.KnownShard;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The group's load and failovers, for the console. It measures and exchanges nothing until this
- * node or another has an HTTP port.
+ * The load and failovers of the group and the other shards, for the console. It measures and
+ * exchanges nothing until this node or another has an HTTP port.
  */
 public final class GroupActivity {
   private static final long TICK_MS = 1_000;
@@ -34,6 +36,7 @@ public final class GroupActivity {
   private final Probes probes;
   private final GroupHistory history = new GroupHistory();
   private final HistoryExchange exchange;
+  private final OtherShards others;
 
   /** Null until {@link #start}. */
   private Workload workload;
@@ -41,7 +44,7 @@ public final class GroupActivity {
   private long period;
   private long sampledMs;
 
-  /** The node's instruments and links. */
+  /** The node's instruments. */
   public interface Probes {
     /** Begins to measure commands. */
     Workload attach();
@@ -51,19 +54,20 @@ public final class GroupActivity {
 
     ChartSample gauges();
 
-    RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events);
+    /** The connections of applications. */
+    long clients();
+
+    /** All shards that this node knows, its own too; none without {@code vigil-shards}. */
+    List<KnownShard> shards();
   }
 
-  public GroupActivity(Group group, Env env, Settings settings, Probes probes) {
+  public GroupActivity(Group group, Env env, Settings settings, PolledPeers peers, Probes probes) {
     this.group = group;
     this.env = env;
     this.settings = settings;
     this.probes = probes;
-    this.exchange =
-        new HistoryExchange(
-            history,
-            env.clock(),
-            (peer, events) -> probes.connect(peer, HistoryExchange.POLICY, events));
+    this.exchange = new HistoryExchange(history, peers, env.clock());
+    this.others = new OtherShards(peers, env.clock());
   }
 
   public void start() {
@@ -109,7 +113,9 @@ public final class GroupActivity {
       period = nowMs / SAMPLE_MS;
       long durationMs = env.clock().monotonicMs() - sampledMs;
       sampledMs += durationMs;
-      workload.sample(period * SAMPLE_MS, self, durationMs, probes.gauges()).forEach(history::add);
+      workload
+          .sample(period * SAMPLE_MS, self, durationMs, probes.gauges(), probes.clients())
+          .forEach(history::add);
       history.dropBefore(Kind.SAMPLE, nowMs - KEPT_MS);
     }
     if (nowMs % TICK_MS >= TICK_MS / 2) {
@@ -120,7 +126,23 @@ public final class GroupActivity {
               .filter(each -> each.isReachable() && !each.isSelf())
               .map(Member::address)
               .toList());
+      others.poll(console().isEmpty() ? List.of() : otherShards(), nowMs - KEPT_MS);
     }
+  }
+
+  /** By their addresses, since a shard has no id until it has formed and joined. */
+  List<KnownShard> otherShards() {
+    List<Address> own = new ArrayList<>(settings.vigilGroup.get());
+    group.members().forEach(member -> own.add(member.address()));
+    return probes.shards().stream()
+        .filter(each -> Collections.disjoint(each.nodes(), own))
+        .toList();
+  }
+
+  /** Null stands for this node's own group. Another shard's is null until it has been fetched. */
+  GroupHistory historyOf(KnownShard shard) {
+    others.viewed();
+    return shard == null ? history : others.historyOf(shard);
   }
 
   /** Adds a failover that began at a time of this node's monotonic clock. */
@@ -131,10 +153,6 @@ public final class GroupActivity {
     }
   }
 
-  List<JsonObject> failovers() {
-    return HistoryView.failovers(history.all(Kind.FAILOVER));
-  }
-
   /** Adds what is known of a node's console. */
   JsonObject describe(JsonObject node, Address address) {
     String console = address.equals(group.self()) ? console() : exchange.consoleOf(address);
@@ -142,21 +160,28 @@ public final class GroupActivity {
         .put("unmeasured", exchange.isRefusedBy(address) ? true : null);
   }
 
-  private List<Observation> last(long durationMs, Kind kind) {
+  private List<List<Observation>> last(List<GroupHistory> shards, long durationMs, Kind kind) {
     long toMs = nowMs() - SETTLED_MS;
-    return history.between(kind, toMs - durationMs, toMs);
+    return shards.stream().map(each -> each.between(kind, toMs - durationMs, toMs)).toList();
   }
 
-  JsonObject recent() {
+  JsonObject recent(List<GroupHistory> shards) {
     return new JsonObject()
-        .put("points", HistoryView.points(last(RECENT_MS, Kind.SAMPLE)))
-        .put("busiest", HistoryView.busiest(last(RECENT_MS, Kind.COMMANDS)))
-        .put("slowLog", HistoryView.slowLog(history.all(Kind.SLOW_COMMAND)));
+        .put("points", HistoryView.points(last(shards, RECENT_MS, Kind.SAMPLE)))
+        .put("clients", HistoryView.clients(last(shards, 2 * SAMPLE_MS, Kind.SAMPLE)))
+        .put("busiest", HistoryView.busiest(last(shards, RECENT_MS, Kind.COMMANDS)))
+        .put("slowLog", HistoryView.slowLog(shards));
+  }
+
+  /** Null if no node of that shard has just recorded one. */
+  JsonObject latestPoint(GroupHistory shard) {
+    List<JsonObject> points = HistoryView.points(last(List.of(shard), 2 * SAMPLE_MS, Kind.SAMPLE));
+    return points.isEmpty() ? null : points.getLast();
   }
 
   /** The charts' points of the last hour. The result may be called outside the core. */
-  public Supplier<List<JsonObject>> points() {
-    List<Observation> samples = last(KEPT_MS, Kind.SAMPLE);
+  Supplier<List<JsonObject>> points(List<GroupHistory> shards) {
+    List<List<Observation>> samples = last(shards, KEPT_MS, Kind.SAMPLE);
     return () -> HistoryView.points(samples);
   }
 }

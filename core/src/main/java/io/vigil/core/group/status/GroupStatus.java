@@ -1,6 +1,7 @@
 package io.vigil.core.group.status;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.env.Clock;
 import io.vigil.core.group.Group;
@@ -11,12 +12,15 @@ import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
 import io.vigil.core.observe.NodeStatus;
 import io.vigil.core.role.HandOver;
+import io.vigil.core.router.KnownShard;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** This node's view of its group, for the web console and metrics. */
+/** This node's view of its group and the other shards, for the web console and metrics. */
 public final class GroupStatus implements DeploymentStatus {
   private final GroupActivity activity;
   private final Group group;
@@ -64,10 +68,15 @@ public final class GroupStatus implements DeploymentStatus {
 
   @Override
   public List<Address> addresses() {
-    return group.members().stream()
-        .sorted(Comparator.comparing(member -> !member.isSelf()))
-        .map(Member::address)
-        .toList();
+    Stream<Address> own =
+        group.members().stream()
+            .sorted(Comparator.comparing(member -> !member.isSelf()))
+            .map(Member::address);
+    Stream<Address> others =
+        activity.otherShards().stream()
+            .filter(KnownShard::isLocated)
+            .flatMap(shard -> shard.nodes().stream());
+    return group.members().isEmpty() ? List.of() : Stream.concat(own, others).toList();
   }
 
   @Override
@@ -76,8 +85,8 @@ public final class GroupStatus implements DeploymentStatus {
   }
 
   @Override
-  public Supplier<List<JsonObject>> points() {
-    return activity.points();
+  public Supplier<List<JsonObject>> points(String shard) {
+    return activity.points(histories(chosen(shard)));
   }
 
   @Override
@@ -93,31 +102,93 @@ public final class GroupStatus implements DeploymentStatus {
       members.add(group.outsidePrimary());
     }
     Member primary = members.stream().filter(Member::isPrimary).findFirst().orElse(null);
+    List<JsonObject> nodes = new ArrayList<>();
+    members.forEach(
+        each -> nodes.add(activity.describe(describe(each, primary, info), each.address())));
+    activity.otherShards().forEach(shard -> describe(shard, nodes));
     out.put("mode", "group")
         .putBytes("group", group.name())
         .put("quorum", quorum.needed())
         .putBytes("obstacle", quorum.obstacle())
-        .put(
-            "nodes",
-            members.stream()
-                .map(each -> activity.describe(describe(each, primary, info), each.address()))
-                .toList())
+        .put("nodes", nodes)
         .put(
             "consensus",
-            new JsonObject().put("voters", quorum.voters()).put("online", quorum.reachable()))
-        .put("activity", activity.recent())
-        .put("failovers", failovers());
+            new JsonObject().put("voters", quorum.voters()).put("online", quorum.reachable()));
     if (!group.waitingFor().isEmpty()) {
       out.putBytes("problem", group.waitingFor());
     }
   }
 
-  private List<JsonObject> failovers() {
-    List<JsonObject> all = new ArrayList<>(activity.failovers());
-    if (recorder.unfinished() != null) {
-      all.addFirst(recorder.unfinished().toJson().put("outcome", "running"));
+  /**
+   * @param other null for this node's own group
+   * @param history null while it has not been fetched
+   */
+  private record Shard(List<String> nodes, KnownShard other, GroupHistory history) {
+    /** As the doctor names it. */
+    String name() {
+      return nodes.stream().sorted().findFirst().orElse("?");
     }
-    return all;
+  }
+
+  private List<Shard> shards() {
+    List<Shard> shards = new ArrayList<>();
+    shards.add(shard(group.members().stream().map(Member::address).toList(), null));
+    activity.otherShards().forEach(each -> shards.add(shard(each.nodes(), each)));
+    shards.sort(Comparator.comparing(Shard::name));
+    return shards;
+  }
+
+  private Shard shard(List<Address> nodes, KnownShard other) {
+    return new Shard(
+        nodes.stream().map(Address::joined).toList(), other, activity.historyOf(other));
+  }
+
+  /** The shard that has this node, or else all. */
+  private List<Shard> chosen(String node) {
+    List<Shard> all = shards();
+    return all.stream()
+        .filter(each -> each.nodes.contains(node))
+        .findFirst()
+        .map(List::of)
+        .orElse(all);
+  }
+
+  private static List<GroupHistory> histories(List<Shard> shards) {
+    return shards.stream().map(Shard::history).filter(Objects::nonNull).toList();
+  }
+
+  @Override
+  public void writeActivity(JsonObject out, String shard) {
+    List<Shard> all = shards();
+    List<Shard> chosen = chosen(shard);
+    List<JsonObject> failovers = new ArrayList<>(HistoryView.failovers(histories(chosen)));
+    if (recorder.unfinished() != null && chosen.stream().anyMatch(each -> each.other == null)) {
+      failovers.addFirst(recorder.unfinished().toJson().put("outcome", "running"));
+    }
+    out.put("shards", all.size() > 1 ? all.stream().map(this::describe).toList() : null)
+        .putBytes("shard", chosen.size() < all.size() ? chosen.getFirst().name() : null)
+        .put("activity", activity.recent(histories(chosen)))
+        .put("failovers", failovers);
+  }
+
+  private JsonObject describe(Shard shard) {
+    return new JsonObject()
+        .putBytes("name", shard.name())
+        .put("nodes", shard.nodes.stream().map(ByteText::decode).toList())
+        .put("measured", shard.history != null)
+        .put("load", shard.history == null ? null : activity.latestPoint(shard.history));
+  }
+
+  /** The router watches every node, so this is current within seconds. The doctor adds the rest. */
+  private static void describe(KnownShard shard, List<JsonObject> nodes) {
+    Address primary = shard.primary();
+    for (Address address : shard.nodes()) {
+      boolean leads = address.equals(primary);
+      String state = shard.isReachable(address) ? "up" : shard.isLocated() ? "down" : "unknown";
+      nodes.add(
+          NodeStatus.node(address.joined(), leads ? "primary" : "replica", state)
+              .putBytes("parent", leads || primary == null ? null : primary.joined()));
+    }
   }
 
   private static JsonObject describe(Member member, Member primary, InfoFields info) {

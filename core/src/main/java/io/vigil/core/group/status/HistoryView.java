@@ -1,6 +1,7 @@
 package io.vigil.core.group.status;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.group.status.Observation.Kind;
 import io.vigil.core.observe.FailoverHistory;
 import io.vigil.core.observe.InfoFields;
 import java.util.ArrayList;
@@ -10,46 +11,43 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Combines the nodes' observations into what the console shows. It needs no core. */
+/**
+ * Combines the nodes' observations into what the console shows. They come as one list or history
+ * for each shard. It needs no core.
+ */
 final class HistoryView {
   private static final int BUSIEST = 10;
 
   private HistoryView() {}
 
   /** One point of the charts for each time, oldest first. */
-  static List<JsonObject> points(List<Observation> samples) {
-    return byKey(samples, Observation::timeMs).values().stream().map(HistoryView::point).toList();
+  static List<JsonObject> points(List<List<Observation>> shards) {
+    Map<Long, ChartPoint> points = new TreeMap<>();
+    for (List<Observation> shard : shards) {
+      byKey(shard, Observation::timeMs)
+          .forEach(
+              (timeMs, samples) -> points.computeIfAbsent(timeMs, ChartPoint::new).add(samples));
+    }
+    return points.values().stream().map(ChartPoint::toJson).toList();
   }
 
-  private static JsonObject point(List<Observation> samples) {
-    JsonObject point = new JsonObject().put("timeMs", samples.getFirst().timeMs());
-    LatencyBuckets latency = new LatencyBuckets();
-    double perSecond = 0;
-    for (Observation sample : samples) {
+  /** The latest number of each node's clients, by its address. */
+  static JsonObject clients(List<List<Observation>> shards) {
+    JsonObject clients = new JsonObject();
+    for (Observation sample : shards.stream().flatMap(List::stream).toList()) {
       InfoFields fields = sample.fields();
-      perSecond += 1e3 * fields.number("commands") / Math.max(1, fields.number("ms"));
-      latency.add(fields.text("latency"));
-      if (fields.has("memory")) {
-        point
-            .put("memoryBytes", fields.number("memory"))
-            .put("maxMemoryBytes", fields.number("maxmemory"))
-            .put("memoryLimitBytes", fields.number("limit"))
-            .put("lagBytes", fields.number("lag") < 0 ? null : fields.number("lag"));
-      }
+      clients.put(sample.node(), fields.has("clients") ? fields.number("clients") : null);
     }
-    return point
-        .put("commandsPerMinute", Math.round(60 * perSecond))
-        .put("p50", latency.percentile(50))
-        .put("p99", latency.percentile(99))
-        .put("p999", latency.percentile(99.9));
+    return clients;
   }
 
   /** The commands that took the most time. */
-  static List<JsonObject> busiest(List<Observation> observations) {
+  static List<JsonObject> busiest(List<List<Observation>> shards) {
     Map<String, Long> calls = new TreeMap<>();
     Map<String, Long> micros = new TreeMap<>();
-    for (Observation observation : observations) {
+    for (Observation observation : shards.stream().flatMap(List::stream).toList()) {
       InfoFields fields = observation.fields();
       for (String name : fields.all().keySet()) {
         calls.merge(name, fields.parts(name).number("calls"), Long::sum);
@@ -69,13 +67,15 @@ final class HistoryView {
   }
 
   /** Newest first. */
-  static List<JsonObject> slowLog(List<Observation> observations) {
-    return observations.stream()
+  static List<JsonObject> slowLog(List<GroupHistory> shards) {
+    return shards.stream()
+        .flatMap(each -> each.all(Kind.SLOW_COMMAND).stream())
         .sorted(
             Comparator.comparingLong(Observation::timeMs)
                 .thenComparing(Observation::node)
                 .thenComparingLong(each -> each.fields().number("id"))
                 .reversed())
+        .limit(Kind.SLOW_COMMAND.capacity)
         .map(
             each ->
                 new JsonObject()
@@ -87,12 +87,18 @@ final class HistoryView {
   }
 
   /** One timeline for each election, newest first. */
-  static List<JsonObject> failovers(List<Observation> observations) {
-    return byKey(observations, each -> -each.fields().number("epoch")).values().stream()
+  static List<JsonObject> failovers(List<GroupHistory> shards) {
+    Stream<Observation> all = shards.stream().flatMap(HistoryView::elections);
+    // Epochs order a group's elections even if the clocks were wrong, but not those of two shards.
+    return (shards.size() > 1 ? all.sorted(Observation.BY_TIME.reversed()) : all)
         .limit(FailoverHistory.CAPACITY)
-        .map(views -> views.stream().min(Comparator.comparingInt(HistoryView::rank)).orElseThrow())
         .map(HistoryView::failover)
         .toList();
+  }
+
+  private static Stream<Observation> elections(GroupHistory shard) {
+    return byKey(shard.all(Kind.FAILOVER), each -> -each.fields().number("epoch")).values().stream()
+        .map(views -> views.stream().min(Comparator.comparingInt(HistoryView::rank)).orElseThrow());
   }
 
   /**

@@ -25,7 +25,7 @@ public final class Workload implements CommandMeters.Meter {
   private static final int COMMANDS_PER_SAMPLE = 20;
 
   private static final List<String> OVERHEAD =
-      List.of("auth", "readonly", "replconf", "psync", "sentinel", "info");
+      List.of("auth", "readonly", "replconf", "psync", "sentinel", "shards", "info");
 
   private final CommandTable table;
   private final Settings settings;
@@ -35,6 +35,9 @@ public final class Workload implements CommandMeters.Meter {
   private final long[] nanos;
   private LatencyBuckets latency = new LatencyBuckets();
   private long slowId;
+
+  /** The counters at the last sample; null before the first. */
+  private ChartSample.Cache counters;
 
   private record Slow(String command, long micros, long wallMs) {}
 
@@ -87,7 +90,8 @@ public final class Workload implements CommandMeters.Meter {
   }
 
   /** Returns what has happened since the last call, {@code durationMs} ago. */
-  List<Observation> sample(long timeMs, String node, long durationMs, ChartSample own) {
+  List<Observation> sample(
+      long timeMs, String node, long durationMs, ChartSample own, long clients) {
     Map<String, Object> busiest = new LinkedHashMap<>();
     table.all().stream()
         .filter(each -> calls[each.id()] > 0)
@@ -102,7 +106,15 @@ public final class Workload implements CommandMeters.Meter {
     fields.put("commands", Arrays.stream(calls).sum());
     fields.put("ms", durationMs);
     fields.put("latency", latency.encode());
+    fields.put("clients", clients);
+    ChartSample.Cache before = counters == null ? own.cache() : counters;
+    counters = own.cache();
+    // CONFIG RESETSTAT takes the counters back.
+    fields.put("hits", Math.max(0, counters.hits() - before.hits()));
+    fields.put("misses", Math.max(0, counters.misses() - before.misses()));
+    fields.put("evicted", Math.max(0, counters.evicted() - before.evicted()));
     if (!own.replica()) {
+      fields.put("keys", own.keys());
       fields.put("memory", own.memoryBytes());
       fields.put("maxmemory", own.maxMemoryBytes());
       fields.put("limit", own.memoryLimitBytes());

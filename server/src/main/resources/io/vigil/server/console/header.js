@@ -1,0 +1,74 @@
+// The header and the banners always cover the whole deployment, also when the page is narrowed.
+
+import { shardLink } from "./deployment.js";
+import { doctorBadge } from "./doctor.js";
+import { address, byId, clock, el, render } from "./view.js";
+
+const MODES = { sentinel: "Sentinel", cluster: "Cluster node", group: "Group node", standalone: "Server" };
+const ANSWERS = { degraded: "no", down: "no, and it is not serving", unknown: "unknown" };
+
+/** That of `vigil status`; undefined until the doctor has seen the nodes that are down now. */
+function verdictOf({ mode, doctor, nodes }) {
+  if (mode !== "group" || !doctor) return undefined;
+  const verdict = doctor.overview?.status ?? "unknown";
+  const outdated = nodes.some((node) => node.state === "down" && node.row?.role !== "unreachable");
+  return verdict === "ok" && outdated ? undefined : verdict;
+}
+
+function consistencyBadge({ consensus, shards }) {
+  if (!consensus) return el("span.badge", "Asynchronous replication");
+  const { voters, online } = shards ? {} : consensus;
+  const detail = voters ? ` · ${online === undefined ? "" : `${online} of `}${voters} voters` : "";
+  return el(`span.badge.${online < voters ? "warn" : "info"}`, `Strong consistency${detail}`);
+}
+
+function failoverBadge({ failovers, quorum, obstacle, doctor, shards }, verdict) {
+  if (verdict === "down") return el("span.badge.bad", shards ? "A shard is not serving" : "Not serving");
+  if (obstacle || verdict === "degraded") return el("span.badge.bad", shards ? "A shard cannot fail over" : "Cannot fail over");
+  if (failovers?.some((each) => each.outcome === "running")) return el("span.badge.warn", "Failover pending");
+  if (shards && !verdict) return el("span.badge", "Examining…");
+  if (shards && verdict === "unknown") return el("span.badge.warn", "Not all shards could be examined");
+  return quorum && doctor?.status !== "critical" && el("span.badge.good", "Ready to fail over");
+}
+
+function banners({ problem, consensus, obstacle, doctor, shards, nodes }, verdict) {
+  const reasons = (ANSWERS[verdict] && doctor.overview?.reasons) || [];
+  const unhealthy = problem || consensus?.problem;
+  const where = shards ? ` in shard ${nodes.find((node) => node.self)?.shard}` : "";
+  return [
+    unhealthy && el("p.banner", `${shards ? "This node is unhealthy" : "Unhealthy"}: ${unhealthy}`),
+    reasons.length > 0
+      ? el("div.banner", el("b", `Can lose a node now: ${ANSWERS[verdict]}`), reasons.map((each) => el("p", each)))
+      : obstacle && el("p.banner", `A failover${where} would fail. ${obstacle}.`),
+  ];
+}
+
+function subject({ group, groups = [], shards, shard }, viewer) {
+  if (shard) return [shardLink("", `All ${shards.length} shards`), " › ", el("bdi", `shard ${shard}`)];
+  if (shards) return `All ${shards.length} shards`;
+  return groups.length < 2 && el("bdi", group ?? viewer);
+}
+
+export function showHeader(status, previous) {
+  const { nodes, groups = [] } = status;
+  const self = nodes.find((node) => node.self);
+  const viewer = `${MODES[status.mode]} ${self ? address(self.address) : ""}`;
+  const up = nodes.filter((node) => node.state === "up").length;
+  const verdict = verdictOf(status);
+  document.title = `${status.group ?? viewer} · Vigil`;
+  render(byId("subject"), subject(status, viewer));
+  render(byId("groups"), groups.map((name) => new Option(name, name)));
+  byId("groups").hidden = groups.length < 2;
+  if (status.group !== previous?.group) byId("groups").value = status.group;
+  render(
+    byId("badges"),
+    nodes.length > 0 && [
+      failoverBadge(status, verdict),
+      doctorBadge(status.doctor),
+      el(`span.badge.${up < nodes.length ? "warn" : "good"}`, `${up} of ${nodes.length} nodes up`),
+      consistencyBadge(status),
+    ],
+  );
+  render(byId("problems"), banners(status, verdict));
+  byId("footer").textContent = `Seen from ${viewer} · Vigil ${status.version} · updated ${clock(Date.now())}`;
+}

@@ -1,0 +1,51 @@
+import { shardLink } from "./deployment.js";
+import { linkText, tone } from "./topology.js";
+import { address, byAddress, byId, bytes, count, duration, el, hitRate, percent, render, usage } from "./view.js";
+
+function name(node) {
+  const button = el(`button.address.${tone(node)}`, el("bdi", address(node.address)));
+  button.dataset.id = node.id;
+  button.ariaHasPopup = "dialog";
+  return button;
+}
+
+function state(node) {
+  const unready = node.state === "up" && node.row?.ready === false;
+  return el(`span.state.${unready ? "warn" : tone(node)}`, [unready && "not ready", linkText(node)].filter(Boolean).join(" · ") || "up");
+}
+
+/** A column from one of the doctor's facts, which it lacks for a node that it could not read. */
+const fact = (field, format) => ({ facts }) => facts?.[field] !== undefined && format(facts[field], facts);
+
+/** INFO counts the links between a group's nodes as clients, and the group's own samples do not. */
+function clients(node, { activity }) {
+  const value = activity ? activity.clients[node.address] : node.facts?.clients;
+  return node.state === "up" && value !== undefined && count(value);
+}
+
+const COLUMNS = [
+  ["Node", name],
+  ["Shard", (node) => node.shard && shardLink(node.shard, node.shard)],
+  ["Role", (node) => [node.role, node.voter && "voter", node.self && "this node"].filter(Boolean).join(" · ")],
+  ["State", state],
+  ["Zone", fact("zone", String)],
+  ["Version", fact("version", String)],
+  ["Uptime", fact("uptimeSeconds", duration)],
+  ["Memory", fact("memoryBytes", (used, { memoryLimitBytes }) => `${bytes(used)}, ${usage(used, memoryLimitBytes)}`)],
+  ["Keys", fact("keyCount", count)],
+  ["Clients", clients],
+  ["Hit rate", fact("hits", (hits, { misses }) => hits + misses > 0 && percent(hitRate(hits, misses)))],
+  ["Evicted", fact("evicted", count)],
+];
+
+const ROLES = ["primary", "replica", "sentinel"];
+
+export function showNodes(status) {
+  const nodes = [...status.nodes].sort(
+    (a, b) => byAddress(a.shard ?? "", b.shard ?? "") || ROLES.indexOf(a.role) - ROLES.indexOf(b.role) || byAddress(a.address, b.address),
+  );
+  const columns = COLUMNS.filter(([heading, cell]) => !["Shard", "Zone"].includes(heading) || nodes.some(cell));
+  const row = (node, index) =>
+    el(node.shard === nodes[index - 1]?.shard ? "tr" : "tr.first", columns.map(([, cell]) => el("td", cell(node, status) || "–")));
+  render(byId("nodes"), el("table", el("thead", el("tr", columns.map(([heading]) => el("th", heading)))), el("tbody", nodes.map(row))));
+}
