@@ -113,6 +113,10 @@ public final class Monitor implements AutoCloseable {
     }
   }
 
+  public boolean hasFailures() {
+    return !survey.failures().isEmpty();
+  }
+
   /** Why nodes do not answer. */
   public String failures() {
     List<String> reasons = new ArrayList<>();

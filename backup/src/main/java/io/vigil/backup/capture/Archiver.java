@@ -46,9 +46,10 @@ public final class Archiver {
   private static final long MERGE_MS = 60_000;
   private static final long FLUSH_MS = 20_000;
 
-  /** How long {@code --once} waits for a primary, and for any other progress. */
-  private static final long ONCE_DISCOVERY_MS = 10_000;
+  /** Without a primary for this long, {@code --once} fails and other runs warn. */
+  private static final long DISCOVERY_MS = 10_000;
 
+  /** How long {@code --once} waits for any other progress. */
   private static final long ONCE_STALL_MS = 180_000;
 
   /**
@@ -180,18 +181,24 @@ public final class Archiver {
     monitor.remember(
         last.stream().flatMap(each -> each.nodes().stream()).map(Address::parse).toList(),
         last.stream().map(Span::history).collect(Collectors.toSet()));
+    monitor.poll(); // Never names a primary, and is slow while the program warms up.
+    long beganMs = run.nowMs();
     List<Primary> primaries = monitor.poll();
     for (; sources.of(primaries) == null && !stopping; primaries = monitor.poll()) {
-      long waitedMs = run.nowMs() - startedMs;
-      if (settings.once && waitedMs > ONCE_DISCOVERY_MS) {
-        throw new IOException("cannot find a primary: " + monitor.failures());
+      long waitedMs = run.nowMs() - beganMs;
+      if (settings.once && waitedMs > DISCOVERY_MS) {
+        throw new IOException("cannot find a primary: " + whyNoPrimary(monitor));
       }
-      if (waitedMs > GAP_MS) {
-        run.log.warning("Waiting for a primary: " + monitor.failures());
+      if (waitedMs > (monitor.hasFailures() ? GAP_MS : DISCOVERY_MS)) {
+        run.log.warning("Waiting for a primary: " + whyNoPrimary(monitor));
       }
       Pause.forMs(waitedMs > GAP_MS ? TICK_MS : SETTLE_MS);
     }
     return primaries;
+  }
+
+  private static String whyNoPrimary(Monitor monitor) {
+    return monitor.hasFailures() ? monitor.failures() : "no node has said that it is one";
   }
 
   private void requireSameSource(Source own) throws IOException {

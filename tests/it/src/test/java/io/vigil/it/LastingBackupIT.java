@@ -151,6 +151,7 @@ class LastingBackupIT {
       String options = "backup run --to archive -p " + node.port();
       try (ServerProcess second = vigil(options + " --recipients-file recipients")) {
         second.awaitOutput("Stored a snapshot");
+        assertThat(second.output()).doesNotContain("Waiting for a primary");
         shell("age-keygen -y new > next; mv next recipients");
         second.awaitOutput("The recipients have changed");
         Object[] restore = {
