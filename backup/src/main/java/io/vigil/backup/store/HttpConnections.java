@@ -64,7 +64,7 @@ final class HttpConnections implements UrlConnectionFactory {
     URI proxy = proxyFor(target);
     HttpURLConnection connection;
     try {
-      connection = (HttpURLConnection) target.toURL().openConnection(route(proxy));
+      connection = (HttpURLConnection) withPath(target).toURL().openConnection(route(proxy));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -77,6 +77,13 @@ final class HttpConnections implements UrlConnectionFactory {
     connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
     connection.setReadTimeout(READ_TIMEOUT_MS);
     return connection;
+  }
+
+  /** The listing of a bucket in the host name has none, which not every proxy accepts. */
+  private static URI withPath(URI target) {
+    return target.getRawPath().isEmpty()
+        ? URI.create(target.toString().replaceFirst("\\?|$", "/$0"))
+        : target;
   }
 
   private static Proxy route(URI proxy) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.xml.stream.XMLStreamException;
@@ -50,10 +51,14 @@ final class S3Settings {
     http = UrlConnectionHttpClient.create(new HttpConnections(variables, log));
   }
 
+  List<S3Route> routes(String bucket) throws IOException {
+    return S3Route.candidates(variables.first(S3Route.STYLE).orElse("auto"), endpoint, bucket);
+  }
+
   /** Each request brings its credentials. */
-  S3Client s3(int attempts) {
-    return configure(S3Client.builder(), endpoint, attempts)
-        .forcePathStyle(endpoint.isPresent())
+  S3Client s3(S3Route route, int attempts) {
+    return configure(S3Client.builder(), route.endpoint(), attempts)
+        .forcePathStyle(route.pathStyle())
         // Many providers lack chunked signing and the newer checksums; all have Content-MD5.
         .serviceConfiguration(
             service -> service.chunkedEncodingEnabled(false).expectContinueEnabled(false))

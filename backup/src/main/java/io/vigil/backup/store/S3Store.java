@@ -5,6 +5,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +24,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.NonRetryableException;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -58,11 +61,14 @@ final class S3Store implements Store {
           "ConditionalRequestConflict",
           "OperationAborted");
 
-  private final S3Credentials credentials;
-  private final S3Client client;
+  /** {@code uploader} makes one attempt, since the SDK would repeat an upload that has arrived. */
+  private record Clients(S3Route route, S3Client client, S3Client uploader) {}
 
-  /** Makes one attempt, since the SDK would repeat an upload that has arrived. */
-  private final S3Client uploader;
+  private final S3Credentials credentials;
+  private final List<Clients> candidates = new ArrayList<>();
+
+  /** Null until one of several candidates has worked. */
+  private volatile Clients chosen;
 
   private final String bucket;
 
@@ -91,9 +97,60 @@ final class S3Store implements Store {
     folder = parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
     Variables variables = new Variables(environment);
     S3Settings settings = new S3Settings(variables, attemptTimeout, log);
+    List<S3Route> routes = settings.routes(bucket);
     credentials = new S3Credentials(variables, settings);
-    client = settings.s3(S3Settings.ATTEMPTS);
-    uploader = settings.s3(1);
+    for (S3Route route : routes) {
+      candidates.add(
+          new Clients(route, settings.s3(route, S3Settings.ATTEMPTS), settings.s3(route, 1)));
+    }
+    chosen = candidates.size() == 1 ? candidates.getFirst() : null;
+  }
+
+  /**
+   * Chooses the first route that can list the bucket. Only a listing proves a route: a store that
+   * reads the URL the other way would take an object's request for another key or bucket.
+   */
+  private Clients clients() throws IOException {
+    if (chosen != null) {
+      return chosen;
+    }
+    List<IOException> failures = new ArrayList<>();
+    for (Clients candidate : candidates) {
+      try {
+        listPage(candidate.client, "", null, 1);
+        chosen = candidate;
+        return candidate;
+      } catch (IOException e) {
+        if (e instanceof InterruptedIOException || (failures.isEmpty() && isOutage(e))) {
+          throw e;
+        }
+        failures.add(e);
+      }
+    }
+    IOException first = failures.getFirst();
+    if (!candidates.getFirst().route.pathStyle()) {
+      throw first;
+    }
+    String message =
+        first.getMessage() + "; with the bucket in the host name, " + failures.get(1).getMessage();
+    throw first instanceof RefusedException
+        ? new RefusedException(message, first.getCause())
+        : new IOException(message, first.getCause());
+  }
+
+  /** Says nothing about the route. An unknown host does: a provider may name only its buckets. */
+  private static boolean isOutage(IOException failure) {
+    if (failure.getCause() instanceof S3Exception error) {
+      return error.statusCode() / 100 != 3 && !isRefusal(error) && !isUnsupported(error);
+    }
+    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof SocketException
+          || cause instanceof SocketTimeoutException
+          || cause instanceof ApiCallTimeoutException) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
@@ -167,6 +224,7 @@ final class S3Store implements Store {
 
   private void upload(String name, byte[] content, String ifNoneMatch) throws IOException {
     String key = key(name);
+    S3Client uploader = clients().uploader;
     call(
         "write",
         name,
@@ -194,6 +252,7 @@ final class S3Store implements Store {
   /** Downloads the whole object, so that the time limit and the retries cover its body. */
   private byte[] downloadOrNull(String name) throws IOException {
     String key = key(name);
+    S3Client client = clients().client;
     return call(
         "read",
         name,
@@ -235,9 +294,10 @@ final class S3Store implements Store {
   @Override
   public void scan(String prefix, Consumer<Entry> sink) throws IOException {
     String start = folder + ObjectNames.checkPrefix(prefix);
+    S3Client client = clients().client;
     ListObjectsV2Response page = null;
     do {
-      page = listPage(prefix, start, page == null ? null : page.nextContinuationToken());
+      page = listPage(client, prefix, page == null ? null : page.nextContinuationToken(), null);
       for (S3Object object : page.contents()) {
         String name = object.key().startsWith(start) ? object.key().substring(folder.length()) : "";
         if (ObjectNames.isValid(name)) {
@@ -247,8 +307,9 @@ final class S3Store implements Store {
     } while (page.isTruncated());
   }
 
-  private ListObjectsV2Response listPage(String prefix, String start, String token)
-      throws IOException {
+  /** {@code token} and {@code maxKeys} may be null. */
+  private ListObjectsV2Response listPage(
+      S3Client client, String prefix, String token, Integer maxKeys) throws IOException {
     ListObjectsV2Response page =
         call(
             "list",
@@ -259,7 +320,8 @@ final class S3Store implements Store {
                         request
                             .overrideConfiguration(signed)
                             .bucket(bucket)
-                            .prefix(start)
+                            .prefix(folder + prefix)
+                            .maxKeys(maxKeys)
                             .continuationToken(token)));
     // A short listing would look like lost data, and a repeated token would never end.
     String next = page.nextContinuationToken();
@@ -273,6 +335,7 @@ final class S3Store implements Store {
   @Override
   public void delete(String name) throws IOException {
     String key = key(name);
+    S3Client client = clients().client;
     call(
         "delete",
         name,
@@ -331,8 +394,10 @@ final class S3Store implements Store {
 
   @Override
   public void close() {
-    client.close();
-    uploader.close();
+    for (Clients each : candidates) {
+      each.client.close();
+      each.uploader.close();
+    }
     credentials.close();
   }
 

@@ -34,6 +34,11 @@ public final class MockBucket implements AutoCloseable {
   public volatile Predicate<String> locked = name -> false;
   volatile String authorization;
 
+  /** If set, the bucket has this host name, and requests for any other get {@link #wrongHost}. */
+  volatile String host;
+
+  volatile Fault wrongHost;
+
   private final Queue<Fault> plan = new ConcurrentLinkedQueue<>();
   private final HttpServer http;
 
@@ -44,7 +49,7 @@ public final class MockBucket implements AutoCloseable {
     if (http instanceof HttpsServer https) {
       https.setHttpsConfigurator(new HttpsConfigurator(tls));
     }
-    http.createContext("/b", this::serve);
+    http.createContext("/", this::serve);
     http.start();
   }
 
@@ -64,12 +69,14 @@ public final class MockBucket implements AutoCloseable {
   }
 
   private void serve(HttpExchange exchange) throws IOException {
-    String name = exchange.getRequestURI().getPath().replaceFirst("^/b/?", "");
+    String name =
+        exchange.getRequestURI().getPath().replaceFirst(host == null ? "^/[^/]*/?" : "^/", "");
     String method = exchange.getRequestMethod();
     byte[] body = exchange.getRequestBody().readAllBytes();
     requests.add(method + " " + name);
     authorization = exchange.getRequestHeaders().getFirst("Authorization");
-    Fault fault = plan.poll();
+    boolean found = host == null || host.equals(exchange.getRequestHeaders().getFirst("Host"));
+    Fault fault = found ? plan.poll() : wrongHost;
     boolean fails = fault != null && fault.status != 0;
     if (method.equals("PUT") && (!fails || fault.applied) && objects.put(name, body) != null) {
       overwritten.add(name);

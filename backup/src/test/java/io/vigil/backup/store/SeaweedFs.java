@@ -83,7 +83,7 @@ final class SeaweedFs implements AutoCloseable {
         AwsRequestOverrideConfiguration.builder()
             .credentialsProvider(() -> AwsBasicCredentials.create(KEY, SECRET))
             .build();
-    try (S3Client client = settings.s3(1)) {
+    try (S3Client client = settings.s3(settings.routes(BUCKET).getFirst(), 1)) {
       while (true) {
         try {
           if (client
