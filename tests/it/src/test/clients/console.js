@@ -180,7 +180,7 @@ async function shards(page) {
   for (let i = 3; i < 6; i++) ok(first + i, "config", "set", "rdb-key-save-delay", "30000");
   ok(first, "shards", "remove", `127.0.0.1:${first + 3}`);
   await see(page, "#shards p", /Moving slots .* slots left to move/);
-  await see(page, "#shards tr", /leaving\d+ → 0/);
+  await see(page, "#shards tr", /leaving3 of 3 up\d+ → 0/);
   await capture(page, "shards-moving");
   for (let i = 3; i < 6; i++) ok(first + i, "config", "set", "rdb-key-save-delay", "0");
   await see(page, "#shards tr", "16384 (100%)");
