@@ -156,11 +156,12 @@ public final class Archiver {
     }
     upkeep.requireOwnArchive(primaries);
     long progress = 0;
-    long progressMs = startedMs;
+    long foundMs = run.nowMs();
+    long progressMs = foundMs;
     for (boolean last = false; !last; ) {
       last = stopping;
       long beganMs = run.nowMs();
-      tick(monitor);
+      tick(monitor, foundMs);
       run.requireNoFailure();
       if (!settings.once) {
         upkeep.tick();
@@ -212,7 +213,8 @@ public final class Archiver {
     }
   }
 
-  private void tick(Monitor monitor) throws IOException {
+  /** A lag counts from {@code foundMs} at the earliest, when the primaries were found. */
+  private void tick(Monitor monitor, long foundMs) throws IOException {
     List<Primary> primaries = monitor.poll();
     Source source = sources.of(primaries);
     if (source != null) {
@@ -222,7 +224,7 @@ public final class Archiver {
     follow(primaries);
     cover();
     long nowMs = run.nowMs();
-    if (nowMs - Math.max(coverage.toMs(), startedMs) > IDLE_SEAL_MS) {
+    if (nowMs - Math.max(coverage.toMs(), foundMs) > IDLE_SEAL_MS) {
       run.log.problem("lag", "The archive is not current" + lagging + "; " + monitor.failures());
     } else {
       run.log.recovered("lag", "The archive is current again");
