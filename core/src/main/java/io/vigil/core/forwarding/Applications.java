@@ -14,8 +14,7 @@ public final class Applications {
     return count[0];
   }
 
-  /** Also true for the lanes of such a client. */
-  static boolean entersHere(Session session) {
+  private static boolean entersHere(Session session) {
     return session.type().isClient()
         && !session.isNodeLink()
         && !Watchers.isWatcher(session)

@@ -2,6 +2,7 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.group.Member;
 import io.vigil.core.group.status.Workload;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.resp.RequestIndex;
@@ -15,7 +16,8 @@ import java.util.List;
 
 /**
  * Times a random sample of commands until their replies may leave, so that forwarding, fsyncs and
- * the wait for a majority count. A client is timed on its own node, and a proxy's on the primary.
+ * the wait for a majority count. A client is timed on its own node, but on the primary if it comes
+ * through a proxy or another shard.
  */
 public final class RoundTrips implements CommandRunner {
   private static final int SAMPLES_PER_SECOND = 1_000;
@@ -24,6 +26,9 @@ public final class RoundTrips implements CommandRunner {
   private final Forwarding node;
   private final Workload workload;
   private final List<Trip> pending = new ArrayList<>();
+
+  /** A node's run id is also the id of its relay. */
+  private List<String> nodeRelays = List.of();
 
   private long commands;
   private long stride = 1;
@@ -43,6 +48,7 @@ public final class RoundTrips implements CommandRunner {
     stride = Math.max(1, commands / SAMPLES_PER_SECOND);
     untilSample = Math.min(untilSample, stride);
     commands = 0;
+    nodeRelays = node.group.members().stream().map(Member::runId).toList();
   }
 
   @Override
@@ -96,9 +102,11 @@ public final class RoundTrips implements CommandRunner {
     return workload.counts(last)
         && !last.spec().has(CommandFlag.BLOCKING)
         && !last.fullName().startsWith("wait")
+        && session.type().isClient()
         && !session.needsAuthentication()
         && Forwarding.outlivesRole(session)
-        && Applications.entersHere(session);
+        && !(session.attachment() instanceof RelayedConnection relayed
+            && nodeRelays.contains(relayed.relayId()));
   }
 
   /** Call before the transport takes output. */

@@ -69,6 +69,13 @@ final class ShardsConsoleTest {
   }
 
   @Test
+  void aCommandForAnotherShardIsTimed() {
+    start(2);
+    new RawClient(scenario, console).call("SET a 1");
+    assertThat(charted(view(nodeOf(1)), "p99")).isNotEmpty();
+  }
+
+  @Test
   void anotherShardsDeadNodeAndFailoverAreShown() {
     start(2);
     SimMachine dead = groups.primary(1);
