@@ -178,7 +178,7 @@ final class ReplayFiles {
           String rest = LargeValue.text(in.readNBytes(Math.toIntExact(length)));
           String text = rest.substring(rest.indexOf('\n') + 1, rest.length() - 2);
           apply(SharedRecord.parse(text));
-          if (text.startsWith(IndexRecord.PREFIX)) {
+          if (IndexRecord.hasPrefix(text)) {
             out.write((head + rest).getBytes(ISO_8859_1));
           }
           length = 0;

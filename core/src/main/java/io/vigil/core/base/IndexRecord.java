@@ -10,7 +10,7 @@ import java.util.Arrays;
  *
  * <pre>
  *   RDB              the auxiliary field vigil-index, before the keys
- *   stream and AOF   PING "vigil-index:RECORD"
+ *   stream and AOF   PING "vigil-index:RECORD", or "vigil-graph:RECORD"
  * </pre>
  */
 public final class IndexRecord {
@@ -27,6 +27,12 @@ public final class IndexRecord {
   /** The keys that a primary's build has indexed, in order. */
   public static final byte PROGRESS = 'B';
 
+  /** The checksums of a primary's HNSW graph. */
+  public static final byte GRAPH_CHECK = 'C';
+
+  /** A part of its links, for the replicas whose checksums differ. */
+  public static final byte GRAPH_LINKS = 'G';
+
   /** Redis's own definitions, whose first byte is the RDB opcode of module data. */
   public static final byte REDIS = (byte) 247;
 
@@ -35,10 +41,14 @@ public final class IndexRecord {
 
   public static final String PREFIX = FIELD + ":";
 
+  /** Of the same length. Vigil 0.4.0 ignores it, but would fail on an unknown kind of record. */
+  private static final String GRAPH_PREFIX = "vigil-graph:";
+
   private IndexRecord() {}
 
   public static byte[][] command(byte[] record) {
-    byte[] text = Arrays.copyOf(Ascii.bytes(PREFIX), PREFIX.length() + record.length);
+    String prefix = isAboutGraph(record) ? GRAPH_PREFIX : PREFIX;
+    byte[] text = Arrays.copyOf(Ascii.bytes(prefix), PREFIX.length() + record.length);
     System.arraycopy(record, 0, text, PREFIX.length(), record.length);
     return new byte[][] {Ascii.bytes("PING"), text};
   }
@@ -46,8 +56,21 @@ public final class IndexRecord {
   public static boolean isCarriedBy(Arguments ping) {
     return ping.count() == 2
         && ping.length(1) > PREFIX.length()
-        && ping.byteAt(1, 6) == 'i' // Spares each relayed write's record the comparison.
-        && ping.text(1, PREFIX.length()).equals(PREFIX);
+        && ping.byteAt(1, 6) != 's' // Spares each relayed write's record the comparison.
+        && hasPrefix(ping.text(1, PREFIX.length()));
+  }
+
+  /** False for records about graphs, which only some AOFs have. */
+  public static boolean isChange(Arguments ping) {
+    return isCarriedBy(ping) && ping.text(1, PREFIX.length()).equals(PREFIX);
+  }
+
+  public static boolean hasPrefix(String message) {
+    return message.startsWith(PREFIX) || message.startsWith(GRAPH_PREFIX);
+  }
+
+  public static boolean isAboutGraph(byte[] record) {
+    return record[0] == GRAPH_CHECK || record[0] == GRAPH_LINKS;
   }
 
   public static byte[] of(Arguments ping) {

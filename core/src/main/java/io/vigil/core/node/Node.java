@@ -185,6 +185,7 @@ public final class Node {
     replication =
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     replication.fitness.bind(mode);
+    replication.graphRequests(search::graphWanted);
     migrate = newMigrate();
     shared = settings.sharesState() ? newSharedState(data) : null;
 

@@ -6,6 +6,7 @@ import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.search.Search;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.MemorySupply;
+import java.util.List;
 
 /** Tells index builds the state of the node. */
 final class SearchConditions implements Search.Conditions {
@@ -63,6 +64,33 @@ final class SearchConditions implements Search.Conditions {
   @Override
   public boolean isCommitted(long offset) {
     return !node.keyspace.isLinearizable() || node.replication.isCommitted(offset);
+  }
+
+  @Override
+  public boolean hasOnlineReplicas() {
+    return node.replication.primary.replicas().stream().anyMatch(Replica::isOnline);
+  }
+
+  /** Tools, and replicas in a full sync, acknowledge nothing: what waits for them counts. */
+  @Override
+  public boolean haveReplicasReached(long offset) {
+    return node.replication.primary.links().stream()
+        .allMatch(
+            each ->
+                each.isObserver() || each.listeningPort() == 0 || each.takesFullSync()
+                    ? each.heldBytes() < STEP_BYTES
+                    : each.acknowledgedOffset() >= offset);
+  }
+
+  @Override
+  public void askForAcknowledgements() {
+    node.replication.primary.wantAcknowledgements();
+  }
+
+  @Override
+  public boolean askForGraph(String index, int field) {
+    return node.replication.replica.acknowledgeWith(
+        List.of("GRAPH", index, "FIELD", Integer.toString(field)));
   }
 
   @Override

@@ -123,9 +123,16 @@ final class ReplconfCommand {
       boolean saves = i + 3 < in.count() && in.is(i + 2, "FACK") && in.isInteger(i + 3);
       long savedOffset = saves ? in.integer(i + 3) : 0;
       primary.acknowledged(in.session(), in.integer(i + 1), savedOffset);
-      int disk = saves ? i + 4 : i + 2;
-      if (disk + 3 < in.count() && in.is(disk, "DISK") && in.is(disk + 2, "NODE")) {
-        node.fitness.reported(in.session(), in.text(disk + 1), in.text(disk + 3));
+      int more = saves ? i + 4 : i + 2;
+      if (more + 3 >= in.count()) {
+        return;
+      }
+      if (in.is(more, "DISK") && in.is(more + 2, "NODE")) {
+        node.fitness.reported(in.session(), in.text(more + 1), in.text(more + 3));
+      } else if (in.is(more, "GRAPH")
+          && in.isInteger(more + 3)
+          && primary.isReplica(in.session())) {
+        node.graphRequests.accept(in.text(more + 1), in.integer(more + 3));
       }
     }
   }

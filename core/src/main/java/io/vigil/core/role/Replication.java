@@ -28,6 +28,7 @@ import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -53,6 +54,7 @@ public final class Replication {
   public final HandOver handOver = new HandOver(this);
   Consumer<Invocation> historyRequests;
   Consumer<Invocation> shardRequests;
+  ObjLongConsumer<String> graphRequests;
   Consumer<Invocation> sharedEdits;
   Consumer<Invocation> sharedChecks;
   private Runnable afterRelease;
@@ -170,6 +172,11 @@ public final class Replication {
   /** Binds the handler of REPLCONF SHARD, under {@code vigil-shards}. */
   public void shardRequests(Consumer<Invocation> handler) {
     shardRequests = handler;
+  }
+
+  /** Binds who hears that a replica wants the HNSW graph of an index's field. */
+  public void graphRequests(ObjLongConsumer<String> handler) {
+    graphRequests = handler;
   }
 
   /** Binds the handlers of REPLCONF SHARED and SHARED-CHECK, where nodes share state. */

@@ -299,7 +299,9 @@ final class IndexCommands {
     byte[] record = call.arguments().copy(1);
     if (record.length == 0) {
       call.reply().ok();
-    } else if (record[0] == IndexRecord.PROGRESS || record[0] == IndexRecord.REDIS) {
+    } else if (record[0] == IndexRecord.PROGRESS
+        || record[0] == IndexRecord.REDIS
+        || IndexRecord.isAboutGraph(record)) {
       throw CommandError.SYNTAX;
     } else {
       search.apply(call, record);

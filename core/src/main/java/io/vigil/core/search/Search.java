@@ -33,6 +33,7 @@ public final class Search implements KeyIndexes.Factory {
 
   final Cursors cursors = new Cursors();
   final Builder builder;
+  private final GraphSync graphs;
   private final Env env;
   private final Keyspace keyspace;
   private final DataTypes types;
@@ -44,7 +45,7 @@ public final class Search implements KeyIndexes.Factory {
     NONE
   }
 
-  /** What builds ask of the node. */
+  /** What builds and copies of graphs ask of the node. */
   public interface Conditions {
     /** False while the data load, a script runs, or the stream must not move. */
     boolean mayBuild();
@@ -56,6 +57,16 @@ public final class Search implements KeyIndexes.Factory {
 
     /** True outside strong mode. */
     boolean isCommitted(long offset);
+
+    boolean hasOnlineReplicas();
+
+    /** True if no replica lags behind this offset, as far as it can tell. */
+    boolean haveReplicasReached(long offset);
+
+    void askForAcknowledgements();
+
+    /** Asks this node's primary; false without a link to it. */
+    boolean askForGraph(String index, int field);
 
     /** The name of a replica that can hold only the indexes of Vigil 0.4.0, or null. */
     String olderReplica();
@@ -71,6 +82,7 @@ public final class Search implements KeyIndexes.Factory {
     this.types = types;
     this.conditions = conditions;
     builder = new Builder(this, env, propagation, conditions);
+    graphs = new GraphSync(this, env, propagation, conditions);
     keyspace.bindIndexes(this);
   }
 
@@ -123,7 +135,7 @@ public final class Search implements KeyIndexes.Factory {
       }
       throw new CommandError("ERR cannot restore the index: " + problem);
     }
-    call.dirty(1);
+    call.dirty(record[0] == IndexRecord.GRAPH_CHECK ? 0 : 1);
     call.reply().ok();
     builder.wake();
   }
@@ -134,6 +146,15 @@ public final class Search implements KeyIndexes.Factory {
       all().forEach(index -> index.maintain(env.log()));
       cursors.closeOrphans();
       builder.wake();
+      graphs.tick();
+    }
+  }
+
+  /** A replica has another HNSW graph than the primary. */
+  public void graphWanted(String name, long field) {
+    SearchIndex index = lookUp(name);
+    if (index != null) {
+      index.graphCopies().forEach(copy -> copy.isWanted |= copy.field() == field);
     }
   }
 
@@ -152,6 +173,7 @@ public final class Search implements KeyIndexes.Factory {
 
   public void stop() {
     builder.stop();
+    graphs.stop();
   }
 
   Catalog catalog() {

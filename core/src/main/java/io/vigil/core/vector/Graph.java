@@ -7,6 +7,7 @@ import io.vigil.core.structure.Rows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 
@@ -26,9 +27,15 @@ public final class Graph {
 
   private final Allocator allocator;
   private final Vectors vectors;
-  private final Layers layers;
+  private Layers layers;
   private final int efConstruction;
   private final Visited visited = new Visited();
+
+  /** Another server's links while they arrive, with this graph's labels; else null. */
+  private Layers incoming;
+
+  /** Links that are no longer used, until they have been freed. */
+  private final List<Rows> discarded = new ArrayList<>(0);
 
   /** A field's graph. With an {@code m} of 0 it has no links, and searches are exact. */
   public Graph(
@@ -155,6 +162,7 @@ public final class Graph {
     }
     layers.remove(node);
     vectors.remove(node);
+    relabel(node);
   }
 
   // ---- Queries ----
@@ -329,7 +337,9 @@ public final class Graph {
   public int addUnlinked(int label, int level, Probe vector) {
     vectors.addZero();
     vectors.set(count(), vector);
-    return layers.add(label, level);
+    int node = layers.add(label, level);
+    relabel(node);
+    return node;
   }
 
   /** Links the last node to an earlier one on one of its levels. False if that is impossible. */
@@ -371,11 +381,106 @@ public final class Graph {
     vectors.set(node, probe(vector));
   }
 
+  // ---- Copying the links to a graph of the same vectors, while both change ----
+
+  /** Covers the links, but not the vectors or labels. */
+  public long checksum() {
+    return layers.checksum();
+  }
+
+  /** A term of a checksum. Servers of different releases compare these. */
+  public static long hash(long value, int salt) {
+    long hash = (value + (salt + 1) * 0x9e3779b97f4a7c15L) * 0xbf58476d1ce4e5b9L;
+    hash = (hash ^ hash >>> 31) * 0x94d049bb133111ebL;
+    return hash ^ hash >>> 29;
+  }
+
+  /** From now on, sets the bit of each number whose node or links change. Null ends that. */
+  public void trackChanges(BitSet nodes) {
+    layers.changed = nodes;
+  }
+
+  /** By level. */
+  public int[][] links(int node) {
+    return layers.links(node);
+  }
+
+  public long linkBytes() {
+    return layers.rows().stream().mapToLong(Rows::bytes).sum();
+  }
+
+  /** Exchanges the numbers of two nodes. */
+  public void swap(int one, int other) {
+    layers.swap(one, other);
+    vectors.swap(one, other);
+    relabel(one);
+    relabel(other);
+  }
+
+  private void relabel(int node) {
+    if (incoming != null && node < Math.min(count(), incoming.count())) {
+      incoming.setLabel(node, label(node));
+    }
+  }
+
+  public boolean isReceiving() {
+    return incoming != null;
+  }
+
+  /** The present links stay in use until {@link #adopt}. */
+  public void beginReceiving() {
+    stopReceiving();
+    incoming = new Layers(allocator, layers.m());
+  }
+
+  /**
+   * Takes the links of the next node, or of an earlier one again. False if they cannot be right.
+   */
+  public boolean receive(int node, int[][] links) {
+    boolean fits = node <= incoming.count() && links.length > 0 && links.length <= MAX_LEVEL + 1;
+    for (int level = 0; fits && level < links.length; level++) {
+      fits = links[level].length <= layers.capacity(level);
+    }
+    if (fits) {
+      incoming.put(node < incoming.count() ? node : incoming.add(label(node), 0), links);
+    }
+    return fits;
+  }
+
+  /** Replaces the links with the received ones, unless those have another checksum. */
+  public boolean adopt(long checksum) {
+    incoming.truncate(count());
+    incoming.findEntry();
+    boolean isWhole = incoming.count() == count() && incoming.checksum() == checksum;
+    if (isWhole) {
+      Layers old = layers;
+      layers = incoming;
+      incoming = old;
+    }
+    stopReceiving();
+    return isWhole;
+  }
+
+  public void stopReceiving() {
+    if (incoming != null) {
+      discarded.addAll(incoming.rows());
+      incoming = null;
+    }
+  }
+
+  /** Frees some of the links that are no longer used. A view may still hold their blocks. */
+  public void freeDiscarded(long blocks) {
+    discarded.forEach(rows -> rows.reclaim(blocks));
+    discarded.removeIf(rows -> rows.bytes() + rows.viewBytes() == 0);
+  }
+
   // ---- Memory ----
 
   private List<Rows> rows() {
     List<Rows> rows = new ArrayList<>(vectors.rows());
     rows.addAll(layers.rows());
+    rows.addAll(incoming == null ? List.of() : incoming.rows());
+    rows.addAll(discarded);
     return rows;
   }
 

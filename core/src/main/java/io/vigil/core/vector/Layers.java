@@ -5,6 +5,7 @@ import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Rows;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -31,6 +32,12 @@ final class Layers {
   private int top;
   private int entry = NONE;
 
+  /** The sum of the links' hashes. */
+  private long linkSum;
+
+  /** Collects the nodes whose level or links change; null unless they are being sent. */
+  BitSet changed;
+
   /** Keeps the compiler from removing the reads that prefetch. */
   int prefetched;
 
@@ -51,6 +58,7 @@ final class Layers {
     derived.levels = Arrays.stream(levels).map(how).toArray(Rows[]::new);
     derived.top = top;
     derived.entry = entry;
+    derived.linkSum = linkSum;
     return derived;
   }
 
@@ -76,6 +84,14 @@ final class Layers {
 
   int entry() {
     return entry;
+  }
+
+  long checksum() {
+    return linkSum + Graph.hash(entry, top);
+  }
+
+  void setLabel(int node, int label) {
+    levels[0].putInt(node, OWNER, label);
   }
 
   int label(int node) {
@@ -131,6 +147,13 @@ final class Layers {
     return links;
   }
 
+  /** By level. */
+  int[][] links(int node) {
+    int[][] links = new int[level(node) + 1][];
+    Arrays.setAll(links, level -> links(node, level));
+    return links;
+  }
+
   int degree(int node, int level) {
     return rank(address(node, level), level, Integer.MAX_VALUE);
   }
@@ -177,6 +200,8 @@ final class Layers {
     long slot = address + 4L * rank;
     pages.copy(slot, slot + 4, 4 * (capacity(level) - rank - 1));
     pages.putInt(slot, link);
+    linkSum += hash(node, level, link);
+    mark(node);
   }
 
   private void delete(int node, int level, int link) {
@@ -185,12 +210,34 @@ final class Layers {
     long slot = address + 4L * rank;
     pages.copy(slot + 4, slot, 4 * (capacity(level) - rank - 1));
     pages.putInt(address + 4L * (capacity(level) - 1), NONE);
+    linkSum -= hash(node, level, link);
+    mark(node);
+  }
+
+  private static long hash(int node, int level, int link) {
+    return Graph.hash((long) node << 32 | link, level);
+  }
+
+  private void mark(int node) {
+    if (changed != null) {
+      changed.set(node);
+    }
   }
 
   /** Appends a node without links. */
   int add(int label, int level) {
     int node = levels[0].add(NONE);
-    levels[0].putInt(node, OWNER, label);
+    setLabel(node, label);
+    raise(node, level);
+    if (node == 0 || level > top) {
+      entry = node;
+      top = level;
+    }
+    return node;
+  }
+
+  /** Gives a node of level 0 its rows above. */
+  private void raise(int node, int level) {
     for (int above = 1; above <= level; above++) {
       if (above == levels.length) {
         levels = Arrays.copyOf(levels, above + 1);
@@ -200,21 +247,78 @@ final class Layers {
       levels[above].putInt(row, OWNER, node);
       levels[above - 1].putInt(row(node, above - 1), ABOVE, row);
     }
-    if (node == 0 || level > top) {
-      entry = node;
-      top = level;
-    }
-    return node;
+    mark(node);
   }
 
-  /** Removes a node that has no links. The last node takes its number. */
-  void remove(int node) {
+  private void lower(int node) {
     for (int level = level(node); level > 0; level--) {
       int row = row(node, level);
       int moved = levels[level].getInt(levels[level].count() - 1, OWNER);
       levels[level - 1].putInt(row(moved, level - 1), ABOVE, row);
       levels[level].remove(row);
     }
+    levels[0].putInt(node, ABOVE, NONE);
+    mark(node);
+  }
+
+  /** Sets a node's level and its own ends of its links. {@link #findEntry} must follow. */
+  void put(int node, int[][] links) {
+    for (int level = level(node); level >= 0; level--) {
+      for (int link : links(node, level)) {
+        delete(node, level, link);
+      }
+    }
+    lower(node);
+    raise(node, links.length - 1);
+    for (int level = 0; level < links.length; level++) {
+      for (int link : links[level]) {
+        insert(node, level, link);
+      }
+    }
+  }
+
+  /** Drops the last nodes, but not the links to them. {@link #findEntry} must follow. */
+  void truncate(int count) {
+    for (int last = count() - 1; last >= count; last--) {
+      put(last, new int[1][0]);
+      levels[0].remove(last);
+    }
+  }
+
+  /** Exchanges the numbers of two nodes. */
+  void swap(int one, int other) {
+    int[][] ofOne = handOver(one, other);
+    int[][] ofOther = handOver(other, one);
+    put(one, ofOther);
+    put(other, ofOne);
+    int label = label(one);
+    setLabel(one, label(other));
+    setLabel(other, label);
+    findEntry();
+  }
+
+  /**
+   * Points a node's neighbors to the number {@code to}, and returns the links that it needs there.
+   */
+  private int[][] handOver(int from, int to) {
+    int[][] links = links(from);
+    for (int level = 0; level < links.length; level++) {
+      for (int i = 0; i < links[level].length; i++) {
+        int neighbor = links[level][i];
+        if (neighbor == to) {
+          links[level][i] = from;
+        } else if (level(to) < level || !areLinked(to, neighbor, level)) {
+          delete(neighbor, level, from);
+          insert(neighbor, level, to);
+        }
+      }
+    }
+    return links;
+  }
+
+  /** Removes a node that has no links. The last node takes its number. */
+  void remove(int node) {
+    lower(node);
     int last = count() - 1;
     if (node != last) {
       renumber(last, node);
@@ -232,6 +336,7 @@ final class Layers {
       for (int neighbor : links(from, level)) {
         delete(neighbor, level, from);
         insert(neighbor, level, to);
+        linkSum += hash(to, level, neighbor) - hash(from, level, neighbor);
       }
       if (level > 0) {
         levels[level].putInt(row(from, level), OWNER, to);
@@ -239,7 +344,8 @@ final class Layers {
     }
   }
 
-  private void findEntry() {
+  void findEntry() {
+    top = levels.length - 1;
     while (top > 0 && levels[top].count() == 0) {
       top--;
     }
@@ -251,6 +357,7 @@ final class Layers {
 
   void verify() {
     long rows = 0;
+    long sum = 0;
     for (int node = 0; node < count(); node++) {
       Invariant.check(level(node) < top || level(node) == top && node >= entry, "wrong entry");
       for (int level = level(node); level >= 0; level--, rows++) {
@@ -262,10 +369,12 @@ final class Layers {
           Invariant.check(link > previous && link != node && link < count(), "bad link");
           Invariant.check(level(link) >= level && areLinked(link, node, level), "one-way link");
           previous = link;
+          sum += hash(node, level, link);
         }
       }
     }
     Invariant.check(count() == 0 ? entry == NONE : level(entry) == top, "entry below the top");
+    Invariant.check(sum == linkSum, "wrong checksum");
     Invariant.check(rows == rows().stream().mapToLong(Rows::count).sum(), "rows without a node");
   }
 }

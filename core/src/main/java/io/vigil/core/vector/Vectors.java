@@ -125,6 +125,12 @@ final class Vectors {
     }
   }
 
+  void swap(int one, int other) {
+    Probe vector = get(one);
+    set(one, get(other));
+    set(other, vector);
+  }
+
   void set(int node, Probe vector) {
     for (int i = 0; i < segments.length; i++) {
       pages.copyIn(vector.bytes(), i * SEGMENT_BYTES, segments[i].writable(node), rowBytes(i));

@@ -3,8 +3,10 @@ package io.vigil.core.replication;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.search.index.Catalog;
 import io.vigil.core.search.schema.RedisDefinitionsTest;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -95,10 +97,20 @@ class RedisSearchPrimaryTest extends PlayedPrimary {
   }
 
   @Test
-  void itWarnsOfItsOwnGraphOnceItFollowsAnotherNodesOrder() {
-    assertThat(tester.world().logged()).noneMatch(line -> line.contains("built alone"));
-    lastLink().sendRaw(encode("PING vigil-index:B\3idx\2"));
-    tester.world().advanceMs(500);
-    assertThat(tester.world().logged()).filteredOn(line -> line.contains("built alone")).hasSize(1);
+  void itAsksForThePrimarysGraphLessOftenIfThatDoesNotHelp() {
+    KeyIndexes indexes = tester.node().keyspace().indexes();
+    byte[] check = ((Catalog) indexes).named("idx").graphCopies().getFirst().check();
+    assertThat(asksAfter(check)).isFalse();
+    check[check.length - 1]++;
+    assertThat(IntStream.rangeClosed(1, 9).filter(round -> asksAfter(check)))
+        .containsExactly(1, 2, 4, 8);
+    tester.run("REPLICAOF", "NO", "ONE");
+    assertThat(tester.text("FT._RESTORE", new String(check, ISO_8859_1))).contains("syntax");
+  }
+
+  private boolean asksAfter(byte[] check) {
+    lastLink().sendRaw(TestClient.encode("PING", "vigil-graph:" + new String(check, ISO_8859_1)));
+    tester.world().advanceMs(200);
+    return lastLink().takeText().contains(bulk("GRAPH") + bulk("idx") + bulk("FIELD") + bulk("1"));
   }
 }

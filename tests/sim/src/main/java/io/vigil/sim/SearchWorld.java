@@ -7,6 +7,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.index.Catalog;
+import io.vigil.core.search.index.GraphCopy;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
 /**
  * A group whose indexed keys are written, renamed, expired and evicted, while nodes fail, also in
  * the middle of a build. Answers must match a scan of the keys, and be the same on every node.
+ *
+ * <p>In a world that {@link #buildsApart}, nodes also fail while they copy the primary's graph.
  */
 final class SearchWorld {
   private static final int KEYS = 900;
@@ -38,17 +41,20 @@ final class SearchWorld {
   private OneLineGroup group;
   private SimClient client;
   private int unread;
+  private boolean awaitsCopies;
 
   static final class Counts implements Totals<Counts> {
     long queries;
     long interruptedBuilds;
     long evicted;
+    long disturbedCopies;
 
     @Override
     public void add(Counts other) {
       queries += other.queries;
       interruptedBuilds += other.interruptedBuilds;
       evicted += other.evicted;
+      disturbedCopies += other.disturbedCopies;
     }
 
     @Override
@@ -69,6 +75,13 @@ final class SearchWorld {
   SearchWorld(long seed, PlantedBug bug, boolean loud) {
     scenario = new Scenario(seed, bug, loud);
     rng = scenario.rng("search world");
+  }
+
+  /** Each node builds a graph of its own, as the replicas of a Redis do. */
+  static SearchWorld buildsApart(long seed) {
+    SearchWorld world = new SearchWorld(seed, PlantedBug.INDEX_ORDER_NOT_SENT, false);
+    world.awaitsCopies = true;
+    return world;
   }
 
   Outcome<Counts> run() {
@@ -114,8 +127,45 @@ final class SearchWorld {
       if (rng.nextInt(3) == 0) {
         evict(group.primary());
       }
+      if (awaitsCopies) {
+        disturbCopy();
+      }
       check();
     }
+  }
+
+  private void disturbCopy() {
+    scenario.await("a copy", TIMEOUT_MS, () -> graphsAgree() || isCopying());
+    counts.disturbedCopies += isCopying() ? 1 : 0;
+    write(40);
+    if (rng.nextInt(2) == 0) {
+      any(group.nodes()).call("BGREWRITEAOF");
+    }
+    scenario.run(rng.nextInt(8));
+    SimMachine stopped = rng.nextInt(2) == 0 ? fault() : null;
+    write(40);
+    if (stopped != null) {
+      scenario.run(rng.nextInt(600));
+      stopped.start();
+    }
+    readAll();
+    scenario.run(1_000);
+    group.awaitWhole();
+    scenario.await("equal graphs", TIMEOUT_MS, this::graphsAgree);
+  }
+
+  private Stream<GraphCopy> graphs() {
+    return group.nodes().stream()
+        .map(node -> (Catalog) node.node().keyspace().indexes())
+        .map(catalog -> catalog.named("i").graphCopies().getFirst());
+  }
+
+  private boolean isCopying() {
+    return graphs().anyMatch(GraphCopy::isSending);
+  }
+
+  private boolean graphsAgree() {
+    return graphs().map(copy -> ByteBuffer.wrap(copy.check())).distinct().count() == 1;
   }
 
   private <T> T any(List<T> choices) {

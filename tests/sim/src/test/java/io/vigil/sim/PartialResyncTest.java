@@ -130,6 +130,10 @@ final class PartialResyncTest {
     client.call("INCR", "shared");
     scenario.run(200);
     client.call("INCR", "shared");
+    // The graph's checksums follow in the stream, but not in the AOF.
+    primary.require(
+        "FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2".split(" "));
+    scenario.run(150);
     scenario.run(50);
     replica.call("REPLICAOF", "NO", "ONE");
     client.call("SET", "lost", "1");

@@ -31,6 +31,27 @@ final class SearchSimulatorTest {
   }
 
   @Test
+  void replicasThatBuiltByThemselvesCopyThePrimarysGraph() {
+    assertCopies(1, 2);
+  }
+
+  @Test
+  @Tag("slow")
+  void theyDoSoForEverySeed() {
+    assertCopies(3, 30);
+  }
+
+  private static void assertCopies(int firstSeed, int lastSeed) {
+    long disturbed = 0;
+    for (int seed = firstSeed; seed <= lastSeed; seed++) {
+      var outcome = SearchWorld.buildsApart(seed).run();
+      assertThat(outcome.violation()).as("seed " + seed).isNull();
+      disturbed += outcome.totals().disturbedCopies;
+    }
+    assertThat(disturbed).isPositive();
+  }
+
+  @Test
   void shardsSearchDatabaseZeroOnlyIfItIsWhole() {
     String[] create = "FT.CREATE i SCHEMA t TAG".split(" ");
     assertThat(ShardedGroups.start(new Scenario(1), 1).primary(0).call(create))

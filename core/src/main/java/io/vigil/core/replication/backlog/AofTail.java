@@ -110,7 +110,7 @@ public final class AofTail {
   }
 
   private static boolean isWrite(Arguments words) {
-    return (!words.is(0, "PING") || SharedRecord.isChange(words) || IndexRecord.isCarriedBy(words))
+    return (!words.is(0, "PING") || SharedRecord.isChange(words) || IndexRecord.isChange(words))
         && !words.is(0, "REPLCONF")
         && !words.is(0, "CLUSTER")
         && !words.is(0, "PUBLISH")

@@ -559,7 +559,7 @@ final class PrimaryLink extends Link implements SyncSource {
     sendAcknowledgement(List.of());
   }
 
-  private void sendAcknowledgement(List<String> more) {
+  void sendAcknowledgement(List<String> more) {
     if (isOldPrimary) {
       return;
     }

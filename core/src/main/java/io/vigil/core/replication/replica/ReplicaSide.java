@@ -485,6 +485,14 @@ public final class ReplicaSide implements SyncTarget {
     link.sendAcknowledgement();
   }
 
+  /** Adds words that other servers ignore. False while it is not connected. */
+  public boolean acknowledgeWith(List<String> more) {
+    if (isConnected()) {
+      link.sendAcknowledgement(more);
+    }
+    return isConnected();
+  }
+
   PrimaryLink link() {
     return link;
   }

@@ -38,9 +38,6 @@ public final class Build {
   /** Whether it has taken steps as a replica, of which no other node knows. */
   public boolean isUnreported;
 
-  /** Whether it has inserted vectors in another order than a Vigil primary or replica. */
-  boolean hasDiverged;
-
   private final SearchIndex index;
   private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
   private int nextDocument;
@@ -109,7 +106,6 @@ public final class Build {
     queue.clear();
     queue.add(key);
     repairs = true;
-    hasDiverged |= index.hasHnsw();
     lacksMemory = true;
   }
 
@@ -168,7 +164,6 @@ public final class Build {
   /** Precedes a step that a replica takes on an HNSW graph without its primary's order. */
   public void stepsAlone() {
     isUnreported = true;
-    hasDiverged |= repairs;
   }
 
   /** After a promotion. The replicas rely on getting every key of a scan. */
@@ -192,7 +187,6 @@ public final class Build {
 
   /** Applies the primary's {@link #report}. */
   void follow(List<byte[]> keys, long status) {
-    hasDiverged |= isUnreported;
     repairs |= status == FINISH_ALONE && !isComplete();
     isGuided = true;
     scannedKeys += keys.size();

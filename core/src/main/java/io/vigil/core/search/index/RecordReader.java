@@ -14,6 +14,7 @@ import io.vigil.core.search.schema.RedisDefinitions.Definition;
 import io.vigil.core.search.schema.SchemaParser;
 import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.vector.Graph;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -82,6 +83,7 @@ public final class RecordReader {
           index.build.follow(rest(index, 1), status);
         }
       }
+      case IndexRecord.GRAPH_CHECK, IndexRecord.GRAPH_LINKS -> graph(catalog.named(text()));
       default -> throw RdbException.corrupt("unknown kind of search index record");
     }
   }
@@ -132,6 +134,47 @@ public final class RecordReader {
         field.setNode(document, field.graph.addSaved(document, pairs.get(i + 1)));
       }
     }
+  }
+
+  /** A writable replica may have dropped or replaced the index. */
+  private void graph(SearchIndex index) throws RdbException {
+    VectorField field = index == null ? null : index.vectorField(number());
+    if (field == null || !field.isHnsw) {
+      return;
+    }
+    var sums = new GraphCopy.Checksums(checksum(), checksum(), checksum());
+    if (record[0] == IndexRecord.GRAPH_CHECK) {
+      field.copy.compare(sums);
+      return;
+    }
+    long step = number();
+    List<GraphCopy.Node> nodes = new ArrayList<>();
+    while (input.offset() < record.length) {
+      GraphCopy.Node node = new GraphCopy.Node();
+      node.number = below(Integer.MAX_VALUE);
+      node.key = bytes();
+      node.links = new int[below(Graph.MAX_LEVEL + 2)][];
+      for (int level = 0; level < node.links.length; level++) {
+        node.links[level] = new int[below(record.length)];
+        for (int i = 0; i < node.links[level].length; i++) {
+          node.links[level][i] = below(Integer.MAX_VALUE);
+        }
+      }
+      nodes.add(node);
+    }
+    field.copy.receive(sums, step, nodes);
+  }
+
+  private long checksum() throws RdbException {
+    long checksum = input.littleEndian(Long.BYTES);
+    require(!input.starved());
+    return checksum;
+  }
+
+  private int below(int bound) throws RdbException {
+    long number = number();
+    require(number >= 0 && number < bound);
+    return (int) number;
   }
 
   private static int expect(SearchIndex index, byte[] key) {

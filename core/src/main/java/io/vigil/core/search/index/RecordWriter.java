@@ -25,6 +25,19 @@ final class RecordWriter {
     return this;
   }
 
+  RecordWriter numbers(int[] values) {
+    out.length(values.length);
+    for (int value : values) {
+      out.length(value);
+    }
+    return this;
+  }
+
+  RecordWriter checksum(long value) {
+    out.littleEndian(value, Long.BYTES);
+    return this;
+  }
+
   RecordWriter bytes(byte[] value) {
     out.string(value, 0, value.length);
     return this;

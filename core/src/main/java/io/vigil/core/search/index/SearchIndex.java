@@ -89,7 +89,7 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
               ? newRanges()
               : null);
       if (field.vector() != null) {
-        vectors.add(new VectorField(records().allocator, kernels, i, field.vector(), storage));
+        vectors.add(new VectorField(this, records().allocator, kernels, i, storage));
       }
       chargeObjects(FIELD_OBJECT_BYTES + field.name().length() + 32L * field.path().length());
     }
@@ -157,6 +157,10 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
 
   public boolean hasHnsw() {
     return vectors.stream().anyMatch(each -> each.isHnsw);
+  }
+
+  public List<GraphCopy> graphCopies() {
+    return vectors.stream().map(each -> each.copy).filter(Objects::nonNull).toList();
   }
 
   public long vectorBytes() {
@@ -305,19 +309,14 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
     if (documents.failures() > 0) {
       warn(log, "leaves out keys that have an invalid field. See FT.INFO.");
     }
-    if (build.hasDiverged && build.isComplete()) {
-      warn(
-          log,
-          "has a graph that this node built alone, so other nodes can give other HNSW answers. To"
-              + " align them, create the index again.");
-    }
+    graphCopies().forEach(copy -> copy.maintain(log));
     documents.releaseSome();
     long bytes = (storage.bytes() - vectorBytes()) / 64 + vectorBytes() / 512;
     chargeObjects(bytes - heapBytes);
     heapBytes = bytes;
   }
 
-  private void warn(Log log, String problem) {
+  void warn(Log log, String problem) {
     if (loggedProblems.add(problem)) {
       log.warning("The search index " + Quote.of(schema.name()) + " " + problem);
     }

@@ -16,10 +16,21 @@ public final class VectorField {
   /** True while saved nodes arrive, whose links have not been checked. */
   boolean isLoading;
 
-  private final Rows nodes;
+  /** Sums of hashes: of the keys that have a node, and of those keys with their nodes' numbers. */
+  long keySum;
 
-  VectorField(
-      Allocator allocator, Kernels kernels, int field, Field.Vector options, Storage storage) {
+  long orderSum;
+
+  /** Null unless it is an HNSW field. */
+  public final GraphCopy copy;
+
+  private final Rows nodes;
+  private final Documents documents;
+
+  VectorField(SearchIndex index, Allocator allocator, Kernels kernels, int field, Storage storage) {
+    Field.Vector options = index.schema().fields().get(field).vector();
+    documents = index.documents;
+    copy = options.isHnsw() ? new GraphCopy(index, this) : null;
     this.field = field;
     isHnsw = options.isHnsw();
     graph =
@@ -45,7 +56,30 @@ public final class VectorField {
     while (nodes.count() <= document) {
       nodes.add(0xff);
     }
+    if (isHnsw) {
+      byte[] key = documents.key(document);
+      long hash = Xxh3.hash(key, 0, key.length);
+      count(hash, nodeOf(document), -1);
+      count(hash, node, 1);
+    }
     nodes.putInt(document, 0, node);
+  }
+
+  private void count(long keyHash, int node, int sign) {
+    if (node >= 0) {
+      keySum += sign * keyHash;
+      orderSum += sign * Graph.hash(keyHash, node);
+    }
+  }
+
+  /** Gives a document's node the number of another. */
+  void renumber(int document, int node) {
+    int old = nodeOf(document);
+    if (old != node) {
+      graph.swap(old, node);
+      setNode(document, node);
+      setNode(graph.label(old), old);
+    }
   }
 
   /** Null stands for no vector, here and below. */
