@@ -95,6 +95,9 @@ enum Check {
       "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"
           + " SPREAD. docs/shards.md has the remedies for Redisson and Django."),
   SHARD_WAITING("Provide what it waits for. SHARDS STATUS and its log have the details."),
+  SHARD_UNBALANCED(
+      "Keys with one hash tag stay on one shard. Use more tags or smaller keys, or give that shard"
+          + " more memory."),
   SHARD_UNREACHABLE(
       "Restore a majority of its nodes, or the network between the shards. If its files are gone"
           + " for good, run SHARDS ACCEPT-LOSS."),

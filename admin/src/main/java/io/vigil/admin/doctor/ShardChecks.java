@@ -70,6 +70,11 @@ record ShardChecks(Discovery found, Report report) {
     if (!node.info.is("vigil_shard_is_first", "1") || !node.isPrimary()) {
       return;
     }
+    String tooLarge = node.info.text("vigil_shards_too_large");
+    if (!tooLarge.isEmpty()) {
+      report.warning(
+          Check.SHARD_UNBALANCED, node, "Memory cannot be balanced because of " + tooLarge + ".");
+    }
     String commands = node.info.text("vigil_shards_cross_slot_commands");
     if (!commands.isEmpty() && node.info.is("vigil_shards_spread", "0")) {
       report.warning(
@@ -84,9 +89,9 @@ record ShardChecks(Discovery found, Report report) {
       report.warning(
           Check.SHARD_LOST,
           node,
-          "A shard's keys were given up at "
+          "Keys of a shard were given up at "
               + Instant.ofEpochSecond(lossSeconds)
-              + ", and its slots went on empty.");
+              + ". The logs say which, and name any file in which they were saved.");
     }
   }
 }

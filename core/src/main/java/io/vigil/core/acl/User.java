@@ -180,7 +180,7 @@ public final class User implements Identity {
   // ---- what it may do
 
   /** True when {@code password} makes a client this user. */
-  boolean accepts(String password) {
+  public boolean accepts(String password) {
     boolean right = Passwords.contains(passwords, password);
     return enabled && (noPassword || right);
   }

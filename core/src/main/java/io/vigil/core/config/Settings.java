@@ -530,8 +530,8 @@ public final class Settings {
   public final GroupList vigilGroup = declare(new GroupList("vigil-group"));
 
   /**
-   * The nodes of the first group, the same on every node. It joins this node's group to that one as
-   * a shard.
+   * The nodes of the first group, to which this node's group is joined as a shard. Other shards'
+   * nodes may follow; a first group without files then waits for them.
    */
   public final GroupList vigilShards = declare(new GroupList("vigil-shards"));
 

@@ -46,6 +46,7 @@ import io.vigil.core.spec.Identity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Stands between the sessions and the core of a group's node. A session's attachment says how its
@@ -296,6 +297,12 @@ public final class Forwarding
   /** Sets whether relays that do not know of shards are refused. */
   public void requireRouters(boolean required) {
     relayed.requireRouters(required);
+  }
+
+  /** The function gives the error for a proxy or another group's node, or null to accept it. */
+  public void restrictRelays(Function<Greeting, String> objection) {
+    relayed.objectionToOutsider = objection;
+    relayed.reviewOutsiders();
   }
 
   /** Where a relayed connection continues; null if that is unknown. */

@@ -1,5 +1,6 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.acl.User;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.group.sentinel.SentinelFacade;
@@ -53,6 +54,24 @@ public record HomeShard(Forwarding node) implements Router.Home {
     return hasView() || welcome == null || welcome.shardMap().isEmpty()
         ? null
         : ShardMap.parse(welcome.shardMap());
+  }
+
+  @Override
+  public String shardId(boolean hasData) {
+    if (hasData) {
+      return groupHash();
+    }
+    Welcome welcome = node.relay.welcome();
+    if (welcome != null && welcome.group().isEmpty()) {
+      return null; // Its primary runs release 0.4.0.
+    }
+    return welcome == null || welcome.shardMap().isEmpty() ? "" : welcome.group();
+  }
+
+  @Override
+  public boolean accepts(Session client, String password) {
+    User user = node.services.access().user(client.identity().name());
+    return client.needsAuthentication() || (user != null && user.accepts(password));
   }
 
   /** False while this node loads its files, or is empty. */

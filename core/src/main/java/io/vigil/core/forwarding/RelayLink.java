@@ -42,6 +42,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   /** See {@link Frame#REVISION}. */
   final long revision;
 
+  /** Null for a node of this group. */
+  Greeting outsider;
+
   private final Forwarding node;
   private final Session session;
   private final boolean trusted;

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -57,6 +58,9 @@ final class RelayedClients {
   private RelayedConnection longRunning;
   private RelayedConnection starting;
   private boolean needsRouters;
+
+  /** Why a proxy or another group's node may not forward to this one, or null. */
+  Function<Greeting, String> objectionToOutsider = greeting -> null;
 
   RelayedClients(Forwarding node) {
     this.node = node;
@@ -97,6 +101,11 @@ final class RelayedClients {
         && !node.dialer().prover().acceptsLegacyAuth()) {
       throw new CommandError("NOAUTH A node of the group must log in before it forwards clients");
     }
+    boolean isOutsider = !greeting.isNode() || !node.group.knowsProcess(relayId);
+    String objection = isOutsider ? objectionToOutsider.apply(greeting) : null;
+    if (objection != null) {
+      throw new CommandError(objection);
+    }
     for (RelayLink earlier : List.copyOf(links)) {
       if (earlier.relayId.equals(relayId)) {
         earlier.close("the relay has reconnected");
@@ -104,6 +113,7 @@ final class RelayedClients {
     }
     RelayLink link = new RelayLink(node, session, relayId, greeting);
     link.numbersClients = greeting.isNode() || !isIdRangeTaken(relayId);
+    link.outsider = isOutsider ? greeting : null;
     links.add(link);
     session.name(LINK_NAME);
     session.peer(link);
@@ -124,6 +134,15 @@ final class RelayedClients {
     for (RelayLink link : List.copyOf(links)) {
       if (required && link.revision < Frame.SHARDS_REVISION) {
         link.close(NO_ROUTER);
+      }
+    }
+  }
+
+  void reviewOutsiders() {
+    for (RelayLink link : List.copyOf(links)) {
+      String objection = link.outsider == null ? null : objectionToOutsider.apply(link.outsider);
+      if (objection != null) {
+        link.close(objection);
       }
     }
   }

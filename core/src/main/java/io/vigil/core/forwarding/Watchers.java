@@ -101,7 +101,8 @@ final class Watchers {
     private NodeReport.Sharding newsOfShards(boolean open) {
       String map = open && !sharding.map().equals(sentMap) ? sharding.map() : "";
       sentMap = open ? sharding.map() : "";
-      return new NodeReport.Sharding(sharding.slots(), sharding.clusterPort(), map);
+      return new NodeReport.Sharding(
+          sharding.slots(), sharding.clusterPort(), map, sharding.first());
     }
 
     @Override

@@ -38,6 +38,15 @@ public final class GroupSharding {
     return others >= view.voters().size() - 1;
   }
 
+  /** True while a node that replies has another {@code vigil-group} line. */
+  public boolean isBeingRenamed() {
+    return group.roster.peers().stream()
+        .anyMatch(
+            peer ->
+                peer.replies()
+                    && !peer.heartbeat().listDigest().equals(group.founding.listDigest()));
+  }
+
   /** Why this node must not run with its data, or null. */
   public String objectionToData() {
     return objectionTo(line());

@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.config.Settings;
 import io.vigil.core.forwarding.HomeShard;
 import io.vigil.core.link.Dialer;
@@ -12,12 +13,15 @@ import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.shards.OwnSlots;
 import io.vigil.core.shards.Shards;
+import io.vigil.core.shards.ShardsLine;
 import io.vigil.core.shared.ShardEntries;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
 /** A node with {@code vigil-shards}: a group's node, whose group is one shard of several. */
 final class ShardsMode extends GroupMode {
+  private static final long ADMISSION_MS = 5_000;
+
   final OwnSlots slots;
   final Directory directory;
   private GuardWiring guard;
@@ -30,8 +34,9 @@ final class ShardsMode extends GroupMode {
     slots = new OwnSlots(settings.vigilShardsDatabase.getInt());
     Dialer anonymous =
         new Dialer(node.env, settings.bindSourceAddr.orNull(), settings.tlsReplication.get());
-    directory = new Directory(anonymous, settings.vigilShards.get());
-    directory.expectFirstGroupAt(settings.vigilShards.get());
+    List<Address> seeds = ShardsLine.of(settings).seeds();
+    directory = new Directory(anonymous, seeds);
+    directory.expectFirstGroupAt(seeds);
   }
 
   @Override
@@ -85,7 +90,10 @@ final class ShardsMode extends GroupMode {
                 directory,
                 peers,
                 slots,
-                forwarding::announce));
+                forwarding::announce,
+                forwarding::restrictRelays,
+                router::membership));
+    node.replication.service.bindMembership(shards::problem);
     node.observed.info.section("replication", out -> shards.writeInfo(out::field));
   }
 
@@ -98,6 +106,14 @@ final class ShardsMode extends GroupMode {
   @Override
   public boolean isSpread(int database) {
     return slots.isSpread() && database == slots.database();
+  }
+
+  /** A group that is not admitted may wait for the operator, and its service manager must not. */
+  @Override
+  public boolean awaitsOthers(long sinceLoadMs) {
+    return super.awaitsOthers(sinceLoadMs)
+        || (shards.outsideForMs() >= ADMISSION_MS
+            && node.replication.service.nodeProblem() == null);
   }
 
   @Override

@@ -13,18 +13,15 @@ import java.util.HexFormat;
  * @param epoch the latest that the relay has been welcomed in
  * @param isNode whether the relay claims to be a node of the group, whose run id is that hash
  * @param revision see {@link Frame#REVISION}
+ * @param shardId see {@link Relay.Site#shardId}; null also from release 0.4.0
  */
-public record Greeting(String secret, long epoch, boolean isNode, long revision) {
+public record Greeting(String secret, long epoch, boolean isNode, long revision, String shardId) {
   /** No user can have a name with a space. */
   public static final String USER = "vigil relay";
 
   private static final String VERSION = "1";
   private static final int FIELDS = 4;
   private static final int PREFIX_DIGITS = 5;
-
-  public Greeting(String secret, long epoch, boolean isNode) {
-    this(secret, epoch, isNode, Frame.REVISION);
-  }
 
   /** Null for malformed text or another version. */
   public static Greeting parse(String text) {
@@ -34,11 +31,15 @@ public record Greeting(String secret, long epoch, boolean isNode, long revision)
     }
     long epoch = Numbers.parseLong(fields[2]).orElse(-1);
     long revision = fields.length > FIELDS ? Numbers.parseLong(fields[FIELDS]).orElse(0) : 0;
-    return epoch < 0 ? null : new Greeting(fields[1], epoch, fields[3].equals("node"), revision);
+    String shardId = fields.length > FIELDS + 1 ? fields[FIELDS + 1] : null;
+    return epoch < 0
+        ? null
+        : new Greeting(fields[1], epoch, fields[3].equals("node"), revision, shardId);
   }
 
   public String encode() {
-    return VERSION + " " + secret + " " + epoch + (isNode ? " node " : " proxy ") + revision;
+    String text = VERSION + " " + secret + " " + epoch + (isNode ? " node " : " proxy ") + revision;
+    return shardId == null ? text : text + " " + shardId;
   }
 
   /** The public name of the relay that has {@code secret}. */

@@ -27,15 +27,20 @@ public record NodeReport(
    * @param slots its shard's, as {@link io.vigil.core.base.SlotRanges#text}
    * @param clusterPort 0 for none
    * @param map the shard map; empty if it has none, has sent it before, or keeps addresses private
+   * @param first false if its group is not the first; release 0.4.0 does not say
    */
-  public record Sharding(String slots, int clusterPort, String map) {
+  public record Sharding(String slots, int clusterPort, String map, boolean first) {
     private static Sharding of(Reply reply) {
       return reply instanceof Reply.Array(List<Reply> fields)
               && fields.size() >= 3
               && fields.get(0) instanceof Reply.Bulk slots
               && fields.get(1) instanceof Reply.Int port
               && fields.get(2) instanceof Reply.Bulk map
-          ? new Sharding(slots.text(), (int) port.value(), map.text())
+          ? new Sharding(
+              slots.text(),
+              (int) port.value(),
+              map.text(),
+              fields.size() == 3 || !fields.get(3).equals(new Reply.Int(0)))
           : null;
     }
   }
@@ -52,10 +57,11 @@ public record NodeReport(
     nodes.forEach(node -> out.bulk(node.joined()));
     if (sharding != null) {
       out.integer(0);
-      out.array(3);
+      out.array(4);
       out.bulk(sharding.slots);
       out.integer(sharding.clusterPort);
       out.bulk(sharding.map);
+      out.integer(sharding.first ? 1 : 0);
     }
   }
 

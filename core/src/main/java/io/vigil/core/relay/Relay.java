@@ -129,6 +129,11 @@ public final class Relay implements CommandRunner {
       return false;
     }
 
+    /** The group of a node that forwards to another shard; empty if it is unsure; else null. */
+    default String shardId() {
+      return null;
+    }
+
     /** False for a connection that another node or a proxy has opened. */
     default boolean isClient(Session session) {
       return true;
@@ -507,7 +512,9 @@ public final class Relay implements CommandRunner {
     // Even without channels there is a link, on which the primary asks for the roster.
     if (link == null && primary != null && redial == null) {
       becomeUnavailable();
-      link = new Uplink(this, env.clock(), primary, new Greeting(secret, epoch, site.isNode()));
+      Greeting greeting =
+          new Greeting(secret, epoch, site.isNode(), Frame.REVISION, site.shardId());
+      link = new Uplink(this, env.clock(), primary, greeting);
       link.dial(site.dialer(), primary, LinkPolicy.RELAY);
     }
     if (tick == null) {

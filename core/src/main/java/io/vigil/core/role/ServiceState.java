@@ -7,6 +7,7 @@ import io.vigil.core.session.Session;
 import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Refusal;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The one verdict on whether this node serves reads and writes, and why not. It is computed when
@@ -18,6 +19,7 @@ public final class ServiceState implements Obstacle.Source {
   private BooleanSupplier clusterServesReads = () -> true;
   private BooleanSupplier inClusterMinority = () -> false;
   private BooleanSupplier shuttingDown = () -> false;
+  private Supplier<String> groupProblem = () -> null;
 
   // Of the current link: where the primary's log ended at the handshake, and the last ACK.
   long offeredOffset;
@@ -37,6 +39,11 @@ public final class ServiceState implements Obstacle.Source {
   /** For a node that should get no new clients once it has been asked to end. */
   public void bindShutdown(BooleanSupplier isUnderWay) {
     shuttingDown = isUnderWay;
+  }
+
+  /** For a group that may be no member of its deployment; supplies why it is none, or null. */
+  public void bindMembership(Supplier<String> problem) {
+    groupProblem = problem;
   }
 
   // ---- the verdict
@@ -74,6 +81,12 @@ public final class ServiceState implements Obstacle.Source {
     if (shuttingDown.getAsBoolean()) {
       return "it is shutting down";
     }
+    String own = nodeProblem();
+    return own == null ? groupProblem.get() : own;
+  }
+
+  /** Why this node is not ready within its group; null if it is. */
+  public String nodeProblem() {
     Obstacle obstacle = forWrites();
     boolean ownData = obstacle == Obstacle.LOADING || obstacle == Obstacle.BEHIND_REPLICA;
     if (node.role.isReplica() && !ownData) {

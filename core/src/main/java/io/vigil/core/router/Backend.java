@@ -108,6 +108,11 @@ final class Backend implements Relay.Site {
   }
 
   @Override
+  public String shardId() {
+    return router.isNode ? router.home.shardId(router.gate.isKnown()) : null;
+  }
+
+  @Override
   public boolean isNode() {
     return router.home.site().isNode();
   }

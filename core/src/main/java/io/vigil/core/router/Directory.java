@@ -44,6 +44,7 @@ public final class Directory {
   /** A node's seeds. They are watched also if the map has the first group elsewhere. */
   public void expectFirstGroupAt(List<Address> nodes) {
     configuredFirst = nodes;
+    first().finder.seeksFirstGroup = true;
   }
 
   /** The listener runs after any change of the map, a primary or a slot's owner. */
@@ -137,15 +138,19 @@ public final class Directory {
 
   private void heard(KnownShard shard, Address from, NodeReport report) {
     NodeReport.Sharding news = report.sharding();
+    boolean isPrimary = from.equals(shard.primary());
     if (news == null) {
+      if (isPrimary && !report.busy() && map != null && report.group().equals(first().id())) {
+        forgetMap();
+      }
       return;
     }
     boolean changed = !sharded;
     sharded = true;
-    boolean isPrimary = from.equals(shard.primary());
     shard.clusterPorts.put(from, news.clusterPort());
     // A replica's word serves only until a primary has been heard.
-    boolean counts = isPrimary || (shard.claimedAt == 0 && !news.slots().isEmpty());
+    boolean isOwn = news.first() || !shard.finder.seeksFirstGroup;
+    boolean counts = isPrimary || (isOwn && shard.claimedAt == 0 && !news.slots().isEmpty());
     BitSet slots =
         counts && !news.slots().equals(shard.slotsText) ? SlotRanges.parse(news.slots()) : null;
     if (slots != null) {
@@ -171,6 +176,14 @@ public final class Directory {
     }
   }
 
+  /** The first group is alone, and its primary runs without {@code vigil-shards}. */
+  private void forgetMap() {
+    hasMapFromPrimary = true;
+    adopt(new ShardMap(map.version(), map.database(), false, List.of(map.first())));
+    map = null;
+    changed();
+  }
+
   private void adopt(ShardMap next) {
     if (next.equals(map)) {
       return;
@@ -191,6 +204,7 @@ public final class Directory {
         dialed.addAll(configuredFirst);
       }
       known.finder.list(dialed);
+      known.finder.seeksFirstGroup = now.isEmpty() && !configuredFirst.isEmpty();
       now.add(known);
     }
     shards = List.copyOf(now);

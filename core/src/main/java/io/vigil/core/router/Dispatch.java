@@ -150,6 +150,16 @@ final class Dispatch {
 
   /** False if it must wait. */
   private boolean place(Request request) {
+    if (!router.gate.admits(client, request)) {
+      if (router.gate.mayJoinSoon() && !isOverdue(request)) {
+        return false;
+      }
+      if (request.fanout != null) {
+        request.fanout.fail(router.gate.error());
+        return true;
+      }
+      request.replacement = Replies.error(router.gate.error());
+    }
     if (request.transaction != null) {
       return request.transaction.send(request);
     }
@@ -193,7 +203,7 @@ final class Dispatch {
 
   /** Null if one lane can answer it. */
   private Fanout fanoutOf(Request request) {
-    boolean spread = router.directory.isSpread();
+    boolean spread = router.isSpread();
     return switch (request.kind) {
       case MGET, MSET, COUNTING ->
           spread && request.slot >= 0 && KeySplit.isNeeded(router, request, client.words(request))

@@ -272,7 +272,7 @@ final class Intake {
   }
 
   private void refuseIfApart(Request request, int slot) {
-    if (request.slot != slot && request.slot != Request.NONE && router.directory.isSpread()) {
+    if (request.slot != slot && request.slot != Request.NONE && router.isSpread()) {
       request.replacement = Replies.error(Transaction.CROSS_SLOT);
     }
   }

@@ -38,6 +38,9 @@ final class Lanes {
   /** Of a login that a primary may have to check again; otherwise null. */
   String password;
 
+  /** Of a login from before the node's group was a member, or empty without one; else null. */
+  String unverifiedPassword;
+
   /** Others may redirect invalidations to it, so it needs a session on every shard. */
   boolean hasShownId;
 
@@ -50,6 +53,11 @@ final class Lanes {
   Lanes(RoutedClient client) {
     this.client = client;
     this.state = ConnectionState.INITIAL.updatedFrom(client.session);
+    noteLogin("");
+  }
+
+  void noteLogin(String used) {
+    unverifiedPassword = client.router.gate.mayChangeUsers() ? used : null;
   }
 
   boolean tracks() {
@@ -169,6 +177,7 @@ final class Lanes {
   void reset() {
     state = without(state, TRACKING);
     password = null;
+    noteLogin("");
     prepared = null;
     hasShownId = false;
     client.session.readOnly(false);

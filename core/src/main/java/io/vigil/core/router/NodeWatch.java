@@ -14,6 +14,10 @@ final class NodeWatch extends Link {
   private static final long PING_MS = 1_000;
 
   final Address address;
+
+  /** It has said that its group is not the first. */
+  boolean isOfLaterShard;
+
   private final Consumer<NodeWatch> onChange;
   private NodeReport report;
   private String failure;
@@ -71,6 +75,7 @@ final class NodeWatch extends Link {
     awaitsReport = false;
     report = NodeReport.of(reply);
     if (report != null) {
+      isOfLaterShard = report.sharding() == null ? isOfLaterShard : !report.sharding().first();
       busyUntilMs = report.busy() ? lastHeardMs() + PING_MS : busyUntilMs;
       onChange.accept(this);
     } else if (reply instanceof Reply.Failure error && error.text().startsWith("DENIED")) {

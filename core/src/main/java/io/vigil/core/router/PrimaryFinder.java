@@ -31,6 +31,9 @@ final class PrimaryFinder {
   /** The nodes that the group has named. */
   private final Set<Address> learned = new LinkedHashSet<>();
 
+  /** True if the listed nodes may include other shards' beside the first group's. */
+  boolean seeksFirstGroup;
+
   private List<Address> listed;
   private Address primary;
   private boolean stopped;
@@ -126,7 +129,7 @@ final class PrimaryFinder {
       env.log().notice("The node " + watch.address + " replies again.");
     }
     choose();
-    if (report != null && (primary == null || primary.equals(watch.address)) && isOurs(report)) {
+    if (counts(watch) && (primary == null || primary.equals(watch.address))) {
       if (primary != null) {
         learned.clear();
       }
@@ -155,9 +158,13 @@ final class PrimaryFinder {
   }
 
   private boolean leads(NodeWatch watch) {
+    return counts(watch) && watch.report().leads();
+  }
+
+  private boolean counts(NodeWatch watch) {
     return watch != null
         && watch.report() != null
-        && watch.report().leads()
+        && !(seeksFirstGroup && watch.isOfLaterShard)
         && isOurs(watch.report());
   }
 

@@ -56,6 +56,10 @@ final class RoutedClient implements Attachment {
 
   boolean isReady;
   boolean isDue;
+
+  /** Its node's shard has been drained, and finishes the commands that it has read. */
+  boolean isDraining;
+
   boolean retries;
   private Request tail;
   private int requests;

@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Makes the shards look like one server to the clients of a node or proxy. For each client and
@@ -37,6 +38,7 @@ import java.util.function.Consumer;
 public final class Router implements CommandRunner {
   private static final long TICK_MS = 1_000;
   private static final int MAX_SHARED_SCRIPTS = 4096;
+  private static final BitSet ALL_SLOTS = SlotRanges.parse("0-" + (KeySlot.COUNT - 1));
 
   final Env env;
   final Sessions sessions;
@@ -46,6 +48,7 @@ public final class Router implements CommandRunner {
   final Backend homeBackend;
   final boolean isNode;
   final BlockPool blocks = new BlockPool(64);
+  final Gate gate = new Gate(this);
 
   /** Those of the directory's shards, the first group first. */
   List<Backend> backends;
@@ -90,6 +93,16 @@ public final class Router implements CommandRunner {
     /** The map that its primary has sent a node without data; otherwise null. */
     default ShardMap primaryMap() {
       return null;
+    }
+
+    /** Its group's id; empty if a node that lacks its data is unsure that the group is a shard. */
+    default String shardId(boolean hasData) {
+      return "";
+    }
+
+    /** True if the client's user has that password now. */
+    default boolean accepts(Session client, String password) {
+      return true;
     }
 
     /** True while this process is that shard's primary. */
@@ -151,6 +164,8 @@ public final class Router implements CommandRunner {
     ShardMap map = home.primaryMap();
     if (map != null) {
       directory.offer(map);
+    }
+    if (!gate.isKnown()) {
       refresh();
     }
   }
@@ -380,10 +395,24 @@ public final class Router implements CommandRunner {
     return unownedSinceMs != Long.MAX_VALUE && nowMs() - unownedSinceMs >= timeoutMs();
   }
 
+  boolean isSpread() {
+    return directory.isSpread() && !gate.isClosed();
+  }
+
+  /** Only for a node. */
+  public void membership(Membership membership) {
+    gate.update(membership);
+  }
+
   /** Call when the directory has changed. */
   public void refresh() {
     List<Backend> before = backends;
-    backends = directory.shards().stream().map(this::backendOf).toList();
+    backends =
+        gate.isClosed()
+            ? List.of(homeBackend)
+            : directory.shards().stream().map(this::backendOf).toList();
+    backends.forEach(each -> each.hasLeft = false);
+    leaving.removeAll(backends);
     for (Backend backend : before) {
       if (!backends.contains(backend)) {
         backend.slots = new BitSet();
@@ -402,7 +431,7 @@ public final class Router implements CommandRunner {
   private void assignOwners(boolean shardsChanged) {
     boolean changed = shardsChanged;
     for (Backend backend : backends) {
-      BitSet slots = directory.slotsOf(backend.shard);
+      BitSet slots = gate.isClosed() ? ALL_SLOTS : directory.slotsOf(backend.shard);
       changed |= !slots.equals(backend.slots);
       backend.slots = slots;
     }
@@ -424,7 +453,7 @@ public final class Router implements CommandRunner {
       homeBackend.shard = shard;
       return homeBackend;
     }
-    return backends.stream()
+    return Stream.concat(backends.stream(), leaving.stream())
         .filter(each -> each.shard == shard && !each.isHome())
         .findFirst()
         .orElseGet(() -> new Backend(this, shard));

@@ -209,12 +209,14 @@ final class StateChange extends Fanout {
   private void noteLogin() {
     if (request.is("auth")) {
       client.lanes.password = command.text(command.count() - 1);
+      client.lanes.noteLogin(client.lanes.password);
     }
     for (int i = 2;
         request.is("hello") && i < command.count();
         i += command.is(i, "AUTH") ? 3 : 2) {
       if (command.is(i, "AUTH")) {
         client.lanes.password = command.text(i + 2);
+        client.lanes.noteLogin(client.lanes.password);
       }
     }
   }

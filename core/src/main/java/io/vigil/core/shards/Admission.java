@@ -2,8 +2,7 @@ package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
-import io.vigil.core.config.Durability;
-import io.vigil.core.consensus.View;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.shards.guard.Library;
@@ -24,10 +23,10 @@ final class Admission {
   static final String SPREAD_ANYWAY = "spread-anyway";
   static final String LAST_LOSS = "last-loss";
 
-  /** A new first group listens for this long for the shards of one that has lost its files. */
-  private static final long LISTEN_MS = 1_000;
+  /** The version of the map with which the first group was last left alone. */
+  private static final String ALONE_SINCE = "alone-since";
 
-  private static final long FORGET_MS = 3_000;
+  static final long FORGET_MS = 3_000;
   private static final long GONE_MS = 5_000;
   private static final int MOST_NAMES = 32;
 
@@ -41,37 +40,16 @@ final class Admission {
   final Map<String, Refused> refused = new LinkedHashMap<>();
 
   private final Shards node;
-  private long servingSinceMs = Long.MAX_VALUE;
+  private final Succession succession;
 
-  /** The map of an earlier first group whose shards still run; null if none has called. */
-  private ShardMap inherited;
-
-  /** The shared state that belongs to that map; null until a shard has sent it. */
-  private SortedMap<String, String> inheritedState;
-
-  private long inheritedMs;
-
-  Admission(Shards node) {
+  Admission(Shards node, Succession succession) {
     this.node = node;
-  }
-
-  /** True while a group that is empty, a copy or rolled back does not know whether it is alone. */
-  boolean isListening() {
-    View view = node.replication.consensus().view();
-    return node.nowMs() - LISTEN_MS < servingSinceMs
-        && (view.loss().epoch() == view.epoch()
-            || (node.map() == null
-                && (node.host.isEmpty() || node.entries.note(Shards.MAP) != null)));
-  }
-
-  /** True if it must not start over with all slots. */
-  boolean isBlocked() {
-    return inherited != null;
+    this.succession = succession;
   }
 
   String waitingFor() {
-    if (isBlocked()) {
-      return lostFirstGroup();
+    if (succession.isBlocked()) {
+      return succession.waitingFor();
     }
     return refused.values().stream()
         .map(each -> each.caller.shard.name() + " to join: " + each.reason)
@@ -79,20 +57,10 @@ final class Admission {
         .orElse("");
   }
 
-  private String lostFirstGroup() {
-    return "the operator: the shards belong to an earlier first group, whose data this one lacks."
-        + " SHARDS ACCEPT-LOSS "
-        + node.nodes().getFirst().joined()
-        + " takes its place";
-  }
-
   void step() {
-    servingSinceMs = Math.min(servingSinceMs, node.nowMs());
+    succession.step();
     refused.values().removeIf(each -> node.nowMs() - each.atMs > FORGET_MS);
-    if (node.map() != null && node.nowMs() - inheritedMs > FORGET_MS) {
-      inherited = null; // This group has served alone, and those shards have been stopped.
-    }
-    if (node.map() == null && !isListening() && !isBlocked()) {
+    if (node.map() == null && !succession.isListening() && !succession.isBlocked()) {
       publish(new ShardMap(1, node.slots.database(), false, List.of(self())));
     } else if (node.map() != null && !node.map().spread()) {
       ShardMap now =
@@ -158,11 +126,27 @@ final class Admission {
             && copy.first().id().equals(node.own.groupId())
             && (node.map() == null
                 || copy.version() > node.map().version()
-                || !node.map().spread());
+                || (!node.map().spread() && copy.version() > aloneSince()));
     if (lost) {
       resume(copy);
     }
     return lost;
+  }
+
+  private long aloneSince() {
+    String noted = node.entries.note(ALONE_SINCE);
+    return noted == null ? 0 : Numbers.parseLong(noted).orElse(0);
+  }
+
+  /** Call once this group owns every slot and is the only one in the map. */
+  void becomeAlone() {
+    node.env.log().notice("The first group is alone again, and runs every command.");
+    node.replication.consensus().changeSlots("");
+    ShardMap map = node.map();
+    node.entries.note(ALONE_SINCE, Long.toString(map.version()));
+    List.of(Shares.NOTE, Shares.BASIS, CROSS_SLOT, SPREAD_ANYWAY)
+        .forEach(name -> node.entries.note(name, null));
+    publish(new ShardMap(map.version() + 1, map.database(), false, map.shards()));
   }
 
   private void resume(ShardMap map) {
@@ -173,19 +157,21 @@ final class Admission {
 
   /** Returns the reply to JOIN. */
   String called(Caller caller) {
-    step();
     recall(caller.map);
-    ShardMap map = node.map();
+    boolean isOrphan = caller.map != null && !caller.map.first().id().equals(node.own.groupId());
+    String refusal = isOrphan && !isListed(caller) ? objectionToFormerShard(caller) : null;
+    succession.heardFrom(caller);
+    step();
     String id = caller.shard.id();
-    if (map != null && map.find(id) != null && !id.equals(node.own.groupId())) {
-      locate(map.find(id), caller.shard.nodes());
+    if (isListed(caller)) {
+      locate(node.map().find(id), caller.shard.nodes());
       return "OK";
     }
-    if (caller.map != null && caller.map.first().id().equals(node.own.groupId())) {
+    if (caller.map != null && !isOrphan) {
       requireCompleteMap();
       return Joining.REMOVED;
     }
-    String objection = caller.map == null ? objectionTo(caller) : inherit(caller);
+    String objection = caller.map == null ? objectionTo(caller) : refusal;
     if (objection != null) {
       if (refused.size() < ShardMap.MAX_SHARDS || refused.containsKey(id)) {
         refused.put(id, new Refused(caller, objection, node.nowMs()));
@@ -196,43 +182,25 @@ final class Admission {
       admit(caller.shard);
     }
     refused.remove(id);
-    return isBlocked() ? Joining.SEND_STATE : "OK";
+    return succession.isBlocked() ? Joining.SEND_STATE : "OK";
+  }
+
+  private boolean isListed(Caller caller) {
+    String id = caller.shard.id();
+    return node.map() != null && node.map().find(id) != null && !id.equals(node.own.groupId());
   }
 
   /** After a loss, another shard may have a later map. */
   private void requireCompleteMap() {
-    if (isListening() || (node.own.hasLedger() && !node.own.isSettled())) {
+    if (succession.isListening() || (node.own.hasLedger() && !node.own.isSettled())) {
       throw new CommandError("TRYAGAIN The first group has yet to hear all shards");
     }
   }
 
-  private String inherit(Caller caller) {
-    if (node.map() != null && node.map().spread()) {
-      return "it is a shard of another deployment";
-    }
-    if (inherited == null || caller.map.version() > inherited.version()) {
-      inherited = caller.map;
-      inheritedState = null;
-    }
-    inheritedMs = node.nowMs();
-    if (inheritedState == null) {
-      inheritedState = caller.map.version() == inherited.version() ? caller.state : null;
-      if (inheritedState == null) {
-        return null;
-      }
-    }
-    if (isRelaxed()) {
-      if (!isListening()) { // Another shard may have a later map.
-        acceptLoss(node.nodes().getFirst());
-      }
-      return null;
-    }
-    return "it waits for " + lostFirstGroup();
-  }
-
-  /** At these levels a group comes back without an operator, and so do shards. */
-  private boolean isRelaxed() {
-    return node.settings.durability() != Durability.ALWAYS;
+  private String objectionToFormerShard(Caller caller) {
+    return node.map() != null && node.map().spread()
+        ? "it is a shard of another deployment"
+        : succession.inherit(caller);
   }
 
   private String objectionTo(Caller caller) {
@@ -242,7 +210,9 @@ final class Admission {
     }
     for (Shard shard : map.shards()) {
       if (shard.nodes().stream().anyMatch(caller.shard.nodes()::contains)) {
-        if (shard.equals(map.first()) || !isRelaxed() || !shard.consistsOf(caller.shard.nodes())) {
+        if (shard.equals(map.first())
+            || !node.isRelaxed()
+            || !shard.consistsOf(caller.shard.nodes())) {
           return "it is a new group at the addresses of the shard "
               + shard.name()
               + ". If that shard's data are gone, run SHARDS ACCEPT-LOSS "
@@ -253,14 +223,15 @@ final class Admission {
       }
     }
     requireCompleteMap();
-    if (inherited != null) {
-      return "it waits for " + lostFirstGroup();
+    if (succession.isBlocked()) {
+      return "it waits for " + succession.waitingFor();
     }
     if (caller.database != map.database()) {
       return "its vigil-shards-database differs from the first group's";
     }
     if (!caller.isEmpty) {
-      return "a new shard must be empty, and it has keys";
+      return "a new shard must be empty, and it has keys. To use them, restart its nodes without"
+          + " vigil-shards. To discard them, stop its nodes and delete their files";
     }
     if (node.map().shards().size() == ShardMap.MAX_SHARDS) {
       return "there are " + ShardMap.MAX_SHARDS + " shards, which is the limit";
@@ -324,6 +295,14 @@ final class Admission {
     }
   }
 
+  /** Ends a drain. The shard gets its share back. */
+  void keep(Address address) {
+    Shard shard = shardAt(address);
+    if (shard.leaving()) {
+      replace(shard, new Shard(shard.id(), shard.nodes(), false, shard.located()));
+    }
+  }
+
   void drop(Shard shard) {
     node.env.log().notice("The shard " + shard.name() + " has been removed.");
     publish(
@@ -332,18 +311,15 @@ final class Admission {
 
   /** Gives up the shard at that address; its slots return empty. */
   void acceptLoss(Address address) {
-    if (inherited != null && node.nodes().contains(address)) {
-      if (inheritedState == null) {
-        throw new CommandError("TRYAGAIN No shard has sent its users and functions yet");
-      }
-      node.orders.adopt(inheritedState);
-      inheritedState = null;
-      List<Shard> shards = new ArrayList<>(inherited.shards());
-      shards.set(0, self());
-      resume(inherited.with(shards));
-      inherited = null;
+    if (succession.isBlocked() && node.nodes().contains(address)) {
+      ShardMap map = succession.takeOver(self());
       refused.clear();
-    } else if (!node.coordinator.rebalancer.yields(linkAt(address))) {
+      if (map != null) {
+        resume(map);
+      } else if (node.map() == null) {
+        publish(new ShardMap(1, node.slots.database(), false, List.of(self())));
+      }
+    } else if (!node.coordinator.reconciler.yields(linkAt(address))) {
       Shard shard = shardAt(address);
       ShardLink link = linkAt(address);
       if (link != null && !link.problem.isEmpty() && node.nowMs() - link.heardMs < GONE_MS) {
@@ -368,7 +344,7 @@ final class Admission {
         .orElse(null);
   }
 
-  private void noteLoss(Address address) {
+  void noteLoss(Address address) {
     node.env.log().warning("Keys of the shard at " + address + " are lost.");
     node.entries.note(LAST_LOSS, Long.toString(node.env.clock().wallMs() / 1000));
   }

@@ -19,7 +19,9 @@ final class Coordinator {
 
   final Leadership leadership;
   final Admission admission;
+  final Succession succession;
   final Rebalancer rebalancer;
+  final Reconciler reconciler;
 
   /** In the order of the map. */
   final Map<String, ShardLink> links = new LinkedHashMap<>();
@@ -44,7 +46,9 @@ final class Coordinator {
   Coordinator(Shards node, Leadership leadership) {
     this.node = node;
     this.leadership = leadership;
-    admission = new Admission(node);
+    succession = new Succession(node);
+    admission = new Admission(node, succession);
+    reconciler = new Reconciler(node, this);
     rebalancer = new Rebalancer(node, this);
   }
 
@@ -65,6 +69,8 @@ final class Coordinator {
       } else {
         node.soon(Shards.BUSY_MS);
       }
+    } else {
+      links.clear(); // Only this group's own can be left.
     }
     waiting.removeIf(this::answer);
   }

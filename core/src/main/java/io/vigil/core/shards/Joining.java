@@ -101,6 +101,9 @@ final class Joining implements RespLink.Events {
   private void answered(Reply reply) {
     if (reply instanceof Reply.Failure error && !error.text().startsWith("TRYAGAIN")) {
       waitFor("the first group, which says: " + error.text());
+      if (node.map() == null && node.own.isFree() && node.entries.mayPublish()) {
+        node.entries.note(Standing.WAITING, problem);
+      }
     } else if (reply instanceof Reply.Bulk answer && answer.text().equals(SEND_STATE)) {
       sendsState = true;
     } else if (reply instanceof Reply.Bulk answer && answer.text().equals(REMOVED)) {

@@ -25,7 +25,7 @@ import java.util.SortedMap;
  *   JOIN id database empty|data nodes map state   to the first group
  *   TOTALS                                    to the first group, from any node
  *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
- *   POLL  first epoch -                       from the first group; each gets a ShardReport
+ *   POLL  first epoch -|sizes                 from the first group; each gets a ShardReport
  *   COPY  first epoch changes
  *   MOVE  first epoch target slots
  *   GRANT first epoch version slots           what this shard owns from now on
@@ -34,6 +34,8 @@ import java.util.SortedMap;
 final class Orders {
   private static final CommandError NOT_NOW =
       new CommandError("TRYAGAIN This node is not a serving primary");
+  static final String SIZES = "sizes";
+
   private static final int ORDER_WORDS = 4;
   private static final int JOIN_WORDS = 7;
 
@@ -44,6 +46,13 @@ final class Orders {
   private long firstEpoch;
 
   private String copiedDigest;
+
+  /** A GRANT that waits while the keys that it takes are saved; otherwise null. */
+  private Grant waiting;
+
+  private boolean saving;
+
+  private record Grant(BitSet slots, BitSet givenUp, long version) {}
 
   Orders(Shards node) {
     this.node = node;
@@ -78,7 +87,7 @@ final class Orders {
       obey(words);
       node.joining.polled();
       node.log.holdReplyUntilCommit();
-      in.reply().bulk(report().encode());
+      in.reply().bulk(report(words[3].equals(SIZES)).encode());
     } else {
       throw CommandError.SYNTAX;
     }
@@ -140,11 +149,42 @@ final class Orders {
       case "GRANT/5" -> {
         if (isOurs
             && node.own.moves.isIdle()
-            && number(words[3]) == node.replication.consensus().view().version()) {
-          node.own.settle(slots(words[4]));
+            && waiting == null
+            && number(words[3]) == viewVersion()) {
+          grant(slots(words[4]));
         }
       }
       default -> throw CommandError.SYNTAX;
+    }
+  }
+
+  private long viewVersion() {
+    return node.replication.consensus().view().version();
+  }
+
+  private void grant(BitSet granted) {
+    BitSet givenUp = Reconciler.givenUp(node.own.stored(), node.own.ledger(), granted);
+    if (givenUp.isEmpty()) {
+      node.own.settle(granted);
+      return;
+    }
+    waiting = new Grant(granted, givenUp, viewVersion());
+    saving = true;
+    node.replication.replica.saveGivenUp(
+        () -> {
+          saving = false;
+          node.soon(0);
+        });
+  }
+
+  /** Call between commands. */
+  void step() {
+    if (waiting != null && !saving && node.own.isFree()) {
+      Grant saved = waiting;
+      waiting = null;
+      if (saved.version == viewVersion() && node.own.moves.isIdle()) {
+        node.own.settle(saved.slots);
+      }
     }
   }
 
@@ -196,6 +236,7 @@ final class Orders {
   /** A replica's state follows its primary's copies. */
   void deposed() {
     copiedDigest = null;
+    waiting = null;
   }
 
   /** ESTABLISH SOURCE id NAME name SLOTSRANGE first last ... and two words of {@link MoveFacts} */
@@ -229,10 +270,12 @@ final class Orders {
         in.defer());
   }
 
-  ShardReport report() {
+  ShardReport report(boolean withSizes) {
     Consensus consensus = node.replication.consensus();
     SlotMigration last = node.own.moves.records().stream().findFirst().orElse(null);
     boolean failed = last != null && last.export() && last.state() == SlotMigration.State.FAILED;
+    BitSet leaving = waiting == null ? null : waiting.givenUp;
+    BitSet moving = last == null || last.isOver() ? leaving : last.slots();
     return new ShardReport(
         node.own.groupId(),
         node.nodes(),
@@ -243,11 +286,21 @@ final class Orders {
             && node.group.sharding().isUnanimous(),
         node.state().digest(),
         node.map() == null ? "" : node.map().encode(),
-        last == null || last.isOver() ? "" : SlotRanges.text(last.slots()),
+        moving == null ? "" : SlotRanges.text(moving),
         failed ? last.message() : "",
         node.host.load(),
         node.entries.voterKeys(),
-        node.own.isSettled() ? new BitSet() : node.own.stored());
+        node.own.isSettled() ? new BitSet() : node.own.stored(),
+        failed ? last.failedSlot() : -1,
+        withSizes ? sizes() : null);
+  }
+
+  /** Null until they are measured, and the memory of the slots that have left is free. */
+  private SizeReport sizes() {
+    SlotSizes sizes = node.host.slotSizes();
+    return sizes.isComplete() && node.own.unserved().isEmpty()
+        ? SizeReport.of(sizes, node.own.ledger().owned())
+        : null;
   }
 
   private static long number(String word) {

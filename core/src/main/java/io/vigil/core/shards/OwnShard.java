@@ -88,6 +88,9 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
   /** Call between commands. */
   void step() {
     moves.tick();
+    if (!moves.isIdle() && !moves.holdsWrites() && Rebalancer.isPaused(node)) {
+      moves.cancel();
+    }
     if (reviewed != ledger()) {
       reviewed = ledger();
       moves.reviewExports();

@@ -1,26 +1,24 @@
 package io.vigil.core.shards;
 
-import io.vigil.core.base.KeySlot;
-import io.vigil.core.base.SlotRanges;
-import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.router.Gate;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.spec.CommandError;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Takes one step at a time towards the {@link Shares}, each from a snapshot of all ledgers. */
+/** Carries out the {@link Planning}, one move at a time, each from a snapshot of all ledgers. */
 final class Rebalancer {
-  private static final String CONFLICT = "conflict";
-  private static final int MOST_SLOTS = 4096;
+  private static final String PAUSED = "paused";
   private static final long MOST_BYTES = 64 << 20;
-  private static final long RETRY_MS = 1_000;
 
   /** A target must keep this part of its limit free. */
-  private static final int HEADROOM = 10;
+  static final int HEADROOM = 10;
+
+  /** A full cache evicts for at most this part of its limit at once. */
+  private static final int CACHE_STEP = 8;
 
   /** Empty unless something holds the next step up. */
   String waitingFor = "";
@@ -28,20 +26,32 @@ final class Rebalancer {
   /** The move that was last ordered, until it has ended; otherwise null. */
   Move move;
 
+  Planning planning;
+
   private final Shards node;
   private final Coordinator coordinator;
-  private int mostSlots = MOST_SLOTS;
 
-  /** So many of the source's highest slots are passed over, because one of them fails to move. */
-  private int skipped;
+  /** Since when each leaving shard has had no slots, by id. */
+  private final Map<String, Long> drainedMs = new LinkedHashMap<>();
 
-  private long retryAtMs = Long.MIN_VALUE;
-
-  record Move(ShardLink source, ShardLink target, BitSet slots) {}
+  /** {@code byBytes} is true if it evens out memory, and the shares follow it. */
+  record Move(ShardLink source, ShardLink target, BitSet slots, boolean byBytes) {}
 
   Rebalancer(Shards node, Coordinator coordinator) {
     this.node = node;
     this.coordinator = coordinator;
+    planning = new Planning(node, coordinator);
+  }
+
+  static boolean isPaused(Shards node) {
+    return node.entries.note(PAUSED) != null;
+  }
+
+  /** The operator's resumption also forgets earlier failures. */
+  void pause(boolean paused) {
+    node.entries.note(PAUSED, paused ? "1" : null);
+    planning = new Planning(node, coordinator);
+    move = null;
   }
 
   void step(ShardMap map) {
@@ -52,202 +62,134 @@ final class Rebalancer {
         return;
       }
     }
-    // An outgoing transfer may wait for a target that is not settled.
-    if (all.stream().anyMatch(link -> link.isAwaiting() || link.askedAt <= coordinator.changedAt)
-        || all.stream()
-            .anyMatch(
-                link ->
-                    !link.report.move().isEmpty()
-                        || (link.report.settled() && !link.report.ledger().moving(true).isEmpty()))
-        || coordinator.state != node.state()
-        || !all.stream().allMatch(link -> link.has(coordinator.state))
-        || isInConflict(all)
-        || settle(all)
-        || all.stream().anyMatch(link -> link.report.isBusy())) {
+    if (!isSnapshot(all)) {
       return;
     }
-    endMove();
-    if (node.nowMs() >= retryAtMs) {
-      waitingFor = "";
-      balance(map, all);
+    String conflict = coordinator.reconciler.findConflict(all);
+    if (conflict != null) {
+      waitingFor = conflict;
+    } else if (!coordinator.reconciler.settle(all)
+        && all.stream().noneMatch(link -> link.report.isBusy())) {
+      endMove(all);
+      if (!shrink(map) && !updateShares(map, all)) {
+        balance(map);
+      }
     }
   }
 
-  /** The slots that two ledgers have, and that nobody serves therefore. */
-  static BitSet conflict(Shards node) {
-    String noted = node.entries.note(CONFLICT);
-    return noted == null ? new BitSet() : SlotRanges.parse(noted);
+  private boolean isSnapshot(List<ShardLink> all) {
+    // An outgoing transfer may wait for a target that is not settled.
+    return coordinator.state == node.state()
+        && all.stream()
+            .allMatch(
+                link ->
+                    !link.isAwaiting()
+                        && link.askedAt > coordinator.changedAt
+                        && link.report.move().isEmpty()
+                        && !(link.report.settled() && !link.report.ledger().moving(true).isEmpty())
+                        && link.has(coordinator.state));
   }
 
-  /** That takes a shard whose files were restored from before a move. */
-  private boolean isInConflict(List<ShardLink> all) {
-    BitSet seen = new BitSet();
-    BitSet twice = new BitSet();
-    for (ShardLink link : all) {
-      BitSet owned = link.report.settled() ? link.report.ledger().owned() : new BitSet();
-      BitSet again = (BitSet) owned.clone();
-      again.and(seen);
-      twice.or(again);
-      seen.or(owned);
+  private void endMove(List<ShardLink> all) {
+    if (move == null) {
+      return;
     }
-    node.entries.note(CONFLICT, twice.isEmpty() ? null : SlotRanges.text(twice));
-    if (!twice.isEmpty()) {
-      List<String> names =
-          all.stream()
-              .filter(link -> link.report.ledger().owned().intersects(twice))
-              .map(this::name)
-              .toList();
-      waitingFor =
-          "the operator: the shards "
-              + String.join(" and ", names)
-              + " claim the same slots, which none serves now. Run SHARDS ACCEPT-LOSS for the one"
-              + " with older data";
-    }
-    return !twice.isEmpty();
-  }
-
-  /** Takes the slots of a conflict from that shard; false if it has none. */
-  boolean yields(ShardLink link) {
-    BitSet conflict = conflict(node);
-    if (link == null || link.report == null || !link.report.ledger().owned().intersects(conflict)) {
-      return false;
-    }
-    if (link.isAwaiting() || !link.problem.isEmpty()) {
-      throw new CommandError("TRYAGAIN That shard has yet to reply");
-    }
-    BitSet kept = (BitSet) link.report.ledger().owned().clone();
-    kept.andNot(conflict);
-    link.order("GRANT", Long.toString(link.report.version()), kept);
-    return true;
-  }
-
-  /** Confirms one ledger that is in doubt, or gives out the slots of a lost shard; true if so. */
-  private boolean settle(List<ShardLink> all) {
-    BitSet free = new BitSet();
-    free.set(0, KeySlot.COUNT);
-    all.stream()
-        .filter(link -> link.report.settled())
-        .forEach(link -> free.andNot(link.report.ledger().owned()));
-    List<ShardLink> doubted = all.stream().filter(link -> !link.report.settled()).toList();
-    if (doubted.isEmpty()
-        && (free.isEmpty() || all.stream().anyMatch(link -> link.report.isBusy()))) {
-      return false;
-    }
-    // One with data goes last, since it also gets what nobody claims.
-    ShardLink next =
-        doubted.stream()
-            .min(Comparator.comparingInt(link -> link.report.slots()))
-            .orElse(all.getFirst());
-    SlotLedger ledger = next.report.ledger();
-    if (doubted.isEmpty()) {
-      free.or(ledger.owned());
-    } else if (doubted.size() > 1) {
-      // The ledger may have lost an import whose keys are on disk.
-      BitSet claimed = (BitSet) next.report.stored().clone();
-      claimed.andNot(ledger.moving(false));
-      claimed.or(ledger.moving(true));
-      doubted.stream()
-          .filter(link -> link != next)
-          .forEach(link -> claimed.andNot(link.report.ledger().owned()));
-      claimed.or(ledger.owned());
-      free.and(claimed);
-    }
-    if (!free.equals(ledger.owned())) {
-      node.env
-          .log()
-          .warning(
-              "After a loss of data, the shard "
-                  + name(next)
-                  + " owns the slots ["
-                  + SlotRanges.text(free)
-                  + "] instead of ["
-                  + SlotRanges.text(ledger.owned())
-                  + "].");
-    }
-    next.order("GRANT", Long.toString(next.report.version()), free);
-    return true;
-  }
-
-  private void endMove() {
-    if (move != null && !move.target.report.ledger().owned().intersects(move.slots)) {
+    if (move.target.report.ledger().owned().intersects(move.slots)) {
+      planning.succeeded(move.slots);
+      if (move.byBytes && node.map().shards().stream().noneMatch(Shard::leaving)) {
+        Shares.keepAsTheyAre(node, all);
+      }
+    } else {
       String failure = move.source.report.failure();
       waitingFor =
           "another attempt to move slots from "
               + name(move.source)
               + (failure.isEmpty() ? "" : ": " + failure);
-      retryAtMs = node.nowMs() + RETRY_MS;
-      skipped += mostSlots == 1 ? 1 : 0;
-      mostSlots = Math.max(1, mostSlots / 2);
-    } else if (move != null) {
-      mostSlots = Math.min(MOST_SLOTS, 2 * mostSlots);
+      planning.failed(move.slots, move.source.report.failedSlot(), failure);
     }
     move = null;
   }
 
-  private void balance(ShardMap map, List<ShardLink> all) {
+  /** Removes a drained shard once it has closed its clients; true if the map has changed. */
+  private boolean shrink(ShardMap map) {
+    if (map.shards().size() == 1) {
+      coordinator.admission.becomeAlone();
+      waitingFor = "";
+      planning = new Planning(node, coordinator);
+      return true;
+    }
+    drainedMs.keySet().removeIf(id -> map.find(id) == null || !map.find(id).leaving());
     for (Shard shard : map.shards()) {
       if (shard.leaving() && coordinator.links.get(shard.id()).report.slots() == 0) {
-        coordinator.admission.drop(shard);
-        return;
+        long sinceMs = drainedMs.computeIfAbsent(shard.id(), id -> node.nowMs());
+        if (node.nowMs() - sinceMs > Gate.DRAIN_MS + ShardLink.POLL_MS) {
+          coordinator.admission.drop(shard);
+          return true;
+        }
       }
     }
+    return false;
+  }
+
+  /** True if they have changed. */
+  private boolean updateShares(ShardMap map, List<ShardLink> all) {
     Map<String, ShardHost.Load> loads = new LinkedHashMap<>();
     all.forEach(link -> loads.put(link.id, link.report.load()));
     Map<String, Integer> stored = Shares.parse(node.entries.note(Shares.NOTE));
+    Map<String, Integer> noted = Shares.parse(node.entries.note(Shares.BASIS));
+    // Release 0.4.0 keeps no basis.
+    Map<String, Integer> basis = noted.keySet().equals(stored.keySet()) ? noted : stored;
+    Map<String, Integer> ideal = Shares.ideal(map, loads);
+    boolean sameShards =
+        basis.keySet().equals(ideal.keySet())
+            && ideal.keySet().stream().allMatch(id -> (ideal.get(id) == 0) == (basis.get(id) == 0));
     // A shard that lacks a node may misjudge its limit.
     boolean fit = all.stream().allMatch(link -> link.report.fit());
-    boolean sameShards =
-        map.shards().stream().allMatch(each -> stored.containsKey(each.id()) && !each.leaving())
-            && stored.size() == all.size();
-    Map<String, Integer> shares =
-        fit || !sameShards ? Shares.choose(stored, Shares.ideal(map, loads)) : stored;
-    if (!shares.equals(stored)) {
-      node.entries.note(Shares.NOTE, Shares.encode(shares));
-      node.soon(0);
-      return;
+    Map<String, Integer> chosen = fit || !sameShards ? Shares.choose(basis, ideal) : basis;
+    node.entries.note(Shares.BASIS, Shares.encode(chosen));
+    if (chosen.equals(basis)) {
+      return false;
     }
-    Comparator<ShardLink> bySurplus =
-        Comparator.comparingInt(link -> link.report.slots() - shares.get(link.id));
-    ShardLink source = all.stream().max(bySurplus).orElseThrow();
-    ShardLink target = all.stream().min(bySurplus).orElseThrow();
-    int count =
-        Math.min(
-            source.report.slots() - shares.get(source.id),
-            shares.get(target.id) - target.report.slots());
-    if (count > 0) {
-      begin(source, target, count);
-    } else {
-      skipped = 0;
+    node.entries.note(Shares.NOTE, Shares.encode(chosen));
+    node.soon(0);
+    return true;
+  }
+
+  private void balance(ShardMap map) {
+    if (isPaused(node)) {
+      waitingFor =
+          planning.isDue(map) ? "the operator: moves are paused. SHARDS RESUME continues them" : "";
+    } else if (planning.mayRetry()) {
+      Planner.Plan plan = planning.next(map);
+      waitingFor = planning.waitingFor();
+      if (plan != null) {
+        begin(map, plan);
+      }
     }
   }
 
-  private void begin(ShardLink source, ShardLink target, int wanted) {
-    ShardHost.Load from = source.report.load();
-
-    long slotBytes = 1 + Math.max(0, from.usedBytes() - from.wholeBytes()) / source.report.slots();
-    long room = roomBytes(target.report.load());
+  private void begin(ShardMap map, Planner.Plan plan) {
+    ShardLink source = coordinator.links.get(plan.source());
+    ShardLink target = coordinator.links.get(plan.target());
     if (!source.report.fit() || !target.report.fit()) {
-      waitingFor =
-          "all nodes of the shard " + name(source.report.fit() ? target : source) + " to be online";
-    } else if (room < slotBytes) {
-      waitingFor = "free memory in the shard " + name(target);
-    } else {
-      int count =
-          Math.clamp(Math.min(room, MOST_BYTES) / slotBytes, 1, Math.min(wanted, mostSlots));
-      skipped %= source.report.slots();
-      int end = source.report.slots() - skipped;
-      int start = Math.max(0, end - count);
-      BitSet slots = new BitSet();
-      source.report.ledger().owned().stream().limit(end).skip(start).forEach(slots::set);
-      move = new Move(source, target, slots);
+      waitingFor = Planning.offline(name(source.report.fit() ? target : source));
+      planning.discard();
+      return;
+    }
+    ShardHost.Load load = target.report.load();
+    boolean evicts = load.evicts() && map.find(source.id).leaving();
+    long roomBytes = evicts ? load.limitBytes() : Math.max(0, roomBytes(load));
+    long stepBytes = evicts ? Math.min(MOST_BYTES, load.limitBytes() / CACHE_STEP) : MOST_BYTES;
+    BitSet slots = planning.take(stepBytes, roomBytes);
+    if (!slots.isEmpty()) {
+      move = new Move(source, target, slots, planning.isByBytes());
       source.order("MOVE", target.id, slots);
     }
   }
 
-  private static long roomBytes(ShardHost.Load load) {
-    return load.evicts()
-        ? Long.MAX_VALUE / ShardMap.MAX_SHARDS
-        : load.limitBytes() - load.limitBytes() / HEADROOM - load.usedBytes();
+  /** What a shard can take without evicting or coming near its limit; may be negative. */
+  static long roomBytes(ShardHost.Load load) {
+    return load.limitBytes() - load.limitBytes() / HEADROOM - load.usedBytes();
   }
 
   /** A drain that does not fit would fill the other shards, and never end. */
@@ -259,10 +201,13 @@ final class Rebalancer {
         return; // Nothing moves before all shards reply.
       }
       ShardHost.Load load = link.report.load();
-      spareBytes +=
-          shard.leaving() || shard.equals(leaving)
-              ? -load.usedBytes()
-              : Math.max(0, roomBytes(load));
+      if (shard.leaving() || shard.equals(leaving)) {
+        spareBytes -= load.usedBytes();
+      } else if (load.evicts()) {
+        return;
+      } else {
+        spareBytes += Math.max(0, roomBytes(load));
+      }
     }
     if (spareBytes < 0) {
       throw new CommandError(

@@ -39,6 +39,9 @@ final class ShardLink implements RespLink.Events {
   /** When {@link #report} arrived. */
   long reportedMs;
 
+  /** Of the ledger in {@link #report}; null until they have been asked for and have come. */
+  SizeReport sizes;
+
   private final Coordinator coordinator;
   private final Shards node;
   private RespLink link;
@@ -68,7 +71,7 @@ final class ShardLink implements RespLink.Events {
 
   void step() {
     if (isOwn()) {
-      take(++coordinator.clock, node.orders.report(), null);
+      take(++coordinator.clock, node.orders.report(lacksSizes()), null);
       return;
     }
     KnownShard known = node.directory.find(id);
@@ -84,12 +87,17 @@ final class ShardLink implements RespLink.Events {
     }
   }
 
+  private boolean lacksSizes() {
+    return sizes == null && coordinator.rebalancer.planning.wantsSizes;
+  }
+
   private boolean isDue() {
     boolean urgent =
         report == null
             || askedAt <= coordinator.changedAt
             || (coordinator.state != null && !has(coordinator.state));
-    long waitMs = retries ? RETRY_MS : urgent ? 0 : report.isBusy() ? Shards.BUSY_MS : POLL_MS;
+    long usualMs = lacksSizes() ? RETRY_MS : POLL_MS;
+    long waitMs = retries ? RETRY_MS : urgent ? 0 : report.isBusy() ? Shards.BUSY_MS : usualMs;
     long leftMs = sentMs + waitMs - node.nowMs();
     if (leftMs > 0 && waitMs < POLL_MS) {
       node.soon(leftMs);
@@ -105,7 +113,7 @@ final class ShardLink implements RespLink.Events {
       sentMs = node.nowMs();
       link = node.log.connect(primary, LinkPolicy.RELAY, this);
     } else if (report == null || state == null || has(state)) {
-      send("POLL", "-", null);
+      send("POLL", lacksSizes() ? Orders.SIZES : "-", null);
     } else {
       send("COPY", new String(state.changesFrom(copied), StandardCharsets.ISO_8859_1), state);
     }
@@ -160,8 +168,10 @@ final class ShardLink implements RespLink.Events {
         || next.version() != report.version()
         || next.settled() != report.settled()) {
       coordinator.changedAt = ++coordinator.clock;
+      sizes = null;
       node.soon(0);
     }
+    sizes = lacksSizes() ? next.sizes() : sizes;
     heardMs = node.nowMs();
     reportedMs = heardMs;
     report = next;

@@ -1,6 +1,7 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.relay.ByteQueue;
@@ -23,6 +24,8 @@ import java.util.TreeMap;
  * @param move the slots that it is exporting or importing, or empty
  * @param failure why its last export has failed, or empty
  * @param stored unless it is settled, the slots of which it has keys
+ * @param failedSlot the one to blame for {@code failure}, or -1
+ * @param sizes null unless they were asked for and are known
  */
 record ShardReport(
     String id,
@@ -37,7 +40,9 @@ record ShardReport(
     String failure,
     ShardHost.Load load,
     SortedMap<String, String> voterKeys,
-    BitSet stored) {
+    BitSet stored,
+    int failedSlot,
+    SizeReport sizes) {
 
   /** True until a move has ended in both ledgers. */
   boolean isBusy() {
@@ -56,12 +61,32 @@ record ShardReport(
     out.number(load.keys()).number(load.commands()).number(load.evicts() ? 1 : 0);
     out.number(voterKeys.size());
     voterKeys.forEach((voterId, key) -> out.text(voterId).text(key));
-    return out.text(SlotRanges.text(stored)).copy();
+    out.text(SlotRanges.text(stored)).number(failedSlot + 1L).number(sizes == null ? 0 : 1);
+    if (sizes != null) {
+      sizes.encode(out);
+    }
+    return out.copy();
   }
 
   /** Fields that a later version appends are ignored. */
   static ShardReport decode(byte[] bytes) throws Malformed {
     Fields in = Fields.of(bytes);
+    ShardReport head = decodeHead(in);
+    if (in.remaining() == 0) { // Release 0.4.0 ends here.
+      long spreadBytes = Math.max(0, head.load.usedBytes() - head.load.wholeBytes());
+      return head.with(-1, SizeReport.even(spreadBytes, head.slots()));
+    }
+    int failedSlot = (int) Math.min(in.number(), KeySlot.COUNT) - 1;
+    return head.with(failedSlot, in.flag() ? SizeReport.decode(in, head.slots()) : null);
+  }
+
+  private ShardReport with(int slot, SizeReport known) {
+    return new ShardReport(
+        id, nodes, version, ledger, settled, fit, digest, map, move, failure, load, voterKeys,
+        stored, slot, known);
+  }
+
+  private static ShardReport decodeHead(Fields in) throws Malformed {
     return new ShardReport(
         in.text(),
         nodes(in.text()),
@@ -76,7 +101,9 @@ record ShardReport(
         new ShardHost.Load(
             in.number(), in.number(), in.number(), in.number(), in.number(), in.flag()),
         voterKeys(in),
-        slots(in.text()));
+        slots(in.text()),
+        -1,
+        null);
   }
 
   private static List<Address> nodes(String text) throws Malformed {

@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.ReplicatedLog;
@@ -13,11 +14,13 @@ import io.vigil.core.group.Group;
 import io.vigil.core.group.Member;
 import io.vigil.core.link.PolledPeers;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NodeReport;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import io.vigil.core.router.Directory;
 import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.Membership;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.shared.ShardEntries;
@@ -27,6 +30,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A node's part in a sharded deployment (ADR 32).
@@ -57,12 +61,14 @@ public final class Shards {
   final Orders orders = new Orders(this);
   final Joining joining = new Joining(this);
   final Totals totals = new Totals(this);
+  final ShardsLine line;
+  private final Standing standing = new Standing(this);
   private final OutsideReplicas outsiders = new OutsideReplicas(this);
 
   /** Null unless this node leads the first group. */
   Coordinator coordinator;
 
-  private final Consumer<NodeReport.Sharding> announce;
+  private final Parts parts;
   private Leadership leadership;
   private String mapText;
   private ShardMap map;
@@ -75,7 +81,13 @@ public final class Shards {
   private long directoryTickedMs = Long.MIN_VALUE / 2;
   private boolean running;
 
-  /** The parts of the node; {@code announce} tells the routers that watch it. */
+  /**
+   * The parts of the node.
+   *
+   * @param announce tells the routers that watch it
+   * @param restrictRelays sets and applies the test for relays from outside the group
+   * @param membership tells its own router
+   */
   public record Parts(
       Env env,
       Replication replication,
@@ -86,7 +98,9 @@ public final class Shards {
       Directory directory,
       PolledPeers peers,
       OwnSlots slots,
-      Consumer<NodeReport.Sharding> announce) {}
+      Consumer<NodeReport.Sharding> announce,
+      Consumer<Function<Greeting, String>> restrictRelays,
+      Consumer<Membership> membership) {}
 
   public Shards(Settings settings, Parts parts) {
     this.settings = settings;
@@ -99,7 +113,8 @@ public final class Shards {
     directory = parts.directory;
     peers = parts.peers;
     slots = parts.slots;
-    announce = parts.announce;
+    this.parts = parts;
+    line = ShardsLine.of(settings);
     own = new OwnShard(this);
     group.sharding().onReview(this::review);
     directory.onChange(() -> soon(0));
@@ -108,6 +123,7 @@ public final class Shards {
 
   public void start() {
     running = true;
+    parts.restrictRelays.accept(standing::objectionTo);
     soon(0);
   }
 
@@ -149,7 +165,23 @@ public final class Shards {
     if (map() != null) {
       return map.first().id().equals(own.groupId());
     }
-    return settings.vigilGroup.get().stream().anyMatch(settings.vigilShards.get()::contains);
+    return line.namesOwnGroupFirst();
+  }
+
+  /** At these levels a group comes back without an operator, and so do shards. */
+  boolean isRelaxed() {
+    return settings.durability() != Durability.ALWAYS;
+  }
+
+  /** Why this node's group must not get the deployment's clients, or null. */
+  public String problem() {
+    standing.review();
+    return standing.problem();
+  }
+
+  /** For how long there has been a {@link #problem}. */
+  public long outsideForMs() {
+    return standing.outsideForMs();
   }
 
   List<Address> nodes() {
@@ -233,6 +265,7 @@ public final class Shards {
     if (leads && isFirst() && coordinator == null) {
       coordinator = new Coordinator(this, leadership);
     }
+    orders.step();
     own.step();
     if (leads && replication.consensus().isViewFinal() && entries.mayPublish()) {
       if (coordinator != null) {
@@ -256,14 +289,14 @@ public final class Shards {
     BitSet held = own.moves.held();
     BitSet owned = (BitSet) held.clone();
     boolean alone = first && !own.hasLedger();
-    if (alone && coordinator != null && coordinator.admission.isBlocked()) {
+    if (alone && coordinator != null && coordinator.succession.isBlocked()) {
       alone = false;
     } else if (alone) {
       owned.set(0, KeySlot.COUNT);
-      held.set(0, KeySlot.COUNT, coordinator != null && coordinator.admission.isListening());
+      held.set(0, KeySlot.COUNT, coordinator != null && coordinator.succession.isListening());
     } else if (own.isSettled()) {
       owned.or(own.ledger().owned());
-      owned.andNot(Rebalancer.conflict(this));
+      owned.andNot(Reconciler.conflict(this));
       held.or(own.ledger().moving(true)); // A flush must not take their keys.
     }
     slots.update(owned, held, first, !alone);
@@ -274,11 +307,16 @@ public final class Shards {
     if (!own.isPrimary() || replication.consensus().isViewFinal()) {
       announcedSlots = SlotRanges.text(own.isSettled() ? own.ledger().owned() : slots.owned());
     }
-    boolean offers = map() != null && !isDisplaced();
+    boolean offers = map() != null && !isDisplaced() && !joining.hasLeft();
     directory.offer(offers ? map : null);
-    announce.accept(
-        new NodeReport.Sharding(
-            announcedSlots, settings.vigilShardsClusterPort.getInt(), offers ? mapText : ""));
+    int port = settings.vigilShardsClusterPort.getInt();
+    parts.announce.accept(
+        new NodeReport.Sharding(announcedSlots, port, offers ? mapText : "", isFirst()));
+    Membership membership = standing.review();
+    if (membership != null) {
+      parts.membership.accept(membership);
+    }
+    parts.restrictRelays.accept(standing::objectionTo);
   }
 
   long nowMs() {
@@ -307,6 +345,7 @@ public final class Shards {
       InfoFields status = InfoFields.parse(new ShardsCommand(this).status(coordinator));
       out.field("vigil_shards_state", status.text("state"));
       out.field("vigil_shards_slots_to_move", status.number("slots_to_move"));
+      out.field("vigil_shards_too_large", status.text("too_large"));
     }
     out.field("vigil_shards_cross_slot_errors", host.crossSlotErrors());
     totals.fields().all().forEach(out::field);

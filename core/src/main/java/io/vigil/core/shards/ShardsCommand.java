@@ -31,8 +31,14 @@ record ShardsCommand(Shards node) {
           "    Give up the keys of the shard with that node, which is gone for good.",
           "AWAIT",
           "    Wait until all shards have the current users, scripts, functions and settings.",
+          "KEEP <host:port>",
+          "    Cancel the removal of the shard with that node, which gets its slots back.",
+          "PAUSE",
+          "    Stop moving slots until RESUME.",
           "REMOVE <host:port>",
           "    Move all slots off the shard with that node, and then remove it.",
+          "RESUME",
+          "    Move slots again, and retry those that have failed.",
           "SPREAD",
           "    Let shards join although clients have sent commands that will get CROSSSLOT.",
           "STATUS",
@@ -56,10 +62,22 @@ record ShardsCommand(Shards node) {
                 .flags(CommandFlag.LOADING, CommandFlag.STALE)
                 .summary("Lists the subcommands.")
                 .handler((Invocation in) -> Help.reply(in, HELP)),
+            change("keep", 3)
+                .arguments(arg("address", STRING))
+                .summary("Cancels the removal of a shard.")
+                .handler((Invocation in) -> change(in, each -> each.keep(address(in)))),
+            change("pause", 2)
+                .summary("Stops moving slots.")
+                .handler(
+                    (Invocation in) -> change(in, each -> coordinator().rebalancer.pause(true))),
             change("remove", 3)
                 .arguments(arg("address", STRING))
                 .summary("Drains a shard and removes it.")
                 .handler((Invocation in) -> change(in, each -> each.drain(address(in)))),
+            change("resume", 2)
+                .summary("Moves slots again.")
+                .handler(
+                    (Invocation in) -> change(in, each -> coordinator().rebalancer.pause(false))),
             change("spread", 2)
                 .summary("Lets shards join despite cross-slot commands.")
                 .handler(
@@ -94,6 +112,7 @@ record ShardsCommand(Shards node) {
       throw new CommandError("TRYAGAIN The first group cannot be changed now");
     }
     action.accept(admission);
+    node.soon(0);
     node.replication.gate.wrote();
     in.reply().ok();
   }
@@ -135,7 +154,7 @@ record ShardsCommand(Shards node) {
     for (Shard shard : map == null ? List.<Shard>of() : map.shards()) {
       ShardLink link = coordinator.links.get(shard.id());
       ShardReport report =
-          link != null ? link.report : shard.equals(map.first()) ? node.orders.report() : null;
+          link != null ? link.report : shard.equals(map.first()) ? node.orders.report(false) : null;
       BitSet slots =
           report == null
               ? new BitSet()
@@ -153,32 +172,42 @@ record ShardsCommand(Shards node) {
       toMove += Math.max(0, slots.cardinality() - share);
       lines.add("shard" + lines.size() + ":" + describe(shard, state, slots, share, report));
     }
+    Planning planning = coordinator.rebalancer.planning;
+    if (balanced && map != null && map.spread()) {
+      balanced = lines.size() > 1 && !planning.isDue(map);
+    }
+    lines.addAll(
+        0, summary(coordinator, balanced, lines.size(), Math.max(toMove, planning.plannedSlots())));
+    return String.join("\r\n", lines) + "\r\n";
+  }
+
+  private List<String> summary(Coordinator coordinator, boolean balanced, int shards, int toMove) {
     String waitingFor = coordinator.waitingFor();
     Rebalancer.Move move = coordinator.rebalancer.move;
-    lines.addAll(
-        0,
-        List.of(
-            "state:"
-                + (!waitingFor.isEmpty() || map == null
-                    ? "waiting"
-                    : balanced ? "balanced" : "moving"),
-            "waiting_for:" + waitingFor,
-            "shards:" + lines.size(),
-            "database:" + node.slots.database(),
-            "spread:" + (node.slots.isSpread() ? 1 : 0),
-            "cross_slot_commands:" + note(Admission.CROSS_SLOT, ""),
-            "last_loss_timestamp_seconds:" + note(Admission.LAST_LOSS, "0"),
-            "slots_to_move:" + toMove,
-            "move:"
-                + (move == null
-                    ? ""
-                    : "from="
-                        + coordinator.nameOf(move.source().id)
-                        + ",to="
-                        + coordinator.nameOf(move.target().id)
-                        + ",ranges="
-                        + ranges(move.slots()))));
-    return String.join("\r\n", lines) + "\r\n";
+    return List.of(
+        "state:"
+            + (!waitingFor.isEmpty() || node.map() == null
+                ? "waiting"
+                : balanced ? "balanced" : "moving"),
+        "waiting_for:" + waitingFor,
+        "shards:" + shards,
+        "database:" + node.slots.database(),
+        "spread:" + (node.slots.isSpread() ? 1 : 0),
+        "cross_slot_commands:" + note(Admission.CROSS_SLOT, ""),
+        "last_loss_timestamp_seconds:" + note(Admission.LAST_LOSS, "0"),
+        "slots_to_move:" + toMove,
+        "move:"
+            + (move == null
+                ? ""
+                : "from="
+                    + coordinator.nameOf(move.source().id)
+                    + ",to="
+                    + coordinator.nameOf(move.target().id)
+                    + ",ranges="
+                    + ranges(move.slots())),
+        "paused:" + (Rebalancer.isPaused(node) ? 1 : 0),
+        "cannot_move:" + coordinator.rebalancer.planning.cannotMove(),
+        "too_large:" + coordinator.rebalancer.planning.tooLarge);
   }
 
   private static String stateOf(Shard shard, ShardLink link, Map<String, Integer> shares) {

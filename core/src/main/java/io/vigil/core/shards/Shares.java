@@ -5,6 +5,7 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -13,6 +14,9 @@ import java.util.stream.Collectors;
  */
 final class Shares {
   static final String NOTE = "shares";
+
+  /** The {@link #ideal} shares from which the stored ones began, before memory changed them. */
+  static final String BASIS = "share-basis";
 
   /** A share may be off by this part of the average before all are computed again. */
   private static final int TOLERANCE = 10;
@@ -38,10 +42,12 @@ final class Shares {
   }
 
   private static double weight(Shard shard, Map<String, ShardHost.Load> loads) {
-    ShardHost.Load load = loads.get(shard.id());
-    return shard.leaving()
-        ? 0
-        : Math.max(load.limitBytes() - load.wholeBytes(), 1 + load.limitBytes() / LEAST);
+    return shard.leaving() ? 0 : capacityBytes(loads.get(shard.id()));
+  }
+
+  /** The memory for the spread database. */
+  static long capacityBytes(ShardHost.Load load) {
+    return Math.max(load.limitBytes() - load.wholeBytes(), 1 + load.limitBytes() / LEAST);
   }
 
   /** {@code stored} if it is for the same shards and near enough, or else {@code ideal}. */
@@ -53,8 +59,17 @@ final class Shares {
                 .allMatch(
                     each ->
                         Math.abs(each.getValue() - stored.get(each.getKey()))
-                            <= (each.getValue() == 0 ? 0 : slack));
+                            <= (each.getValue() == 0 || stored.get(each.getKey()) == 0
+                                ? 0
+                                : slack));
     return fits ? stored : ideal;
+  }
+
+  /** Makes the slots that each shard has its share. */
+  static void keepAsTheyAre(Shards node, List<ShardLink> all) {
+    Map<String, Integer> shares = new LinkedHashMap<>();
+    all.forEach(link -> shares.put(link.id, link.report.slots()));
+    node.entries.note(NOTE, encode(shares));
   }
 
   static String encode(Map<String, Integer> shares) {

@@ -25,6 +25,11 @@ public final class ShardEntries {
     return state.entries.isComplete() && state.mayPublish();
   }
 
+  /** False until this node has its group's entries. */
+  public boolean isComplete() {
+    return state.entries.isComplete();
+  }
+
   /** Grows with every change of an entry. */
   public long changes() {
     return state.entries.changes;

@@ -48,6 +48,10 @@ final class Scenario {
   long dataLimitBytes = SimProcess.DATA_LIMIT_BYTES;
 
   private final long seed;
+
+  /** By machine, in place of {@link #dataLimitBytes}. */
+  final Map<String, Long> dataLimits = new LinkedHashMap<>();
+
   private final Map<String, SimMachine> machines = new LinkedHashMap<>();
   private final List<BiConsumer<SimMachine, String>> logListeners = new ArrayList<>();
   private final List<SimMachine> outsiders = new ArrayList<>();
@@ -121,7 +125,7 @@ final class Scenario {
     SimProcess process =
         new SimProcess(
             machine, scheduler, network, disk, trace, rng, totals, (_, line) -> log(machine, line));
-    process.dataLimitBytes = dataLimitBytes;
+    process.dataLimitBytes = dataLimits.getOrDefault(machine, dataLimitBytes);
     if (clockErrorPercent > 0) {
       process.clockRate(100 - clockErrorPercent + rng.nextInt(2 * clockErrorPercent + 1));
     }

@@ -40,6 +40,9 @@ final class ShardWorkload {
   /** Until then, a primary may have just loaded its data, and so lack a subscriber's messages. */
   long lacksMessagesUntilMs = -1;
 
+  /** The nodes of shards that may be drained, which closes their clients. */
+  final List<SimMachine> draining = new ArrayList<>();
+
   private static final class Counter {
     final Set<Long> given = new TreeSet<>();
     long sent;
@@ -159,6 +162,7 @@ final class ShardWorkload {
           () -> {
             check(
                 !process.isAlive()
+                    || draining.contains(endpoint)
                     || (!running
                         && role.equals("client")
                         && pending.isEmpty()) // It may have timed out.

@@ -8,9 +8,11 @@ import java.util.List;
 
 /**
  * One shard grows to three and shrinks to two under a {@link ShardWorkload}, while primaries fail
- * at the steps of the moves.
+ * at the steps of the moves. In a third of the seeds, a {@link ShardAdmin} interferes.
  */
 final class ShardWorld {
+  static final int SHARDS = 3;
+
   private static final List<String> STEPS =
       List.of(
           "begins.",
@@ -42,7 +44,11 @@ final class ShardWorld {
   /** Whether the operator flushes the spread database, which the workload then leaves alone. */
   private final boolean flushes;
 
+  /** Null in most seeds. */
+  private final ShardAdmin admin;
+
   private ShardOperator operator;
+  private int joined;
   private int orders;
   private int faultsLeft;
 
@@ -50,13 +56,14 @@ final class ShardWorld {
   private final BitSet hurt = new BitSet();
 
   /** For each shard, until when a node that has failed may have just restarted or rewound. */
-  private final long[] reloadedUntilMs = new long[3];
+  private final long[] reloadedUntilMs = new long[SHARDS + 1];
 
   static final class Counts implements Totals<Counts> {
     long answered;
     long moves;
     long faults;
     long interrupted;
+    long orders;
 
     @Override
     public void add(Counts other) {
@@ -64,18 +71,22 @@ final class ShardWorld {
       moves += other.moves;
       faults += other.faults;
       interrupted += other.interrupted;
+      orders += other.orders;
     }
 
     @Override
     public String missing() {
       return Totals.zeros(
-          new Count("replies", answered), new Count("moves", moves), new Count("faults", faults));
+          new Count("replies", answered),
+          new Count("moves", moves),
+          new Count("faults", faults),
+          new Count("orders", orders));
     }
 
     @Override
     public String toString() {
-      return "%d replies, %d moves, %d faults, %d moves completed by a later primary"
-          .formatted(answered, moves, faults, interrupted);
+      return "%d replies, %d moves, %d faults, %d moves completed by a later primary, %d orders"
+          .formatted(answered, moves, faults, interrupted, orders);
     }
   }
 
@@ -92,11 +103,14 @@ final class ShardWorld {
             DrawnSettings.of(scenario).lines());
     workload = new ShardWorkload(scenario);
     flushes = rng.nextInt(6) == 0;
+    boolean interferes = !flushes && scenario.rng("interference").nextInt(3) == 0;
+    admin = interferes ? new ShardAdmin(scenario, groups, workload.draining::addAll) : null;
   }
 
   Outcome<Counts> run() {
     Outcome<GroupTotals> outcome = scenario.outcomeOf(this::simulate);
     counts.answered = workload.answered;
+    counts.orders = admin == null ? 0 : admin.orders;
     return new Outcome<>(
         outcome.seed(), outcome.traceHash(), outcome.events(), counts, outcome.violation());
   }
@@ -114,6 +128,9 @@ final class ShardWorld {
         Violation.check(
             SimClient.text(client.read()).equals("OK"), "the first group refuses a write");
       }
+      if (admin != null) {
+        admin.fill(client);
+      }
     }
     faultsLeft = 1 + rng.nextInt(2);
     scenario.onLog(this::logged);
@@ -130,19 +147,20 @@ final class ShardWorld {
     scenario.run(rng.nextInt(600));
     groups.add();
     workload.connect(any(groups.nodes()), any(groups.nodes()), flushes);
-    groups.awaitBalanced(3);
-
-    workload.connect(any(groups.nodes()), proxy, flushes);
-    faultsLeft += rng.nextInt(2);
-    String leaving = ShardedGroups.addresses(1 + rng.nextInt(2)).getFirst().joined();
-    String reply = proxy.call("SHARDS", "REMOVE", leaving);
-    Violation.check(reply.equals("OK"), "SHARDS REMOVE got " + reply);
-    groups.awaitBalanced(2);
+    if (admin == null) {
+      groups.awaitBalanced(SHARDS);
+      shrink(proxy);
+    } else {
+      groups.awaitBalanced(interfere(proxy));
+    }
     scenario.network.heal();
     workload.finish(TIMEOUT_MS);
     try (SimClient reader = proxy.connect()) {
       workload.verify(reader);
       cache.verify(reader, TIMEOUT_MS);
+      if (admin != null) {
+        admin.verify(reader);
+      }
     }
     if (flushes) {
       operator.count();
@@ -154,12 +172,33 @@ final class ShardWorld {
     }
   }
 
+  /** Returns how many shards are left. */
+  private int interfere(SimMachine proxy) {
+    scenario.awaitNoProblem(
+        TIMEOUT_MS, () -> joined < SHARDS - 1 ? "the shards do not join" : null);
+    admin.start();
+    scenario.run(2_000 + rng.nextInt(5_000));
+    return admin.finish(proxy, TIMEOUT_MS);
+  }
+
+  private void shrink(SimMachine proxy) {
+    workload.connect(any(groups.nodes()), proxy, flushes);
+    faultsLeft += rng.nextInt(2);
+    int leaving = 1 + rng.nextInt(SHARDS - 1);
+    workload.draining.addAll(groups.shard(leaving));
+    String reply =
+        proxy.call("SHARDS", "REMOVE", ShardedGroups.addresses(leaving).getFirst().joined());
+    Violation.check(reply.equals("OK"), "SHARDS REMOVE got " + reply);
+    groups.awaitBalanced(SHARDS - 1);
+  }
+
   private <T> T any(List<T> choices) {
     return choices.get(rng.nextInt(choices.size()));
   }
 
   private void logged(SimMachine node, String line) {
     counts.interrupted += line.startsWith("Completing the interrupted") ? 1 : 0;
+    joined += line.endsWith("joins as a shard.") ? 1 : 0;
     if (!line.startsWith("Slot migration: ")) {
       return;
     }

@@ -65,6 +65,21 @@ final class ShardedGroups {
     return shards.getLast();
   }
 
+  /** Call before that shard starts. */
+  void limit(int shard, long dataBytes) {
+    addresses(shard).forEach(each -> scenario.dataLimits.put(each.host(), dataBytes));
+  }
+
+  /** Starts the next group with a key of its own, and then gives it the line. It is refused. */
+  List<SimMachine> addSpare() {
+    List<SimMachine> nodes = add("");
+    awaitPrimary(count() - 1).require("SET", "own", "1");
+    scenario.run(CHECK_MS);
+    nodes.forEach(
+        node -> node.kill().config(node.config() + "\n" + line("vigil-shards", 0)).start());
+    return nodes;
+  }
+
   int count() {
     return shards.size();
   }

@@ -42,7 +42,7 @@ class RelayRightsTest {
   }
 
   private RawClient greet(String secret, boolean asNode) {
-    String greeting = new Greeting(secret, 0, asNode, 0).encode();
+    String greeting = new Greeting(secret, 0, asNode, 0, null).encode();
     return new RawClient(scenario, primary)
         .write(RawClient.encode("AUTH", Greeting.USER, greeting));
   }

@@ -17,10 +17,19 @@ final class ShardSimulatorTest {
 
   @Test
   void aSeedHoldsAndReplaysIdentically() {
-    var outcome = new ShardWorld(1, PlantedBug.NONE, false).run();
+    var outcome = new ShardWorld(2, PlantedBug.NONE, false).run();
     assertThat(outcome.violation()).isNull();
-    assertThat(new ShardWorld(1, PlantedBug.NONE, false).run().traceHash())
+    assertThat(new ShardWorld(2, PlantedBug.NONE, false).run().traceHash())
         .isEqualTo(outcome.traceHash());
+  }
+
+  @Test
+  @Tag("extended")
+  void anOperatorsCommandsLoseNoKey() {
+    var outcome = new ShardWorld(1, PlantedBug.NONE, false).run();
+
+    assertThat(outcome.violation()).isNull();
+    assertThat(outcome.totals().orders).isPositive();
   }
 
   /** A move returns a command to a lane with an open MULTI (1413), or with later replies (1671). */

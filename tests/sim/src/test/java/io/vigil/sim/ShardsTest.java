@@ -97,15 +97,7 @@ class ShardsTest {
   @Test
   void aGroupWithKeysIsNotAdmittedAndKeepsThem() {
     ShardedGroups groups = filled();
-    List<SimMachine> second = groups.add("");
-    groups.awaitPrimary(1).require("SET", "own", "1");
-    scenario.run(500);
-    second.forEach(
-        node ->
-            node.kill()
-                .config(node.config() + "\n" + ShardedGroups.line("vigil-shards", 0))
-                .start());
-
+    groups.addSpare();
     awaitStatus(groups, "a new shard must be empty");
     assertThat(groups.storedKeys(1)).isEqualTo(1);
     assertThat(groups.storedKeys(0)).isEqualTo(KEYS);

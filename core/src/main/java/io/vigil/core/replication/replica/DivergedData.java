@@ -21,6 +21,7 @@ final class DivergedData {
   private final List<Runnable> waiting = new ArrayList<>();
   private boolean saving;
   private boolean saved;
+  private String subject = "";
 
   DivergedData(ReplicaSide side) {
     this.side = side;
@@ -36,8 +37,18 @@ final class DivergedData {
     if (!saving && !saved && files > 0 && !side.dataSet.isEmpty()) {
       saving = true;
       saved = true;
+      subject = "This node holds writes that its primary may lack. Before the full sync, its data ";
       start();
     }
+  }
+
+  void saveGivenUp(Runnable then) {
+    if (!saving && side.settings.vigilTailFiles.getInt() > 0) {
+      saving = true;
+      subject = "This shard gives up keys whose slots another owns. All its data ";
+      start();
+    }
+    whenSaved(then);
   }
 
   /** The data have moved on: a later divergence needs a file of its own. */
@@ -72,12 +83,11 @@ final class DivergedData {
 
   private void ended(String path, IOException failure, boolean cancelled) {
     saving = false;
-    String subject = "This node holds writes that its primary may lack. Its data ";
     if (cancelled || failure != null) {
       String reason = cancelled ? "the snapshot was cancelled" : failure.getMessage();
       side.log().warning(subject + "could not be saved to " + path + ": " + reason);
     } else {
-      side.log().warning(subject + "are saved in " + path + " before the full sync.");
+      side.log().warning(subject + "are saved in " + path + ".");
       deleteOldFiles();
     }
     List<Runnable> actions = List.copyOf(waiting);

@@ -242,6 +242,11 @@ public final class ReplicaSide implements SyncTarget {
     }
   }
 
+  /** Saves the data set as before a full sync, and runs {@code then} even if that has failed. */
+  public void saveGivenUp(Runnable then) {
+    diverged.saveGivenUp(then);
+  }
+
   public Lineage lineage() {
     return lineage;
   }

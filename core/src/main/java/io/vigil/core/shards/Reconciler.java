@@ -1,0 +1,130 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.spec.CommandError;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Gives every slot exactly one owner again after a loss of data, from a snapshot of the ledgers.
+ */
+record Reconciler(Shards node, Coordinator coordinator) {
+  private static final String CONFLICT = "conflict";
+
+  /** The slots that two ledgers have, and that nobody serves therefore. */
+  static BitSet conflict(Shards node) {
+    String noted = node.entries.note(CONFLICT);
+    return noted == null ? new BitSet() : SlotRanges.parse(noted);
+  }
+
+  /** What a conflict waits for, or null. It takes a shard restored from before a move. */
+  String findConflict(List<ShardLink> all) {
+    BitSet seen = new BitSet();
+    BitSet twice = new BitSet();
+    for (ShardLink link : all) {
+      BitSet owned = link.report.settled() ? link.report.ledger().owned() : new BitSet();
+      BitSet again = (BitSet) owned.clone();
+      again.and(seen);
+      twice.or(again);
+      seen.or(owned);
+    }
+    node.entries.note(CONFLICT, twice.isEmpty() ? null : SlotRanges.text(twice));
+    if (twice.isEmpty()) {
+      return null;
+    }
+    List<String> names =
+        all.stream()
+            .filter(link -> link.report.ledger().owned().intersects(twice))
+            .map(this::name)
+            .toList();
+    return "the operator: the shards "
+        + String.join(" and ", names)
+        + " claim the same slots, which none serves now. Run SHARDS ACCEPT-LOSS for the one"
+        + " with older data";
+  }
+
+  /** Takes the slots of a conflict from that shard; false if it has none. */
+  boolean yields(ShardLink link) {
+    BitSet conflict = conflict(node);
+    if (link == null || link.report == null || !link.report.ledger().owned().intersects(conflict)) {
+      return false;
+    }
+    if (link.isAwaiting() || !link.problem.isEmpty()) {
+      throw new CommandError("TRYAGAIN That shard has yet to reply");
+    }
+    BitSet kept = (BitSet) link.report.ledger().owned().clone();
+    kept.andNot(conflict);
+    link.order("GRANT", Long.toString(link.report.version()), kept);
+    return true;
+  }
+
+  /** Confirms one ledger that is in doubt, or gives out the slots of a lost shard; true if so. */
+  boolean settle(List<ShardLink> all) {
+    BitSet free = new BitSet();
+    free.set(0, KeySlot.COUNT);
+    all.stream()
+        .filter(link -> link.report.settled())
+        .forEach(link -> free.andNot(link.report.ledger().owned()));
+    List<ShardLink> doubted = all.stream().filter(link -> !link.report.settled()).toList();
+    if (doubted.isEmpty()
+        && (free.isEmpty() || all.stream().anyMatch(link -> link.report.isBusy()))) {
+      return false;
+    }
+    // One with data goes last, since it also gets what nobody claims.
+    ShardLink next =
+        doubted.stream()
+            .min(Comparator.comparingInt(link -> link.report.slots()))
+            .orElse(all.getFirst());
+    SlotLedger ledger = next.report.ledger();
+    if (doubted.isEmpty()) {
+      free.or(ledger.owned());
+    } else if (doubted.size() > 1) {
+      // The ledger may have lost an import whose keys are on disk.
+      BitSet claimed = (BitSet) next.report.stored().clone();
+      claimed.andNot(ledger.moving(false));
+      claimed.or(ledger.moving(true));
+      doubted.stream()
+          .filter(link -> link != next)
+          .forEach(link -> claimed.andNot(link.report.ledger().owned()));
+      claimed.or(ledger.owned());
+      free.and(claimed);
+    }
+    if (!free.equals(ledger.owned())) {
+      node.env
+          .log()
+          .warning(
+              "After a loss of data, the shard "
+                  + name(next)
+                  + " owns the slots ["
+                  + SlotRanges.text(free)
+                  + "] instead of ["
+                  + SlotRanges.text(ledger.owned())
+                  + "].");
+    }
+    if (!givenUp(next.report.stored(), ledger, free).isEmpty()) {
+      coordinator.admission.noteLoss(next.report.nodes().getFirst());
+    }
+    next.order("GRANT", Long.toString(next.report.version()), free);
+    return true;
+  }
+
+  /**
+   * The slots whose keys a GRANT takes from a shard that may have served them. A first group that
+   * has served alone has an empty ledger.
+   */
+  static BitSet givenUp(BitSet stored, SlotLedger ledger, BitSet granted) {
+    BitSet slots = (BitSet) stored.clone();
+    slots.andNot(granted);
+    if (!ledger.owned().isEmpty()) {
+      slots.and(ledger.owned());
+    }
+    return slots;
+  }
+
+  private String name(ShardLink link) {
+    return coordinator.nameOf(link.id);
+  }
+}

@@ -1,0 +1,160 @@
+package io.vigil.core.shards;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.View;
+import io.vigil.core.router.Shard;
+import io.vigil.core.router.ShardMap;
+import io.vigil.core.spec.CommandError;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * Keeps a first group that has lost its files from starting over with all slots, and lets it take
+ * the place of the earlier one.
+ */
+final class Succession {
+  /** The note that shards of an earlier first group have called. It outlasts a failover. */
+  private static final String ORPHANS = "orphans";
+
+  /** A new first group listens for this long for the shards of one that has lost its files. */
+  private static final long LISTEN_MS = 1_000;
+
+  private final Shards node;
+
+  /** The nodes of the groups that have called. */
+  private final Set<Address> heard = new HashSet<>();
+
+  private long servingSinceMs = Long.MAX_VALUE;
+
+  /** The map of an earlier first group whose shards still run; null if none has called. */
+  private ShardMap inherited;
+
+  /** The shared state that belongs to that map; null until a shard has sent it. */
+  private SortedMap<String, String> inheritedState;
+
+  private long inheritedMs;
+
+  Succession(Shards node) {
+    this.node = node;
+  }
+
+  /** True while a group that is empty, a copy or rolled back does not know whether it is alone. */
+  boolean isListening() {
+    View view = node.replication.consensus().view();
+    return node.nowMs() - LISTEN_MS < servingSinceMs
+        && (view.loss().epoch() == view.epoch()
+            || (node.map() == null
+                && (node.host.isEmpty() || node.entries.note(Shards.MAP) != null)));
+  }
+
+  /** True if it must not start over with all slots. */
+  boolean isBlocked() {
+    return hasOrphans() || !unheard().isEmpty();
+  }
+
+  boolean hasOrphans() {
+    return inherited != null || node.entries.note(ORPHANS) != null;
+  }
+
+  /** The other shards' nodes in {@code vigil-shards} for which an empty first group waits. */
+  private List<Address> unheard() {
+    boolean isNew =
+        node.map() == null && (node.host.isEmpty() || node.entries.note(Standing.WAITING) != null);
+    return isNew
+        ? node.line.laterNodes().stream().filter(each -> !heard.contains(each)).toList()
+        : List.of();
+  }
+
+  /** True for a shard of the earlier first group, through which the operator may call. */
+  boolean isOrphan(String id) {
+    return inherited != null && inherited.find(id) != null;
+  }
+
+  /** Empty unless it {@link #isBlocked}. */
+  String waitingFor() {
+    String remedy = "SHARDS ACCEPT-LOSS " + node.nodes().getFirst().joined();
+    if (hasOrphans()) {
+      return "the operator: the shards belong to an earlier first group, whose data this one"
+          + " lacks. "
+          + remedy
+          + (inherited == null ? " starts without them, as none replies" : " takes its place");
+    }
+    return unheard().isEmpty()
+        ? ""
+        : Joining.text(unheard()).replace(',', ' ')
+            + ", which vigil-shards lists and which may have data. Start them. If they are gone for"
+            + " good, "
+            + remedy
+            + " starts without them";
+  }
+
+  void step() {
+    servingSinceMs = Math.min(servingSinceMs, node.nowMs());
+    if (node.nowMs() - inheritedMs > Admission.FORGET_MS) {
+      inherited = null;
+    }
+    // A group that has served alone goes on once those shards have been stopped.
+    if (inherited != null && node.map() == null && !node.isRelaxed()) {
+      node.entries.note(ORPHANS, "1");
+    }
+    String awaited = waitingFor();
+    if (!awaited.isEmpty() && !awaited.equals(node.entries.note(Standing.WAITING))) {
+      node.env.log().warning("This first group does not serve. It waits for " + awaited + ".");
+    }
+    node.entries.note(Standing.WAITING, awaited.isEmpty() ? null : awaited);
+  }
+
+  void heardFrom(Admission.Caller caller) {
+    node.line.laterNodes().stream().filter(caller.shard().nodes()::contains).forEach(heard::add);
+  }
+
+  /** Takes the call of an earlier first group's shard; returns why that must wait, or null. */
+  String inherit(Admission.Caller caller) {
+    if (inherited == null || caller.map().version() > inherited.version()) {
+      inherited = caller.map();
+      inheritedState = null;
+    }
+    inheritedMs = node.nowMs();
+    if (inheritedState == null && caller.map().version() == inherited.version()) {
+      inheritedState = caller.state();
+    }
+    if (inheritedState == null) {
+      return null;
+    }
+    if (!node.isRelaxed()) {
+      return "it waits for " + waitingFor();
+    }
+    if (!isListening()) { // Another shard may have a later map.
+      node.coordinator.admission.acceptLoss(node.nodes().getFirst());
+    }
+    return null;
+  }
+
+  /**
+   * Gives up the earlier first group's data, and takes its users and functions.
+   *
+   * @return its map with this group in its place; null if no shard replies
+   */
+  ShardMap takeOver(Shard self) {
+    ShardMap map = null;
+    if (inherited != null) {
+      if (inheritedState == null) {
+        throw new CommandError("TRYAGAIN No shard has sent its users and functions yet");
+      }
+      node.orders.adopt(inheritedState);
+      List<Shard> shards = new ArrayList<>(inherited.shards());
+      shards.set(0, self);
+      map = inherited.with(shards);
+    } else if (node.nowMs() - Admission.FORGET_MS < servingSinceMs) {
+      throw new CommandError("TRYAGAIN The other shards have had no time to reply");
+    }
+    inherited = null;
+    inheritedState = null;
+    node.entries.note(ORPHANS, null);
+    node.entries.note(Standing.WAITING, null);
+    return map;
+  }
+}

@@ -1,0 +1,164 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Only a member speaks for the deployment, and a first group without its files is noticed. */
+class ShardMembershipTest {
+  private static final int KEYS = 100;
+  private static final String[] CONFIG = {"vigil-group-client-timeout 2000"};
+
+  private final Scenario scenario = new Scenario(1);
+
+  private static void fill(SimMachine node, String prefix) {
+    try (SimClient client = node.connect()) {
+      IntStream.range(0, KEYS).forEach(i -> client.call("SET", prefix + i, "v"));
+    }
+  }
+
+  private static String problem(SimMachine node) {
+    return node.node().replication().service.problem();
+  }
+
+  private void awaitStatus(ShardedGroups groups, String text) {
+    for (int i = 0; i < 100 && !groups.status().contains(text); i++) {
+      scenario.run(200);
+    }
+    assertThat(groups.status()).contains(text);
+  }
+
+  private static void wipe(List<SimMachine> nodes) {
+    nodes.forEach(SimMachine::kill);
+    nodes.forEach(node -> node.wipe().start());
+  }
+
+  @Test
+  void aRefusedGroupIsNotReadyAndReachesNothing() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 1, CONFIG);
+    fill(groups.primary(0), "k");
+    List<SimMachine> spare = groups.addSpare();
+    awaitStatus(groups, "a new shard must be empty");
+    scenario.run(3_000);
+
+    for (SimMachine node : spare) {
+      assertThat(problem(node)).contains("must be empty", "delete their files");
+      for (String command : List.of("FLUSHALL", "GET k0", "ACL SETUSER x", "PUBLISH a b")) {
+        assertThat(node.call(command.split(" "))).startsWith("MASTERDOWN").contains("be empty");
+      }
+      assertThat(node.call("PING")).isEqualTo("PONG");
+    }
+    try (SimClient client = spare.getFirst().connect()) {
+      client.call("MULTI");
+      assertThat(client.call("DEL", "k0")).startsWith("MASTERDOWN");
+      assertThat(client.call("EXEC")).startsWith("EXECABORT");
+    }
+    SimMachine proxy = scenario.proxy(scenario.newAddress(), ShardedGroups.addresses(1), CONFIG);
+    assertThat(proxy.call("FLUSHALL")).startsWith("MASTERDOWN");
+    assertThat(groups.storedKeys(0)).isEqualTo(KEYS);
+    assertThat(groups.storedKeys(1)).isEqualTo(1);
+    assertThat(problem(groups.primary(0))).isNull();
+  }
+
+  @Test
+  void aDrainedShardClosesItsClientsBetweenCommandsAndServesNoMore() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 3, CONFIG);
+    SimMachine first = groups.primary(0);
+    first.require("ACL", "SETUSER", "app", "on", ">old", "+@all", "~*");
+    int[] answered = {0};
+    boolean[] closed = {false};
+    SimMachine node = groups.shard(1).getLast();
+    ClientLink link =
+        new ClientLink(scenario.clients, node.address(), node.port(), () -> closed[0] = true);
+    first.require("SHARDS", "REMOVE", "10.1.2.1:6379");
+    for (int i = 0; i < 5_000 && !closed[0]; i++) {
+      link.send(reply -> assertThat(reply.asText()).isEqualTo("" + ++answered[0]), "INCR", "n");
+      scenario.run(2);
+    }
+    groups.awaitBalanced(2);
+    first.require("ACL", "SETUSER", "app", "resetpass", ">new");
+    scenario.run(3_000);
+
+    assertThat(closed[0]).isTrue();
+    assertThat(first.call("GET", "n")).isEqualTo("" + answered[0]);
+    for (SimMachine removed : groups.shard(1)) {
+      assertThat(problem(removed)).contains("has been removed");
+      try (SimClient client = removed.connect()) {
+        client.call("AUTH", "app", "old");
+        assertThat(client.call("GET", "n")).startsWith("MASTERDOWN This shard has been removed");
+      }
+    }
+  }
+
+  @Test
+  void aLoginFromBeforeTheJoinGivesNoRightsInTheDeployment() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 1, CONFIG);
+    groups.primary(0).require("ACL", "SETUSER", "app", "on", ">real", "+@all", "~*");
+    groups.primary(0).call("SUNIONSTORE", "a", "b"); // The next group waits for SHARDS SPREAD.
+    scenario.run(1_000);
+    groups.add(ShardedGroups.line("vigil-shards", 0) + "user app on >guessed +@all ~*\n");
+    awaitStatus(groups, "would get CROSSSLOT");
+
+    try (SimClient client = groups.primary(1).connect()) {
+      assertThat(client.call("AUTH", "app", "guessed")).isEqualTo("OK");
+      groups.primary(0).require("SHARDS", "SPREAD");
+      groups.awaitBalanced(2);
+
+      assertThat(client.isClosed()).isTrue();
+    }
+    assertThat(problem(groups.primary(1))).isNull();
+  }
+
+  @Test
+  void anEmptyFirstGroupWaitsForTheShardsThatItsLineLists() {
+    ShardedGroups groups = new ShardedGroups(scenario, CONFIG);
+    String line = "vigil-shards";
+    for (int shard = 0; shard < 3; shard++) {
+      line += " " + ShardedGroups.line("", shard).strip();
+    }
+    for (int shard = 0; shard < 3; shard++) {
+      groups.add(line + "\n");
+    }
+    groups.awaitBalanced(3);
+    fill(groups.primary(2), "k");
+    long kept = groups.storedKeys(1) + groups.storedKeys(2);
+    groups.nodes().forEach(SimMachine::kill);
+    groups.shard(0).forEach(node -> node.wipe().start());
+    scenario.run(10_000);
+
+    assertThat(groups.status()).contains("state:waiting", "10.1.3.1:6379");
+    assertThat(groups.primary(0).call("SET", "k0", "new")).startsWith("MASTERDOWN");
+    assertThat(groups.shard(0)).allMatch(node -> problem(node) != null && node.hasStarted());
+
+    groups.shard(1).forEach(SimMachine::start);
+    groups.shard(2).forEach(SimMachine::start);
+    awaitStatus(groups, "an earlier first group");
+    scenario.run(2_000);
+    groups.primary(1).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
+    groups.awaitBalanced(3);
+    assertThat(groups.primary(0).call("DBSIZE")).isEqualTo("" + kept);
+  }
+
+  @Test
+  void whatAFirstGroupHasWrittenAloneIsSavedAndCountedAsALoss() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, CONFIG);
+    groups.shard(1).forEach(SimMachine::kill);
+    wipe(groups.shard(0));
+    groups.awaitBalanced(1);
+    fill(groups.primary(0), "alone");
+    groups.shard(1).forEach(SimMachine::start);
+    awaitStatus(groups, "an earlier first group");
+    scenario.run(2_000);
+    assertThat(problem(groups.primary(0))).contains("an earlier first group");
+
+    groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
+    groups.awaitBalanced(2);
+
+    assertThat(groups.primary(0).log())
+        .anyMatch(line -> line.matches(".*gives up keys.*saved in vigil-tail-\\d+\\.rdb.*"));
+    assertThat(groups.storedKeys(0)).isBetween(1L, KEYS - 1L);
+    assertThat(groups.status()).doesNotContain("last_loss_timestamp_seconds:0");
+  }
+}
