@@ -253,8 +253,8 @@ final class GroupFolder implements Closeable {
   }
 
   /**
-   * Deletes the data of a stopped group that is empty and no shard. If it is still wanted, it keeps
-   * its configuration and logs; otherwise it must be the last.
+   * Deletes the folders of a stopped group that is empty and no shard. If it is still wanted, it
+   * gets new ones; otherwise it must be the last.
    */
   void discard(List<Member> group) throws IOException {
     discardedShard = layout.groups().indexOf(group);
@@ -262,17 +262,14 @@ final class GroupFolder implements Closeable {
       layout = layout.withShards(discardedShard);
     }
     storeShards();
-    deleteDiscarded();
+    prepare();
   }
 
   private void deleteDiscarded() throws IOException {
-    boolean stays = discardedShard < layout.primaries();
     for (Member node : layout.withShards(discardedShard + 1).groups().getLast()) {
-      Set<Path> kept =
-          stays ? Set.of(node.directory(), node.configuration(), node.log()) : Set.of();
       if (Files.exists(node.directory())) {
         try (Stream<Path> files = Files.walk(node.directory())) {
-          for (Path file : files.filter(each -> !kept.contains(each)).toList().reversed()) {
+          for (Path file : files.toList().reversed()) {
             Files.delete(file);
           }
         }
