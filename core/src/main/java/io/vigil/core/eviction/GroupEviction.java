@@ -11,6 +11,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.UsageReports;
 import io.vigil.core.role.Replication;
 
 /**

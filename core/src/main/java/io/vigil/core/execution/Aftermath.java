@@ -79,6 +79,7 @@ public final class Aftermath implements AfterCommand {
     long flags = invocation.spec().flags();
     if (!monitors.isEmpty()
         && (flags & HIDDEN_FROM_MONITORS) == 0
+        && invocation.origin() != Origin.SLOT_SOURCE
         && invocation.session().blockedReason() != BlockedReason.POSTPONED) {
       monitors.feed(invocation, invocation.session().database(), clock.wallMicros());
     }

@@ -64,7 +64,7 @@ public final class Statistics implements AfterCommand {
 
   @Override
   public void after(CommandContext context, long durationNanos) {
-    if (context.origin() == Origin.LOADING) {
+    if (context.origin() == Origin.LOADING || context.origin() == Origin.SLOT_SOURCE) {
       return;
     }
     Invocation invocation = (Invocation) context;

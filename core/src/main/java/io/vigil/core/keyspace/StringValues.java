@@ -178,7 +178,8 @@ public final class StringValues {
     setBytes(key, keyOffset, keyLength, value, offset, length, textEncoding(length), deadlineMs);
   }
 
-  private void setBytes(
+  /** Sets a key to a string that is raw or, if it is short enough, embstr. */
+  public void setBytes(
       byte[] key,
       int keyOffset,
       int keyLength,

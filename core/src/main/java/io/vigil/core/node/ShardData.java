@@ -3,10 +3,12 @@ package io.vigil.core.node;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.cluster.local.ImportRoom;
+import io.vigil.core.command.data.Recipients;
 import io.vigil.core.config.Durability;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.persist.store.LibraryStore;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.replication.UsageReports;
 import io.vigil.core.session.Session;
 import io.vigil.core.shards.OwnSlots;
 import io.vigil.core.shards.ShardHost;
@@ -32,12 +34,23 @@ final class ShardData extends SlotTransfer implements ShardHost {
   /** Subscribers listen to every shard, and have had these keys' events from the source. */
   @Override
   public boolean apply(Session source, BitSet slots, Arguments words) {
+    if (UsageReports.isCarriedBy(words)) {
+      node.services.role().primaryNoted(words.text(1));
+      node.propagation.also(spread, words.retain(), Recipients.REPLICAS);
+      node.propagation.flushOutsideUnit();
+      return true;
+    }
     node.events.mute(spread, slots);
     try {
       return super.apply(source, slots, words);
     } finally {
       node.events.mute(spread, null);
     }
+  }
+
+  @Override
+  boolean isShard() {
+    return true;
   }
 
   @Override

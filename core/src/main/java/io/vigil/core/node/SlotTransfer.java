@@ -4,12 +4,11 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.local.SlotData;
+import io.vigil.core.cluster.migration.SlotCopy;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SlotWalk;
-import io.vigil.core.persist.aof.CommandsTarget;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.Persistence;
-import io.vigil.core.persist.store.SnapshotTarget;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
@@ -18,9 +17,6 @@ import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.KeyPositions;
-import io.vigil.core.type.DataTypes;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 
@@ -28,7 +24,6 @@ import java.util.List;
 class SlotTransfer implements SlotData {
   private static final int NO_SLOT = -1;
   private static final int SEVERAL_SLOTS = -2;
-  private static final byte[] NOTHING = {};
 
   /** What Valkey says between writes. */
   private static final List<String> FRAME = List.of("select", "multi", "exec", "ping");
@@ -131,7 +126,21 @@ class SlotTransfer implements SlotData {
         slot >= 0
             ? slots.get(slot) && !command.spec().has(CommandFlag.RUNS_SCRIPT)
             : FRAME.contains(command.spec().name());
-    return isAbout && node.core.apply(source, words);
+    return isAbout && fits(words) && node.core.apply(source, words);
+  }
+
+  /** A long command is copied by its handler, into the data, and for replicas and the AOF. */
+  private boolean fits(Arguments words) {
+    return words.totalBytes() <= budget().reserveBytes() / 4
+        || words.totalBytes() * (2 + propagation.copies()) <= budget().availableBytes();
+  }
+
+  @Override
+  public int firstKey(Arguments words) {
+    Command command = table.find(words, 0);
+    boolean isWrite =
+        command != null && command.acceptsCount(words.count()) && slotOf(command, words) >= 0;
+    return isWrite ? keys.position(0) : -1;
   }
 
   @Override
@@ -164,12 +173,9 @@ class SlotTransfer implements SlotData {
     if (!persistence.mayStart()) {
       return false;
     }
-    persistence.startSlots(
-        KeyspaceSnapshot.ofSlots(keyspace, slots),
-        new Pieces(persistence.types(), receiver).translator,
-        (failure, cancelled) ->
-            receiver.ended(
-                cancelled ? "it was cancelled" : failure == null ? null : failure.getMessage()));
+    SlotCopy copy =
+        new SlotCopy(persistence, budget(), node.env.entropy().nextId(), isShard(), receiver);
+    persistence.startSlots(KeyspaceSnapshot.ofSlots(keyspace, slots), copy, copy);
     return true;
   }
 
@@ -180,39 +186,9 @@ class SlotTransfer implements SlotData {
     }
   }
 
-  /** Hands a copy on, in pieces at the end of each job. */
-  private static final class Pieces implements SnapshotTarget {
-    private final Copy receiver;
-    private final CommandsTarget translator;
-    private List<byte[]> pieces = new ArrayList<>();
-
-    Pieces(DataTypes types, Copy receiver) {
-      this.receiver = receiver;
-      this.translator = new CommandsTarget(types, this, NOTHING);
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) {
-      pieces.add(Arrays.copyOfRange(source, offset, offset + length));
-    }
-
-    @Override
-    public void finish() {
-      // The last piece follows with the end of this job.
-    }
-
-    @Override
-    public void abandon() {
-      // Nothing lasts of it: whoever got the pieces knows that they are not all.
-    }
-
-    @Override
-    public Delivery endJob() {
-      List<byte[]> commands = pieces;
-      long heldBytes = translator.heldBytes();
-      pieces = new ArrayList<>();
-      return resume -> receiver.take(commands, heldBytes, resume);
-    }
+  /** False in a cluster, whose other nodes may run Redis or Valkey. */
+  boolean isShard() {
+    return false;
   }
 
   @Override

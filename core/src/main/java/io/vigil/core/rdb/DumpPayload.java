@@ -2,6 +2,7 @@ package io.vigil.core.rdb;
 
 import io.vigil.core.base.Crc64;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.keyspace.Encoding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,10 +13,14 @@ import java.util.List;
  * <pre>
  *   type(1) | value as in an RDB | RDB version (2, little endian) | CRC64 of all before (8, little endian)
  * </pre>
+ *
+ * <p>In a move between shards, two bytes with the value's encoding precede the version. Servers
+ * that do not know them ignore what follows a value.
  */
 public final class DumpPayload {
   private static final int FOOTER_BYTES = 10;
   private static final int CHECKSUM_BYTES = 8;
+  private static final int ENCODINGS = Encoding.values().length;
 
   private DumpPayload() {}
 
@@ -24,6 +29,12 @@ public final class DumpPayload {
     encoder.littleEndian(version, 2);
     encoder.littleEndian(Crc64.update(0, encoder.array(), 0, encoder.size()), CHECKSUM_BYTES);
     return Arrays.copyOf(encoder.array(), encoder.size());
+  }
+
+  /** Follows the value. */
+  public static void addEncoding(RdbEncoder encoder, Encoding encoding) {
+    encoder.octet(RdbFormat.AUX);
+    encoder.octet(encoding.code());
   }
 
   /** Completes the payload that {@code encoder} has streamed, unless its target has overflowed. */
@@ -116,9 +127,10 @@ public final class DumpPayload {
   /**
    * Tells the value in an intact payload.
    *
+   * @return the encoding that follows the value, or null
    * @throws RdbException when it does not hold exactly one value of a type we have
    */
-  public static void read(
+  public static Encoding read(
       ValueDecoder types,
       byte[] array,
       int offset,
@@ -135,6 +147,8 @@ public final class DumpPayload {
     value.read(elements);
     requireFed(input);
     elements.end();
+    int code = input.octet() == RdbFormat.AUX ? input.octet() : -1;
+    return input.starved() || code < 0 || code >= ENCODINGS ? null : Encoding.of(code);
   }
 
   private static RdbValue start(ValueDecoder types, int type, RdbInput input) throws RdbException {

@@ -4,6 +4,7 @@ import io.vigil.core.base.Lzf;
 import io.vigil.core.base.OutputBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * The elements of the RDB format, appended to a growing buffer that is reused. Strings leave it in
@@ -215,6 +216,25 @@ public final class RdbEncoder {
     length(length);
     raw(packed, 0, packedLength);
     return true;
+  }
+
+  /** The start of a file. */
+  public void signature(int version) {
+    String pattern = version == RdbFormat.VALKEY_VERSION ? "VALKEY%03d" : "REDIS%04d";
+    byte[] signature =
+        String.format(Locale.ROOT, pattern, version).getBytes(StandardCharsets.ISO_8859_1);
+    raw(signature, 0, signature.length);
+  }
+
+  public void selectDatabase(int index) {
+    octet(RdbFormat.SELECTDB);
+    length(index);
+  }
+
+  /** The end of a file whose checksum is zero, which readers do not verify. */
+  public void endWithoutChecksum() {
+    octet(RdbFormat.EOF);
+    littleEndian(0, Long.BYTES);
   }
 
   /** What stands before an entry; each {@link RdbEntry#NONE} is left out. */

@@ -3,8 +3,6 @@ package io.vigil.core.rdb;
 import io.vigil.core.base.Crc64;
 import io.vigil.core.base.IndexRecord;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -36,10 +34,7 @@ public final class RdbWriter {
 
   /** Writes the signature and the facts about the file, in the order of {@code facts}. */
   public void begin(Map<String, String> facts) throws IOException {
-    String pattern = version == RdbFormat.VALKEY_VERSION ? "VALKEY%03d" : "REDIS%04d";
-    byte[] signature =
-        String.format(Locale.ROOT, pattern, version).getBytes(StandardCharsets.ISO_8859_1);
-    encoder.raw(signature, 0, signature.length);
+    encoder.signature(version);
     for (Map.Entry<String, String> fact : facts.entrySet()) {
       encoder.octet(RdbFormat.AUX);
       encoder.string(fact.getKey());
@@ -70,8 +65,7 @@ public final class RdbWriter {
 
   /** The entries that follow belong to database {@code index}. */
   public void database(int index, long keys, long keysWithDeadline) throws IOException {
-    encoder.octet(RdbFormat.SELECTDB);
-    encoder.length(index);
+    encoder.selectDatabase(index);
     encoder.octet(RdbFormat.RESIZEDB);
     encoder.length(keys);
     encoder.length(keysWithDeadline);

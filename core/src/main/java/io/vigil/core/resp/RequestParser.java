@@ -38,6 +38,7 @@ public final class RequestParser {
   private static final int UNAUTHENTICATED_BULK = 16384;
   private static final int LONG_BULK = 32 * 1024;
   private static final int SMALL_ARRAY = 16 * 1024;
+  private static final int OUTLINED_WORDS = 8;
 
   /** Room for the options that follow a long value. */
   private static final int TRAILER_BYTES = 256;
@@ -225,6 +226,20 @@ public final class RequestParser {
     partial = new Words();
     rawStart = position;
     return true;
+  }
+
+  /**
+   * The complete words of the half-read request, and empty ones for the first few that it lacks.
+   */
+  public Arguments outline() {
+    Arguments words = new Arguments();
+    for (int i = 0; i < partialWords(); i++) {
+      words.add(buffer, rawStart + partial.offsets[i], partial.lengths[i]);
+    }
+    for (int i = 0; inMultibulk && i < Math.min(wordsLeft, OUTLINED_WORDS); i++) {
+      words.add(Words.NO_BYTES, 0, 0);
+    }
+    return words;
   }
 
   /** True in the middle of a request that is too large, whose bytes are not kept. */

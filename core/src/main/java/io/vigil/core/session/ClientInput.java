@@ -581,6 +581,14 @@ public final class ClientInput {
     }
   }
 
+  /** Drops the half-read request of a dialog, which learns what it was. */
+  void skipInDialog() {
+    Arguments outline = parser.outline();
+    if (parser.skipRequest()) {
+      dialog.tooLarge(outline);
+    }
+  }
+
   void endDialog() {
     if (dialog != null) {
       dialog.left();

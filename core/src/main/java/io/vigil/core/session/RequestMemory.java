@@ -64,6 +64,9 @@ public final class RequestMemory {
     boolean isLong =
         pending >= RESERVED_FROM_BYTES
             || pending >= RESERVED_UNDER_PRESSURE_BYTES && sessions.budget().isUnderPressure();
+    if (isLong && session.origin() == Origin.SLOT_SOURCE && !fitsImport()) {
+      session.input().skipInDialog();
+    }
     if (!isLong
         || session.isClosing()
         || session.isClosingAfterReply()
@@ -83,6 +86,13 @@ public final class RequestMemory {
       growInput();
     }
     reservedReadBytes = session.parser().spareBytes();
+  }
+
+  /** An import does not wait for memory, and its buffer grows in steps. */
+  private boolean fitsImport() {
+    MemoryBudget budget = sessions.budget();
+    return session.parser().awaitedBytes()
+        <= Math.max(budget.reserveBytes() / 4, budget.availableBytes() / 2);
   }
 
   private int readSlackBytes() {

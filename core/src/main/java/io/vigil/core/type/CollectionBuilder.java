@@ -18,6 +18,9 @@ public abstract class CollectionBuilder implements ValueVisitor {
   protected final Database database;
   private final CollectionValues values;
 
+  /** The encoding that the value had on the node it comes from; null if unknown. Untrusted. */
+  protected Encoding formerEncoding;
+
   protected CollectionBuilder(Database database, ValueType type) {
     this.database = database;
     this.values = database.collections(type);
@@ -35,6 +38,11 @@ public abstract class CollectionBuilder implements ValueVisitor {
     if (!add(array, offset, length)) {
       throw RdbException.corrupt("Duplicate elements detected");
     }
+  }
+
+  /** Call before {@link #attach}. A type ignores an encoding that it does not have. */
+  public final void keepEncoding(Encoding encoding) {
+    formerEncoding = encoding;
   }
 
   /** Number of elements so far. */

@@ -40,6 +40,11 @@ public interface DataType {
     return RdbFormat.OLDEST_VERSION;
   }
 
+  /** The oldest RDB version that holds all of a value. */
+  default int losslessRdbVersion(ImageBuffer value) {
+    return Math.max(RdbFormat.WRITTEN_VERSION, minRdbVersion());
+  }
+
   /** The RDB type to write for a value in an RDB version. */
   int rdbType(ImageBuffer value, int version);
 
@@ -60,6 +65,22 @@ public interface DataType {
 
   /** Writes one value as commands, for AOF rewrite and slot migration. */
   ValueVisitor rewriter(CommandWriter out);
+
+  /** What {@link #rewriter} writes, which decides how a slot migration sends a large value. */
+  enum Rewrite {
+    /** Commands that recreate all of the value, with memory for one element at a time. */
+    EXACT,
+
+    /** Commands that lose metadata, or for which part of the value is buffered. */
+    COMMANDS,
+
+    /** One RESTORE. */
+    RESTORE
+  }
+
+  default Rewrite rewrite() {
+    return Rewrite.COMMANDS;
+  }
 
   /**
    * Hashes values, one after the other, so that equal ones give equal fingerprints whatever their

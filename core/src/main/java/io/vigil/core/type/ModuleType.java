@@ -98,6 +98,11 @@ public abstract class ModuleType implements DataType {
   @Override
   public abstract ModuleBuilder builder(Database database);
 
+  @Override
+  public Rewrite rewrite() {
+    return Rewrite.RESTORE;
+  }
+
   /** Writes one RESTORE. The visitor's calls are those of {@link ModuleValue}. */
   @Override
   public ValueVisitor rewriter(CommandWriter commands) {

@@ -12,6 +12,11 @@ public final class Heard {
     cluster.map.find(id).dataReceivedMs(cluster.context.nowMs());
   }
 
+  /** The slot that its only migration has failed at. */
+  public static int failedSlot(Cluster cluster) {
+    return cluster.migrations.records().iterator().next().failedSlot();
+  }
+
   /** The node with this id says that it serves these slots, under an epoch of its own. */
   public static void claim(Cluster cluster, String id, BitSet slots) {
     ClusterNode node = cluster.map.find(id);

@@ -438,6 +438,11 @@ final class TestNet {
     public void endCopy() {}
 
     @Override
+    public int firstKey(Arguments words) {
+      throw new UnsupportedOperationException("keys do not move here");
+    }
+
+    @Override
     public boolean apply(Session source, BitSet slots, Arguments words) {
       throw new UnsupportedOperationException("keys do not move here");
     }

@@ -3,13 +3,17 @@ package io.vigil.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.cluster.Heard;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** Values that a slot migration must buffer stay within the memory budget of both nodes. */
+/** Large values move within the memory budget of both nodes, or fail the migration by name. */
 @Tag("extended")
 class LargeValueMigrationTest {
   private static final int MIB = 1 << 20;
@@ -19,14 +23,16 @@ class LargeValueMigrationTest {
   enum Value {
     DOCUMENT,
     SERIES,
-    SCALED_FILTER
+    SCALED_FILTER,
+    LONG_ELEMENT
   }
 
   private final Random random = new Random(1);
 
+  /** In a cluster, only a Bloom filter's older sub-filters are buffered. */
   @ParameterizedTest
-  @EnumSource
-  void theBufferIsChargedUntilItIsSent(Value value) {
+  @EnumSource(mode = Mode.EXCLUDE, names = "LONG_ELEMENT")
+  void whatIsBufferedIsChargedUntilItIsSent(Value value) {
     TwoShards shards = shards(value, 32 * MIB);
     MemoryBudget budget = shards.source.node().sessions().budget();
     long idle = budget.bufferBytes();
@@ -35,7 +41,8 @@ class LargeValueMigrationTest {
     for (int i = 0; i < 10; i++) {
       shards.relay();
     }
-    assertThat(budget.bufferBytes()).isBetween(idle + VALUE_BYTES, idle + 3L * VALUE_BYTES / 2);
+    long least = value == Value.SCALED_FILTER ? VALUE_BYTES : MIB;
+    assertThat(budget.bufferBytes() - idle).isBetween(least, least + VALUE_BYTES / 2);
     // The value alone exceeds this limit, which is for the changes that wait behind it.
     shards.source.run("CONFIG", "SET", "client-output-buffer-limit", "replica 1mb 0 0");
     shards.source.run("SET", "{b}small", "written meanwhile");
@@ -48,7 +55,7 @@ class LargeValueMigrationTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"SCALED_FILTER", "LONG_ELEMENT"})
   void aSourceWithoutTheMemoryKeepsTheValue(Value value) {
     TwoShards shards = shards(value, 32 * MIB);
     MemoryBudget budget = shards.source.node().sessions().budget();
@@ -56,22 +63,57 @@ class LargeValueMigrationTest {
     long idle = budget.bufferBytes();
     shards.startMigration();
 
-    assertThat(shards.finishMigration()).contains("failed", "vigil_memory_budget");
-    assertThat(shards.source.text("EXISTS", KEY)).isEqualTo(":1\r\n");
+    assertThat(shards.finishMigration()).contains("vigil_memory_budget");
+    assertFailedAtTheKey(shards);
     assertThat(budget.bufferBytes()).isLessThan(idle + MIB / 8);
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aSmallTargetRefusesTheValue(Value value) {
     TwoShards shards = shards(value, 4 * MIB);
     shards.startMigration();
 
-    assertThat(shards.finishMigration()).contains("failed");
-    assertThat(shards.source.text("EXISTS", KEY)).isEqualTo(":1\r\n");
+    assertThat(shards.finishMigration()).contains("the target's free memory");
+    assertFailedAtTheKey(shards);
+    shards.target.world().advanceMs(1000);
     assertThat(shards.target.text("DBSIZE")).isEqualTo(":0\r\n");
     shards.target.node().keyspace().verify();
+  }
+
+  @Test
+  void anAofRewriteFallsBackToAnRdbForPendingEntriesThatDoNotFit() {
+    String options = "enable-debug-command yes\nappendonly yes\naof-use-rdb-preamble no\n";
+    CommandTester node =
+        new CommandTester(options + "auto-aof-rewrite-percentage 0", new MemoryDisk(), 16 * MIB);
+    node.world().advanceMs(1000);
+    require(node, "XGROUP", "CREATE", KEY, "g", "0", "MKSTREAM");
+    String deliver =
+        "for i=1,1000 do redis.call('XADD',KEYS[1],'*','f','') end"
+            + " redis.call('XREADGROUP','GROUP','g','c','STREAMS',KEYS[1],'>')";
+    while (!node.text("EVAL", deliver, "1", KEY).startsWith("-OOM")) {
+      node.world().advanceMs(1);
+    }
+    require(node, "BGREWRITEAOF");
+    node.world().advanceMs(5000);
+
+    assertThat(node.text("INFO", "persistence"))
+        .contains(
+            "aof_last_bgrewrite_status:ok", "aof_rewrite_scheduled:0", "aof_rewrite_in_progress:0");
+    assertThat(
+            new String(
+                node.disk().bytes("appendonlydir/appendonly.aof.manifest"),
+                StandardCharsets.US_ASCII))
+        .contains(".base.rdb");
+    assertThat(new CommandTester(options, node.disk().copy()).text("DEBUG", "DIGEST"))
+        .isEqualTo(node.text("DEBUG", "DIGEST"));
+  }
+
+  private static void assertFailedAtTheKey(TwoShards shards) {
+    assertThat(shards.source.text("CLUSTER", "GETSLOTMIGRATIONS"))
+        .contains("failed", "The key '" + KEY + "' in slot 3300");
+    assertThat(Heard.failedSlot(shards.source.node().cluster())).isEqualTo(3300);
+    assertThat(shards.source.text("EXISTS", KEY)).isEqualTo(":1\r\n");
   }
 
   private TwoShards shards(Value value, long targetLimitBytes) {
@@ -83,6 +125,7 @@ class LargeValueMigrationTest {
       case DOCUMENT -> document(shards.source);
       case SERIES -> series(shards.source);
       case SCALED_FILTER -> filter(shards.source);
+      case LONG_ELEMENT -> require(shards.source, "HSET", KEY, "f", "x".repeat(VALUE_BYTES));
     }
     return shards;
   }

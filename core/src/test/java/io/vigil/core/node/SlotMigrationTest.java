@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.Heard;
 import io.vigil.core.resp.Reply;
 import java.util.BitSet;
@@ -307,7 +308,21 @@ class SlotMigrationTest {
     TestClient source = takeSlotOfA();
     source.send("SET", "a", "1");
     source.send("RPUSH", "a", "1");
+    assertThat(source.takeText()).contains("-ERR The key 'a' in slot 15495 ");
+    assertThat(state()).isEqualTo("failed");
+    source.send("SET", "{a}2", "1");
+    tester.world().advanceMs(3000);
     assertThat(source.isClosed()).isTrue();
+    assertThat(tester.text("CLUSTER", "COUNTKEYSINSLOT", "15495")).isEqualTo(":0\r\n");
+  }
+
+  @Test
+  void aRequestBeyondTheBudgetIsRefusedByItsKey() {
+    TestClient source = takeSlotOfA();
+    MemoryBudget budget = tester.node().sessions().budget();
+    budget.charge(budget.availableBytes() - (1 << 20));
+    source.sendRaw("*4\r\n$4\r\nHSET\r\n$1\r\na\r\n$400000000\r\n" + "x".repeat(100_000));
+    assertThat(source.takeText()).contains("-ERR The key 'a' in slot 15495 ");
     assertThat(state()).isEqualTo("failed");
   }
 

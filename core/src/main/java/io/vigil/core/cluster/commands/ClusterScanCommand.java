@@ -5,6 +5,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotTags;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.command.data.DataInvocation;

@@ -28,6 +28,9 @@ public interface SlotData {
      */
     boolean take(List<byte[]> commands, long heldBytes, Runnable resume);
 
+    /** The source lacks the memory to send this key. {@link #ended} follows. */
+    void tooLarge(int slot, String key);
+
     /** {@code failure} is null when the copy is whole. Nothing follows. */
     void ended(String failure);
   }
@@ -50,6 +53,9 @@ public interface SlotData {
    * no write to such keys: whoever may speak for slots may not do everything.
    */
   boolean apply(Session source, BitSet slots, Arguments words);
+
+  /** The position of a write's first key; -1 for any other command. */
+  int firstKey(Arguments words);
 
   /** How far it is in the stream: what it has written as a primary, or applied as a replica. */
   long offset();

@@ -8,6 +8,7 @@ import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.resp.ReplyWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 
 /**
  * Slots of this node on their way to another one: its half of what {@link SlotMoves} shows.
@@ -110,7 +111,10 @@ final class SlotExport implements SlotLink.Events, SlotData.Copy {
 
   @Override
   public void answered(String error) {
-    if (error != null) {
+    Matcher refusal = SlotImport.KEY_REFUSAL.matcher(error == null ? "" : error);
+    if (refusal.matches()) {
+      failAt(Integer.parseInt(refusal.group(2)), refusal.group(1));
+    } else if (error != null) {
       end(State.FAILED, "The target has refused: " + error);
     } else if (awaitedAnswers > 0 && --awaitedAnswers == 0) {
       heard();
@@ -172,14 +176,29 @@ final class SlotExport implements SlotLink.Events, SlotData.Copy {
     link.flush();
     heldBytes = held;
     chargeCopy();
-    if (held > COPY_AHEAD_BYTES && site.server().budget().availableBytes() < 0) {
-      end(State.FAILED, "A value does not fit in the source's free vigil_memory_budget");
-    }
     if (record.isOver()) {
       return true;
     }
     resumeCopy = link.pendingBytes() > COPY_AHEAD_BYTES ? resume : null;
     return resumeCopy == null;
+  }
+
+  @Override
+  public void tooLarge(int slot, String key) {
+    failAt(
+        slot,
+        "The key '"
+            + site.env().log().userData(key)
+            + "' in slot "
+            + slot
+            + " does not fit in the source's free vigil_memory_budget");
+  }
+
+  private void failAt(int slot, String message) {
+    if (!record.isOver() && record.slots.get(slot)) {
+      record.failedSlot = slot;
+    }
+    end(State.FAILED, message);
   }
 
   private long unsentCopyBytes() {
@@ -228,14 +247,17 @@ final class SlotExport implements SlotLink.Events, SlotData.Copy {
     if (state != State.SNAPSHOTTING && state != State.REPLICATING) {
       return; // Not yet copied.
     }
+    long most = site.server().mostUnsentBytes();
+    long waiting = changes.pendingBytes() + link.pendingBytes() - unsentCopyBytes();
+    if (most > 0 && waiting + words.totalBytes() > most) {
+      end(State.FAILED, "The target cannot keep up with the write rate");
+      return;
+    }
     changeWriter.array(words.count());
     for (int i = 0; i < words.count(); i++) {
       changeWriter.bulk(words.array(i), words.offset(i), words.length(i));
     }
-    long most = site.server().mostUnsentBytes();
-    if (most > 0 && changes.pendingBytes() + link.pendingBytes() - unsentCopyBytes() > most) {
-      end(State.FAILED, "The target cannot keep up with the write rate");
-    } else if (state == State.REPLICATING) {
+    if (state == State.REPLICATING) {
       changes.moveTo(link.output());
       link.flush();
     }

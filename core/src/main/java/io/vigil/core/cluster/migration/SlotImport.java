@@ -1,6 +1,7 @@
 package io.vigil.core.cluster.migration;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.cluster.migration.SlotMigration.State;
 import io.vigil.core.command.common.Deferred;
@@ -9,6 +10,7 @@ import io.vigil.core.session.Dialog;
 import io.vigil.core.session.Session;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Slots of another node on their way here: its half of what {@link SlotMoves} shows.
@@ -25,6 +27,11 @@ final class SlotImport implements Dialog {
 
   /** For so long a replica may keep the source waiting while its writes are stopped. */
   private static final int SAFETY_MS = 1000;
+
+  /** The error for a key that the target cannot take; its groups are the message and the slot. */
+  static final Pattern KEY_REFUSAL = Pattern.compile("ERR (The key '.*' in slot (\\d{1,5}) .*)");
+
+  private static final int REFUSAL_MS = 2000;
 
   private final MigrationSite site;
   private final SlotMoves migrations;
@@ -150,18 +157,45 @@ final class SlotImport implements Dialog {
       applied = site.server().apply(session, record.slots, words);
       shortage = room.leave();
     }
-    if (shortage != null) {
-      end(State.FAILED, shortage);
-    } else if (!applied) {
-      end(
-          State.FAILED,
-          "The source sent "
-              + words.text(0)
-              + ", which failed or is not a write to the migrating slots");
+    if (!applied || shortage != null) {
+      refuse(words, shortage);
     } else if (pace.isAhead()) {
       session.input().suspend(null, true);
       site.schedule(1, this::resumeInTime);
     }
+  }
+
+  @Override
+  public void tooLarge(Arguments outline) {
+    if (!record.isOver()) {
+      refuse(outline, "The target has no room for a request of this size");
+    }
+  }
+
+  /**
+   * Tells the source which key has failed, if any, so that it can move the other slots.
+   *
+   * @param shortage null if the command itself has failed
+   */
+  private void refuse(Arguments words, String shortage) {
+    int key = site.server().firstKey(words);
+    // An outline has an empty word for a key that was not read.
+    int slot = key < 0 || words.length(key) == 0 ? -1 : KeySlot.of(words, key);
+    if (slot < 0 || !record.slots.get(slot)) {
+      String failure = ", which failed or is not a write to the migrating slots";
+      end(State.FAILED, shortage != null ? shortage : "The source sent " + words.text(0) + failure);
+      return;
+    }
+    String name = SlotMigration.shownKey(words.array(key), words.offset(key), words.length(key));
+    String message =
+        ("The key '" + site.env().log().userData(name) + "' in slot " + slot)
+            + " does not fit in the target's free memory"
+            + (shortage == null ? ", or the target cannot load it" : ". " + shortage);
+    finish(State.FAILED, message);
+    session.pushWriter().error("ERR " + message);
+    session.flush();
+    // The source closes the link. Closing it here would reset it, and could lose the error.
+    site.schedule(REFUSAL_MS, () -> end(State.FAILED, message));
   }
 
   private void resumeInTime() {

@@ -1,6 +1,8 @@
 package io.vigil.core.cluster.migration;
 
 import io.vigil.core.base.SlotRanges;
+import io.vigil.core.persist.store.TemporaryParts;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 
 /**
@@ -8,6 +10,8 @@ import java.util.BitSet;
  * are seconds of the Unix epoch.
  */
 public final class SlotMigration {
+  private static final int SHOWN_KEY_BYTES = 160;
+
   final String name;
 
   /** True at the node that gives the slots away. */
@@ -135,6 +139,13 @@ public final class SlotMigration {
   /** At the source, the slot of the key that made the move fail; -1 if no key is known to have. */
   public int failedSlot() {
     return failedSlot;
+  }
+
+  /** The start of a key, fit for a one-line message. */
+  static String shownKey(byte[] key, int offset, int length) {
+    String start =
+        new String(key, offset, Math.min(length, SHOWN_KEY_BYTES), StandardCharsets.ISO_8859_1);
+    return TemporaryParts.keyOf(start).replaceAll("[^ -~]", "?");
   }
 
   void become(State newState, String newMessage, long nowSeconds) {

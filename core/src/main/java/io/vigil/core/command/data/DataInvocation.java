@@ -481,7 +481,7 @@ public final class DataInvocation extends Invocation {
   public CommandError noRoom(Database target, long bytes) {
     if (origin().mustObey() && !compacted && dirty == 0) {
       needsCompaction = true;
-    } else if (origin().mustObey()) {
+    } else if (origin().mustObey() && origin() != Origin.SLOT_SOURCE) {
       session().fail(NO_ROOM);
     } else if (mayRetry() && bytes < budget().dataLimitBytes()) {
       session()

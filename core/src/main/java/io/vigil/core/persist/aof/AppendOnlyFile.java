@@ -69,6 +69,9 @@ public final class AppendOnlyFile {
 
   private boolean scheduled;
 
+  /** The last rewrite ran out of memory for a value's commands, and starts over as an RDB. */
+  private boolean commandsDidNotFit;
+
   /** Why the files were abandoned; null unless they still wait for their rewrite. */
   private String abandonedFor;
 
@@ -428,7 +431,9 @@ public final class AppendOnlyFile {
   private boolean rewritesAsRdb() {
     boolean configured = settings.aofUseRdbPreamble.get();
     if (!configured
-        && (persistence.keyspace().memory().hasLongElements() || mayHoldLongRestore())) {
+        && (commandsDidNotFit
+            || persistence.keyspace().memory().hasLongElements()
+            || mayHoldLongRestore())) {
       log()
           .notice(
               "The AOF base is written as an RDB: a value may be too long for this heap as a"
@@ -493,11 +498,16 @@ public final class AppendOnlyFile {
       return target;
     }
     boolean stamped = settings.aofTimestampEnabled.get();
-    return new CommandsTarget(
-        persistence.types(),
-        target,
-        stamped ? SegmentWriter.timestamp(nowSeconds()) : new byte[0],
-        new ChecksumChain(env.entropy().nextLong()));
+    CommandsTarget commands =
+        new CommandsTarget(
+            persistence.types(),
+            target,
+            stamped ? SegmentWriter.timestamp(nowSeconds()) : new byte[0],
+            new ChecksumChain(env.entropy().nextLong()));
+    MemoryAccount memory = persistence.keyspace().memory();
+    long freeBytes = Math.max(0, memory.limitBytes() - memory.committedBytes());
+    commands.limit(Long.MAX_VALUE, memory.readBufferBytes() + freeBytes / 2);
+    return commands;
   }
 
   private void cancelRewrite() {
@@ -524,8 +534,11 @@ public final class AppendOnlyFile {
     }
     rewrite = null;
     lastRewriteSeconds = nowSeconds() - ended.startedSeconds;
+    commandsDidNotFit = failure instanceof ValueTooLarge;
     if (cancelled) {
       log().warning("Background AOF rewrite terminated by signal 10");
+      scheduled = true;
+    } else if (commandsDidNotFit) {
       scheduled = true;
     } else if (failure != null) {
       log().warning("Error writing append only file on disk: " + failure.getMessage());

@@ -29,6 +29,7 @@ public final class CommandsTarget implements SnapshotTarget {
 
   private final int headBytes;
   private boolean begun;
+  private long maxHeldBytes = Long.MAX_VALUE;
 
   /**
    * @param file where the commands go
@@ -47,12 +48,23 @@ public final class CommandsTarget implements SnapshotTarget {
     commands.write(head);
   }
 
+  /** Beyond these, {@link #write} throws {@link ValueTooLarge}. Call before the first job. */
+  public void limit(long elementBytes, long heldBytes) {
+    translation.longestStringBytes = elementBytes;
+    maxHeldBytes = heldBytes;
+  }
+
   @Override
   public void write(byte[] source, int offset, int length) throws IOException {
     try {
       reader.feed(source, offset, length);
     } catch (RdbException e) {
-      throw new IOException(e.getMessage(), e);
+      throw e.kind() == RdbException.Kind.NO_ROOM
+          ? new ValueTooLarge()
+          : new IOException(e.getMessage(), e);
+    }
+    if (heldBytes() > maxHeldBytes) {
+      throw new ValueTooLarge();
     }
     if (translation.isBetweenCommands() && hasCommands()) {
       passOn();

@@ -19,6 +19,7 @@ final class DataAsCommands implements RdbVisitor {
   private int database = -1;
   private long deadlineMs;
   private boolean hasIndexes;
+  long longestStringBytes = Long.MAX_VALUE;
 
   DataAsCommands(DataTypes types, OutputBuffer output) {
     this.types = types;
@@ -63,6 +64,11 @@ final class DataAsCommands implements RdbVisitor {
   @Override
   public boolean takesStringParts() {
     return true;
+  }
+
+  @Override
+  public long longestStringBytes() {
+    return longestStringBytes;
   }
 
   @Override

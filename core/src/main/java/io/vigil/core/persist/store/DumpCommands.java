@@ -298,7 +298,9 @@ public final class DumpCommands {
       return;
     }
     store(in, value, deadlineMs == 0 ? Database.NO_DEADLINE : deadlineMs, options);
-    if (DumpPayload.isNewer(words.array(3), words.offset(3), words.length(3))) {
+    // Between shards, the replicas run Vigil and need the payload as it is.
+    boolean moved = value.hasFormerEncoding() && in.origin().mustObey();
+    if (!moved && DumpPayload.isNewer(words.array(3), words.offset(3), words.length(3))) {
       propagateNewer(in, withDeadline(words, deadlineMs));
     } else if (deadlineMs != 0 && !options.absolute) {
       in.rewrite(withDeadline(words, deadlineMs));
@@ -328,7 +330,8 @@ public final class DumpCommands {
     }
     try {
       DumpPayload.Receiver receiver = (type, value) -> loader.begin(in.database(), type, value);
-      DumpPayload.read(persistence.types(), array, offset, length, longest, receiver);
+      loader.keepEncoding(
+          DumpPayload.read(persistence.types(), array, offset, length, longest, receiver));
     } catch (RdbException e) {
       loader.abandon();
       if (e.kind() == RdbException.Kind.UNSUPPORTED) {

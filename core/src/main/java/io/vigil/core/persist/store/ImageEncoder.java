@@ -27,6 +27,11 @@ final class ImageEncoder {
   private final SnapshotRun.Format format;
   private final byte[] digits = new byte[Numbers.MAX_LONG_CHARS];
 
+  /** Null unless the target takes the values one by one. */
+  private final ValueTarget values;
+
+  private boolean inValue;
+
   /** Pieces of a value that is being put together, or null. */
   private byte[] whole;
 
@@ -36,7 +41,12 @@ final class ImageEncoder {
   private ItemReader items;
 
   ImageEncoder(
-      RdbWriter writer, DatabaseSizes sizes, SnapshotRun.Format format, long dataLimitBytes) {
+      RdbWriter writer,
+      SnapshotTarget target,
+      DatabaseSizes sizes,
+      SnapshotRun.Format format,
+      long dataLimitBytes) {
+    this.values = target instanceof ValueTarget byValue ? byValue : null;
     this.packedBytes = Math.clamp(dataLimitBytes / 512, 128 << 10, 16 << 20);
     this.writer = writer;
     this.sizes = sizes;
@@ -57,17 +67,47 @@ final class ImageEncoder {
     }
   }
 
-  private void begin(ImageBuffer image) throws IOException {
+  /** Ends the file. */
+  void finish() throws IOException {
+    if (values != null) {
+      endValue();
+    }
+    writer.finish();
+  }
+
+  private void endValue() throws IOException {
+    writer.flush();
+    if (inValue) {
+      values.endValue();
+    }
+  }
+
+  private int beginValue(ImageBuffer image, DataType type) throws IOException {
+    endValue();
+    inValue = true;
+    int version = type == null ? RdbFormat.WRITTEN_VERSION : type.losslessRdbVersion(image);
+    int rdbType = type == null ? RdbFormat.TYPE_STRING : type.rdbType(image, version);
+    values.beginValue(image, rdbType, version);
+    return rdbType;
+  }
+
+  private int beginEntry(ImageBuffer image, DataType type) throws IOException {
     sizes.select(image.database(), writer);
     RdbEncoder out = writer.entry();
     out.metadata(
         image.deadlineMs() == Database.NO_DEADLINE ? RdbEntry.NONE : image.deadlineMs(),
         format.usage() == SnapshotRun.Usage.IDLE_TIME ? image.idleSeconds() : RdbEntry.NONE,
         format.usage() == SnapshotRun.Usage.FREQUENCY ? image.frequency() : (int) RdbEntry.NONE);
-    DataType type = format.types().ofCode(image.typeCode());
     int rdbType = type == null ? RdbFormat.TYPE_STRING : type.rdbType(image, writer.version());
     out.octet(rdbType);
     out.string(image.array(), image.keyOffset(), image.keyLength());
+    return rdbType;
+  }
+
+  private void begin(ImageBuffer image) throws IOException {
+    DataType type = format.types().ofCode(image.typeCode());
+    int rdbType = values == null ? beginEntry(image, type) : beginValue(image, type);
+    RdbEncoder out = writer.entry();
     if (rdbType == RdbFormat.TYPE_STRING) {
       text(image, out);
     } else if (image.hasItems()) {

@@ -209,7 +209,7 @@ public final class Persistence {
     return new SnapshotRun.Format(
         types,
         stored && settings.rdbCompression.get(),
-        stored && settings.rdbChecksum.get(),
+        stored && wanted != Purpose.SLOTS && settings.rdbChecksum.get(),
         SnapshotRun.Usage.NOTHING,
         version,
         settings.rdbKeySaveDelayMicros.getInt());
@@ -268,7 +268,11 @@ public final class Persistence {
       }
       ImageEncoder encoder =
           new ImageEncoder(
-              writer, source.sizes(), format(wanted, fileVersion()), env.host().dataLimitBytes());
+              writer,
+              target,
+              source.sizes(),
+              format(wanted, fileVersion()),
+              env.host().dataLimitBytes());
       ImageBuffer image = new ImageBuffer(SnapshotRun.STEP_BYTES);
       boolean more = true;
       while (more) {
@@ -280,7 +284,7 @@ public final class Persistence {
             .stall(
                 (source.records() - before) * Math.max(0, settings.rdbKeySaveDelayMicros.getInt()));
       }
-      writer.finish();
+      encoder.finish();
       target.finish();
     } catch (IOException e) {
       target.abandon();

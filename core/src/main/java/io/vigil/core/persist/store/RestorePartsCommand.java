@@ -7,6 +7,7 @@ import static io.vigil.core.spec.CommandFlag.WRITE;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
+import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
@@ -23,13 +24,18 @@ import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Origin;
 import io.vigil.core.spec.Routing;
 import io.vigil.core.type.DataTypes;
+import java.util.stream.IntStream;
 
 /**
  * {@code RESTORE-PARTS key part [part ...]} creates a key from an RDB file with one value, which is
  * spread over the strings at the other keys. {@code vigil backup} uses it for large values that no
  * other commands can build. The parts are ordinary keys, so replicas and snapshots have them too.
+ *
+ * <p>So does a slot migration. Its {@link TemporaryParts} are emptied as they are read, so that a
+ * value need not fit twice.
  */
 public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor {
   private static final int READ_BYTES = 16 * 1024;
@@ -42,6 +48,7 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
   private final ValueLoader loader;
   private final RdbReader reader;
   private final byte[] buffer = new byte[READ_BYTES];
+  private final boolean emptiesParts;
   private int part = 2;
   private long position;
   private boolean hasValue;
@@ -52,6 +59,7 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
   private RestorePartsCommand(DataTypes types, DataInvocation in) {
     this.in = in;
     key = in.arguments().copy(1);
+    emptiesParts = IntStream.range(2, in.count()).allMatch(i -> TemporaryParts.isPart(in.text(i)));
     loader = new ValueLoader(types, bytes -> in.hasRoom(in.database(), bytes));
     reader = new RdbReader(types, this, 1, true);
   }
@@ -74,9 +82,11 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
 
   private void start() {
     for (int i = 2; i < in.count(); i++) {
-      if (in.require(in.database().lookupWrite(in.arguments(), i), ValueType.STRING) == 0) {
+      long record = in.require(in.database().lookupWrite(in.arguments(), i), ValueType.STRING);
+      if (record == 0) {
         throw new CommandError("ERR no such key");
       }
+      loader.releasableBytes += emptiesParts ? in.strings().length(record) : 0;
     }
     if (in.database().lookupWrite(in.arguments(), 1) != 0) {
       throw DumpCommands.BUSY_KEY;
@@ -111,6 +121,9 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
       }
     } catch (RdbException e) {
       abandon();
+      if (e.kind() == RdbException.Kind.NO_ROOM && cannotRefuse()) {
+        in.session().fail(DataInvocation.NO_ROOM);
+      }
       String code = e.kind() == RdbException.Kind.NO_ROOM ? "OOM " : "ERR Bad data format: ";
       in.reply().error(code + e.getMessage().replaceAll("[^ -~]", "?"));
       return true;
@@ -119,10 +132,18 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
     return true;
   }
 
+  private boolean cannotRefuse() {
+    return in.origin().mustObey() && in.origin() != Origin.SLOT_SOURCE;
+  }
+
   private void readNext() throws RdbException {
     long record = in.database().peek(in.arguments(), part);
     long left = record == 0 ? 0 : in.strings().length(record) - position;
     if (left == 0) {
+      if (emptiesParts) {
+        in.strings().setRaw(in.arguments(), part, buffer, 0, Database.KEEP_DEADLINE);
+        loader.releasableBytes -= position;
+      }
       part++;
       position = 0;
       return;
@@ -150,6 +171,10 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
     }
     in.preventPropagation();
     in.alsoPropagate(arguments);
+    if (in.origin() == Origin.SLOT_SOURCE) {
+      // Without room, a replica of release 0.4.0 skips the value. This fails there, so it syncs.
+      in.alsoPropagate(Ascii.bytes("RENAME"), key, key);
+    }
     in.reply().ok();
     in.endUnit();
   }
@@ -170,7 +195,7 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
 
   @Override
   public long longestStringBytes() {
-    return in.origin().mustObey()
+    return cannotRefuse()
         ? Long.MAX_VALUE
         : Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
   }

@@ -93,7 +93,8 @@ public final class SnapshotRun {
     this.done = done;
     this.keyDelayMicros = Math.max(0, format.keyDelayMicros());
     this.writer = format.writer(target::write, source);
-    this.encoder = new ImageEncoder(writer, source.sizes(), format, env.host().dataLimitBytes());
+    this.encoder =
+        new ImageEncoder(writer, target, source.sizes(), format, env.host().dataLimitBytes());
     for (int i = 0; i < IMAGES; i++) {
       free.add(new ImageBuffer(STEP_BYTES));
     }
@@ -214,7 +215,7 @@ public final class SnapshotRun {
       finishing = true;
       submit(
           () -> {
-            writer.finish();
+            encoder.finish();
             target.finish();
           },
           null);

@@ -1,6 +1,9 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Encoding;
+import io.vigil.core.keyspace.StringValues;
+import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbException.Kind;
 import io.vigil.core.rdb.RdbValue;
@@ -23,6 +26,10 @@ final class ValueLoader implements ValueVisitor {
   private Database database;
   private CollectionBuilder builder;
   private RdbValue.Text view;
+  private Encoding formerEncoding;
+
+  /** Memory that is freed while the rest of the value is read. */
+  long releasableBytes;
 
   /**
    * @param hasRoom tells whether so many more bytes may be stored
@@ -52,7 +59,8 @@ final class ValueLoader implements ValueVisitor {
 
   @Override
   public void part(Part part) throws RdbException {
-    requireRoom(part.bytes());
+    boolean announced = part instanceof ModuleValue.LongString;
+    requireRoom((int) Math.max(0, part.bytes() - (announced ? releasableBytes : 0)));
     builder.part(part);
   }
 
@@ -86,11 +94,35 @@ final class ValueLoader implements ValueVisitor {
     return builder != null && builder.count() == 0;
   }
 
+  /** Gives the value the encoding that it had elsewhere; null if that is unknown. */
+  void keepEncoding(Encoding encoding) {
+    formerEncoding = encoding;
+  }
+
+  boolean hasFormerEncoding() {
+    return formerEncoding != null;
+  }
+
   /** Makes the value that of a key; what was there is gone. */
   void attach(byte[] key, int offset, int length, long deadlineMs) {
     if (builder != null) {
+      builder.keepEncoding(formerEncoding);
       builder.attach(key, offset, length, deadlineMs);
       builder = null;
+    } else if (formerEncoding == Encoding.RAW || formerEncoding == Encoding.EMBSTR) {
+      Encoding encoding =
+          view.length() > StringValues.MAX_EMBSTR_BYTES ? Encoding.RAW : formerEncoding;
+      database
+          .strings()
+          .setBytes(
+              key,
+              offset,
+              length,
+              view.array(),
+              view.offset(),
+              view.length(),
+              encoding,
+              deadlineMs);
     } else {
       database
           .strings()

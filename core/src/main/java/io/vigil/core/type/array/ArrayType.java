@@ -74,6 +74,11 @@ public final class ArrayType implements DataType {
   }
 
   @Override
+  public Rewrite rewrite() {
+    return Rewrite.EXACT;
+  }
+
+  @Override
   public ValueVisitor rewriter(CommandWriter out) {
     return new ValueVisitor() {
       private long next;

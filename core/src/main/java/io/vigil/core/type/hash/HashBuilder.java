@@ -64,6 +64,9 @@ final class HashBuilder extends TableBuilder {
 
   @Override
   protected Encoding encoding() {
+    if (formerEncoding == Encoding.LISTPACK || formerEncoding == Encoding.HASHTABLE) {
+      return formerEncoding;
+    }
     Settings limits = database.keyspace().config();
     boolean fits =
         count <= limits.hashMaxListpackEntries.get()

@@ -7,6 +7,7 @@ import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbInput;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.ValueVisitor;
@@ -84,6 +85,12 @@ public final class HashType implements DataType {
   }
 
   @Override
+  public int losslessRdbVersion(ImageBuffer value) {
+    boolean hasTtls = rdbType(value, RdbFormat.FIELD_DEADLINES_VERSION) == TYPE_HASH_DEADLINES;
+    return hasTtls ? RdbFormat.FIELD_DEADLINES_VERSION : RdbFormat.WRITTEN_VERSION;
+  }
+
+  @Override
   public int rdbType(ImageBuffer value, int version) {
     if (value.packsDeadlines() || value.hasItems()) {
       boolean hasTtls = FieldWriter.earliestMs(value) != Database.NO_DEADLINE;
@@ -130,6 +137,11 @@ public final class HashType implements DataType {
   @Override
   public CollectionBuilder builder(Database database) {
     return new HashBuilder(database);
+  }
+
+  @Override
+  public Rewrite rewrite() {
+    return Rewrite.EXACT;
   }
 
   @Override

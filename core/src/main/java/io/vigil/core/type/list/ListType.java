@@ -79,6 +79,11 @@ public final class ListType implements DataType {
   }
 
   @Override
+  public Rewrite rewrite() {
+    return Rewrite.EXACT;
+  }
+
+  @Override
   public ValueVisitor rewriter(CommandWriter out) {
     return out.variadic("RPUSH");
   }

@@ -38,6 +38,11 @@ public final class BloomType extends SketchType {
   }
 
   @Override
+  public Rewrite rewrite() {
+    return Rewrite.COMMANDS;
+  }
+
+  @Override
   public ValueVisitor rewriter(CommandWriter commands) {
     return new Rewriter(commands);
   }

@@ -35,6 +35,11 @@ public final class CuckooType extends SketchType {
   }
 
   @Override
+  public Rewrite rewrite() {
+    return Rewrite.COMMANDS;
+  }
+
+  @Override
   public ValueVisitor rewriter(CommandWriter commands) {
     return new FilterRewriter(commands, "CF.LOADCHUNK") {
       private boolean begun;

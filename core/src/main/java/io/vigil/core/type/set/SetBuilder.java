@@ -36,6 +36,9 @@ final class SetBuilder extends TableBuilder {
 
   @Override
   protected Encoding encoding() {
+    if (formerEncoding == Encoding.LISTPACK || formerEncoding == Encoding.HASHTABLE) {
+      return formerEncoding;
+    }
     return SetValues.encoding(database.keyspace().config(), integers, count, longest);
   }
 

@@ -75,6 +75,11 @@ public final class SetType implements DataType {
   }
 
   @Override
+  public Rewrite rewrite() {
+    return Rewrite.EXACT;
+  }
+
+  @Override
   public ValueVisitor rewriter(CommandWriter out) {
     return out.variadic("SADD");
   }

@@ -5,7 +5,7 @@ import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.CommandWriter;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -44,7 +44,10 @@ final class StreamAsCommands implements ValueVisitor {
           facts(facts.length(), facts.last(), facts.length(), StreamId.MIN);
       case StreamPart.Group told -> group(told.name(), told.last(), told.entriesRead());
       case StreamPart.OldGroup told -> group(told.name(), told.last(), -1);
-      case StreamPart.Pending entry -> pending.add(entry);
+      case StreamPart.Pending entry -> {
+        pending.add(entry);
+        commands.holding(pending.bytes());
+      }
       case StreamPart.Consumer told -> {
         consumerEnds();
         consumer = told.name();
@@ -56,7 +59,11 @@ final class StreamAsCommands implements ValueVisitor {
         consumer = StreamConsumer.NOBODY;
         claim(entry.id());
       }
-      case StreamPart.GroupEnd end -> consumerEnds();
+      case StreamPart.GroupEnd end -> {
+        consumerEnds();
+        pending.clear();
+        commands.holding(0);
+      }
     }
   }
 
@@ -94,7 +101,6 @@ final class StreamAsCommands implements ValueVisitor {
 
   private void group(byte[] name, StreamId last, long entriesRead) {
     group = name;
-    pending.clear();
     ReplyWriter out = commands.command(4, "XGROUP", "CREATE");
     out.bulk(group);
     out.bulk(last.toString());
@@ -133,24 +139,34 @@ final class StreamAsCommands implements ValueVisitor {
    */
   private static final class PendingEntries {
     private static final int NUMBERS = 4;
+    private static final int CHUNK_ENTRIES = 256;
 
-    private long[] numbers = new long[16 * NUMBERS];
+    private final List<long[]> chunks = new ArrayList<>();
     private int count;
 
     void clear() {
+      chunks.clear();
       count = 0;
     }
 
+    long bytes() {
+      return (long) count * NUMBERS * Long.BYTES;
+    }
+
     void add(StreamPart.Pending entry) {
-      int at = count * NUMBERS;
-      if (at == numbers.length) {
-        numbers = Arrays.copyOf(numbers, 2 * at);
+      int at = count++ % CHUNK_ENTRIES * NUMBERS;
+      if (at == 0) {
+        chunks.add(new long[CHUNK_ENTRIES * NUMBERS]);
       }
+      long[] numbers = chunks.getLast();
       numbers[at] = entry.id().ms();
       numbers[at + 1] = entry.id().seq();
       numbers[at + 2] = entry.deliveredAtMs();
       numbers[at + 3] = entry.deliveries();
-      count++;
+    }
+
+    private long number(int entry, int index) {
+      return chunks.get(entry / CHUNK_ENTRIES)[entry % CHUNK_ENTRIES * NUMBERS + index];
     }
 
     int find(StreamId id) throws RdbException {
@@ -158,10 +174,9 @@ final class StreamAsCommands implements ValueVisitor {
       int high = count - 1;
       while (low <= high) {
         int middle = (low + high) >>> 1;
-        int at = middle * NUMBERS;
-        int order = StreamId.compare(numbers[at], numbers[at + 1], id.ms(), id.seq());
+        int order = StreamId.compare(number(middle, 0), number(middle, 1), id.ms(), id.seq());
         if (order == 0) {
-          return at;
+          return middle;
         } else if (order < 0) {
           low = middle + 1;
         } else {
@@ -171,12 +186,12 @@ final class StreamAsCommands implements ValueVisitor {
       throw RdbException.corrupt("Consumer entry not found in group global PEL");
     }
 
-    long deliveredAtMs(int at) {
-      return numbers[at + 2];
+    long deliveredAtMs(int entry) {
+      return number(entry, 2);
     }
 
-    long deliveries(int at) {
-      return numbers[at + 3];
+    long deliveries(int entry) {
+      return number(entry, 3);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbInput;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.ValueVisitor;
@@ -55,6 +56,12 @@ public final class StreamType implements DataType {
   @Override
   public List<Integer> rdbTypes() {
     return List.of(TYPE_STREAM, TYPE_STREAM_2, TYPE_STREAM_3, TYPE_STREAM_4, TYPE_STREAM_5);
+  }
+
+  /** The first with the active times of consumers. */
+  @Override
+  public int losslessRdbVersion(ImageBuffer value) {
+    return RdbFormat.SHARED_VERSION;
   }
 
   @Override

@@ -88,6 +88,9 @@ final class ZsetBuilder extends CollectionBuilder {
 
   /** What Redis calls a sorted set like this. */
   private Encoding encoding() {
+    if (formerEncoding == Encoding.LISTPACK || formerEncoding == Encoding.SKIPLIST) {
+      return formerEncoding;
+    }
     Settings settings = database.keyspace().config();
     boolean listpack =
         count() <= settings.zsetMaxListpackEntries.get()
@@ -98,6 +101,9 @@ final class ZsetBuilder extends CollectionBuilder {
   @Override
   public void attach(byte[] key, int offset, int length, long deadlineMs) {
     Encoding encoding = encoding();
+    if (table == null && !staysSmall()) {
+      useTable();
+    }
     if (table != null) {
       attachStructure(table, encoding, key, offset, length, deadlineMs);
     } else {

@@ -84,6 +84,11 @@ public final class ZsetType implements DataType {
   }
 
   @Override
+  public Rewrite rewrite() {
+    return Rewrite.EXACT;
+  }
+
+  @Override
   public ValueVisitor rewriter(CommandWriter out) {
     return new ValueVisitor() {
       private byte[] member;

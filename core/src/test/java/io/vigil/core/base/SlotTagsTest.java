@@ -1,8 +1,7 @@
-package io.vigil.core.cluster.commands;
+package io.vigil.core.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.KeySlot;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,5 @@
-package io.vigil.core.cluster.commands;
+package io.vigil.core.base;
 
-import io.vigil.core.base.KeySlot;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -11,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * begin with one of the first four: 14 bits in all. CRC-16 makes other slots of other such words,
  * so there is exactly one for each.
  */
-final class SlotTags {
+public final class SlotTags {
   private static final int LETTERS = 4;
   private static final int LETTER_BITS = 4;
 
@@ -27,7 +26,7 @@ final class SlotTags {
   private SlotTags() {}
 
   /** The word of a slot. */
-  static String of(int slot) {
+  public static String of(int slot) {
     return new String(word(WORDS[slot]), StandardCharsets.ISO_8859_1);
   }
 

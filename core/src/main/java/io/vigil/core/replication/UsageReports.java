@@ -1,5 +1,6 @@
-package io.vigil.core.eviction;
+package io.vigil.core.replication;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.KeyUsage;
 import io.vigil.core.keyspace.Keyspace;
@@ -20,7 +21,7 @@ import java.nio.charset.StandardCharsets;
  * <p>Lookups pay for the scan, so it ends when they do, and makes several passes in the time in
  * which misses replace the cache.
  */
-final class UsageReports {
+public final class UsageReports {
   private static final String PREFIX = "vigil-usage ";
   private static final int MAX_KEY_BYTES = 4096;
   private static final long MIN_STEP_MS = 20;
@@ -53,14 +54,14 @@ final class UsageReports {
 
   private long cursor;
 
-  UsageReports(Keyspace keyspace, Propagation propagation, Log log) {
+  public UsageReports(Keyspace keyspace, Propagation propagation, Log log) {
     this.keyspace = keyspace;
     this.propagation = propagation;
     this.log = log;
   }
 
   /** On the primary, between commands. */
-  void step(long nowMs) {
+  public void step(long nowMs) {
     if (nowMs - steppedMs < MIN_STEP_MS) {
       return;
     }
@@ -97,17 +98,36 @@ final class UsageReports {
       }
     }
     if (!entries.isEmpty()) {
-      propagation.control(
-          "PING", header() + new String(entries.copy(), StandardCharsets.ISO_8859_1));
+      propagation.control("PING", text(keyspace.settings().lfu, entries));
     }
   }
 
+  /** The report of one key, whose {@code usage} is its LFU counter or else its idle seconds. */
+  public static byte[] of(boolean lfu, int database, byte[] key, int usage) {
+    return text(lfu, new ByteQueue().number(database).bytes(key).number(usage))
+        .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  public static boolean isCarriedBy(Arguments words) {
+    return words.count() == 2
+        && words.is(0, "PING")
+        && words.text(1, PREFIX.length()).equals(PREFIX);
+  }
+
+  private static String text(boolean lfu, ByteQueue entries) {
+    return header(lfu) + new String(entries.copy(), StandardCharsets.ISO_8859_1);
+  }
+
+  private static String header(boolean lfu) {
+    return PREFIX + (lfu ? "lfu " : "lru ");
+  }
+
   private String header() {
-    return PREFIX + (keyspace.settings().lfu ? "lfu " : "lru ");
+    return header(keyspace.settings().lfu);
   }
 
   /** Takes the argument of a PING of the primary, if it is a report for this node's policy. */
-  void received(String text) {
+  public void received(String text) {
     if (!text.startsWith(PREFIX) || !text.startsWith(header())) {
       return;
     }

@@ -1,0 +1,369 @@
+package io.vigil.core.cluster.migration;
+
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.cluster.local.SlotData;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Encoding;
+import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.persist.aof.CommandsTarget;
+import io.vigil.core.persist.aof.ValueTooLarge;
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.SnapshotRun;
+import io.vigil.core.persist.store.SnapshotTarget;
+import io.vigil.core.persist.store.TemporaryParts;
+import io.vigil.core.persist.store.ValueTarget;
+import io.vigil.core.rdb.DumpPayload;
+import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.replication.UsageReports;
+import io.vigil.core.resp.ReplyWriter;
+import io.vigil.core.type.CommandWriter;
+import io.vigil.core.type.DataType;
+import io.vigil.core.type.DataType.Rewrite;
+import io.vigil.core.type.DataTypes;
+import io.vigil.core.type.ModuleType;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Encodes a snapshot of some slots as the commands that create its keys on the target. ADR 8 says
+ * which value takes which form. Encoding runs in the snapshot's jobs, and delivery in the core.
+ */
+public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
+  /** Holds every listpack and intset at the default limits. */
+  private static final int PART_BYTES = 128 << 10;
+
+  private static final int MAX_RESTORE_BYTES = 64 << 20;
+  private static final int ALWAYS_FITS_BYTES = 1 << 20;
+
+  private enum Form {
+    /** The value is collected for one RESTORE, until it turns out to be too long. */
+    RESTORE,
+    COMMANDS,
+    PARTS
+  }
+
+  private final SlotData.Copy receiver;
+  private final MemoryBudget budget;
+  private final DataTypes types;
+  private final String moveId;
+  private final boolean betweenShards;
+  private final boolean lfu;
+  private final boolean hasLongElements;
+  private final long maxElementBytes;
+  private final long maxRestoreBytes;
+
+  private final OutputBuffer output = new OutputBuffer();
+  private final CommandWriter commands = new CommandWriter(new ReplyWriter(output));
+
+  /** Reads the values that travel as commands from {@link #rewriterInput}, an RDB of its own. */
+  private final CommandsTarget rewriter;
+
+  private final RdbEncoder rewriterInput = new RdbEncoder(false);
+
+  /** The bytes of the current value that are not yet in a command. */
+  private RdbEncoder value = new RdbEncoder(false);
+
+  /** Null between values. */
+  private Form form;
+
+  private Entry entry;
+  private int parts;
+
+  /**
+   * @param type null for a string
+   * @param usage the LFU counter, or else the idle time in seconds
+   */
+  private record Entry(
+      int database,
+      byte[] key,
+      DataType type,
+      int rdbType,
+      int rdbVersion,
+      Encoding encoding,
+      long deadlineMs,
+      int usage) {}
+
+  /**
+   * @param moveId makes the names of temporary keys unique
+   * @param betweenShards true if the target and its replicas are known to run Vigil
+   */
+  public SlotCopy(
+      Persistence persistence,
+      MemoryBudget budget,
+      String moveId,
+      boolean betweenShards,
+      SlotData.Copy receiver) {
+    Keyspace keyspace = persistence.keyspace();
+    this.receiver = receiver;
+    this.budget = budget;
+    this.types = persistence.types();
+    this.moveId = moveId;
+    this.betweenShards = betweenShards;
+    this.lfu = keyspace.settings().lfu;
+    this.hasLongElements = keyspace.memory().hasLongElements();
+    // Each side makes several copies of a command's argument.
+    this.maxElementBytes =
+        Math.max(keyspace.memory().readBufferBytes(), budget.availableBytes() / 4);
+    this.maxRestoreBytes =
+        betweenShards
+            ? PART_BYTES
+            : Math.clamp(budget.availableBytes() / 16, PART_BYTES, MAX_RESTORE_BYTES);
+    this.rewriter = new CommandsTarget(types, new Rewritten(), new byte[0]);
+    rewriter.limit(maxElementBytes, Long.MAX_VALUE);
+    rewriterInput.signature(RdbFormat.NEWEST_VERSION);
+  }
+
+  // ---- in jobs
+
+  @Override
+  public void beginValue(ImageBuffer image, int rdbType, int rdbVersion) throws IOException {
+    int keyAt = image.keyOffset();
+    if (image.keyLength() > maxElementBytes / 2) {
+      throw new KeyTooLarge(image.array(), keyAt, image.keyLength());
+    }
+    entry =
+        new Entry(
+            image.database(),
+            Arrays.copyOfRange(image.array(), keyAt, keyAt + image.keyLength()),
+            types.ofCode(image.typeCode()),
+            rdbType,
+            rdbVersion,
+            image.encoding(),
+            image.deadlineMs(),
+            lfu ? image.frequency() : (int) image.idleSeconds());
+    commands.beginKey(entry.key);
+    if (betweenShards || largeForm() == Form.PARTS) {
+      form = Form.RESTORE;
+      value.octet(rdbType);
+    } else {
+      beginCommands();
+    }
+  }
+
+  private Form largeForm() {
+    if (entry.type == null) {
+      return Form.COMMANDS;
+    }
+    boolean rewrites =
+        betweenShards
+            ? entry.type.rewrite() == Rewrite.EXACT && !hasLongElements
+            : entry.type.rewrite() != Rewrite.RESTORE;
+    return rewrites ? Form.COMMANDS : Form.PARTS;
+  }
+
+  @Override
+  public void write(byte[] source, int offset, int length) throws IOException {
+    if (form == Form.RESTORE && value.size() + (long) length > maxRestoreBytes) {
+      RdbEncoder collected = value;
+      value = new RdbEncoder(false);
+      if (largeForm() == Form.COMMANDS) {
+        beginCommands();
+      } else {
+        beginParts();
+      }
+      write(collected.array(), 1, collected.size() - 1); // Without its type.
+    }
+    if (form == Form.RESTORE) {
+      value.raw(source, offset, length);
+    } else if (form == Form.PARTS) {
+      addToParts(source, offset, length);
+    } else if (form == Form.COMMANDS) {
+      rewriterInput.raw(source, offset, length);
+      if (rewriterInput.size() >= PART_BYTES / 2) {
+        rewrite();
+      }
+    }
+  }
+
+  @Override
+  public void endValue() throws IOException {
+    switch (form) {
+      case RESTORE -> restore();
+      case PARTS -> joinParts();
+      case COMMANDS -> {
+        // The reader ends a module's value only when it sees what follows.
+        rewriterInput.selectDatabase(entry.database);
+        if (betweenShards) {
+          rewrite();
+          sendUsage();
+        }
+      }
+    }
+    form = null;
+  }
+
+  private void beginCommands() {
+    form = Form.COMMANDS;
+    rewriterInput.selectDatabase(entry.database);
+    long deadlineMs = entry.deadlineMs == Database.NO_DEADLINE ? RdbEntry.NONE : entry.deadlineMs;
+    rewriterInput.metadata(deadlineMs, RdbEntry.NONE, (int) RdbEntry.NONE);
+    rewriterInput.octet(entry.rdbType);
+    rewriterInput.string(entry.key, 0, entry.key.length);
+  }
+
+  private void rewrite() throws IOException {
+    try {
+      rewriter.write(rewriterInput.array(), 0, rewriterInput.size());
+    } catch (ValueTooLarge tooLarge) {
+      throw new KeyTooLarge(entry.key, 0, entry.key.length);
+    }
+    rewriterInput.clear();
+  }
+
+  private void restore() {
+    if (betweenShards && !(entry.type instanceof ModuleType)) {
+      DumpPayload.addEncoding(value, entry.encoding);
+    }
+    byte[] payload = DumpPayload.of(value, entry.rdbVersion);
+    value.clear();
+    // Release 0.4.0 logs a newer payload inside a script, whose replay drops an expired key.
+    boolean expiresLater =
+        entry.deadlineMs != Database.NO_DEADLINE && entry.rdbVersion > RdbFormat.WRITTEN_VERSION;
+    ReplyWriter arguments = commands.command(5, "RESTORE");
+    arguments.bulkInteger(
+        expiresLater || entry.deadlineMs == Database.NO_DEADLINE ? 0 : entry.deadlineMs);
+    arguments.bulk(payload);
+    arguments.bulk("ABSTTL");
+    arguments.bulk(lfu ? "FREQ" : "IDLETIME");
+    arguments.bulkInteger(entry.usage);
+    if (expiresLater) {
+      sendDeadline();
+      sendUsage();
+    }
+  }
+
+  private void beginParts() {
+    form = Form.PARTS;
+    parts = 0;
+    value.signature(entry.rdbVersion);
+    value.octet(entry.rdbType);
+    value.string("");
+  }
+
+  private void addToParts(byte[] source, int offset, int length) {
+    for (int at = offset, end = offset + length; at < end; ) {
+      int size = Math.min(end - at, PART_BYTES - value.size());
+      value.raw(source, at, size);
+      at += size;
+      if (value.size() == PART_BYTES) {
+        sendPart();
+      }
+    }
+  }
+
+  private void sendPart() {
+    commands.beginKey(partName(parts++));
+    commands.command(1, "SET").bulk(value.array(), 0, value.size());
+    value.clear();
+  }
+
+  private byte[] partName(int index) {
+    return TemporaryParts.name(entry.key, moveId, index);
+  }
+
+  private void joinParts() {
+    value.endWithoutChecksum();
+    sendPart();
+    commands.beginKey(entry.key);
+    ReplyWriter arguments = commands.command(parts, "RESTORE-PARTS");
+    for (int i = 0; i < parts; i++) {
+      arguments.bulk(partName(i));
+    }
+    sendDeadline();
+    sendUsage();
+    for (int i = 0; i < parts; i++) {
+      commands.beginKey(partName(i));
+      commands.command(0, "DEL");
+    }
+  }
+
+  private void sendDeadline() {
+    if (entry.deadlineMs != Database.NO_DEADLINE) {
+      commands.command(1, "PEXPIREAT").bulkInteger(entry.deadlineMs);
+    }
+  }
+
+  /** Follows the key's last command, since each one counts as a use. */
+  private void sendUsage() {
+    if (betweenShards) {
+      ReplyWriter out = new ReplyWriter(output);
+      out.array(2);
+      out.bulk("PING");
+      out.bulk(UsageReports.of(lfu, entry.database, entry.key, entry.usage));
+    }
+  }
+
+  @Override
+  public void finish() throws IOException {
+    rewrite();
+  }
+
+  @Override
+  public void abandon() {
+    // The receiver learns that the copy is incomplete.
+  }
+
+  @Override
+  public Delivery endJob() {
+    List<byte[]> pieces = new ArrayList<>();
+    while (!output.isEmpty()) {
+      int at = output.headOffset();
+      int length = output.headLength();
+      pieces.add(Arrays.copyOfRange(output.headArray(), at, at + length));
+      output.consume(length);
+    }
+    long heldBytes = rewriter.heldBytes() + value.size();
+    Entry last = entry;
+    return resume -> {
+      boolean more = receiver.take(pieces, heldBytes, resume);
+      if (heldBytes > ALWAYS_FITS_BYTES && budget.availableBytes() < 0) {
+        new KeyTooLarge(last.key, 0, last.key.length).tell(receiver);
+      }
+      return more;
+    };
+  }
+
+  /** Passes the rewriter's commands on. */
+  private final class Rewritten implements SnapshotTarget {
+    @Override
+    public void write(byte[] source, int offset, int length) {
+      output.write(source, offset, length);
+    }
+
+    @Override
+    public void finish() {}
+
+    @Override
+    public void abandon() {}
+  }
+
+  // ---- in the core
+
+  @Override
+  public void ended(IOException failure, boolean cancelled) {
+    if (failure instanceof KeyTooLarge tooLarge) {
+      tooLarge.tell(receiver);
+    }
+    receiver.ended(cancelled ? "it was cancelled" : failure == null ? null : failure.getMessage());
+  }
+
+  private static final class KeyTooLarge extends IOException {
+    private final int slot;
+
+    KeyTooLarge(byte[] key, int offset, int length) {
+      super(SlotMigration.shownKey(key, offset, length));
+      slot = KeySlot.of(key, offset, length);
+    }
+
+    void tell(SlotData.Copy receiver) {
+      receiver.tooLarge(slot, getMessage());
+    }
+  }
+}
