@@ -34,12 +34,10 @@ public final class SearchConfigCommand {
         .categories(AclCategory.ADMIN)
         .container(
             Search.declare("get", 3, "Returns one setting, or with * all.")
-                .routing(Routing.OWN_SHARD)
                 .categories(AclCategory.ADMIN)
                 .arguments(option)
                 .handler((Invocation in) -> list(in, false)),
             Search.declare("help", 3, "Also names their directives.")
-                .routing(Routing.OWN_SHARD)
                 .categories(AclCategory.ADMIN)
                 .arguments(option)
                 .handler((Invocation in) -> list(in, true)),

@@ -94,6 +94,19 @@ class IndexFilesTest {
   }
 
   @Test
+  void aReplacedIndexTakesItsAliasesAlong() {
+    Corpus corpus = new Corpus(new CommandTester());
+    corpus.create("");
+    corpus.run("FT.ALIASADD saved i");
+    List<String> records = corpus.records();
+    corpus.run("FT.ALIASADD later i");
+    records.forEach(record -> corpus.tester.text("FT._RESTORE", record));
+    corpus.run("FT._RESTORE E");
+    assertThat(corpus.run("FT.SEARCH saved *")).startsWith("*");
+    assertThat(corpus.run("FT.SEARCH later *")).contains("no such index");
+  }
+
+  @Test
   void damagedRecordsAreRefusedOrRebuilt() {
     Corpus corpus = new Corpus(new CommandTester()).fill(0, 30);
     corpus.create("");
