@@ -45,7 +45,9 @@ class Container:
     def start(self, test, name, *command):
         self.process = test.spawn(name, *self._isolated(command))
         children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children")
-        self.pid = int(eventually(f"the start of {name}", children.read_text))
+        # A short command may have ended already; `send` then needs no process id.
+        found = eventually(f"the start of {name}", lambda: children.read_text() or self.process.poll() is not None)
+        self.pid = int(found) if isinstance(found, str) else None
         test.addCleanup(self.stop, signal.SIGKILL)
         return self
 

@@ -1,10 +1,11 @@
-"""A Kubernetes API server and StatefulSet controller on loopback. The test reports for the kubelet."""
+"""A Kubernetes API server and its controllers on loopback. The test reports for the kubelet."""
 
 import json
 import os
 import re
 import subprocess
 import time
+from typing import Any
 
 from support import certificate, eventually, run
 
@@ -48,13 +49,20 @@ class ControlPlane:
         run("kubectl", "wait", "--for=condition=established", "crd", "--all", env=self.env)
 
     def start_controller(self):
-        options = "--kubeconfig=kubeconfig --controllers=statefulset --leader-elect=false --secure-port=0"
+        options = "--kubeconfig=kubeconfig --leader-elect=false --secure-port=0"
+        options += " --controllers=statefulset,job,garbagecollector"
         self.test.spawn("controller", "kube-controller-manager", *options.split(), cwd=self.test.scratch)
+
+    def kubectl(self, *arguments: str, **options: Any) -> str:
+        return run("kubectl", *arguments, env=self.env, **options)
+
+    def objects(self, kind: str, *options: str) -> dict[str, Any]:
+        found = json.loads(self.kubectl("get", kind, "-ojson", *options))["items"]
+        return {each["metadata"]["name"]: each for each in found}
 
     def pods(self):
         """Each pod's UID by its name."""
-        found = json.loads(run("kubectl", "get", "pods", "-ojson", env=self.env))["items"]
-        return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in found}
+        return {name: pod["metadata"]["uid"] for name, pod in self.objects("pods").items()}
 
     def refused_deletions(self):
         return set(re.findall(r'pods \W*([\w-]+)\W* is forbidden: Validating', self.test.log("controller")))

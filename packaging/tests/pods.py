@@ -14,6 +14,8 @@ from containers import from_image
 from support import eventually, run
 
 HOST_NUMBERS = itertools.count(2)
+# What OpenShift assigns to a pod that names no ids.
+OPENSHIFT_IDS = {"runAsUser": 1000650000, "runAsGroup": 0, "fsGroup": 1000650000}
 
 
 class Release:
@@ -94,6 +96,7 @@ class Pod:
         self.release, self.test, self.spec, self.name, self.ip = release, release.test, spec, name, None
         self.ordinal = int(name.rsplit("-", 1)[1])
         self.template = spec["template"]["spec"]
+        self.ids = OPENSHIFT_IDS | self.template["securityContext"]
         (self.main,) = self.template["containers"]
         self.ports = {port["name"]: port["containerPort"] for port in self.main["ports"]}
         if "serviceName" in spec:  # A Deployment's pod has no name in DNS.
@@ -110,7 +113,7 @@ class Pod:
             mount["mountPath"]: (self._volume(mount["name"]), not mount.get("readOnly"))
             for mount in self.main["volumeMounts"]
         }
-        user = "{runAsUser}:{runAsGroup}".format(**self.template["securityContext"])
+        user = "{runAsUser}:{runAsGroup}".format(**self.ids)
         self.container = from_image(mounts | self.release.resolver, env, user, self.network).start(
             self.test, self.name, *command
         )
@@ -133,7 +136,7 @@ class Pod:
         return {"metadata.name": self.name}[source["fieldRef"]["fieldPath"]]
 
     def _volume(self, name):
-        directory = self.test.directory(f"{self.name}/{name}", self.template["securityContext"]["fsGroup"])
+        directory = self.test.directory(f"{self.name}/{name}", self.ids["fsGroup"])
         if any(claim["metadata"]["name"] == name for claim in self.spec.get("volumeClaimTemplates", ())):
             return directory
         (volume,) = (each for each in self.template["volumes"] if each["name"] == name)

@@ -13,6 +13,7 @@ from workload import Workload
 CHART = CLONE / "deploy/helm/vigil"
 PASSWORD = 'a "quoted" $ecret'
 TLS = "tls.enabled=true,tls.existingSecret=certificates,tls.authClients=true"
+OPENSHIFT = "--api-versions=security.openshift.io/v1"
 
 EXTRAS = {
     "backup": {
@@ -150,25 +151,25 @@ class ManifestTest(InstallTest):
     def test_an_upgrade_does_not_add_cluster_wide_objects(self):
         env = ControlPlane(self).env
         upgrade = ["helm", "upgrade", "--install", "vigil", CHART, "--set=mode=group"]
-        for choice, count in ("false", 0), ("auto", 0), ("true", 1), ("auto", 1):
+        for choice, guarded in ("false", False), ("auto", False), ("true", True), ("auto", True):
             run(*upgrade, f"--set=updateGuard={choice}", env=env)
             policies = json.loads(run("kubectl", "get", "validatingadmissionpolicies", "-ojson", env=env))
-            self.assertEqual(len(policies["items"]), count, choice)
+            self.assertEqual(bool(policies["items"]), guarded, choice)
 
     def test_strong_consistency_reaches_only_the_servers(self):
-        self.assertNotIn("vigil-consistency", run("helm", "template", CHART))
+        self.assertNotIn("vigil-consistency", run("helm", "template", CHART, "--no-hooks"))
         for values in "mode=sentinel", "mode=cluster,cluster.replicasPerShard=2":
             rendered = run("helm", "template", CHART, "--set", "consistency=strong," + values)
             for item in filter(None, yaml.safe_load_all(rendered)):
-                if item["kind"] == "ConfigMap":
+                if "vigil.conf" in item.get("data", {}):
                     strong = "vigil-consistency strong\nappendfsync always\n" in item["data"]["vigil.conf"]
                     self.assertEqual(strong, item["metadata"]["name"].endswith("server"))
 
     def test_a_group_has_only_servers_that_start_together(self) -> None:
         values = f"mode=group,group.name=orders,group.timeoutMilliseconds=2000,auth.existingSecret=login,{TLS}"
         rendered = run("helm", "template", "vigil", CHART, "--namespace=apps", "--set", values)
-        self.assertNotIn("sentinel", rendered)
         items = {(item["kind"], item["metadata"]["name"]): item for item in yaml.safe_load_all(rendered) if item}
+        self.assertNotIn("sentinel", str([item for (kind, _), item in items.items() if kind != "Job"]))
         pods = items["StatefulSet", "vigil-server"]["spec"]
         (container,) = pods["template"]["spec"]["containers"]
         hosts = ",".join(f"vigil-server-{n}.vigil-server.apps.svc.cluster.local:6379" for n in range(3))
@@ -187,6 +188,19 @@ class ManifestTest(InstallTest):
         self.assertLessEqual({"vigil-group-timeout 2000", "tls-replication yes", "port 0"}, set(config))
         self.assertIn("tls-auto-reload-interval 60", config)
 
+    def test_openshift_assigns_the_ids(self) -> None:
+        def ids(*options: str) -> set[tuple[int | None, ...]]:
+            specs = [item.get("spec", {}) for item in render(*options, values=EXTRAS).values()]
+            contexts = [spec["template"]["spec"]["securityContext"] for spec in specs if "template" in spec]
+            self.assertTrue(all(context["runAsNonRoot"] for context in contexts))
+            return {tuple(map(context.get, ("runAsUser", "runAsGroup", "fsGroup"))) for context in contexts}
+
+        self.assertEqual(ids(), {(999, 999, 999)})
+        self.assertEqual(ids(OPENSHIFT), {(None, None, None)})
+        self.assertEqual(ids("--set=openShift=true"), {(None, None, None)})
+        self.assertEqual(ids(OPENSHIFT, "--set=openShift=false"), {(999, 999, 999)})
+        self.assertEqual(ids(OPENSHIFT, "--set=podSecurityContext.runAsUser=5000"), {(5000, None, None)})
+
     def test_a_group_at_the_level_memory_has_no_aof(self):
         config = run("helm", "template", CHART, "--set", "mode=group,group.durability=memory").splitlines()
         self.assertIn("    vigil-group-durability memory", config)
@@ -194,9 +208,7 @@ class ManifestTest(InstallTest):
 
     def test_a_guarded_http_port_is_probed_and_scraped(self):
         values = f"{TLS},http.tls=true,http.existingSecret=scrape,serviceMonitor.enabled=true"
-        items = {
-            item["kind"]: item for item in yaml.safe_load_all(run("helm", "template", CHART, "--set", values)) if item
-        }
+        items = {kind: item for (kind, name), item in render("--set", values).items() if name != "vigil-layout"}
         secret = {"name": "scrape", "key": "password"}
         (container,) = items["StatefulSet"]["spec"]["template"]["spec"]["containers"]
         self.assertIn({"name": "VIGIL_HTTP_PASSWORD", "valueFrom": {"secretKeyRef": secret}}, container["env"])

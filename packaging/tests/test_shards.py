@@ -1,13 +1,12 @@
-"""The chart's shards, and the hook that drains them."""
+"""The chart's shards."""
 
-import os
 import signal
 
 import redis
 import yaml
 from pods import Release
 from support import InstallTest, eventually, run
-from test_helm import CHART, TLS, render
+from test_helm import CHART, OPENSHIFT, TLS, render
 from workload import Workload
 
 
@@ -32,9 +31,9 @@ class ShardsTest(InstallTest):
         self.assertNotIn("app.kubernetes.io/component", items["Service", "vigil"]["spec"]["selector"])
         self.assertIn("--tls", items["Job", "vigil-drain"]["spec"]["template"]["spec"]["containers"][0]["args"])
 
-    def test_the_pods_form_two_shards_and_survive_a_killed_primary(self):
+    def test_pods_with_openshift_ids_form_two_shards_and_survive_a_killed_primary(self):
         values = "--set=mode=group,group.shards=2,auth.password=x"
-        rendered = run("helm", "template", "vigil", CHART, "--namespace=default", values)
+        rendered = run("helm", "template", "vigil", CHART, "--namespace=default", values, OPENSHIFT)
         release = Release(self, filter(None, yaml.safe_load_all(rendered)), {})
         release.start()
         first, second = ([pod for pod in release.pods if name in pod.name] for name in ("server", "shard-1"))
@@ -63,32 +62,3 @@ class ShardsTest(InstallTest):
 
     def test_shards_need_a_group(self):
         self.assertIn("needs mode=group", run("helm", "template", CHART, "--set=group.shards=2", status=1))
-
-    def drain(self, count, *statuses):
-        """Runs the hook against these replies to SHARDS STATUS, and returns what it has removed."""
-        for number, status in enumerate(statuses):
-            (self.scratch / f"status{number}").write_text(status)
-        programs = {
-            "vigil-cli": 'case $* in *remove*) echo "$5" >> removed;; *) set -- status*; cat "$1"; rm "$1";; esac',
-            "getent": "test -e status1 -o -e status2",
-            "sleep": "",
-        }
-        for name, text in programs.items():
-            (self.scratch / name).write_text(f"#!/bin/sh\n{text}\n")
-            (self.scratch / name).chmod(0o755)
-        (self.scratch / "removed").touch()
-        (job,) = shards(count)["Job", "vigil-drain"]["spec"]["template"]["spec"]["containers"]
-        run(*job["command"], *job["args"], cwd=self.scratch, env={"PATH": f"{self.scratch}:{os.environ['PATH']}"})
-        self.assertEqual(list(self.scratch.glob("status*")), [])
-        return (self.scratch / "removed").read_text().split()
-
-    def test_the_hook_waits_until_the_surplus_shards_have_left(self):
-        def status(*names):
-            lines = [f"shard{i}:id=1,nodes={address(name)} b:1,primary=b:1" for i, name in enumerate(names)]
-            return "\r\n".join(["state:moving", "waiting_for:", "slots_to_move:1", *lines, ""])
-
-        removed = self.drain(2, "MASTERDOWN", status("server", "shard-10", "shard-1"), status("server", "shard-1"))
-        self.assertEqual(removed, [address("shard-10")])
-
-    def test_the_hook_lets_a_group_without_shards_upgrade(self):
-        self.assertEqual(self.drain(2, "ERR unknown command"), [])

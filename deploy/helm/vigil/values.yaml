@@ -44,6 +44,7 @@ server:
   # A Secret with the key "users.acl": `user` lines, as in an ACL file. Pods read it when they start.
   # Leave the default user out; the nodes log in as that one.
   usersSecret: ""
+  # To raise it later, follow the steps in the error of the upgrade.
   storage: 8Gi
   # The heap is sized from the memory limit.
   resources:
@@ -52,6 +53,7 @@ server:
 
 sentinel:
   count: 3
+  # Fixed after installation.
   masterName: mymaster
   downAfterMilliseconds: 5000
   failoverTimeoutMilliseconds: 15000
@@ -117,8 +119,9 @@ networkPolicy:
   # Who may reach metrics and the console.
   monitoring: [{podSelector: {}}]
 
-# Keeps an update from stopping a pod while another is down. It is a ValidatingAdmissionPolicy, so it needs Kubernetes 1.30
-# and the right to create cluster-wide objects. auto: wherever the API exists, except in a release installed without it.
+# Keeps an update from stopping a pod while another is down, and Helm from removing pods that no hook has drained.
+# It uses ValidatingAdmissionPolicies, so it needs Kubernetes 1.30 and the right to create cluster-wide objects.
+# auto: wherever the API exists, except in a release installed without it.
 updateGuard: auto
 
 serviceMonitor:
@@ -139,7 +142,7 @@ priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 podAnnotations: {}
-# Added to every pod and its container.
+# Added to every pod and its container. The hooks get only the variables.
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
@@ -150,8 +153,11 @@ podSecurityContext:
   fsGroup: 999
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+# Leaves the ids above to OpenShift, unless you have changed them. auto: wherever its API exists, except in a release that
+# already runs as 999. Argo CD cannot see that, so set false there.
+openShift: auto
 
-# Empty uses the default StorageClass.
+# Empty uses the default StorageClass. Fixed after installation.
 storageClass: ""
 clusterDomain: cluster.local
 # Lets peers notice a restarted pod before a rolling update stops the next one. Cluster DNS may cache its old IP for 30 s.

@@ -63,6 +63,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if eq $choice "true" }}true{{ end }}
 {{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" }}
 {{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-server" (include "vigil.name" .)) }}
+{{- /* The StatefulSet is missing while its volumes are expanded. */}}
+{{- $installed = or $installed (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-server" (include "vigil.name" .))) }}
 {{- if or (not $installed) (dig "metadata" "annotations" "vigil.io/update-guard" "" $installed) }}true{{ end }}
 {{- end }}
 {{- end }}

@@ -4,13 +4,31 @@
 automountServiceAccountToken: false
 enableServiceLinks: false
 terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
-securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+securityContext: {{- include "vigil.pod.security" . | nindent 2 }}
 imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
 nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
 {{- with .Values.priorityClassName }}
 priorityClassName: {{ quote . }}
 {{- end }}
+{{- end }}
+
+{{/*
+OpenShift assigns the ids, and refuses the default ones. Pods that it has admitted with them keep them, because their files
+are private to that user.
+*/}}
+{{- define "vigil.pod.security" -}}
+{{- $context := deepCopy (.Values.podSecurityContext | default dict) }}
+{{- $choice := dig "openShift" "auto" (.Values | toYaml | fromYaml) | toString }}
+{{- if and (eq $choice "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-server" (include "vigil.name" .)) }}
+{{- $user := dig "spec" "template" "spec" "securityContext" "runAsUser" 0 $set | int }}
+{{- $choice = or (ne $user 999) (not (dig "status" "replicas" 0 $set)) | toString }}
+{{- end }}
+{{- range $id := list "runAsUser" "runAsGroup" "fsGroup" }}
+{{- if and (eq $choice "true") (eq (get $context $id | int) 999) }}{{ $_ := unset $context $id }}{{ end }}
+{{- end }}
+{{- toYaml $context }}
 {{- end }}
 
 {{- define "vigil.pod.container" -}}

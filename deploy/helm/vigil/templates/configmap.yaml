@@ -6,6 +6,10 @@ kind: ConfigMap
 metadata:
   name: {{ $set.name }}
   labels: {{- include "vigil.labels" $ | nindent 4 }}
+  annotations: {{- include "vigil.size" $ | nindent 4 }}
+    {{- if include "vigil.guarded" $ }}
+    vigil.io/update-guard: "true"
+    {{- end }}
 data:
   vigil.conf: | {{- include (print "vigil.config." $set.kind) $ | nindent 4 }}
   {{- range $listed, $other := ternary (dict "server" $set) $components (eq $.Values.mode "group") }}

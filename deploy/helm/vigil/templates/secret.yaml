@@ -6,6 +6,9 @@ kind: Secret
 metadata:
   name: {{ $name }}
   labels: {{- include "vigil.labels" . | nindent 4 }}
+  annotations:
+    # The volumes outlast the release, and a group's data include its password.
+    helm.sh/resource-policy: keep
 data:
   password: {{ coalesce .Values.auth.password $kept (randAlphaNum 32) | b64enc | quote }}
 {{- end }}

@@ -11,6 +11,7 @@ metadata:
   {{- if include "vigil.guarded" $ }}
   annotations:
     vigil.io/update-guard: "true"
+    {{- if eq $set.kind "server" }}{{ include "vigil.size" $ | nindent 4 }}{{ end }}
   {{- end }}
 {{- $values := get $.Values $set.kind }}
 spec:

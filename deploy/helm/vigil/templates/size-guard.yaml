@@ -1,0 +1,72 @@
+{{- /*
+Refuses an upgrade, rollback or sync that would remove pods without having run the drain hook, as with --no-hooks or a
+revision of an earlier chart. Helm deletes nothing once an update has failed.
+
+The last hook leaves a receipt with the size that was drained to. It is a Secret because the API server always watches those.
+*/}}
+{{- if include "vigil.guarded" . }}
+{{- $receipt := print (include "vigil.name" .) "-drained" }}
+{{- $name := print $receipt "." .Release.Namespace }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $receipt }}
+  labels: {{- include "vigil.labels" . | nindent 4 }}
+  annotations: {{- include "vigil.size" . | nindent 4 }}
+    helm.sh/hook: pre-install,pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "2"
+    helm.sh/hook-delete-policy: before-hook-creation
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $name }}
+  labels: {{- include "vigil.labels" . | nindent 4 }}
+spec:
+  failurePolicy: Ignore
+  paramKind: {apiVersion: v1, kind: Secret}
+  matchConstraints:
+    namespaceSelector:
+      matchLabels: {kubernetes.io/metadata.name: {{ quote .Release.Namespace }}}
+    objectSelector:
+      matchLabels: {{- include "vigil.selector" . | nindent 8 }}
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], resources: [configmaps], operations: [UPDATE]}
+      - {apiGroups: [apps], apiVersions: [v1], resources: [statefulsets], operations: [UPDATE]}
+  matchConditions:
+    - name: sized
+      expression: "has(oldObject.metadata.annotations) && 'vigil.io/pods' in oldObject.metadata.annotations"
+  variables:
+    - {name: old, expression: oldObject.metadata.annotations}
+    - {name: set, expression: "request.kind.kind == 'StatefulSet'"}
+    - {name: annotated, expression: "has(object.metadata.annotations) && 'vigil.io/pods' in object.metadata.annotations"}
+    # Earlier charts have no annotations.
+    - name: pods
+      expression: >-
+        variables.set ? int(object.spec.replicas) :
+        variables.annotated ? int(object.metadata.annotations['vigil.io/pods']) : size(object.data['server-addresses'].split(','))
+    - name: shards
+      expression: >-
+        variables.annotated ? int(object.metadata.annotations['vigil.io/shards']) :
+        variables.set || object.data['vigil.conf'].contains('vigil-shards ') ? int(variables.old['vigil.io/shards']) : 1
+  validations:
+    - expression: >-
+        variables.pods >= (variables.set ? int(oldObject.spec.replicas) : int(variables.old['vigil.io/pods'])) &&
+        variables.shards >= int(variables.old['vigil.io/shards']) ||
+        params.metadata.uid != variables.old['vigil.io/spent-receipt'] &&
+        variables.pods >= int(params.metadata.annotations['vigil.io/pods']) &&
+        variables.shards >= int(params.metadata.annotations['vigil.io/shards'])
+      message: >-
+        this removes pods that no hook has drained. Lower the count in an upgrade with hooks, or drain them yourself and run
+        `kubectl -n {{ .Release.Namespace }} delete secret {{ $receipt }}`
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ $name }}
+  labels: {{- include "vigil.labels" . | nindent 4 }}
+spec:
+  policyName: {{ $name }}
+  validationActions: [Deny]
+  paramRef: {name: {{ $receipt }}, namespace: {{ quote .Release.Namespace }}, parameterNotFoundAction: Allow}
+{{- end }}

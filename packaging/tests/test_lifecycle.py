@@ -1,0 +1,278 @@
+"""How Helm, Argo CD and Flux change a release, against a real API server and its controllers."""
+
+import re
+import signal
+import subprocess
+from pathlib import Path
+
+import redis
+import yaml
+from control_plane import ControlPlane
+from hooks import Hooks
+from pods import Release
+from support import CLONE, InstallTest, eventually, run
+from test_helm import CHART
+from workload import Workload
+
+GROUP = "mode=group,group.timeoutMilliseconds=4000"
+UNDRAINED = "no hook has drained"
+
+
+class LifecycleTest(InstallTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.plane = ControlPlane(self)
+        self.plane.start_controller()
+        self.hooks = Hooks(self, self.plane)
+        self.helm = self.hooks.helm
+
+    def deploy(self, values: str, *options: str, chart: Path = CHART, status: int = 0) -> str:
+        return self.helm("upgrade", "--install", "vigil", chart, f"--set={values}", *options, status=status)
+
+    def sync(self, values: str) -> bool:
+        return self.hooks.sync(run("helm", "template", "vigil", CHART, f"--set=auth.password=x,{values}"))
+
+    def sizes(self) -> dict[str, int]:
+        sets = self.plane.objects("statefulsets")
+        return {name.removeprefix("vigil-"): each["spec"]["replicas"] for name, each in sets.items()}
+
+    def previous_chart(self) -> Path:
+        archive = subprocess.check_output(["git", "archive", "428a2dec:deploy/helm/vigil"], cwd=CLONE)
+        subprocess.run(["tar", "-x"], input=archive, cwd=self.directory("0.4.0"), check=True)
+        return self.directory("0.4.0")
+
+    def await_size_guard(self) -> None:
+        """The API server loads a new policy within about a second."""
+        patch = ["kubectl", "patch", "statefulset/vigil-server", "--dry-run=server", "-p", '{"spec":{"replicas":1}}']
+        eventually(
+            "the size guard",
+            lambda: UNDRAINED in subprocess.run(patch, env=self.plane.env, capture_output=True, text=True).stderr,
+        )
+
+    def uninstall(self) -> None:
+        self.helm("uninstall", "vigil")
+        eventually("the pods to go", lambda: not self.plane.pods())
+
+
+class FixedValuesTest(LifecycleTest):
+    def test_an_upgrade_cannot_change_what_the_volumes_depend_on(self) -> None:
+        for chart in self.previous_chart(), CHART:
+            self.deploy(f"{GROUP},group.shards=1", chart=chart)
+            for values, message in (
+                ("image.tag=next", "mode cannot change"),
+                ("mode=cluster", "mode cannot change"),
+                (GROUP, "cannot return to 0"),
+                (f"{GROUP},group.shards=1,storageClass=fast", "storageClass cannot change"),
+                (f"{GROUP},group.shards=1,server.storage=9Gi", "expand each PersistentVolumeClaim"),
+            ):
+                self.assertIn(message, self.deploy(values, status=1))
+        self.deploy(f"{GROUP},group.shards=1,server.storage=8192Mi")
+        self.assertEqual(self.sizes(), {"server": 3})
+
+    def test_the_remedy_for_a_larger_volume_stops_no_pod(self) -> None:
+        self.deploy(GROUP)
+        eventually("three pods", lambda: len(self.plane.pods()) == 3)
+        pods, larger = self.plane.pods(), f"{GROUP},server.storage=20Gi"
+        self.plane.kubectl(*re.findall("`kubectl (.*?)`", self.deploy(larger, status=1))[0].split())
+        self.deploy(larger)
+        self.assertEqual(self.plane.pods(), pods)
+        self.helm("rollback", "vigil", "1", status=1)
+        self.assertIn("server.storage cannot change", self.hooks.log())
+
+    def test_a_reinstallation_must_fit_the_volumes(self) -> None:
+        """Flux can remediate a failed upgrade by uninstalling."""
+        self.deploy(f"{GROUP},group.shards=2")
+        eventually("six pods", lambda: len(self.plane.pods()) == 6)
+        password = self.plane.objects("secrets")["vigil"]["data"]
+        self.uninstall()
+        self.assertIn("written with group.shards=2", self.deploy(f"{GROUP},group.shards=1", status=1))
+        self.deploy(f"{GROUP},group.shards=2")
+        self.assertEqual(self.plane.objects("secrets")["vigil"]["data"], password)
+        self.uninstall()
+        remedy = re.findall("`kubectl (.*?)`", self.deploy("mode=sentinel", status=1))[0]
+        self.plane.kubectl(*remedy.split(), "--wait=false")
+        self.deploy("mode=sentinel")
+
+    def test_a_sync_is_checked_without_lookup(self) -> None:
+        self.assertTrue(self.sync(f"{GROUP},group.shards=2"))
+        self.assertTrue(self.sync(f"{GROUP},group.shards=3"))
+        for values, message in ("image.tag=next", "mode"), (f"{GROUP},server.storage=9Gi", "server.storage"):
+            self.assertFalse(self.sync(values))
+            self.assertIn(f"{message} cannot change", self.hooks.log())
+        self.assertEqual(self.sizes(), {"server": 3, "shard-1": 3, "shard-2": 3})
+
+    def test_a_sync_recognizes_the_mode_of_the_previous_chart(self) -> None:
+        self.hooks.sync(run("helm", "template", "vigil", self.previous_chart(), f"--set={GROUP}"))
+        self.assertFalse(self.sync("mode=sentinel"))
+        self.assertTrue(self.sync(GROUP))
+
+
+class SilentNodesTest(LifecycleTest):
+    """No node runs, so nothing may be removed."""
+
+    def test_a_drain_fails_closed_and_ends_with_its_upgrade(self) -> None:
+        self.deploy(f"{GROUP},group.shards=2")
+        self.deploy(f"{GROUP},group.shards=1", "--timeout=15s", status=1)
+        self.assertEqual(self.sizes(), {"server": 3, "shard-1": 3})
+        self.assertEqual(self.plane.objects("jobs"), {})
+        self.hooks.run_until("the hook to end", lambda: not self.hooks.running)
+        self.deploy(f"{GROUP},group.shards=2,image.tag=repaired")
+
+    def test_nothing_is_removed_without_hooks(self) -> None:
+        self.deploy(f"{GROUP},group.shards=1")
+        self.deploy(f"{GROUP},group.shards=2,server.count=5", "--no-hooks")
+        self.await_size_guard()
+        for values in "group.shards=1,server.count=5", "group.shards=2":
+            self.assertIn(UNDRAINED, self.deploy(f"{GROUP},{values}", "--no-hooks", status=1))
+        self.assertIn(UNDRAINED, self.helm("rollback", "vigil", "1", "--no-hooks", status=1))
+        # The refused attempts must not make the hook think that the pods are gone.
+        self.deploy(f"{GROUP},group.shards=2", "--timeout=15s", status=1)
+        self.assertEqual(self.sizes(), {"server": 5, "shard-1": 5})
+        self.plane.kubectl("delete", "secret", "vigil-drained")
+        self.deploy(f"{GROUP},group.shards=1", "--no-hooks")
+        self.assertEqual(self.sizes(), {"server": 3})
+
+    def test_a_rollback_to_the_previous_chart_keeps_the_shards(self) -> None:
+        self.deploy(GROUP, chart=self.previous_chart())
+        self.deploy(GROUP, "--reuse-values")
+        self.helm("rollback", "vigil", "1")
+        self.assertIn("group.shards=1 first", self.deploy(f"{GROUP},group.shards=2,updateGuard=false", status=1))
+        self.deploy(f"{GROUP},group.shards=2")
+        self.await_size_guard()
+        self.assertIn(UNDRAINED, self.helm("rollback", "vigil", "1", status=1))
+        self.assertEqual(self.sizes(), {"server": 3, "shard-1": 3})
+
+    def test_an_atomic_upgrade_that_removes_nothing_rolls_back(self) -> None:
+        self.deploy(GROUP)
+        self.deploy(f"{GROUP},image.tag=broken", "--atomic", "--timeout=20s", status=1)
+        self.assertNotIn("broken", self.helm("get", "manifest", "vigil"))
+
+
+class UpdateGuardTest(LifecycleTest):
+    def update_after_an_uninstall(self, chart: Path) -> dict[str, str]:
+        self.deploy(GROUP, chart=chart)
+        self.await_policy("vigil-server.default", loaded=True)
+        self.uninstall()
+        self.await_policy("vigil-server.default", loaded=False)
+        self.deploy(GROUP)
+        self.await_size_guard()
+        eventually("three pods", lambda: len(self.plane.pods()) == 3)
+        return self.plane.pods()
+
+    def await_policy(self, name: str, loaded: bool) -> None:
+        """Policies load together, so one that was created later shows that this change has arrived."""
+        self.assertEqual(name in self.plane.objects("validatingadmissionpolicybindings"), loaded)
+        marker = f"marker-{loaded}".lower()
+        rule = {"apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"], "operations": ["CREATE"]}
+        specs = {
+            "ValidatingAdmissionPolicy": {
+                "matchConstraints": {"resourceRules": [rule | {"resourceNames": [marker]}]},
+                "validations": [{"expression": "false"}],
+            },
+            "ValidatingAdmissionPolicyBinding": {"policyName": marker, "validationActions": ["Deny"]},
+        }
+        head = {"apiVersion": "admissionregistration.k8s.io/v1", "metadata": {"name": marker}}
+        for kind, spec in specs.items():
+            self.plane.kubectl("create", "-f-", input=yaml.safe_dump(head | {"kind": kind, "spec": spec}))
+        probe = ["kubectl", "create", "configmap", marker, "--dry-run=server"]
+        eventually("the policies", lambda: subprocess.run(probe, env=self.plane.env, capture_output=True).returncode)
+
+    def assert_update_waits(self, old: dict[str, str]) -> None:
+        self.deploy(f"{GROUP},server.config=maxmemory 1gb")
+        eventually("a refusal", lambda: "vigil-server-2" in self.plane.refused_deletions())
+        self.assertEqual(self.plane.pods(), old)
+        self.plane.report_ready("vigil-server-0", seconds=600)
+        eventually("the update", lambda: self.plane.pods().get("vigil-server-2") != old["vigil-server-2"])
+
+    def test_min_ready_seconds_hold_after_an_uninstall(self) -> None:
+        old = self.update_after_an_uninstall(CHART)
+        for name in old:
+            self.plane.report_ready(name, seconds=0 if name == "vigil-server-0" else 600)
+        self.assert_update_waits(old)
+
+    def test_it_holds_where_the_previous_chart_has_ended_the_watch(self) -> None:
+        old = self.update_after_an_uninstall(self.previous_chart())
+        for name in "vigil-server-1", "vigil-server-2":
+            self.plane.report_ready(name, seconds=600)
+        self.assert_update_waits(old)
+
+
+class DrainTest(LifecycleTest):
+    """The hook against running nodes, under writes."""
+
+    def start_pods(self) -> None:
+        self.release = Release(self, filter(None, yaml.safe_load_all(self.helm("get", "manifest", "vigil"))), {})
+        self.hooks.resolver = self.release.resolver
+        self.release.start()
+
+    def client(self, number: int = 0) -> redis.Redis:
+        host = f"vigil-server-{number}.vigil-server.default.svc.cluster.local"
+        return redis.Redis(host, password="x", socket_timeout=10, decode_responses=True)
+
+    def deploy(self, values: str, *options: str, chart: Path = CHART, status: int = 0) -> str:
+        return super().deploy(f"auth.password=x,minReadySeconds=1,{values}", *options, chart=chart, status=status)
+
+    def kill_removed_pods(self) -> None:
+        sizes = self.sizes()
+        for pod in self.release.pods:
+            if pod.ordinal >= sizes.get(pod.name.removeprefix("vigil-").rpartition("-")[0], 0):
+                pod.delete(signal.SIGKILL)
+
+    def make_primary(self, number: int) -> None:
+        def is_primary() -> bool:
+            info = self.client(number).info()
+            if info.get("master_link_status") == "up":
+                target = self.client(number).get_connection_kwargs()["host"]
+                redis.Redis(info["master_host"], password="x").execute_command("FAILOVER", "TO", target, 6379)
+            return info["role"] == "master"
+
+        eventually("a failover", is_primary)
+
+    def test_a_rollback_drains_the_shard_that_it_removes(self) -> None:
+        for shards in 0, 1, 2:
+            self.deploy(f"{GROUP},group.shards={shards}")
+        self.start_pods()
+        balanced = {"state:balanced", "shards:2"}
+        eventually("two shards", lambda: balanced <= set(self.client().execute_command("SHARDS", "STATUS").split()))
+        workload = Workload(self, self.client)
+        self.helm("rollback", "vigil", "1", status=1)
+        self.assertIn("cannot return to 0", self.hooks.log())
+        # Helm would compare the next rollback with the failed revision, which has no second shard.
+        self.helm("rollback", "vigil", "3")
+        self.helm("rollback", "vigil", "2")
+        self.assertEqual(self.sizes(), {"server": 3})
+        self.kill_removed_pods()
+        workload.verify()
+
+    def test_a_group_moves_its_primary_and_votes_before_it_shrinks(self) -> None:
+        self.deploy(f"{GROUP},server.count=5")
+        self.start_pods()
+        self.make_primary(4)
+        workload = Workload(self, self.client)
+        self.deploy(GROUP)
+        self.kill_removed_pods()
+        workload.verify()
+        self.assertEqual(self.client().info()["vigil_voters"], 3)
+
+    def test_sentinels_get_a_primary_that_stays(self) -> None:
+        self.deploy("server.count=3")
+        self.start_pods()
+        self.make_primary(2)
+        self.client(2).set("key", "kept")
+        self.deploy("server.count=2")
+        self.kill_removed_pods()
+        addresses = [(pod.host, 26379) for pod in self.release.pods if "sentinel" in pod.name]
+        sentinels = redis.Sentinel(addresses, sentinel_kwargs={"password": "x"}, password="x", socket_timeout=10)
+        self.assertEqual(eventually("a primary", lambda: sentinels.master_for("mymaster").get("key")), b"kept")
+
+    def test_a_cluster_shrinks_only_once_its_slots_have_moved(self) -> None:
+        cluster = "mode=cluster,cluster.replicasPerShard=0,cluster.shards="
+        self.deploy(cluster + "4")
+        self.start_pods()
+        self.deploy(cluster + "3", "--timeout=15s", status=1)
+        self.assertIn("have 12288 of 16384 slots", self.hooks.log())
+        last = self.client(3).execute_command("CLUSTER", "MYID")
+        rebalance = f"--cluster rebalance {self.release.pods[0].host}:6379 --cluster-weight {last}=0"
+        self.release.pods[0].container.execute("vigil-cli", *rebalance.split())
+        self.deploy(cluster + "3")
+        self.assertEqual(self.sizes(), {"server": 3})
