@@ -40,6 +40,10 @@ public enum Encoding {
     return redisName;
   }
 
+  public static boolean isKnown(int code) {
+    return code >= 0 && code < BY_CODE.length;
+  }
+
   /** The encoding with this code. */
   public static Encoding of(int code) {
     return BY_CODE[code];

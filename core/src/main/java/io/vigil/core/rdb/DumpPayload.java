@@ -2,7 +2,6 @@ package io.vigil.core.rdb;
 
 import io.vigil.core.base.Crc64;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.keyspace.Encoding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.List;
 public final class DumpPayload {
   private static final int FOOTER_BYTES = 10;
   private static final int CHECKSUM_BYTES = 8;
-  private static final int ENCODINGS = Encoding.values().length;
 
   private DumpPayload() {}
 
@@ -32,9 +30,9 @@ public final class DumpPayload {
   }
 
   /** Follows the value. */
-  public static void addEncoding(RdbEncoder encoder, Encoding encoding) {
+  public static void addEncoding(RdbEncoder encoder, int code) {
     encoder.octet(RdbFormat.AUX);
-    encoder.octet(encoding.code());
+    encoder.octet(code);
   }
 
   /** Completes the payload that {@code encoder} has streamed, unless its target has overflowed. */
@@ -127,10 +125,10 @@ public final class DumpPayload {
   /**
    * Tells the value in an intact payload.
    *
-   * @return the encoding that follows the value, or null
+   * @return the code of the encoding that follows the value, or -1
    * @throws RdbException when it does not hold exactly one value of a type we have
    */
-  public static Encoding read(
+  public static int read(
       ValueDecoder types,
       byte[] array,
       int offset,
@@ -148,7 +146,7 @@ public final class DumpPayload {
     requireFed(input);
     elements.end();
     int code = input.octet() == RdbFormat.AUX ? input.octet() : -1;
-    return input.starved() || code < 0 || code >= ENCODINGS ? null : Encoding.of(code);
+    return input.starved() ? -1 : code;
   }
 
   private static RdbValue start(ValueDecoder types, int type, RdbInput input) throws RdbException {

@@ -219,7 +219,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
 
   private void restore() {
     if (betweenShards && !(entry.type instanceof ModuleType)) {
-      DumpPayload.addEncoding(value, entry.encoding);
+      DumpPayload.addEncoding(value, entry.encoding.code());
     }
     byte[] payload = DumpPayload.of(value, entry.rdbVersion);
     value.clear();

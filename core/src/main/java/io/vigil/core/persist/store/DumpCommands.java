@@ -18,6 +18,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.rdb.DumpPayload;
@@ -330,8 +331,8 @@ public final class DumpCommands {
     }
     try {
       DumpPayload.Receiver receiver = (type, value) -> loader.begin(in.database(), type, value);
-      loader.keepEncoding(
-          DumpPayload.read(persistence.types(), array, offset, length, longest, receiver));
+      int code = DumpPayload.read(persistence.types(), array, offset, length, longest, receiver);
+      loader.keepEncoding(Encoding.isKnown(code) ? Encoding.of(code) : null);
     } catch (RdbException e) {
       loader.abandon();
       if (e.kind() == RdbException.Kind.UNSUPPORTED) {

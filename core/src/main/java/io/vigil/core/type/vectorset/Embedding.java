@@ -38,6 +38,7 @@ record Embedding(Shape shape, Probe probe, float norm) {
           bytes[i / 8] |= (byte) (unit[i] > 0 ? 1 << i % 8 : 0);
         }
       }
+      default -> throw new IllegalStateException("no vector set is " + shape.encoding());
     }
     return new Embedding(shape, new Probe(bytes), (float) norm);
   }
