@@ -108,4 +108,11 @@ final class SearchConditions implements Search.Conditions {
     node.persistence.state().indexingNanos += nanos;
     node.persistence.state().changes++;
   }
+
+  @Override
+  public void rewriteAof() {
+    if (node.aof.isEnabled()) {
+      node.aof.schedule();
+    }
+  }
 }

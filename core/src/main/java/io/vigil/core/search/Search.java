@@ -73,6 +73,8 @@ public final class Search implements KeyIndexes.Factory {
 
     /** There is something new to save, which took so long to compute. */
     void changed(long nanos);
+
+    void rewriteAof();
   }
 
   public Search(
@@ -143,7 +145,13 @@ public final class Search implements KeyIndexes.Factory {
   /** A periodic task. */
   public void tick() {
     if (keyspace.usesIndexes) {
-      all().forEach(index -> index.maintain(env.log()));
+      for (SearchIndex index : all()) {
+        index.maintain(env.log());
+        if (index.build.needsRewrite && index.build.isComplete()) {
+          index.build.needsRewrite = false;
+          conditions.rewriteAof();
+        }
+      }
       cursors.closeOrphans();
       builder.wake();
       graphs.tick();

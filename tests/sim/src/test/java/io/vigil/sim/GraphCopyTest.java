@@ -95,6 +95,17 @@ final class GraphCopyTest {
   }
 
   @Test
+  void aGraphThatANodeBuiltAloneLastsThroughARestart() {
+    primary.kill();
+    scenario.run(1_000);
+    byte[] own = copy(replica).check();
+    assertThat(own).isNotEqualTo(copy(last).check());
+    replica.kill().start();
+    scenario.run(1_000);
+    assertThat(copy(replica).check()).isEqualTo(own);
+  }
+
+  @Test
   void aReplicasReplicaGetsItsRequestPassedOn() {
     scenario.partition(List.of(last), List.of(replica), 500);
     primary.require("FT.ALTER", "i", "SCHEMA", "ADD", "t", "TAG");

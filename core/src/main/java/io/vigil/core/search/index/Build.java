@@ -38,6 +38,9 @@ public final class Build {
   /** Whether it has taken steps as a replica, of which no other node knows. */
   public boolean isUnreported;
 
+  /** Whether it has changed a graph in a way that a replay of the AOF may not repeat. */
+  public boolean needsRewrite;
+
   private final SearchIndex index;
   private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
   private int nextDocument;
@@ -106,6 +109,7 @@ public final class Build {
     queue.clear();
     queue.add(key);
     repairs = true;
+    needsRewrite |= index.hasHnsw();
     lacksMemory = true;
   }
 
@@ -164,6 +168,7 @@ public final class Build {
   /** Precedes a step that a replica takes on an HNSW graph without its primary's order. */
   public void stepsAlone() {
     isUnreported = true;
+    needsRewrite = true;
   }
 
   /** After a promotion. The replicas rely on getting every key of a scan. */

@@ -170,6 +170,7 @@ public final class GraphCopy {
         stopReceiving();
       } else if (step == LAST && graph.adopt(primary.links)) {
         hasAdopted = true;
+        index.build.needsRewrite = true;
         mismatches = 0;
       }
     }
