@@ -16,6 +16,8 @@ import java.util.List;
 final class GraphSync {
   private static final long CHECK_PERIOD_MS = 5_000;
   private static final long STEP_PERIOD_MS = 2;
+  private static final int NODES_PER_ROUND_TRIP = 256;
+  private static final long MAX_LAG_BYTES = 4 << 20;
 
   private final Search search;
   private final Env env;
@@ -85,21 +87,28 @@ final class GraphSync {
     env.timers().schedule(STEP_PERIOD_MS, this::step);
   }
 
-  /** Waits for the slowest replica, so that none falls behind and no commit queues for long. */
+  /**
+   * Waits for the slowest replica, so that no commit queues for long. Meanwhile it sends twice what
+   * writes change, so that they cannot outrun the copy however long a round trip takes.
+   */
   private void step() {
-    if (isStopped || !propagation.isPrimary() || !sending.isPossible()) {
+    boolean hasArrived = node.haveReplicasReached(sentOffset);
+    boolean isDone = hasArrived && !sending.isSending();
+    if (isDone || isStopped || !propagation.isPrimary() || !sending.isPossible()) {
       sending.stopSending();
-    } else if (sending.isSending() && node.mayBuild() && node.haveReplicasReached(sentOffset)) {
-      sending.send().forEach(this::send);
-      sentOffset = node.offset();
-      node.askForAcknowledgements();
-    }
-    if (sending.isSending()) {
-      env.timers().schedule(STEP_PERIOD_MS, this::step);
-    } else {
-      sending.isWanted = false;
+      sending.isWanted = false; // These requests have crossed the copy.
       sending = null;
+      return;
     }
+    if (sending.isSending() && node.mayBuild()) {
+      boolean keepsUp = node.haveReplicasReached(node.offset() - MAX_LAG_BYTES);
+      sending.send(hasArrived ? NODES_PER_ROUND_TRIP : 0, keepsUp ? 2 : 0).forEach(this::send);
+      if (hasArrived || !sending.isSending()) {
+        sentOffset = node.offset();
+        node.askForAcknowledgements();
+      }
+    }
+    env.timers().schedule(STEP_PERIOD_MS, this::step);
   }
 
   /** The primary's own AOF needs none of this. */

@@ -95,6 +95,22 @@ final class GraphCopyTest {
   }
 
   @Test
+  void writesDoNotOutrunACopyThatWaitsForAcknowledgements() {
+    scenario.run(3);
+    scenario.partition(List.of(primary), List.of(replica), 3_000);
+    SimClient client = primary.connect();
+    for (int ms = 0; ms < 2_000 && copy(primary).isSending(); ms++) {
+      client.send("HSET", "k" + rng.nextInt(KEYS), "v", vector());
+      client.send("DEL", "k" + rng.nextInt(KEYS));
+      scenario.run(1);
+    }
+    assertThat(copy(primary).isSending()).isFalse();
+    scenario.run(4_000);
+    assertEqualGraphs();
+    assertThat(copies()).isEqualTo(1);
+  }
+
+  @Test
   void aGraphThatANodeBuiltAloneLastsThroughARestart() {
     primary.kill();
     scenario.run(1_000);

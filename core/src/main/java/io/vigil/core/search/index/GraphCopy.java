@@ -20,8 +20,6 @@ public final class GraphCopy {
   private static final int MORE = 1;
   private static final int LAST = 2;
 
-  private static final int LEAST_NODES_PER_STEP = 256;
-  private static final int MOST_NODES_PER_STEP = 8192;
   private static final int FREED_BLOCKS_PER_STEP = 4096;
   private static final int MOST_CHECKS_PER_REQUEST = 64;
 
@@ -98,12 +96,11 @@ public final class GraphCopy {
     return unsent != null;
   }
 
-  /** The next records. They have more nodes than writes have changed since, so the copy ends. */
-  public List<byte[]> send() {
+  /** The next nodes, and {@code perChange} more for each that writes have changed since. */
+  public List<byte[]> send(int nodes, int perChange) {
     Graph graph = field.graph;
     unsent.clear(graph.count(), Integer.MAX_VALUE);
-    int changed = Math.max(0, unsent.cardinality() - unsentBefore);
-    int left = Math.min(LEAST_NODES_PER_STEP + changed, MOST_NODES_PER_STEP);
+    int left = nodes + perChange * Math.max(0, unsent.cardinality() - unsentBefore);
     List<byte[]> records = new ArrayList<>();
     for (int node = unsent.nextSetBit(0); node >= 0 && left > 0; ) {
       RecordWriter out = head(IndexRecord.GRAPH_LINKS).number(MORE);
@@ -156,11 +153,11 @@ public final class GraphCopy {
   void receive(Checksums primary, long step, List<Node> nodes) {
     Graph graph = field.graph;
     stopSending();
+    isWanted = false; // If this copy does not help, the next check tells.
     if (!canUse(primary)) {
       stopReceiving();
     } else if (step == FIRST) {
       stopReceiving();
-      isWanted = false; // Another replica has asked first.
       if (!primary.equals(checksums())) {
         graph.beginReceiving();
       }
