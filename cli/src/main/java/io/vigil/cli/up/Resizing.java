@@ -143,10 +143,11 @@ final class Resizing {
     }
   }
 
+  /** INFO keyspace would not do: it counts only the keys of slots that the group serves. */
   private static boolean isEmpty(InfoFields info) {
     return info.is("loading", "0")
         && info.is("vigil_shard_slots", "0")
-        && info.all().keySet().stream().noneMatch(field -> field.matches("db\\d+"));
+        && info.is("vigil_shard_is_empty", "1");
   }
 
   /** A group that is still wanted starts again as a new one. */

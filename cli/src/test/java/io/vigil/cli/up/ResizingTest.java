@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A folder of three shards at the ports 7000, 7003 and 7006, with scripted nodes. */
 class ResizingTest implements Resizing.Processes {
-  private static final String EMPTY = "loading:0\r\nvigil_shard_slots:0\r\n";
+  private static final String EMPTY =
+      "loading:0\r\nvigil_shard_slots:0\r\nvigil_shard_is_empty:1\r\n";
 
   @TempDir Path directory;
 
@@ -152,9 +153,9 @@ class ResizingTest implements Resizing.Processes {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        EMPTY + "db3:keys=1",
-        "loading:1\r\nvigil_shard_slots:0",
-        "loading:0\r\nvigil_shard_slots:1",
+        "loading:0\r\nvigil_shard_slots:0\r\nvigil_shard_is_empty:0",
+        "loading:1\r\nvigil_shard_slots:0\r\nvigil_shard_is_empty:1",
+        "loading:0\r\nvigil_shard_slots:1\r\nvigil_shard_is_empty:1",
         ""
       })
   void aGroupOutsideTheMapStaysUnlessEveryNodeIsKnownToBeEmpty(String info) throws Exception {

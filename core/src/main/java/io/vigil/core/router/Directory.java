@@ -32,6 +32,7 @@ public final class Directory {
   private boolean sharded;
   private boolean hasMapFromPrimary;
   private long claims;
+  private String groupWithoutLine;
   private List<Address> configuredFirst = List.of();
 
   /** The seeds are nodes of the first group, or for a proxy those of any one shard. */
@@ -60,6 +61,11 @@ public final class Directory {
   /** True once a node has reported that it has {@code vigil-shards}. */
   public boolean isSharded() {
     return sharded;
+  }
+
+  /** True if that first group's primary was last heard running without {@code vigil-shards}. */
+  public boolean hasDroppedLine(String firstId) {
+    return firstId.equals(groupWithoutLine);
   }
 
   public boolean isSpread() {
@@ -139,6 +145,9 @@ public final class Directory {
   private void heard(KnownShard shard, Address from, NodeReport report) {
     NodeReport.Sharding news = report.sharding();
     boolean isPrimary = from.equals(shard.primary());
+    if (isPrimary && shard == first() && !report.busy()) {
+      groupWithoutLine = news == null ? report.group() : null;
+    }
     if (news == null) {
       if (isPrimary && !report.busy() && map != null && report.group().equals(first().id())) {
         forgetMap();

@@ -31,6 +31,7 @@ public final class Gate {
       return;
     }
     boolean wasOutside = isOutside();
+    boolean wasLeaving = wasOutside && membership.leaving();
     membership = next;
     if (!wasOutside && isOutside()) {
       outsideSinceMs = router.nowMs();
@@ -39,6 +40,9 @@ public final class Gate {
       drain();
     } else if (next.isMember()) {
       router.forEachClient(client -> verifyLogin(client, wasOutside));
+      if (wasOutside && !wasLeaving && !router.home.is(router.directory.first())) {
+        router.sessions.forEach(this::closeIfLoggedInDirectly);
+      }
     }
     router.refresh();
   }
@@ -70,6 +74,13 @@ public final class Gate {
         && !router.home.is(router.directory.first())
         && !router.home.accepts(client.session, password)) {
       client.session.close("its login is not valid in the deployment");
+    }
+  }
+
+  /** The cluster port bypasses the router, so its clients' passwords are unknown. */
+  private void closeIfLoggedInDirectly(Session session) {
+    if (session.isClusterClient() && !router.home.accepts(session, "")) {
+      session.dismiss("it logged in before the group joined the deployment");
     }
   }
 

@@ -57,6 +57,9 @@ public interface LocalSlots {
   /** True if it serves the other databases. */
   boolean isFirst();
 
+  /** The error for a command on its data while the group is no member; otherwise null. */
+  String objection();
+
   /** See {@link ShardMap#spread}. */
   boolean isSpread();
 

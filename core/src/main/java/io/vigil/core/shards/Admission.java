@@ -198,9 +198,7 @@ final class Admission {
   }
 
   private String objectionToFormerShard(Caller caller) {
-    return node.map() != null && node.map().spread()
-        ? "it is a shard of another deployment"
-        : succession.inherit(caller);
+    return node.map() != null && node.map().spread() ? Joining.FOREIGN : succession.inherit(caller);
   }
 
   private String objectionTo(Caller caller) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Keeps clients from changing, on another shard, what belongs to the first group. */
+/** Keeps clients from changing the shared state where the first group's would replace it. */
 record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scripts) {
   List<CommandSpec> adapt(List<CommandSpec> commands) {
     return commands.stream().map(spec -> adapt(spec.name(), spec)).toList();
@@ -40,8 +40,12 @@ record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scri
     return spec.withHandler(
         context -> {
           Invocation in = (Invocation) context;
-          if (in.origin().mustObey() || node.isFirst() || node.map() == null || !applies.test(in)) {
+          String objection = node.slots.objection();
+          boolean isAuthor = objection == null && (node.isFirst() || node.map() == null);
+          if (in.origin().mustObey() || isAuthor || !applies.test(in)) {
             spec.handler().run(context);
+          } else if (objection != null) {
+            throw redacted(in, objection);
           } else {
             instead.accept(in);
           }
@@ -60,11 +64,16 @@ record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scri
     return false;
   }
 
-  private void refuse(Invocation in) {
+  private static CommandError redacted(Invocation in, String error) {
     for (int i = 2; i < in.count(); i++) {
       in.redact(i);
     }
-    throw new CommandError(
+    return new CommandError(error);
+  }
+
+  private void refuse(Invocation in) {
+    throw redacted(
+        in,
         "ERR Users, functions and group-wide settings are the same on all shards. Send this to a"
             + " node of the first group: "
             + node.map().first().name());

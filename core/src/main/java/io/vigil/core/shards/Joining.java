@@ -11,6 +11,8 @@ import java.util.List;
 final class Joining implements RespLink.Events {
   static final String REMOVED = "REMOVED";
 
+  static final String FOREIGN = "it is a shard of another deployment";
+
   /** The reply of a first group that has lost the shared state, and wants this shard's copy. */
   static final String SEND_STATE = "STATE";
 
@@ -69,6 +71,9 @@ final class Joining implements RespLink.Events {
       waitFor(
           "nothing: this shard has been removed. Stop it, or delete its nodes' files to add it"
               + " again");
+    } else if (node.map() != null && node.directory.hasDroppedLine(node.map().first().id())) {
+      waitFor("the first group, which runs alone without vigil-shards. Stop this shard");
+      noteRefusal();
     } else if (primary == null) {
       problem = "the first group: " + node.directory.first().problem("node");
     } else if (node.map() == null && !node.group.sharding().isUnanimous()) {
@@ -101,8 +106,9 @@ final class Joining implements RespLink.Events {
   private void answered(Reply reply) {
     if (reply instanceof Reply.Failure error && !error.text().startsWith("TRYAGAIN")) {
       waitFor("the first group, which says: " + error.text());
-      if (node.map() == null && node.own.isFree() && node.entries.mayPublish()) {
-        node.entries.note(Standing.WAITING, problem);
+      // After other errors, a shard with a map still owns its slots.
+      if (node.map() == null || error.text().endsWith(FOREIGN)) {
+        noteRefusal();
       }
     } else if (reply instanceof Reply.Bulk answer && answer.text().equals(SEND_STATE)) {
       sendsState = true;
@@ -111,6 +117,13 @@ final class Joining implements RespLink.Events {
         node.entries.note(LEFT, "1");
         node.own.unsettle();
       }
+    }
+  }
+
+  /** The next copy of the first group's shared state removes the note. */
+  private void noteRefusal() {
+    if (node.own.isFree() && node.entries.mayPublish()) {
+      node.entries.note(Standing.WAITING, problem);
     }
   }
 

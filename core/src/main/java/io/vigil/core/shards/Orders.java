@@ -85,7 +85,9 @@ final class Orders {
     } else if (words.length >= ORDER_WORDS && !node.isFirst()) {
       requireLatest(words[1], number(words[2]));
       obey(words);
-      node.joining.polled();
+      if (node.map() != null) { // Else the order may be for an earlier group at these addresses.
+        node.joining.polled();
+      }
       node.log.holdReplyUntilCommit();
       in.reply().bulk(report(words[3].equals(SIZES)).encode());
     } else {

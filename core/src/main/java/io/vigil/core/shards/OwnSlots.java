@@ -4,6 +4,7 @@ import io.vigil.core.router.LocalSlots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -18,6 +19,7 @@ public final class OwnSlots implements LocalSlots {
   private BitSet held = new BitSet();
   private boolean first;
   private boolean spread;
+  private String objection;
 
   public OwnSlots(int database) {
     this.database = database;
@@ -38,6 +40,19 @@ public final class OwnSlots implements LocalSlots {
     first = nowFirst;
     spread = nowSpread;
     listeners.forEach(listener -> listener.changed(lost));
+  }
+
+  /** Call between commands. */
+  void object(String error) {
+    if (!Objects.equals(error, objection)) {
+      objection = error;
+      listeners.forEach(listener -> listener.changed(new BitSet()));
+    }
+  }
+
+  @Override
+  public String objection() {
+    return objection;
   }
 
   @Override

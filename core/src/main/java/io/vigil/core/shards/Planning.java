@@ -46,6 +46,7 @@ final class Planning {
   // What the last look has seen.
   private String layout = "";
   private double[] fills = new double[0];
+  private boolean foundMoves;
 
   private long restMs = FIRST_REST_MS;
   private long restedMs = Long.MIN_VALUE;
@@ -101,7 +102,7 @@ final class Planning {
 
   /** True unless the shards are known to be as even as they can be. All must have reported. */
   boolean isDue(ShardMap map) {
-    return plan != null || isOffShare(map) || (isUneven(map) && hasChanged(map));
+    return plan != null || isOffShare(map) || (isUneven(map) && (foundMoves || hasChanged(map)));
   }
 
   /** Null while there is nothing to move, or the sizes have yet to come. */
@@ -177,6 +178,7 @@ final class Planning {
     } else {
       planBalance(planner, map);
     }
+    foundMoves = plan != null;
   }
 
   private void planDrain(Planner planner, Holder leaving) {

@@ -316,6 +316,7 @@ public final class Shards {
     if (membership != null) {
       parts.membership.accept(membership);
     }
+    slots.object(standing.objectionToCommands());
     parts.restrictRelays.accept(standing::objectionTo);
   }
 
@@ -327,6 +328,7 @@ public final class Shards {
   public void writeInfo(InfoLines out) {
     out.field("vigil_shard_id", own.groupId());
     out.field("vigil_shard_is_first", isFirst() ? 1 : 0);
+    out.field("vigil_shard_is_empty", host.isEmpty() ? 1 : 0);
     out.field("vigil_shard_slots", slots.owned().cardinality());
     out.field(
         "vigil_shard_waiting_for",

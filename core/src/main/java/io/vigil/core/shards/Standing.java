@@ -96,6 +96,18 @@ final class Standing {
     return isMember ? null : "TRYAGAIN This node's group is not a shard of the deployment";
   }
 
+  /**
+   * The error for clients that bypass this group's routers, or null. A shard that is joining or has
+   * been drained has no data to protect, and redirects them.
+   */
+  String objectionToCommands() {
+    if (problem() == null || membership.equals(DRAINED)) {
+      return null;
+    }
+    boolean hasData = node.isFirst() || !node.slots.owned().isEmpty() || !node.host.isEmpty();
+    return hasData ? membership.error() : null;
+  }
+
   /** Why this node is not ready for the deployment's clients, or null. */
   String problem() {
     return membership == null ? null : membership.problem();

@@ -68,6 +68,20 @@ class ShardBalanceTest {
   }
 
   @Test
+  void equalSlotCountsAreNeverCalledBalancedWhileOneShardHasAllKeys() {
+    start(1);
+    fill(TAGS, 120);
+    groups.add();
+    awaitStatus("shards:2\r");
+    for (int i = 0; i < 5_000 && !groups.status().contains("state:balanced"); i++) {
+      scenario.run(1);
+    }
+
+    assertThat(groups.status()).contains("state:balanced");
+    assertThat(groups.storedKeys(1)).isBetween(40L, 80L);
+  }
+
+  @Test
   void aTagThatIsTooLargeToBalanceIsNamed() {
     SimMachine first = start(2);
     fill(TAGS.subList(0, 1), 100);

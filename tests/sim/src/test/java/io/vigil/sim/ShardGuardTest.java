@@ -464,12 +464,14 @@ class ShardGuardTest {
     var keyspace = groups.primary(0).node().keyspace();
     var keys = keyspace.database(0).slotKeys();
     groups.add();
-    scenario.await("a hold", 60_000, () -> keys.servedSize() < KEYS.size());
+    for (int ms = 0; ms < 60_000 && keys.servedSize() == KEYS.size(); ms++) {
+      scenario.run(1); // The steps of await are longer than a hold.
+    }
     long held = KEYS.size() - keys.servedSize();
     for (int i = 0; i < 10_000; i++) {
       keyspace.evictor().evictOne();
     }
-    assertThat(keyspace.database(0).size()).isEqualTo(held);
+    assertThat(keyspace.database(0).size()).isPositive().isEqualTo(held);
   }
 
   @Test

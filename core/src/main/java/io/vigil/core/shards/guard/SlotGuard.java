@@ -64,7 +64,7 @@ public final class SlotGuard {
   /** The commands and libraries whose refusal has been logged. */
   private final Set<String> warned = new HashSet<>();
 
-  /** The slots that are foreign or held. */
+  /** The slots that are foreign or held; all in a group that is no member. */
   private final BitSet unserved = new BitSet();
 
   /** Ends the wait for a slot's owner, or for the end of its move. */
@@ -158,6 +158,9 @@ public final class SlotGuard {
   }
 
   private Refusal checkKeyspace(Invocation in) {
+    if (slots.objection() != null) {
+      return objection();
+    }
     BitSet part = requests.part();
     if (part == null) {
       boolean runs = isAlone() || in.session().isClusterClient();
@@ -196,7 +199,7 @@ public final class SlotGuard {
       return null;
     }
     if (place == WHOLE) {
-      return slots.isFirst() ? null : turnAway(in);
+      return slots.isFirst() ? objection() : turnAway(in);
     }
     if (Placement.isCrossSlot(place)) {
       String error = crossSlot(place, in.command());
@@ -206,13 +209,18 @@ public final class SlotGuard {
       return error == null ? null : Refusal.elsewhere(error);
     }
     if (slots.owns(place)) {
-      return await(in);
+      return slots.objection() == null ? await(in) : objection();
     }
     if (!in.session().isClusterClient()) {
       return services.env().hasBug(PlantedBug.SHARD_SERVES_BY_MAP) ? null : turnAway(in);
     }
     String redirection = redirection(place);
     return redirection == null ? suspend(in) : Refusal.elsewhere(redirection);
+  }
+
+  /** Null in a member of the deployment. */
+  private Refusal objection() {
+    return slots.objection() == null ? null : Refusal.elsewhere(slots.objection());
   }
 
   private void warnOnce(Invocation in, String error) {
@@ -270,6 +278,9 @@ public final class SlotGuard {
             : placement.of(script, in.arguments(), client.database());
     return (session, command, arguments) -> {
       int place = placement.of(command, arguments, session.database());
+      if (place != NOWHERE && slots.objection() != null) {
+        return slots.objection();
+      }
       if (declared == NOWHERE && (place >= 0 || (place == WHOLE && !slots.isFirst()))) {
         return crossSlot(SEVERAL_SLOTS, script) == null
             ? null
@@ -370,7 +381,9 @@ public final class SlotGuard {
 
   private void findUnserved() {
     unserved.set(0, KeySlot.COUNT);
-    unserved.andNot(slots.owned());
+    if (slots.objection() == null) {
+      unserved.andNot(slots.owned());
+    }
     unserved.or(slots.held());
     if (!held.equals(slots.held())) {
       held = (BitSet) slots.held().clone();
