@@ -5,6 +5,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.cluster.migration.SlotCopy;
+import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
@@ -76,7 +77,11 @@ class SlotTransfer implements SlotData {
 
   @Override
   public void hearChanges(Changes listener) {
-    propagation.listener(listener == null ? null : (index, words) -> tell(listener, index, words));
+    // A target runs no scripts.
+    propagation.listener(
+        listener == null
+            ? null
+            : (index, words) -> tell(listener, index, NewerCommand.unwrap(words)));
   }
 
   private void tell(Changes listener, int index, Arguments words) {

@@ -99,6 +99,24 @@ class SlotMigrationTest {
     assertThat(state()).isEqualTo("replicating");
   }
 
+  @Test
+  void writesThatReplicasGetInAScriptReachTheTarget() {
+    tester.run("HSET", "b", "f", "1");
+    TestClient target = copySlotOfB();
+    target.takeText();
+    String[] expire = {"HPEXPIREAT", "b", "9000000000000", "FIELDS", "1", "f"};
+    String[] persist = {"HPERSIST", "b", "FIELDS", "1", "f"};
+    String[] array = {"ARSET", "{b}1", "0", "x"};
+    tester.run(expire);
+    tester.run(persist);
+    tester.run("MULTI");
+    tester.run(array);
+    tester.run("EXEC");
+    assertThat(target.takeText())
+        .isEqualTo(
+            TestClient.encode(expire) + TestClient.encode(persist) + TestClient.encode(array));
+  }
+
   /** What changes a key that is yet to be copied would find none there. */
   @Test
   void whatChangesDuringTheCopyFollowsIt() {

@@ -16,6 +16,7 @@ public final class NewerCommand {
   private static final byte[] EVAL = ascii("EVAL");
   private static final byte[] SCRIPT = ascii("redis.pcall(unpack(ARGV))");
   private static final byte[] ONE = ascii("1");
+  private static final int WRAPPER_WORDS = 4;
 
   private NewerCommand() {}
 
@@ -23,6 +24,18 @@ public final class NewerCommand {
   public static boolean isWrapper(Arguments eval) {
     return Arrays.equals(
         eval.array(1), eval.offset(1), eval.offset(1) + eval.length(1), SCRIPT, 0, SCRIPT.length);
+  }
+
+  /** The command in such a script, as a view; any other effect is returned as it is. */
+  public static Arguments unwrap(Arguments effect) {
+    if (effect.count() <= WRAPPER_WORDS || !effect.is(0, "EVAL") || !isWrapper(effect)) {
+      return effect;
+    }
+    Arguments command = new Arguments();
+    for (int i = WRAPPER_WORDS; i < effect.count(); i++) {
+      command.add(effect.array(i), effect.offset(i), effect.length(i));
+    }
+    return command;
   }
 
   /** Propagates {@code words}, some thousand at most, besides; their key is {@code key}. */
