@@ -200,9 +200,12 @@ class UpdateGuardTest(LifecycleTest):
 class DrainTest(LifecycleTest):
     """The hook against running nodes, under writes."""
 
-    def start_pods(self) -> None:
+    def create_pods(self) -> None:
         self.release = Release(self, filter(None, yaml.safe_load_all(self.helm("get", "manifest", "vigil"))), {})
         self.hooks.resolver = self.release.resolver
+
+    def start_pods(self) -> None:
+        self.create_pods()
         self.release.start()
 
     def client(self, number: int = 0) -> redis.Redis:
@@ -211,6 +214,13 @@ class DrainTest(LifecycleTest):
 
     def deploy(self, values: str, *options: str, chart: Path = CHART, status: int = 0) -> str:
         return super().deploy(f"auth.password=x,minReadySeconds=1,{values}", *options, chart=chart, status=status)
+
+    def await_shards(self, *parts: str) -> None:
+        def has_all() -> bool:
+            status = self.client().execute_command("SHARDS", "STATUS")
+            return all(part in status for part in parts)
+
+        eventually(f"{parts} in SHARDS STATUS", has_all)
 
     def kill_removed_pods(self) -> None:
         sizes = self.sizes()
@@ -232,8 +242,7 @@ class DrainTest(LifecycleTest):
         for shards in 0, 1, 2:
             self.deploy(f"{GROUP},group.shards={shards}")
         self.start_pods()
-        balanced = {"state:balanced", "shards:2"}
-        eventually("two shards", lambda: balanced <= set(self.client().execute_command("SHARDS", "STATUS").split()))
+        self.await_shards("state:balanced", "shards:2")
         workload = Workload(self, self.client)
         self.helm("rollback", "vigil", "1", status=1)
         self.assertIn("cannot return to 0", self.hooks.log())
@@ -242,6 +251,41 @@ class DrainTest(LifecycleTest):
         self.helm("rollback", "vigil", "2")
         self.assertEqual(self.sizes(), {"server": 3})
         self.kill_removed_pods()
+        workload.verify()
+
+    def test_a_shard_that_waits_to_join_can_shrink_and_go(self) -> None:
+        self.deploy(f"{GROUP},group.shards=2,server.count=4")
+        self.create_pods()
+        first, second = self.release.pods[:4], self.release.pods[4:]
+        for pod in first:
+            pod.start()
+        self.release.await_available(*first)
+        self.client().sunion("a", "b")
+        self.await_shards("sunion")
+        for pod in second:
+            pod.start()
+        self.await_shards("SHARDS SPREAD")
+        self.assertFalse(any(pod.is_ready() for pod in second))
+        self.deploy(f"{GROUP},group.shards=2")
+        self.deploy(f"{GROUP},group.shards=1")
+        self.assertEqual(self.sizes(), {"server": 3})
+
+    def test_a_rollback_cancels_the_drain_of_a_shard_that_is_down(self) -> None:
+        self.deploy(f"{GROUP},group.shards=2")
+        self.start_pods()
+        self.await_shards("state:balanced", "shards:2")
+        workload = Workload(self, self.client)
+        second = self.release.pods[3:]
+        for pod in second:
+            pod.delete(signal.SIGKILL)
+        self.await_shards("state=unreachable")
+        self.deploy(f"{GROUP},group.shards=1", "--timeout=20s", status=1)
+        self.await_shards("share=0")
+        self.helm("rollback", "vigil", "1")
+        for pod in second:
+            pod.start()
+        self.await_shards("state:balanced", "shards:2")
+        self.release.await_available(*second)
         workload.verify()
 
     def test_a_group_moves_its_primary_and_votes_before_it_shrinks(self) -> None:

@@ -29,9 +29,10 @@ hold() {
 absent() { [ -d "$LIVE" ] && [ ! -e "$LIVE/$1" ]; }
 
 # nodes STATUS FIRST LAST: one node of each listed shard whose number is in that range.
+# A group that waits to join is not listed, although waiting_for names it.
 nodes() {
   for number in $(seq "$2" "$3"); do
-    echo "$1" | grep -o "[= ]$NAME-shard-$number-[0-9]*\.[^ ,]*" | cut -c 2- | head -n 1
+    echo "$1" | grep '^shard[0-9]' | grep -o "[= ]$NAME-shard-$number-[0-9]*\.[^ ,]*" | cut -c 2- | head -n 1
   done
 }
 
@@ -48,10 +49,10 @@ list_shards() {
   status=
 }
 
-# An earlier revision may have begun to drain a shard that this one keeps.
+# An earlier revision may have begun to drain a shard that this one keeps. While it is down, its state does not show that.
 cancel_drains() {
   list_shards || return
-  for node in $(nodes "$(echo "$status" | grep state=leaving)" 1 $((SHARDS - 1))); do
+  for node in $(nodes "$(echo "$status" | grep -v state=serving)" 1 $((SHARDS - 1))); do
     echo "keeping $node: $(cli "$first" shards keep "$node")"
   done
 }
