@@ -71,7 +71,7 @@ const charts = [
     title: "Memory",
     color: "#14a38b",
     format: bytes,
-    note: (now) => (now.memoryBytes === undefined ? "no primary" : `${usage(now.memoryBytes, now.memoryLimitBytes)} ${limitName(now)}`),
+    note: (now) => (now.memoryBytes === undefined ? `${shardCount > 1 ? "a shard has " : ""}no primary` : `${usage(now.memoryBytes, now.memoryLimitBytes)} ${limitName(now)}`),
     limit: (now) => now.memoryLimitBytes || null,
     value: (now) => now.memoryBytes ?? null,
     groupTitle: () => (shardCount > 1 ? "Primaries' memory" : "Primary's memory"),

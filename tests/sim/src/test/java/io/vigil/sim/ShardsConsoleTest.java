@@ -93,6 +93,19 @@ final class ShardsConsoleTest {
   }
 
   @Test
+  void aShardWithoutAPrimaryLeavesAGapInTheKeysInsteadOfADrop() {
+    start(2);
+    new RawClient(scenario, console).call("SET a 1", "SET b 1");
+    view(ALL);
+    groups.primary(1).kill();
+    groups.shard(1).stream().filter(SimMachine::isAlive).findFirst().orElseThrow().kill();
+
+    String view = view(ALL);
+    assertThat(charted(view, "primaries")).endsWith(1L);
+    assertThat(charted(view, "keyCount")).endsWith(2L);
+  }
+
+  @Test
   void aMoveStaysOutOfTheSlowLog() {
     start(1, "slowlog-log-slower-than 0", "slowlog-max-len 100000");
     new RawClient(scenario, console).call("HSET a field 1", "SET {a}2 1");

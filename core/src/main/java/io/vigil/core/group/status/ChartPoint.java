@@ -13,6 +13,7 @@ final class ChartPoint {
   private final long timeMs;
   private final List<InfoFields> nodes = new ArrayList<>();
   private final List<InfoFields> primaries = new ArrayList<>();
+  private int shards;
 
   ChartPoint(long timeMs) {
     this.timeMs = timeMs;
@@ -22,6 +23,7 @@ final class ChartPoint {
   void add(List<Observation> samples) {
     List<InfoFields> shard = samples.stream().map(Observation::fields).toList();
     nodes.addAll(shard);
+    shards++;
     shard.stream().filter(each -> each.has("memory")).findFirst().ifPresent(primaries::add);
   }
 
@@ -29,13 +31,15 @@ final class ChartPoint {
     LatencyBuckets latency = new LatencyBuckets();
     nodes.forEach(each -> latency.add(each.text("latency")));
     long lagBytes = primaries.stream().mapToLong(each -> each.number("lag")).max().orElse(-1);
+    // A shard between two primaries must not look as if it had lost its keys.
+    List<InfoFields> stores = primaries.size() == shards ? primaries : List.of();
     return new JsonObject()
         .put("timeMs", timeMs)
         .put("primaries", primaries.size())
-        .put("memoryBytes", sum(primaries, "memory"))
-        .put("maxMemoryBytes", sum(primaries, "maxmemory"))
-        .put("memoryLimitBytes", sum(primaries, "limit"))
-        .put("keyCount", sum(primaries, "keys"))
+        .put("memoryBytes", sum(stores, "memory"))
+        .put("maxMemoryBytes", sum(stores, "maxmemory"))
+        .put("memoryLimitBytes", sum(stores, "limit"))
+        .put("keyCount", sum(stores, "keys"))
         .put("lagBytes", lagBytes < 0 ? null : lagBytes)
         .put("clients", sum(nodes, "clients"))
         .put("hits", sum(nodes, "hits"))
