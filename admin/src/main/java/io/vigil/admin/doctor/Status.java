@@ -112,13 +112,18 @@ public final class Status {
       rows.stream()
           .filter(
               row -> Boolean.FALSE.equals(row.ready()) && row.member().info.has("vigil_group_name"))
-          .forEach(
-              row ->
-                  reasons.add(
-                      row.member()
-                          + ": It is not ready. It is still catching up, or is shutting down."));
+          .forEach(row -> reasons.add(row.member() + ": It is not ready. " + whyUnready(row)));
     }
     return down ? Verdict.DOWN : reasons.isEmpty() ? Verdict.OK : Verdict.DEGRADED;
+  }
+
+  /** A group that waits to join or has been removed is unready as a whole. */
+  private static String whyUnready(StatusRow row) {
+    InfoFields primary = (row.group() == null ? row.member() : row.group().primary()).info;
+    String awaited = primary.text("vigil_shard_waiting_for");
+    return primary.is("vigil_ready", "0") && !awaited.isEmpty()
+        ? "Its shard waits for " + awaited + "."
+        : "It is still catching up, or is shutting down.";
   }
 
   private static boolean servesWrites(Member primary) {

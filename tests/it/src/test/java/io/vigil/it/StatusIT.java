@@ -138,6 +138,23 @@ class StatusIT {
 
   @Test
   @Tag("slow")
+  void aRemovedShardSaysWhyItIsNotReady() throws IOException {
+    try (VigilGroup group =
+        VigilGroup.builder().shards(2).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
+      VigilServer second = group.primaries().getLast();
+      Diagnosis.ok(group.primary().port(), "SHARDS REMOVE " + second.address());
+      Await.until(
+          "the removal as the reason",
+          Await.PATIENCE,
+          () ->
+              status(second.port(), "")
+                  .output()
+                  .contains("not ready. Its shard waits for nothing: this shard has been removed"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
   void aFirstGroupThatHasSeenCrossSlotCommands() throws IOException {
     try (VigilGroup group =
         VigilGroup.builder().shards(1).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
