@@ -70,7 +70,7 @@ public final class ServiceState implements Obstacle.Source {
   /** Why a write would be refused now, in words; null if it would not. */
   public String writeProblem() {
     Obstacle obstacle = forWrites();
-    return obstacle == null ? null : explain(obstacle);
+    return obstacle == null ? groupProblem.get() : explain(obstacle);
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 final class ShardedGroups {
   static final int NODES = 3;
   private static final long RECOVERY_MS = 60_000;
+  private static final long STATUS_MS = 20_000;
   private static final long CHECK_MS = 200;
 
   private final Scenario scenario;
@@ -135,6 +136,19 @@ final class ShardedGroups {
 
   String status() {
     return awaitPrimary(0).call("SHARDS", "STATUS");
+  }
+
+  void awaitStatus(String text) {
+    for (long untilMs = scenario.nowMs() + STATUS_MS; !status().contains(text); ) {
+      Violation.check(scenario.nowMs() < untilMs, "the status lacks " + text + ":\n" + status());
+      scenario.run(CHECK_MS);
+    }
+  }
+
+  /** Restarts a shard's nodes without their files. */
+  void wipe(int shard) {
+    shard(shard).forEach(SimMachine::kill);
+    shard(shard).forEach(node -> node.wipe().start());
   }
 
   /** Waits until so many shards have their shares, and none has a foreign key. */

@@ -38,13 +38,6 @@ class ShardBalanceTest {
     }
   }
 
-  private void awaitStatus(String text) {
-    for (int i = 0; i < 100 && !groups.status().contains(text); i++) {
-      scenario.run(200);
-    }
-    assertThat(groups.status()).contains(text);
-  }
-
   private long moves() {
     return groups.nodes().stream()
         .flatMap(node -> node.log().stream())
@@ -72,7 +65,7 @@ class ShardBalanceTest {
     start(1);
     fill(TAGS, 120);
     groups.add();
-    awaitStatus("shards:2\r");
+    groups.awaitStatus("shards:2\r");
     for (int i = 0; i < 5_000 && !groups.status().contains("state:balanced"); i++) {
       scenario.run(1);
     }
@@ -85,12 +78,12 @@ class ShardBalanceTest {
   void aTagThatIsTooLargeToBalanceIsNamed() {
     SimMachine first = start(2);
     fill(TAGS.subList(0, 1), 100);
-    awaitStatus("(tag " + TAGS.getFirst() + ")");
+    groups.awaitStatus("(tag " + TAGS.getFirst() + ")");
     assertThat(groups.status()).contains("state:balanced");
     assertThat(first.info("vigil_shards_too_large")).contains(TAGS.getFirst());
 
     fill(TAGS.subList(0, 1), 170);
-    awaitStatus("waiting_for:more memory or smaller hash tags");
+    groups.awaitStatus("waiting_for:more memory or smaller hash tags");
   }
 
   @Test
@@ -100,10 +93,10 @@ class ShardBalanceTest {
     first.require("SHARDS", "REMOVE", SECOND);
     fill(List.of("k"), 240);
     long moves = moves();
-    awaitStatus("moves are paused");
+    groups.awaitStatus("moves are paused");
 
     first.require("SHARDS", "RESUME");
-    awaitStatus("SHARDS KEEP 10.1.2.");
+    groups.awaitStatus("SHARDS KEEP 10.1.2.");
     assertThat(moves()).isEqualTo(moves);
 
     first.require("SHARDS", "KEEP", SECOND);
@@ -118,7 +111,7 @@ class ShardBalanceTest {
     fill(List.of("k"), 20);
     first.require("SHARDS", "PAUSE");
     groups.add();
-    awaitStatus("moves are paused");
+    groups.awaitStatus("moves are paused");
     first.kill().start();
     scenario.run(3_000);
     assertThat(moves()).isZero();

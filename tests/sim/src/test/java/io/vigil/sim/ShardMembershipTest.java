@@ -26,20 +26,8 @@ class ShardMembershipTest {
     return node.node().replication().service.problem();
   }
 
-  private void awaitStatus(ShardedGroups groups, String text) {
-    for (int i = 0; i < 100 && !groups.status().contains(text); i++) {
-      scenario.run(200);
-    }
-    assertThat(groups.status()).contains(text);
-  }
-
   private RawClient clusterClient(SimMachine node) {
     return new RawClient(scenario, node, CLUSTER_PORT);
-  }
-
-  private static void wipe(List<SimMachine> nodes) {
-    nodes.forEach(SimMachine::kill);
-    nodes.forEach(node -> node.wipe().start());
   }
 
   @Test
@@ -48,7 +36,7 @@ class ShardMembershipTest {
     fill(groups.primary(0), "k");
     List<SimMachine> spare = groups.addSpare();
     spare.forEach(node -> node.kill().config(node.config() + "\n" + PORT_LINE).start());
-    awaitStatus(groups, "a new shard must be empty");
+    groups.awaitStatus("a new shard must be empty");
     scenario.run(3_000);
 
     for (SimMachine node : spare) {
@@ -69,6 +57,7 @@ class ShardMembershipTest {
     assertThat(proxy.call("FLUSHALL")).startsWith("MASTERDOWN");
     assertThat(groups.storedKeys(0)).isEqualTo(KEYS);
     assertThat(groups.storedKeys(1)).isEqualTo(1);
+    assertThat(groups.primary(1).node().replication().service.writeProblem()).contains("be empty");
     assertThat(problem(groups.primary(0))).isNull();
   }
 
@@ -110,7 +99,7 @@ class ShardMembershipTest {
     groups.primary(0).call("SUNIONSTORE", "a", "b"); // The next group waits for SHARDS SPREAD.
     scenario.run(1_000);
     groups.add(ShardedGroups.line("vigil-shards", 0) + "user app on >guessed +@all ~*\n");
-    awaitStatus(groups, "would get CROSSSLOT");
+    groups.awaitStatus("would get CROSSSLOT");
 
     RawClient direct = clusterClient(groups.primary(1));
     assertThat(direct.call("AUTH app guessed")).startsWith("+OK");
@@ -157,7 +146,7 @@ class ShardMembershipTest {
 
     groups.shard(1).forEach(SimMachine::start);
     groups.shard(2).forEach(SimMachine::start);
-    awaitStatus(groups, "an earlier first group");
+    groups.awaitStatus("an earlier first group");
     scenario.run(2_000);
     groups.primary(1).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
     groups.awaitBalanced(3);
@@ -204,7 +193,7 @@ class ShardMembershipTest {
   void aShardOfAnEarlierFirstGroupIsNotReadyOnceTheNewOneHasOthers() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2, CONFIG);
     groups.shard(1).forEach(SimMachine::kill);
-    wipe(groups.shard(0));
+    groups.wipe(0);
     groups.add();
     groups.awaitBalanced(2);
 
@@ -226,11 +215,11 @@ class ShardMembershipTest {
   void whatAFirstGroupHasWrittenAloneIsSavedAndCountedAsALoss() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2, CONFIG);
     groups.shard(1).forEach(SimMachine::kill);
-    wipe(groups.shard(0));
+    groups.wipe(0);
     groups.awaitBalanced(1);
     fill(groups.primary(0), "alone");
     groups.shard(1).forEach(SimMachine::start);
-    awaitStatus(groups, "an earlier first group");
+    groups.awaitStatus("an earlier first group");
     scenario.run(2_000);
     assertThat(problem(groups.primary(0))).contains("an earlier first group");
 

@@ -36,18 +36,6 @@ class ShardsTest {
     return keys;
   }
 
-  private void awaitStatus(ShardedGroups groups, String text) {
-    for (int i = 0; i < 50 && !groups.status().contains(text); i++) {
-      scenario.run(200);
-    }
-    assertThat(groups.status()).contains(text);
-  }
-
-  private static void wipe(List<SimMachine> nodes) {
-    nodes.forEach(SimMachine::kill);
-    nodes.forEach(node -> node.wipe().start());
-  }
-
   @Test
   void newGroupsGetTheirShareAndARemovedOneGivesItBack() {
     ShardedGroups groups = filled();
@@ -98,7 +86,7 @@ class ShardsTest {
   void aGroupWithKeysIsNotAdmittedAndKeepsThem() {
     ShardedGroups groups = filled();
     groups.addSpare();
-    awaitStatus(groups, "a new shard must be empty");
+    groups.awaitStatus("a new shard must be empty");
     assertThat(groups.storedKeys(1)).isEqualTo(1);
     assertThat(groups.storedKeys(0)).isEqualTo(KEYS);
   }
@@ -116,7 +104,7 @@ class ShardsTest {
     replica.kill().config(without).start();
     scenario.run(1_000);
     groups.add();
-    awaitStatus(groups, "not all nodes of the first group");
+    groups.awaitStatus("not all nodes of the first group");
 
     replica.kill().config(withLine).start();
     groups.awaitBalanced(2);
@@ -130,8 +118,8 @@ class ShardsTest {
     groups.add();
     groups.awaitBalanced(2);
     long kept = groups.storedKeys(0);
-    wipe(groups.shard(1));
-    awaitStatus(groups, "SHARDS ACCEPT-LOSS 10.1.2.");
+    groups.wipe(1);
+    groups.awaitStatus("SHARDS ACCEPT-LOSS 10.1.2.");
     assertThat(groups.storedKeys(0)).isEqualTo(kept);
 
     assertThat(groups.primary(0).call("SHARDS", "ACCEPT-LOSS", "10.1.2.1:6379"))
@@ -149,8 +137,8 @@ class ShardsTest {
     groups.add();
     groups.awaitBalanced(2);
     long kept = groups.storedKeys(1);
-    wipe(groups.shard(0));
-    awaitStatus(groups, "an earlier first group");
+    groups.wipe(0);
+    groups.awaitStatus("an earlier first group");
     scenario.run(3_000);
     assertThat(groups.primary(0).info("vigil_shard_slots")).isEqualTo("0");
 
@@ -165,9 +153,9 @@ class ShardsTest {
     ShardedGroups groups = ShardedGroups.start(scenario, 2, "vigil-group-durability " + level);
     groups.primary(0).require("ACL", "SETUSER", "app", "on", ">secret");
     groups.primary(0).call("FUNCTION", "LOAD", LIBRARY);
-    wipe(groups.shard(0));
+    groups.wipe(0);
     if (level.equals("always")) {
-      awaitStatus(groups, "an earlier first group");
+      groups.awaitStatus("an earlier first group");
       scenario.run(1_000);
       groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
     }
@@ -184,10 +172,10 @@ class ShardsTest {
     groups.add();
     groups.awaitBalanced(2);
     groups.shard(1).forEach(SimMachine::kill);
-    wipe(groups.shard(0));
+    groups.wipe(0);
     groups.awaitBalanced(1);
     groups.shard(1).forEach(SimMachine::start);
-    awaitStatus(groups, "an earlier first group");
+    groups.awaitStatus("an earlier first group");
     assertThat(groups.primary(0).info("vigil_shard_slots")).isEqualTo("0");
   }
 
@@ -205,7 +193,7 @@ class ShardsTest {
     for (int i = 0; i < ShardedGroups.NODES; i++) {
       groups.shard(1).get(i).restore(copies.get(i)).start();
     }
-    awaitStatus(groups, "claim the same slots");
+    groups.awaitStatus("claim the same slots");
     scenario.run(1_100);
     assertThat(groups.primary(2).info("vigil_shard_slots")).isEqualTo("2731");
 
@@ -246,7 +234,7 @@ class ShardsTest {
     groups.nodes().forEach(SimMachine::start);
     scenario.run(5_000);
     groups.awaitBalanced(2);
-    wipe(groups.shard(0));
+    groups.wipe(0);
     scenario.run(5_000);
     groups.awaitBalanced(2);
     assertThat(groups.status()).contains("slots=8192");
@@ -287,7 +275,7 @@ class ShardsTest {
     }
 
     groups.add();
-    awaitStatus(groups, "which is the limit");
+    groups.awaitStatus("which is the limit");
   }
 
   private long idleEventsPerNode(ShardedGroups groups) {
@@ -374,7 +362,7 @@ class ShardsTest {
     groups.primary(0).require("ACL", "SETUSER", "old");
     groups.primary(0).require("SHARDS", "REMOVE", "10.1.2.1:6379");
     scenario.awaitLog("This group is not a working shard. It waits for nothing", 10_000);
-    wipe(groups.shard(0));
+    groups.wipe(0);
     scenario.run(4_000);
     assertThat(groups.status()).contains("shards:1\r");
     assertThat(groups.primary(0).call("ACL", "GETUSER", "old")).isEqualTo("nil");
