@@ -96,7 +96,8 @@ final class ShardAdmin {
   /** Call once all shards have been started. */
   void start() {
     act();
-    spare = groups.addSpare();
+    // At the level memory, its key does not outlast a restart.
+    spare = groups.addSpare("vigil-shards-database 2");
   }
 
   private void act() {

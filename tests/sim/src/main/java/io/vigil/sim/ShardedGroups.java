@@ -71,13 +71,13 @@ final class ShardedGroups {
     addresses(shard).forEach(each -> scenario.dataLimits.put(each.host(), dataBytes));
   }
 
-  /** Starts the next group with a key of its own, and then gives it the line. It is refused. */
-  List<SimMachine> addSpare() {
+  /** Starts the next group with a key of its own, and then adds these lines. It is refused. */
+  List<SimMachine> addSpare(String... lines) {
+    String added = "\n" + line("vigil-shards", 0) + String.join("\n", lines) + "\n";
     List<SimMachine> nodes = add("");
     awaitPrimary(count() - 1).require("SET", "own", "1");
     scenario.run(CHECK_MS);
-    nodes.forEach(
-        node -> node.kill().config(node.config() + "\n" + line("vigil-shards", 0)).start());
+    nodes.forEach(node -> node.kill().config(node.config() + added).start());
     return nodes;
   }
 
