@@ -294,7 +294,8 @@ final class Orders {
         node.entries.voterKeys(),
         node.own.isSettled() ? new BitSet() : node.own.stored(),
         failed ? last.failedSlot() : -1,
-        withSizes ? sizes() : null);
+        withSizes ? sizes() : null,
+        false);
   }
 
   /** Null until they are measured, and the memory of the slots that have left is free. */

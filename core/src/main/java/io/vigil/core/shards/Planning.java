@@ -291,7 +291,10 @@ final class Planning {
   private String layout(ShardMap map) {
     return map.encode()
         + node.entries.note(Shares.BASIS)
-        + links().stream().map(link -> link.report.ledger().shardId() + link.report.fit()).toList();
+        + links().stream()
+            .map(
+                link -> link.report.ledger().shardId() + link.report.fit() + link.report.outdated())
+            .toList();
   }
 
   private double[] fills(ShardMap map) {

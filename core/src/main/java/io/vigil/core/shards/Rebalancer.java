@@ -176,6 +176,11 @@ final class Rebalancer {
       planning.discard();
       return;
     }
+    if (source.report.outdated()) {
+      waitingFor =
+          "an upgrade of the shard " + name(source) + ": release 0.4.0 can lose writes in a move";
+      return;
+    }
     ShardHost.Load load = target.report.load();
     boolean evicts = load.evicts() && map.find(source.id).leaving();
     long roomBytes = evicts ? load.limitBytes() : Math.max(0, roomBytes(load));

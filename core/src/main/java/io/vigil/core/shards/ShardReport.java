@@ -26,6 +26,7 @@ import java.util.TreeMap;
  * @param stored unless it is settled, the slots of which it has keys
  * @param failedSlot the one to blame for {@code failure}, or -1
  * @param sizes null unless they were asked for and are known
+ * @param outdated true for release 0.4.0, whose exports lose some of the writes made meanwhile
  */
 record ShardReport(
     String id,
@@ -42,7 +43,8 @@ record ShardReport(
     SortedMap<String, String> voterKeys,
     BitSet stored,
     int failedSlot,
-    SizeReport sizes) {
+    SizeReport sizes,
+    boolean outdated) {
 
   /** True until a move has ended in both ledgers. */
   boolean isBusy() {
@@ -74,16 +76,16 @@ record ShardReport(
     ShardReport head = decodeHead(in);
     if (in.remaining() == 0) { // Release 0.4.0 ends here.
       long spreadBytes = Math.max(0, head.load.usedBytes() - head.load.wholeBytes());
-      return head.with(-1, SizeReport.even(spreadBytes, head.slots()));
+      return head.with(-1, SizeReport.even(spreadBytes, head.slots()), true);
     }
     int failedSlot = (int) Math.min(in.number(), KeySlot.COUNT) - 1;
-    return head.with(failedSlot, in.flag() ? SizeReport.decode(in, head.slots()) : null);
+    return head.with(failedSlot, in.flag() ? SizeReport.decode(in, head.slots()) : null, false);
   }
 
-  private ShardReport with(int slot, SizeReport known) {
+  private ShardReport with(int slot, SizeReport known, boolean old) {
     return new ShardReport(
         id, nodes, version, ledger, settled, fit, digest, map, move, failure, load, voterKeys,
-        stored, slot, known);
+        stored, slot, known, old);
   }
 
   private static ShardReport decodeHead(Fields in) throws Malformed {
@@ -103,7 +105,8 @@ record ShardReport(
         voterKeys(in),
         slots(in.text()),
         -1,
-        null);
+        null,
+        false);
   }
 
   private static List<Address> nodes(String text) throws Malformed {

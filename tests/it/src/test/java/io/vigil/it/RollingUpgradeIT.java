@@ -73,6 +73,9 @@ class RollingUpgradeIT {
       for (GroupProcesses group : groups) {
         upgrade(group.ports.getFirst());
         handOver(group.ports.getFirst());
+        if (group == shards.shard(0)) {
+          assertSlotsStayOnOldShard(shards);
+        }
       }
       for (GroupProcesses group : groups) {
         handOver(group.ports.get(1));
@@ -85,6 +88,16 @@ class RollingUpgradeIT {
       upgradeProxyAndVerify();
       shards.awaitBalanced(2);
     }
+  }
+
+  /** Its exports would lose writes. */
+  private static void assertSlotsStayOnOldShard(ShardProcesses shards) throws IOException {
+    shards.remove(shards.shard(1));
+    shards.await("a drain that waits", status -> status.text("waiting_for").contains("an upgrade"));
+    String old = "127.0.0.1:" + shards.shard(1).ports.getFirst();
+    int primary = shards.shard(0).ports.getFirst();
+    assertThat(GroupProcesses.ask(primary, "SHARDS", "KEEP", old).utf8()).isEqualTo("OK");
+    shards.awaitBalanced(2);
   }
 
   private void upgradeGroup(PreviousRelease release, String... options) throws IOException {
