@@ -19,6 +19,7 @@ import io.vigil.core.persist.store.DumpCommands;
 import io.vigil.core.persist.store.RestorePartsCommand;
 import io.vigil.core.proxy.Proxy;
 import io.vigil.core.script.Scripting;
+import io.vigil.core.search.SearchConfigCommand;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Routing;
@@ -57,6 +58,7 @@ public final class ProxyNode {
     table.addAll(new DumpCommands(null).all());
     table.addAll(Scripting.declarations());
     table.add(new ConfigCommands(null, null).config());
+    table.add(new SearchConfigCommand(null).spec());
     table.add(stub(command("wait").arity(3).routing(Routing.of(Routing.Kind.WAIT))));
     table.add(stub(command("waitaof").arity(4).routing(Routing.of(Routing.Kind.WAIT))));
     return table;

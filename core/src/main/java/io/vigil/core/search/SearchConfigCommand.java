@@ -21,11 +21,14 @@ import java.util.Locale;
 /** FT.CONFIG: the {@code search-*} directives under their older names and spellings. */
 public final class SearchConfigCommand {
   private final ConfigRegistry config;
-  private final SearchSettings settings;
 
+  /** {@code config} is null in a proxy, which needs only the declaration. */
   public SearchConfigCommand(ConfigRegistry config) {
     this.config = config;
-    settings = config.settings().search;
+  }
+
+  private SearchSettings settings() {
+    return config.settings().search;
   }
 
   public CommandSpec spec() {
@@ -51,7 +54,7 @@ public final class SearchConfigCommand {
   private void list(Invocation in, boolean describes) {
     String wanted = in.text(2).toUpperCase(Locale.ROOT);
     List<String> names =
-        settings.options().keySet().stream()
+        settings().options().keySet().stream()
             .filter(name -> wanted.equals("*") || name.equals(wanted))
             .toList();
     ReplyWriter out = in.reply();
@@ -62,7 +65,7 @@ public final class SearchConfigCommand {
       out.array(names.size());
     }
     for (String name : names) {
-      Directive directive = settings.option(name);
+      Directive directive = settings().option(name);
       if (!isMap) {
         out.array(describes ? 5 : 2);
       }
@@ -91,11 +94,11 @@ public final class SearchConfigCommand {
   }
 
   private boolean limitsResults(Directive directive) {
-    return directive == settings.maxSearchResults || directive == settings.maxAggregateResults;
+    return directive == settings().maxSearchResults || directive == settings().maxAggregateResults;
   }
 
   private void set(Invocation in) {
-    Directive directive = settings.option(in.text(2));
+    Directive directive = settings().option(in.text(2));
     if (directive == null) {
       throw SearchErrors.arguments("Invalid option");
     }

@@ -22,6 +22,7 @@ class DataReadsTest {
   private static final String WITHOUT_DATA =
       """
       acl auth client command config echo hello module ping quit readonly readwrite reset select
+      ft.config
       time shutdown lastsave pfselftest multi discard watch unwatch script function|kill
       memory|purge himport|prepare himport|discard himport|discardall
       publish spublish pubsub subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe
