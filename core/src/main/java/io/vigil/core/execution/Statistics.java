@@ -64,7 +64,8 @@ public final class Statistics implements AfterCommand {
 
   @Override
   public void after(CommandContext context, long durationNanos) {
-    if (context.origin() == Origin.LOADING || context.origin() == Origin.SLOT_SOURCE) {
+    Origin origin = context.origin();
+    if (origin == Origin.LOADING || origin == Origin.SLOT_SOURCE) {
       return;
     }
     Invocation invocation = (Invocation) context;
@@ -125,13 +126,9 @@ public final class Statistics implements AfterCommand {
     }
   }
 
-  /** The keys of a slot move, and the orders for it, would push out the clients' commands. */
+  /** The orders for a slot move would push out the clients' commands. */
   private static boolean isBetweenShards(Invocation in) {
-    return in.origin() == Origin.SLOT_SOURCE
-        || (in.session().isNodeLink()
-            && in.count() > 1
-            && in.is(0, "REPLCONF")
-            && in.is(1, "SHARD"));
+    return in.session().isNodeLink() && in.count() > 1 && in.is(0, "REPLCONF") && in.is(1, "SHARD");
   }
 
   private static boolean exceeds(long measure, NumberDirective threshold) {

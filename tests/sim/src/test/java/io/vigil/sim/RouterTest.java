@@ -420,7 +420,7 @@ class RouterTest extends ShardFixture {
   @Test
   void aSubscriberThatAlsoUsesKeysMissesNothingInAMove() {
     start(2);
-    RawClient client = connect(replica(1));
+    RawClient client = connect(replica(0));
     call(client, "HELLO 3", "SUBSCRIBE c", "BLPOP {B}list 0");
     removeSecondShard();
     assertThat(call(connect(replica(0)), "PUBLISH c m", "RPUSH {B}list x")).isEqualTo(":1 :1");
