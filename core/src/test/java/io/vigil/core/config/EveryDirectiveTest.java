@@ -46,7 +46,8 @@ class EveryDirectiveTest {
           "7 7",
           "7 7 7",
           "pubsub 7 7 7",
-          "max:1m:1h");
+          "max:1m:1h",
+          "3");
 
   /** The fields that may differ, as {@code Class.field} patterns, and why. */
   private static final Map<String, String> MAY_DIFFER =
