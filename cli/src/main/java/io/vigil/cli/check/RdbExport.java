@@ -5,6 +5,7 @@ import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.transport.SystemErrors;
 import java.io.FileOutputStream;
@@ -87,7 +88,8 @@ final class RdbExport {
       RdbReader reader =
           new RdbReader(
               BuiltinTypes.ALL,
-              new RdbConverter(BuiltinTypes.ALL, writer, target, this::report),
+              new RdbConverter(
+                  BuiltinTypes.ALL, RecordReader::describe, writer, target, this::report),
               Integer.MAX_VALUE,
               true);
       byte[] piece = new byte[64 * 1024];

@@ -3,9 +3,9 @@ package io.vigil.core.forwarding;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
-import io.vigil.core.relay.ByteQueue;
-import io.vigil.core.relay.Fields;
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.Fields.Malformed;
 import java.util.ArrayDeque;
 
 /**

@@ -4,7 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.propagation.Propagation;
-import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.resp.ByteQueue;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.ConnectionState;
-import io.vigil.core.relay.Fields.Malformed;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Wait;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields.Malformed;
 
 /**
  * Where a connection continues: at the relay's last checkpoint, or at a later one in the {@link

@@ -1,7 +1,9 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.base.ByteString;
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.CacheMode;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.Session;

@@ -1,5 +1,7 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.resp.Fields;
+
 /**
  * The messages on a link between a relay and the primary. Each is a code, a length of four bytes,
  * and {@link Fields}. A channel is one client; its input and output are streams of bytes.

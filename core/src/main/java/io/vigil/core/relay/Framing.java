@@ -2,7 +2,9 @@ package io.vigil.core.relay;
 
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.Fields.Malformed;
 
 /** Reads and writes the {@link Frame}s of one link. */
 public final class Framing {

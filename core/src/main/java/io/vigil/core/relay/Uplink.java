@@ -3,7 +3,9 @@ package io.vigil.core.relay;
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
 import io.vigil.core.link.Link;
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.Fields.Malformed;
 import java.nio.charset.StandardCharsets;
 
 /** A relay's connection to the primary, which carries all of its channels. */

@@ -1,6 +1,8 @@
 package io.vigil.core.relay;
 
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.Fields.Malformed;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -5,8 +5,8 @@ import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.KeyUsage;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.propagation.Propagation;
-import io.vigil.core.relay.ByteQueue;
-import io.vigil.core.relay.Fields;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields;
 import java.nio.charset.StandardCharsets;
 
 /**

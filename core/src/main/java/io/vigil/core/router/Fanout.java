@@ -2,7 +2,7 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
-import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.resp.ByteQueue;
 
 /** A request whose parts go to several lanes, and whose replies become one. */
 abstract class Fanout {

@@ -1,6 +1,6 @@
 package io.vigil.core.router;
 
-import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.Routing.Kind;
 

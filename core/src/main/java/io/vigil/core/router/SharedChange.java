@@ -1,7 +1,7 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.resp.ByteQueue;
 
 /** A change of users, scripts, functions or settings, whose reply waits for the other shards. */
 final class SharedChange extends Fanout {

@@ -2,10 +2,10 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.FlowControl;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Relay;
+import io.vigil.core.resp.ByteQueue;
 
 /**
  * The last step of {@link FlowControl}: a client's unread replies wait on a primary. A router

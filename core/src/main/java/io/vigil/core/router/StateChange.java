@@ -1,7 +1,7 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
-import io.vigil.core.relay.ByteQueue;
+import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.List;

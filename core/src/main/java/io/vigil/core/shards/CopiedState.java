@@ -1,9 +1,9 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.base.Sha1;
-import io.vigil.core.relay.ByteQueue;
-import io.vigil.core.relay.Fields;
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.Fields.Malformed;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

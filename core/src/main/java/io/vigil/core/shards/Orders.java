@@ -6,7 +6,7 @@ import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.migration.SlotMigration;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.router.KnownShard;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;

@@ -4,7 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
-import io.vigil.core.relay.Fields.Malformed;
+import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.router.KnownShard;
 import java.nio.charset.StandardCharsets;

@@ -96,11 +96,6 @@ public final class KeySpec {
         begin, index, keyword, Find.KEYNUM, countIndex, firstKey, step, flags, notes);
   }
 
-  /** The rule for the other positions cannot be told. */
-  public KeySpec findUnknown() {
-    return new KeySpec(begin, index, keyword, Find.UNKNOWN, 0, 0, 0, flags, notes);
-  }
-
   public KeySpec notes(String text) {
     return new KeySpec(begin, index, keyword, find, first, second, third, flags, text);
   }

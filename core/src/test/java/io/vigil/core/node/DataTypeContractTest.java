@@ -12,6 +12,7 @@ import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.type.list.ListType;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -158,7 +159,8 @@ class DataTypeContractTest {
     RdbTarget target = RdbTarget.parse("redis-8.8");
     RdbWriter writer = new RdbWriter(converted::write, true, true, target.version());
     writer.begin(Map.of());
-    RdbConverter converter = new RdbConverter(TestTypes.ALL, writer, target, Assertions::fail);
+    RdbConverter converter =
+        new RdbConverter(TestTypes.ALL, RecordReader::describe, writer, target, Assertions::fail);
     RdbReader reader = new RdbReader(TestTypes.ALL, converter, 16, true);
     for (int at = 0; at < file.length; at++) {
       reader.feed(file, at, 1);

@@ -11,6 +11,7 @@ import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.ItemWriter;
 import io.vigil.core.type.ModuleWriter;
@@ -123,7 +124,11 @@ class ModuleTypesTest {
     RdbWriter writer = new RdbWriter(converted::write, false, true, target.version());
     writer.begin(Map.of());
     RdbReader reader =
-        new RdbReader(TYPES, new RdbConverter(TYPES, writer, target, left::add), 16, true);
+        new RdbReader(
+            TYPES,
+            new RdbConverter(TYPES, RecordReader::describe, writer, target, left::add),
+            16,
+            true);
     for (int at = 0; at < file.length; at++) {
       reader.feed(file, at, 1);
     }

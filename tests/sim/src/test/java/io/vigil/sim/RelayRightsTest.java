@@ -3,13 +3,13 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.ByteString;
-import io.vigil.core.relay.ByteQueue;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Framing;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Wait;
+import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.session.SubscriptionLog;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;

@@ -101,11 +101,6 @@ public final class SlicedReads {
     this.budget = budget;
   }
 
-  /** True if {@link #run} will continue a job instead of making one. */
-  public boolean isResumed() {
-    return resumed != null;
-  }
-
   /** Runs a new job, or the next slice of this command's job. A timeout of 0 is none. */
   public void run(DataInvocation call, long timeoutMs, Supplier<Job> factory) {
     long nowMs = call.dispatcher().boundaryNanos() / 1_000_000;

@@ -1,6 +1,5 @@
 package io.vigil.core.persist.store;
 
-import io.vigil.core.base.ByteText;
 import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbEntry;
@@ -10,7 +9,6 @@ import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.rdb.ValueVisitor;
-import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import io.vigil.core.type.ValueConverter;
@@ -24,8 +22,13 @@ import java.util.function.Consumer;
  * element, which every version reads.
  */
 public final class RdbConverter implements RdbVisitor {
+  /** Names the search indexes that a record defines. */
+  public interface Indexes {
+    void describe(byte[] record, Consumer<String> names) throws RdbException;
+  }
 
   private final DataTypes types;
+  private final Indexes indexes;
   private final RdbWriter writer;
   private final RdbTarget target;
   private final Consumer<String> unsupported;
@@ -35,8 +38,13 @@ public final class RdbConverter implements RdbVisitor {
 
   /** {@code unsupported} receives a description of each item that is left out. */
   public RdbConverter(
-      DataTypes types, RdbWriter writer, RdbTarget target, Consumer<String> unsupported) {
+      DataTypes types,
+      Indexes indexes,
+      RdbWriter writer,
+      RdbTarget target,
+      Consumer<String> unsupported) {
     this.types = types;
+    this.indexes = indexes;
     this.writer = writer;
     this.target = target;
     this.unsupported = unsupported;
@@ -59,11 +67,7 @@ public final class RdbConverter implements RdbVisitor {
 
   @Override
   public void indexRecord(byte[] record) throws RdbException {
-    RecordReader.definitions(record, each -> unsupported.accept("the search " + each.subject()))
-        .forEach(
-            each ->
-                unsupported.accept(
-                    "the search index '" + ByteText.decode(each.schema().name()) + "'"));
+    indexes.describe(record, unsupported);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vigil.core.search.index;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteText;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbInput;
@@ -35,7 +36,7 @@ public final class RecordReader {
     return definitions(record, Omission::refuse);
   }
 
-  public static List<Definition> definitions(byte[] record, Consumer<Omission> omissions)
+  private static List<Definition> definitions(byte[] record, Consumer<Omission> omissions)
       throws RdbException {
     try {
       RecordReader reader = new RecordReader(record);
@@ -46,6 +47,12 @@ public final class RecordReader {
       };
     } catch (CommandError e) {
       throw new RdbException(RdbException.Kind.UNSUPPORTED, 0, e.text());
+    }
+  }
+
+  public static void describe(byte[] record, Consumer<String> names) throws RdbException {
+    for (var each : definitions(record, left -> names.accept("the search " + left.subject()))) {
+      names.accept("the search index '" + ByteText.decode(each.schema().name()) + "'");
     }
   }
 

@@ -11,6 +11,7 @@ import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.ByteArrayOutputStream;
 import java.util.HexFormat;
@@ -278,7 +279,9 @@ class JsonCommandsTest {
     RdbTarget target = RdbTarget.parse("redis-8.0");
     RdbWriter writer = new RdbWriter(converted::write, false, true, target.version());
     writer.begin(Map.of());
-    RdbConverter converter = new RdbConverter(BuiltinTypes.ALL, writer, target, Assertions::fail);
+    RdbConverter converter =
+        new RdbConverter(
+            BuiltinTypes.ALL, RecordReader::describe, writer, target, Assertions::fail);
     RdbReader reader = new RdbReader(BuiltinTypes.ALL, converter, 16, true);
     byte[] file = node.disk().bytes("dump.rdb");
     for (int at = 0; at < file.length; at += 1000) {

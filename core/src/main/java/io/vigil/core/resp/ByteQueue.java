@@ -1,11 +1,10 @@
-package io.vigil.core.relay;
+package io.vigil.core.resp;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.resp.RequestParser;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

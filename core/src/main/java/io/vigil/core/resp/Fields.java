@@ -1,4 +1,4 @@
-package io.vigil.core.relay;
+package io.vigil.core.resp;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
