@@ -15,16 +15,25 @@
     </license>
   </licenses>
 
+  <!-- The only list of modules. Scripts ask Maven, or find them by their folders. -->
   <modules>
     <module>lua</module>
-    <module>core</module>
+    <module>core/base</module>
+    <module>core/engine</module>
+    <module>core/types</module>
+    <module>core/search</module>
+    <module>core/replication</module>
+    <module>core/sentinel</module>
+    <module>core/cluster</module>
+    <module>core/group</module>
+    <module>core/node</module>
     <module>transport</module>
-    <module>admin</module>
+    <module>tools/admin</module>
     <module>server</module>
     <module>embed</module>
     <module>junit</module>
-    <module>cli</module>
-    <module>backup</module>
+    <module>tools/cli</module>
+    <module>tools/backup</module>
     <module>tests/sim</module>
     <module>tests/arch</module>
     <module>tests/it</module>
@@ -360,7 +369,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne @${maven.multiModuleProjectDirectory}/dev/errorprone</arg>
-                <!-- What is left out and why stands in dev/quick, which compiles with the same set. -->
+                <!-- -classfile and -path concern other projects' jars; -overloads and -this-escape warn about designs, not mistakes. -->
                 <arg>-Xlint:all,-serial,-processing,-classfile,-path,-overloads,-this-escape,-options</arg>
                 <arg>-Werror</arg>
               </compilerArgs>

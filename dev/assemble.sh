@@ -4,33 +4,32 @@
 #                            on reading the jars it began with; the last three are kept
 #   target/built             its time is the start of the build, its lines are that folder and the JDK; replaced in one step
 
-# The modules whose jars bin/launch runs, bottom-up.
-shipped=(lua core transport admin server cli backup)
+# Maven builds these and what they depend on.
+programs=tools/cli,tools/backup
 
-# The question that bin/launch asks, with the modules' POMs.
+# The question that bin/launch asks.
 is_built() {
   [ -e target/built ] && [ "$(tail -n 1 target/built)" = "$jdk" ] || return 1
-  local module sources=(pom.xml bin/launch bin/jvm)
-  for module in "${shipped[@]}"; do sources+=("$module/pom.xml" "$module/src/main"); done
-  [ -z "$(find "${sources[@]}" -newer target/built -print -quit 2> /dev/null)" ]
+  [ -z "$(find pom.xml bin/launch bin/jvm {.,core,tools}/*/{pom.xml,src/main} -newer target/built -print -quit 2> /dev/null)" ]
 }
 
-# The jars and libraries that Maven has built, one per line.
-maven_output() {
-  local module
-  for module in "${shipped[@]}"; do echo "$module/target/$module.jar"; done
-  printf '%s\n' cli/target/libraries/*.jar backup/target/libraries/s3
+# copy_jars FOLDER: what Maven has built. The modules in core/ become one core.jar, which users have on their class paths.
+copy_jars() {
+  local program classes contents=()
+  for program in ${programs//,/ }; do cp -R "$program/target/${program##*/}.jar" "$program"/target/libraries/* "$1/"; done
+  for classes in core/*/target/classes; do contents+=(-C "$classes" io); done
+  rm "$1"/core*.jar
+  "$jdk/bin/jar" -J-XX:TieredStopAtLevel=1 --create --no-compress --file "$1/core.jar" -C "$classes" META-INF "${contents[@]}"
 }
 
-# assemble STARTED JAR-OR-FOLDER...   STARTED is a file touched when the build began: what is saved since then is newer than the build.
+# target/started was touched when the build began: what is saved since then is newer than the build.
 assemble() {
-  local started=$1 dist old
-  shift
+  local dist old
   dist=target/vigil/$(date +%Y%m%d-%H%M%S)-$$
   mkdir -p "$dist"
-  cp -R "$@" "$dist/"
+  copy_jars "$dist"
   printf '%s\n%s\n' "$dist" "$jdk" > target/built.new
-  touch -r "$started" target/built.new
+  touch -r target/started target/built.new
   mv target/built.new target/built
   # shellcheck disable=SC2012 # the names are ours: dates
   for old in $(ls -dr target/vigil/* | tail -n +4); do rm -r "$old"; done

@@ -30,5 +30,5 @@ find_maven() {
 # copy_sources FOLDER: what Maven needs, for a build that leaves the classes under a running test or server as they are.
 copy_sources() {
   mkdir -p "$1"
-  tar -cf - pom.xml LICENSE NOTICE .mvn dev/errorprone {.,tests,bench}/*/{pom.xml,src} | tar -xf - -C "$1"
+  tar -cf - pom.xml LICENSE NOTICE .mvn dev/errorprone {.,core,tools,tests,bench}/*/{pom.xml,src} | tar -xf - -C "$1"
 }

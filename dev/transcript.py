@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Records what a stock redis-server answers to random commands, for the unit tests to replay without one.
 
-  dev/transcript.py FAMILY [--seed N] [--count N] [--server redis-server] > core/src/test/resources/transcripts/FAMILY.txt
+  dev/transcript.py FAMILY [--seed N] [--count N] [--server redis-server] > core/node/src/test/resources/transcripts/FAMILY.txt
 
 A line is a request as quoted words; the line behind it, which begins with '=', is the reply as it came over the wire. The commands are
 those whose answers depend on nothing but the commands before them: no clock, no random choice, no order of a hash table. Every

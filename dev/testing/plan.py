@@ -99,8 +99,8 @@ def class_tags(source: str) -> list[str]:
 
 def junit_jobs(plan: Plan) -> Iterator[Job]:
     """One JVM per module, but one per class for integration tests, which mostly wait for other processes."""
-    for root in sorted([*Path().glob("*/src/test/java"), *Path().glob("tests/*/src/test/java")]):
-        directory = root.parents[2]
+    for directory in sorted(map(Path, re.findall(r"<module>(.+?)</module>", Path("pom.xml").read_text()))):
+        root = directory / "src/test/java"
         module = directory.name
         files = [file for file in sorted(root.rglob("*.java")) if re.fullmatch(TEST_CLASS, file.stem)]
         sources = {".".join(file.relative_to(root).with_suffix("").parts): file.read_text(encoding="utf-8") for file in files}
@@ -110,7 +110,8 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
             yield from integration_jobs(plan, directory, sources)
         elif sources:
             load = WAITS if plan.isolated and module in ("embed", "junit") else COMPUTES
-            parts = SIMULATOR_PARTS if module == "sim" and plan.tier == "all" else {module: []}
+            name = str(directory) if directory.parent.name == "core" else module
+            parts = SIMULATOR_PARTS if module == "sim" and plan.tier == "all" else {name: []}
             for part, filters in parts.items():
                 job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs)
                 yield with_junit(plan, job, [ALL_CLASSES, *filters])
@@ -150,7 +151,7 @@ def junit_command(plan: Plan, directory: Path, action: str) -> list[str]:
         Path("target/junit-platform-console-standalone.jar").absolute(),
     ]
     # The optimising compiler doubles the CPU time of short tests. Lua's tests of CPU limits need it.
-    optimises = directory.name == "lua" or (directory.name in ("core", "sim") and plan.tier == "all")
+    optimises = directory.name == "lua" or (not {"core", "sim"}.isdisjoint(directory.parts) and plan.tier == "all")
     compiler = [] if optimises else ["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"]
     return [
         os.environ["JAVA_HOME"] + "/bin/java",

@@ -46,7 +46,7 @@ class LauncherTest {
     Files.copy(CLONE.resolve("vigil"), root.resolve("vigil"));
     Files.createFile(root.resolve("pom.xml"));
     for (int i = 0; i < SOURCES; i++) {
-      Path source = root.resolve("core/src/main/java/p%d/C%d.java".formatted(i % 30, i));
+      Path source = root.resolve("core/base/src/main/java/p%d/C%d.java".formatted(i % 30, i));
       Files.createDirectories(source.getParent());
       Files.createFile(source);
     }
@@ -156,7 +156,7 @@ class LauncherTest {
 
   @Test
   void buildsFirstWhenASourceIsNewerAndNotAgainAfterwards() throws Exception {
-    Path source = root.resolve("core/src/main/java/p3/C3.java");
+    Path source = root.resolve("core/base/src/main/java/p3/C3.java");
     Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
     Process process = start(scratch, Map.of(), root.resolve("bin/vigil-server").toString());
     assertThat(errors(process)).containsExactly("built --if-stale");
@@ -167,7 +167,7 @@ class LauncherTest {
 
   @Test
   void buildsFirstWhenASourceWasRemoved() throws Exception {
-    Path source = root.resolve("core/src/main/java/p3/C3.java");
+    Path source = root.resolve("core/base/src/main/java/p3/C3.java");
     Files.delete(source);
     Files.setLastModifiedTime(source.getParent(), FileTime.from(Instant.now().plusSeconds(60)));
     Process process = start(scratch, Map.of(), root.resolve("bin/vigil-server").toString());
@@ -185,7 +185,7 @@ class LauncherTest {
 
   @Test
   void aBuildThatCannotBeReplacedIsStartedThoughASourceIsNewer() throws Exception {
-    Path source = root.resolve("core/src/main/java/p3/C3.java");
+    Path source = root.resolve("core/base/src/main/java/p3/C3.java");
     Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
     Path target = root.resolve("target");
     Process process = startWithReadOnlyTarget();

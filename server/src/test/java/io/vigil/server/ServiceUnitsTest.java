@@ -8,14 +8,14 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The units of systemd in service/, as text. */
+/** The units of systemd in packaging/service/, as text. */
 class ServiceUnitsTest {
 
   /** {@code ProtectSystem=full} takes /etc away, where both programs write down a failover. */
   @ParameterizedTest
   @ValueSource(strings = {"vigil-server", "vigil-sentinel"})
   void theFolderOfTheConfigurationIsWritable(String name) throws Exception {
-    List<String> unit = Files.readAllLines(Path.of("..", "service", name + ".service"));
+    List<String> unit = Files.readAllLines(Path.of("..", "packaging/service", name + ".service"));
     String start =
         unit.stream().filter(line -> line.startsWith("ExecStart=")).findFirst().orElseThrow();
     Path configuration = Path.of(start.split(" ")[1]);

@@ -37,7 +37,7 @@ class ArchitectureTest {
 
   static List<Wall> walls() {
     return List.of(
-        new Wall("rooms", Rules::roomsStandBottomUp, "core.base.Upwards", "core.attic.Lost"),
+        new Wall("subsystems", Rules::subsystemsHaveNoCycles, "core.base.Upwards"),
         new Wall("cycles", Rules::packagesHaveNoCycles, "core.base.Upwards"),
         new Wall("families", Rules::familiesDoNotSeeEachOther, "core.command.data.StringCommands"),
         new Wall("data", Rules::sentinelAndCliSeeNoData, "core.sentinel.Curious", "cli.Curious"),

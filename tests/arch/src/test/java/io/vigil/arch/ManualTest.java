@@ -80,7 +80,8 @@ class ManualTest {
   @Test
   void theMessagesToLookUpAreThoseOfTheCode() throws IOException {
     StringBuilder sources = new StringBuilder();
-    for (String module : List.of("core", "lua", "admin", "server")) {
+    for (String module :
+        SizeTest.modules().stream().filter(each -> !each.matches("(tests|bench)/.*")).toList()) {
       for (Path file : files(CLONE.resolve(module).resolve("src/main/java"))) {
         sources.append(Files.readString(file));
       }

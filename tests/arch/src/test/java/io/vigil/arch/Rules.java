@@ -21,7 +21,6 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,94 +30,11 @@ import java.util.Set;
  * that it can be run on the product and on a fixture that breaks it.
  */
 final class Rules {
-  /** The rooms of core, bottom-up: each may use itself and those before it. */
-  static final List<String> ROOMS =
-      List.of(
-          "base",
-          "resp",
-          "env",
-          "config",
-          "observe",
-          "memory",
-          "structure",
-          "keyspace",
-          "spec",
-          "regex",
-          "session",
-          "acl",
-          "pubsub",
-          "tracking",
-          "command.common",
-          "command.data",
-          "script",
-          "propagation",
-          "rdb",
-          "vector",
-          "type",
-          "sort",
-          "search",
-          "persist",
-          "link",
-          "relay",
-          "router",
-          "proxy",
-          "reply",
-          "migrate",
-          "replication",
-          "consensus",
-          "role",
-          "shared",
-          "sentinel",
-          "cluster",
-          "group",
-          "forwarding",
-          "shards",
-          "execution",
-          "eviction",
-          "info",
-          "lifecycle",
-          "node",
-          "service");
-
   private Rules() {}
 
-  static ArchRule roomsStandBottomUp(String root) {
-    String core = root + ".core";
-    return classes()
-        .that(resideInAPackage(core + ".."))
-        .should(useOnlyRoomsBelow(core))
-        .allowEmptyShould(true)
-        .because("a room may use only those before it in " + ROOMS);
-  }
-
-  private static ArchCondition<JavaClass> useOnlyRoomsBelow(String core) {
-    return new ArchCondition<>("use only rooms below their own") {
-      @Override
-      public void check(JavaClass item, ConditionEvents events) {
-        Optional<String> own = roomOf(core, item);
-        if (own.isEmpty()) {
-          events.add(SimpleConditionEvent.violated(item, item.getName() + " is in no known room"));
-          return;
-        }
-        for (Dependency dependency : item.getDirectDependenciesFromSelf()) {
-          JavaClass target = dependency.getTargetClass().getBaseComponentType();
-          if (!target.getPackageName().startsWith(core + ".")) {
-            continue;
-          }
-          Optional<String> other = roomOf(core, target);
-          if (other.isEmpty() || ROOMS.indexOf(other.get()) > ROOMS.indexOf(own.get())) {
-            events.add(SimpleConditionEvent.violated(item, dependency.getDescription()));
-          }
-        }
-      }
-    };
-  }
-
-  private static Optional<String> roomOf(String core, JavaClass item) {
-    String name = item.getPackageName().substring(core.length() + 1);
-    return ROOMS.stream()
-        .filter(room -> name.equals(room) || name.startsWith(room + "."))
-        .findFirst();
+  /** The compiler orders the modules; this orders the subsystems inside each. */
+  static ArchRule subsystemsHaveNoCycles(String root) {
+    return slices().matching(root + ".core.(*)..").should().beFreeOfCycles();
   }
 
   static ArchRule packagesHaveNoCycles(String root) {

@@ -53,7 +53,7 @@ class SizeTest {
 
   @Test
   void coreHasNoSynchronizedBlocks() throws IOException {
-    assertThat(read(sources(List.of("core"))))
+    assertThat(read(sources(modules().stream().filter(each -> each.startsWith("core/")).toList())))
         .isNotEmpty()
         .flatMap(reading -> reading.locks)
         .isEmpty();
@@ -81,14 +81,14 @@ class SizeTest {
         .containsExactly("A.java:2");
   }
 
-  private static List<String> modules() throws IOException {
+  static List<String> modules() throws IOException {
     List<String> modules =
         Pattern.compile("<module>(.+?)</module>")
             .matcher(Files.readString(CLONE.resolve("pom.xml")))
             .results()
             .map(module -> module.group(1))
             .toList();
-    assertThat(modules).contains("core", "tests/sim");
+    assertThat(modules).contains("core/node", "tests/sim");
     return modules;
   }
 

@@ -22,8 +22,8 @@ class BuildIT {
       [ "$1" != --version ] || { echo Apache Maven 3.9.11; exit; }
       echo "$*" > arguments
       echo '[INFO] Building Vigil Core 1.0     [3/8]'
-      . dev/assemble.sh
-      for file in $(maven_output); do
+      for file in tools/cli/target/{cli,libraries/core}.jar tools/backup/target/{backup.jar,libraries/s3} \
+        core/base/target/classes/io; do
         mkdir -p "${file%/*}"
         [ -e "$file" ] || echo "${INTERRUPTED:-whole}" > "$file"
       done
@@ -34,6 +34,11 @@ class BuildIT {
       for folder; do :; done
       echo "${INTERRUPTED:-whole}" > "$folder/server.aot"
       [ -z "$INTERRUPTED" ] && touch "$folder/server.done"
+      END
+      cat > jdk/bin/jar << 'END'
+      #!/bin/sh
+      until [ "$1" = --file ]; do shift; done
+      cat core/*/target/classes/io > "$2"
       END
       touch jdk/bin/javac
       chmod +x jdk/bin/*

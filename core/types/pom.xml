@@ -1,0 +1,21 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.vigil</groupId>
+    <artifactId>vigil</artifactId>
+    <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>core-types</artifactId>
+  <name>Vigil Core Types</name>
+  <description>The collection and module data types</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.vigil</groupId>
+      <artifactId>core-engine</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>
