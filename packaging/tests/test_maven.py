@@ -7,8 +7,20 @@ import zipfile
 from support import CLONE, JAVA_21, JAVA_25, InstallTest, artifact, run
 
 PUBLIC = ["lua", "embed", "junit"]
-MODULES = ["core", "transport", *PUBLIC]
+RELEASED = ["core", "transport", *PUBLIC]
+MODULES = [*RELEASED, *(f"core-{pom.parent.name}" for pom in CLONE.glob("core/*/pom.xml") if pom.parent.name != "node")]
 MAVEN = [os.environ["MVN"], "-B", "-ntp"]
+MODULAR_APP = """
+package app;
+
+public class App {
+  public static void main(String[] arguments) throws Exception {
+    try (var group = io.vigil.embed.VigilGroup.builder().selfManaged().start()) {
+      System.out.println("started with " + io.vigil.core.base.Version.class.getSimpleName());
+    }
+  }
+}
+"""
 
 
 def jar(module, classifier=""):
@@ -31,6 +43,13 @@ class MavenTest(InstallTest):
             sources = {name.replace(".class", ".java") for name in names if "$" not in name}
             self.assertEqual(sources - set(zipfile.ZipFile(jar(module, "-sources")).namelist()), set())
             self.assertIn("index.html", zipfile.ZipFile(jar(module, "-javadoc")).namelist())
+
+    def test_an_embedded_group_runs_on_the_module_path(self):
+        (self.scratch / "module-info.java").write_text("module app { requires embed; requires core; }")
+        (self.scratch / "App.java").write_text(MODULAR_APP)
+        path = ":".join(str(jar(module)) for module in MODULES if module != "junit")
+        run(JAVA_21 / "bin/javac", "-p", path, "-d", "app", "module-info.java", "App.java", cwd=self.scratch)
+        self.assertIn("started with Version", run(JAVA_21 / "bin/java", "-p", path + ":app", "-m", "app/app.App", cwd=self.scratch))
 
     def test_the_spring_boot_example_survives_a_failover_on_java_21(self):
         example = CLONE / "examples/spring-boot"
@@ -63,7 +82,7 @@ class MavenTest(InstallTest):
             "-o",
             self.scratch / "old.tar",
             commit,
-            *(f"{module}/src/main/java" for module in MODULES),
+            *(f"{module}/src/main/java" for module in RELEASED),
             cwd=CLONE,
         )
         run("tar", "-xf", "old.tar", cwd=self.scratch)
