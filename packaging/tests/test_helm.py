@@ -45,7 +45,7 @@ class ManifestTest(InstallTest):
         env = ControlPlane(self).env
         for name, values in (
             ("group", "mode=sentinel"),
-            ("three", f"mode=group,{TLS}"),
+            ("three", f"mode=group,group.readPort=6380,{TLS}"),
             ("shards", f"mode=cluster,antiAffinity=hard,serviceMonitor.enabled=true,{TLS}"),
         ):
             run("helm", "lint", "--strict", CHART, "--set", values)
@@ -100,6 +100,18 @@ class ManifestTest(InstallTest):
             self.assertNotIn("ServiceAccount", [kind for kind, _ in items])
             pod = items["Deployment", "vigil-backup"]["spec"]["template"]["spec"]
             self.assertEqual(pod.get("serviceAccountName", ""), name)
+
+    def test_the_read_service_reaches_every_shard(self) -> None:
+        self.assertNotIn(("Service", "vigil-read"), render("--set=mode=group"))
+        items = render("--set=mode=group,group.shards=2,group.readPort=6380,networkPolicy.enabled=true")
+        service = items["Service", "vigil-read"]["spec"]
+        target = service["ports"][0]["targetPort"]
+        self.assertIn({"port": target}, items["NetworkPolicy", "vigil"]["spec"]["ingress"][1]["ports"])
+        for name in "vigil-server", "vigil-shard-1":
+            pod = items["StatefulSet", name]["spec"]["template"]
+            self.assertLessEqual(service["selector"].items(), pod["metadata"]["labels"].items())
+            self.assertIn({"name": target, "containerPort": 6380}, pod["spec"]["containers"][0]["ports"])
+            self.assertIn("vigil-group-read-port 6380", items["ConfigMap", name]["data"]["vigil.conf"].splitlines())
 
     def test_an_existing_secret_makes_rendering_repeatable(self):
         self.assertEqual(*(render("--set=auth.existingSecret=login", values=EXTRAS) for _ in range(2)))

@@ -76,6 +76,9 @@ group:
   # 1 to 16 groups of server.count nodes that share the keys; 0 for a plain group. Changing it grows or drains.
   # It cannot return to 0.
   shards: 0
+  # The pods' vigil-group-read-port, where replicas serve reads that may be old; 0 for none.
+  # The Service NAME-read leads there from its port 6379, and Sentinel lookups name it for replicas.
+  readPort: 0
 
 cluster:
   shards: 3

@@ -20,6 +20,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ (.Values.group).shards | default 0 | int }}
 {{- end }}
 
+{{/* group.readPort, or empty for none. */}}
+{{- define "vigil.readPort" -}}
+{{ with (.Values.group).readPort }}{{ int . }}{{ end }}
+{{- end }}
+
 {{/* The StatefulSets of the release, by component, as YAML. The first shard is "server", and the others "shard-N". */}}
 {{- define "vigil.components" -}}
 {{- $counts := dict "server" .Values.server.count "sentinel" .Values.sentinel.count }}
@@ -115,6 +120,11 @@ appendfsync always
 {{- if ne .Values.mode "group" }}{{ fail "group.shards needs mode=group" }}{{ end }}
 {{- /* Only three, so that a change of server.count restarts no pod. */}}
 vigil-shards {{ slice (include "vigil.components" . | fromYaml).server.addresses 0 3 | join " " }}
+{{- end }}
+{{- with include "vigil.readPort" . }}
+{{- if ne $.Values.mode "group" }}{{ fail "group.readPort needs mode=group" }}{{ end }}
+{{- if has . (list "6379" "9121") }}{{ fail "group.readPort must differ from 6379 and 9121, which the pods use already" }}{{ end }}
+vigil-group-read-port {{ . }}
 {{- end }}
 {{- if eq .Values.mode "cluster" }}
 cluster-node-timeout {{ int .Values.cluster.nodeTimeoutMilliseconds }}

@@ -15,7 +15,7 @@ spec:
             matchLabels: {{- include "vigil.selector" . | nindent 14 }}
     {{- with .Values.networkPolicy.clients }}
     - from: {{ toJson . }}
-      ports: [{port: redis}]
+      ports: [{port: redis}{{ if include "vigil.readPort" $ }}, {port: redis-read}{{ end }}]
     {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - from: {{ toJson . }}

@@ -90,6 +90,9 @@ spec:
           ports:
             - {name: redis, containerPort: {{ $set.port }}}
             - {name: http, containerPort: 9121}
+            {{- with include "vigil.readPort" $ }}
+            - {name: redis-read, containerPort: {{ . }}}
+            {{- end }}
             {{- if eq $.Values.mode "cluster" }}
             - {name: bus, containerPort: 16379}
             {{- end }}

@@ -61,13 +61,19 @@ record GroupApplication(String library, Supplier<String> errors, Runnable stop)
     return inThread("master-replica", () -> commands.incr("master-replica"), client::shutdown);
   }
 
-  private static RedisURI lettuceUri(List<Integer> ports, String sentinelPassword) {
+  static RedisURI lettuceUri(List<Integer> ports, String sentinelPassword) {
     RedisURI.Builder uri = RedisURI.builder().withSentinelMasterId(NAME).withPassword(PASSWORD);
     ports.forEach(port -> uri.withSentinel("127.0.0.1", port, sentinelPassword));
     return uri.build();
   }
 
   static GroupApplication redisson(List<Integer> ports) {
+    RedissonClient client = redissonClient(ports);
+    return inThread(
+        "redisson", () -> client.getAtomicLong("redisson").incrementAndGet(), client::shutdown);
+  }
+
+  static RedissonClient redissonClient(List<Integer> ports) {
     Config config = new Config().setPassword(PASSWORD);
     SentinelServersConfig servers =
         config
@@ -76,12 +82,10 @@ record GroupApplication(String library, Supplier<String> errors, Runnable stop)
             .setMasterConnectionMinimumIdleSize(1)
             .setSlaveConnectionMinimumIdleSize(1);
     ports.forEach(port -> servers.addSentinelAddress("redis://127.0.0.1:" + port));
-    RedissonClient client = Redisson.create(config);
-    return inThread(
-        "redisson", () -> client.getAtomicLong("redisson").incrementAndGet(), client::shutdown);
+    return Redisson.create(config);
   }
 
-  private static GroupApplication inThread(String library, Runnable write, Runnable closeClient) {
+  static GroupApplication inThread(String library, Runnable write, Runnable closeClient) {
     Set<String> errors = ConcurrentHashMap.newKeySet();
     AtomicBoolean running = new AtomicBoolean(true);
     Thread.ofPlatform()

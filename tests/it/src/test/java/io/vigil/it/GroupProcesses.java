@@ -27,6 +27,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   private final List<String> options = new ArrayList<>();
   private List<String> environment = List.of();
   private int neverElected;
+  private boolean hasReadPorts;
 
   GroupProcesses(Path folder) throws IOException {
     this(folder, NODES);
@@ -46,6 +47,12 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
 
   GroupProcesses withHeapMib(int mib) {
     environment = List.of("VIGIL_HEAP=" + mib);
+    return this;
+  }
+
+  /** For the nodes that start from now on. */
+  GroupProcesses withReadPorts(boolean wanted) {
+    hasReadPorts = wanted;
     return this;
   }
 
@@ -95,6 +102,9 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     if (options.contains("--vigil-shards")) {
       arguments.addAll(List.of("--vigil-shards-cluster-port", Integer.toString(clusterPort(port))));
     }
+    if (hasReadPorts) {
+      arguments.addAll(List.of("--vigil-group-read-port", Integer.toString(readPort(port))));
+    }
     arguments.addAll(options);
     return arguments;
   }
@@ -102,6 +112,11 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   /** Only the nodes of a shard have one. */
   static int clusterPort(int port) {
     return port + 2 * NODES;
+  }
+
+  /** {@link Ports} keeps it free. */
+  static int readPort(int port) {
+    return port + Ports.SENTINEL_DISTANCE;
   }
 
   static int httpPort(int port) {

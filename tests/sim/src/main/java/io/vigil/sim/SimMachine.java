@@ -77,6 +77,9 @@ final class SimMachine {
       if (registry.settings().vigilShardsClusterPort.getInt() != 0) {
         listen(env, registry.settings().vigilShardsClusterPort.getInt(), served.acceptor());
       }
+      if (registry.settings().vigilGroupReadPort.getInt() != 0) {
+        listen(env, registry.settings().vigilGroupReadPort.getInt(), served.acceptor());
+      }
       if (served.bus() != null) {
         listen(env, served.bus().port(), served.bus().acceptor());
       }

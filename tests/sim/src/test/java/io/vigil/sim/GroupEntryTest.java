@@ -91,6 +91,22 @@ final class GroupEntryTest {
     scenario.await("a write", TIMEOUT_MS, () -> last.call("APPEND", "kept", "!").equals("4"));
   }
 
+  @Test
+  void theReadPortNeedsARecentCopyOfAnOutsidePrimary() {
+    SimMachine old = scenario.server(OLD, NO_DELAY);
+    old.require("SET", "a", "1");
+    old.pause(2_000);
+    SimMachine node = group.add(LINE, FOLLOWS_OLD, ReadPortTest.LINE);
+    scenario.run(500);
+    RawClient reader = new RawClient(scenario, node, ReadPortTest.PORT);
+    assertThat(reader.call("GET a")).startsWith("-MASTERDOWN");
+    scenario.run(6_000);
+    assertThat(reader.call("GET a")).isEqualTo("$1 1");
+    old.kill();
+    scenario.run(7_000);
+    assertThat(reader.call("GET a")).startsWith("-MASTERDOWN");
+  }
+
   private static void addLine(SimMachine single) {
     single.kill().config(single.config() + LINE).start();
   }

@@ -229,6 +229,31 @@ class GroupEvictionTest {
     assertThat(control).isLessThan(undisturbed - 2);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"allkeys-lru", "allkeys-lfu"})
+  @Tag("slow")
+  void keysThatAreReadOnAReplicaStayAlsoAfterAFailover(String policy) {
+    String config = "\nmaxmemory 4mb\nrepl-backlog-size 256kb\nmaxmemory-policy " + policy;
+    SimMachine primary = start(PlantedBug.NONE, ReadPortTest.LINE + config, 64, 64, 64);
+    write(primary, 2, 5_000);
+    RawClient reader = new RawClient(scenario, group.node(2), ReadPortTest.PORT);
+    String[] reads = IntStream.range(0, 30).mapToObj(i -> "STRLEN k" + i).toArray(String[]::new);
+    for (int round = 0; round < 8; round++) {
+      for (int second = 0; second < 4; second++) {
+        assertThat(reader.send(reads).read(1_000))
+            .as("round %d", round)
+            .isEqualTo(":5000 ".repeat(30).strip());
+      }
+      if (round == 6) {
+        assertThat(number(primary, "keyspace_hits")).isZero();
+        primary.require("SENTINEL", "FAILOVER", "mymaster");
+        primary = group.awaitSuccessor(primary, 5_000);
+      }
+      write(primary, 1, 5_000);
+    }
+    assertThat(number(group.node(1), "evicted_keys")).isPositive();
+  }
+
   @Test
   void reportsReachReplicasButNoFileAndEndWithTheReads() {
     SimMachine primary =

@@ -35,5 +35,9 @@ class RoutedForwardingTest {
   class SlowCommand extends SlowCommandTest implements GroupFixture.Routed {}
 
   @Nested
+  @Tag("slow")
+  class ReadPort extends ReadPortTest implements GroupFixture.Routed {}
+
+  @Nested
   class ForwardingMemory extends ForwardingMemoryTest implements GroupFixture.Routed {}
 }

@@ -434,6 +434,7 @@ public final class ConfigLoader {
       groupWarnings = new GroupSettings(settings, lastSet).apply();
     }
     GroupSettings.requireGroupForDurability(settings);
+    GroupSettings.checkReadPort(settings);
     GroupSettings.requireGroupForShards(settings);
     for (Directive directive : settings.all()) {
       String why = directive.unavailable();

@@ -63,6 +63,25 @@ final class GroupSettings {
         () -> "vigil-group-durability needs vigil-group. Use appendonly and appendfsync here.");
   }
 
+  static void checkReadPort(Settings settings) {
+    NumberDirective port = settings.vigilGroupReadPort;
+    refuse(
+        port,
+        () -> port.get() != 0 && !settings.vigilGroup.isSet(),
+        () -> "vigil-group-read-port needs vigil-group. Other replicas serve reads on any port.");
+    for (NumberDirective other :
+        List.of(
+            settings.port,
+            settings.tlsPort,
+            settings.vigilShardsClusterPort,
+            settings.vigilHttpPort)) {
+      refuse(
+          port,
+          () -> port.get() != 0 && port.get() == other.get(),
+          () -> "vigil-group-read-port must differ from " + other.name() + ".");
+    }
+  }
+
   static void requireGroupForShards(Settings settings) {
     refuse(
         settings.vigilShards,

@@ -543,6 +543,13 @@ public final class Settings {
   public final NumberDirective vigilShardsClusterPort =
       with(number("vigil-shards-cluster-port", 0, 65535, 0), IMMUTABLE, HIDDEN);
 
+  /**
+   * A second port, on which a group's replica serves reads from its own copy, which may be old; 0
+   * for none. Sentinel lookups name it for replicas.
+   */
+  public final NumberDirective vigilGroupReadPort =
+      with(number("vigil-group-read-port", 0, 65535, 0), IMMUTABLE, HIDDEN);
+
   /** The name of a group, for Sentinel clients. A new node must have it to join. */
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);

@@ -78,6 +78,13 @@ class GroupSettingsTest {
     assertThat(rewritten()).doesNotContain("appendonly", "appendfsync ");
   }
 
+  @Test
+  void theReadPortNeedsAGroupAndANumberOfItsOwn() {
+    String line = "vigil-group-read-port 7009";
+    assertRefused("", line, "needs vigil-group");
+    new GroupSettingsTest().assertRefused(LOCAL, "port 7009\n" + line, "must differ from port");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "appendonly, no",

@@ -146,8 +146,8 @@ public final class Database {
   /** The record of a key for reading, or 0. Counts a hit or a miss and marks the key as used. */
   public long lookupRead(byte[] key, int offset, int length) {
     long record = lookupReadNoTouch(key, offset, length);
-    if (record != 0 && keyspace.settings().evictionPolicy.countsReads()) {
-      touch(record);
+    if (record != 0) {
+      touchForRead(record);
     }
     return record;
   }
@@ -273,7 +273,9 @@ public final class Database {
 
   /** Marks a record that was found without a lookup as read, for eviction. */
   public void touchForRead(long record) {
-    if (keyspace.settings().evictionPolicy.countsReads()) {
+    if (keyspace.readLog != null) {
+      usage.logRead(record, keyspace.readLog);
+    } else if (keyspace.settings().evictionPolicy.countsReads()) {
       touch(record);
     }
   }

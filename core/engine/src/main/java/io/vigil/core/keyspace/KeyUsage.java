@@ -63,6 +63,32 @@ public final class KeyUsage {
             });
   }
 
+  /** Collects a replica's reads, in a form that {@link #merge} takes on its primary. */
+  public interface ReadLog {
+    boolean accepts(int keyBytes);
+
+    void read(int database, byte[] key, int usage);
+  }
+
+  /** A read that the log refuses leaves the clock as it is, so that the next one is offered too. */
+  void logRead(long record, ReadLog log) {
+    Records records = database.records();
+    int touched = clock.touched(records.clock(record));
+    if (touched != records.clock(record) && log.accepts(records.keyLength(record))) {
+      records.setClock(record, touched);
+      log.read(database.index(), records.key(record), clock.relative(touched));
+    }
+  }
+
+  /** Counts a read that a replica has just served, after which the key had that usage there. */
+  public void merge(byte[] key, int usage) {
+    long record = database.peekStored(key, 0, key.length);
+    if (record != 0) {
+      // Under LRU, this sets the present time.
+      setFrequency(record, Math.max(frequency(record), usage & 0xff));
+    }
+  }
+
   /** Takes over another node's usage of a key, if the key exists. */
   public void adopt(byte[] key, int usage) {
     long record = database.peekStored(key, 0, key.length);

@@ -82,6 +82,7 @@ public final class Keyspace {
   private Effects effects = Effects.NONE;
   private KeyIndexes.Factory indexFactory;
   private ExpiryMode expiryMode = ExpiryMode.DELETE;
+  KeyUsage.ReadLog readLog;
   private BooleanSupplier isLinearizable = () -> false;
   private SnapshotCursor snapshot;
   private final BitSet noSlots = new BitSet();
@@ -239,6 +240,11 @@ public final class Keyspace {
 
   public long wallMs() {
     return clock.wallMs();
+  }
+
+  /** Sets who hears of the reads that change a key's usage; null for nobody. */
+  public void logReads(KeyUsage.ReadLog log) {
+    readLog = log;
   }
 
   /** Says whether lookups mark keys as used: those of CLIENT NO-TOUCH do not. */

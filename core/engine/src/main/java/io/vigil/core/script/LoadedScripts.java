@@ -41,6 +41,11 @@ public record LoadedScripts(Scripting scripting) {
     }
   }
 
+  /** True if the script with the digest at {@code index} is cached. */
+  public boolean has(Arguments words, int index) {
+    return scripting.cache().byDigest(words, index) != null;
+  }
+
   /** The digest of the source at {@code index}. */
   public static String digest(Arguments words, int index) {
     return ScriptCache.digest(words.array(index), words.offset(index), words.length(index));

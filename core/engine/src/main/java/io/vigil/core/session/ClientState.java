@@ -41,6 +41,7 @@ public abstract class ClientState extends ClientMemory.Share {
   private boolean noTouch;
   private boolean importSource;
   private boolean readOnly;
+  boolean onReadPort;
   private boolean canBeRedirected;
   private boolean asking;
   private boolean clusterClient;
@@ -230,6 +231,16 @@ public abstract class ClientState extends ClientMemory.Share {
 
   public final void readOnly(boolean value) {
     readOnly = value;
+  }
+
+  /** Returns to the mode in which the connection began. */
+  public final void resetReadOnly() {
+    readOnly = onReadPort;
+  }
+
+  /** True if it has connected to the {@code vigil-group-read-port}. */
+  public final boolean isOnReadPort() {
+    return onReadPort;
   }
 
   /** True if it has connected to a {@code vigil-shards-cluster-port}. */

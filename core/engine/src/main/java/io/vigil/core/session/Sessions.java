@@ -221,6 +221,9 @@ public final class Sessions {
       session.clusterClient(true);
       session.database(settings.vigilShardsDatabase.getInt());
     }
+    int readPort = settings.vigilGroupReadPort.getInt();
+    session.onReadPort = readPort != 0 && connection.localAddress().endsWith(":" + readPort);
+    session.resetReadOnly();
     return session;
   }
 
@@ -330,6 +333,7 @@ public final class Sessions {
   private Session openLane(Connection lane, Session client, long id, boolean listed) {
     Session session = new Session(this, id, lane, client.createdMs());
     session.client = client;
+    session.onReadPort = client.onReadPort;
     session.input().noteInteraction();
     if (listed) {
       link(session);

@@ -46,6 +46,7 @@ import io.vigil.core.spec.Identity;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -127,7 +128,8 @@ public final class Forwarding
     group = parts.group;
     core = parts.core;
     relayId = Greeting.idOf(parts.secret);
-    routes = new Routes(services.table(), parts.config);
+    routes =
+        new Routes(services.table(), parts.config, new LocalReads(group.copy(), parts.scripts));
     subscribers = new Subscribers(this);
     table =
         new ReplyTable(
@@ -263,7 +265,7 @@ public final class Forwarding
 
   @Override
   public void prepare(Session session, RequestIndex requests) {
-    if (serving != null) {
+    if (serving != null || session.isReadOnly()) {
       core.prepare(session, requests);
     }
   }
@@ -292,6 +294,11 @@ public final class Forwarding
       session.cancelWait();
       session.input().suspend(null, false); // Its input must not count as done.
     }
+  }
+
+  /** A shard's replica forwards all reads while the condition is false. */
+  public void readLocallyIf(BooleanSupplier knowsItsSlots) {
+    routes.localReads.knowsItsSlots = knowsItsSlots;
   }
 
   /** Sets whether relays that do not know of shards are refused. */

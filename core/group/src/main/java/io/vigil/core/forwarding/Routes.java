@@ -27,8 +27,10 @@ import java.util.stream.Stream;
 final class Routes {
   private final CommandTable table;
   private final ConfigRegistry config;
+  final LocalReads localReads;
 
-  Routes(CommandTable table, ConfigRegistry config) {
+  Routes(CommandTable table, ConfigRegistry config, LocalReads localReads) {
+    this.localReads = localReads;
     this.table = table;
     this.config = config;
   }
@@ -52,11 +54,11 @@ final class Routes {
     }
     Routing routing = command.routing();
     if (session.isReadOnly()
-        && (routing.isLocalIfReadOnly() || command.spec().has(CommandFlag.READONLY))) {
+        && (routing.isLocalIfReadOnly() || localReads.includes(session, command, arguments))) {
       return Route.LOCAL_READ;
     }
     if (routing.kind() == Routing.Kind.RESET) {
-      session.readOnly(false);
+      session.resetReadOnly();
     }
     return switch (routing.node()) {
       case PRIMARY ->
@@ -121,7 +123,8 @@ final class Routes {
     for (String pattern : config.settings().vigilGroupPrimaryFor.get().split(" ", -1)) {
       // As a glob, * would not match a client without a name.
       if (pattern.equals("*") || (!pattern.isEmpty() && Glob.matches(pattern, library))) {
-        return !session.isReadOnly();
+        // Sentinel clients check that the read port is a replica's.
+        return !session.isReadOnly() || (session.isOnReadPort() && !pattern.equals("*"));
       }
     }
     return false;

@@ -42,6 +42,7 @@ public final class Group {
   final OutsidePrimary outside;
   final DonorSync donors;
   final GroupMemory memory = new GroupMemory(this);
+  final OwnCopy copy = new OwnCopy(this);
   final GroupSharding sharding = new GroupSharding(this);
   private final List<BiConsumer<Address, Address>> primaryListeners = new ArrayList<>();
   private final List<Consumer<GroupEvent>> eventListeners = new ArrayList<>();
@@ -77,6 +78,10 @@ public final class Group {
 
   public GroupSharding sharding() {
     return sharding;
+  }
+
+  public OwnCopy copy() {
+    return copy;
   }
 
   public GroupMemory memory() {
@@ -186,6 +191,8 @@ public final class Group {
     out.field("vigil_group_waiting_for", waitingFor());
     out.field("vigil_group_durability", settings.durability().wireName());
     out.field("vigil_group_recovering", consensus().isAmnesic() ? 1 : 0);
+    out.field("vigil_group_read_port", readPort());
+    out.field("vigil_group_copy_is_recent", copy.isRecent() ? 1 : 0);
     out.field("vigil_group_last_loss_epoch", consensus().view().loss().epoch());
     out.field("vigil_group_last_loss_timestamp_seconds", consensus().view().loss().seconds());
     out.field("vigil_group_clock_offset_ms", clockOffsetMs());
@@ -218,6 +225,10 @@ public final class Group {
 
   int priority() {
     return replication.settings.replicaPriority.getInt();
+  }
+
+  int readPort() {
+    return settings.vigilGroupReadPort.getInt();
   }
 
   long offset() {

@@ -51,6 +51,7 @@ final class GroupManager implements Manager {
     group.watch.observe();
     group.unlisted.step();
     group.outside.step();
+    group.copy.step();
     if (mayAct) {
       if (!group.donors.step()) {
         group.watch.follow();
@@ -170,7 +171,8 @@ final class GroupManager implements Manager {
         group.outside.address(),
         group.clocks.reading(),
         group.memory.own.get(),
-        group.sharding.line());
+        group.sharding.line(),
+        group.readPort());
   }
 
   @Override

@@ -47,7 +47,7 @@ final class Hearsay {
   private Member member(Address address) {
     Heard last = heard.get(address);
     if (last == null) {
-      return new Member(address, "", "", false, true, false, false, 0, 0, 0);
+      return new Member(address, "", "", false, true, false, false, 0, 0, 0, 0);
     }
     return new Member(
         address,
@@ -59,7 +59,8 @@ final class Hearsay {
         isRecent(last),
         group.nowMs() - last.atMs,
         last.heartbeat.offset(),
-        last.heartbeat.priority());
+        last.heartbeat.priority(),
+        last.heartbeat.readPort());
   }
 
   private boolean isRecent(Heard each) {

@@ -18,6 +18,7 @@ import java.util.List;
  * @param time null from release 0.3.0
  * @param limits none from release 0.3.0
  * @param shards see {@link GroupSharding#line}
+ * @param readPort 0 for none
  */
 record Heartbeat(
     String runId,
@@ -30,8 +31,10 @@ record Heartbeat(
     Address outsidePrimary,
     Time time,
     MemoryLimits limits,
-    String shards) {
+    String shards,
+    int readPort) {
   private static final int FIELDS = 9;
+  private static final int MAX_PORT = 65_535;
   private static final String NO_DATA = "-";
 
   /**
@@ -95,7 +98,13 @@ record Heartbeat(
         Address.parse(fields[8]),
         fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null,
         MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""),
-        fields.length > FIELDS + 2 ? fields[FIELDS + 2] : "");
+        fields.length > FIELDS + 2 ? fields[FIELDS + 2] : "",
+        fields.length > FIELDS + 3 ? port(fields[FIELDS + 3]) : 0);
+  }
+
+  private static int port(String text) {
+    long number = Position.number(text);
+    return number < 0 || number > MAX_PORT ? 0 : (int) number;
   }
 
   String encode() {
@@ -108,6 +117,8 @@ record Heartbeat(
         data == null ? NO_DATA + ";" : data.epoch() + ";" + String.join("/", data.histories()),
         outsidePrimary == null ? "" : outsidePrimary.toString(),
         time.encode(),
-        limits.encode() + (shards.isEmpty() ? "" : ";" + shards));
+        limits.encode(),
+        shards,
+        Integer.toString(readPort));
   }
 }

@@ -11,6 +11,7 @@ import io.vigil.core.base.Address;
  * @param silentMs since its last reply, or since this node began to dial it; 0 for this node
  * @param offset of its replication stream, as last heard
  * @param priority its {@code replica-priority}, as last heard
+ * @param readPort its {@code vigil-group-read-port}, as last heard; 0 for none
  */
 public record Member(
     Address address,
@@ -22,4 +23,11 @@ public record Member(
     boolean isReachable,
     long silentMs,
     long offset,
-    int priority) {}
+    int priority,
+    int readPort) {
+
+  /** Where clients that read from replicas should dial it. */
+  public Address readAddress() {
+    return readPort == 0 ? address : new Address(address.host(), readPort);
+  }
+}

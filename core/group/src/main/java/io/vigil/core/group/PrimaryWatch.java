@@ -40,6 +40,11 @@ final class PrimaryWatch {
     return primary;
   }
 
+  /** Null on the primary, and while this node hears none. */
+  Peer leader() {
+    return leader;
+  }
+
   long epoch() {
     return epoch;
   }

@@ -239,7 +239,8 @@ final class Roster {
           true,
           0,
           group.offset(),
-          group.priority());
+          group.priority(),
+          group.readPort());
     }
     Peer peer = at(address);
     if (peer == null || peer.heartbeat() == null || peer.contact().isStranger()) {
@@ -247,7 +248,7 @@ final class Roster {
           group.provenance.isApart()
               || view.voters().stream().anyMatch(v -> v.name().equals(address.toString()));
       long silentMs = peer == null ? 0 : peer.silentMs();
-      return new Member(address, "", "", false, votes, isPrimary, false, silentMs, 0, 0);
+      return new Member(address, "", "", false, votes, isPrimary, false, silentMs, 0, 0, 0);
     }
     Heartbeat heard = peer.heartbeat();
     return new Member(
@@ -260,7 +261,8 @@ final class Roster {
         peer.isReachable(),
         peer.silentMs(),
         heard.offset(),
-        heard.priority());
+        heard.priority(),
+        heard.readPort());
   }
 
   private Peer at(Address address) {

@@ -180,7 +180,7 @@ final class Lanes {
     noteLogin("");
     prepared = null;
     hasShownId = false;
-    client.session.readOnly(false);
+    client.session.resetReadOnly();
     closeIf(lane -> true);
   }
 

@@ -79,6 +79,7 @@ public final class Shards {
   private Timer timer;
   private long timerMs;
   private long directoryTickedMs = Long.MIN_VALUE / 2;
+  private String appliedLedger;
   private boolean running;
 
   /**
@@ -300,6 +301,12 @@ public final class Shards {
       held.or(own.ledger().moving(true)); // A flush must not take their keys.
     }
     slots.update(owned, held, first, !alone);
+    appliedLedger = replication.consensus().view().slots();
+  }
+
+  /** False from when a replica's stream changes the ledger until the next step. */
+  public boolean areSlotsCurrent() {
+    return replication.consensus().view().slots().equals(appliedLedger);
   }
 
   /** A primary reports only what has committed. */

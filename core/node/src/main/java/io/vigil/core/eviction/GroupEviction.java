@@ -11,14 +11,19 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.ReadReports;
 import io.vigil.core.replication.UsageReports;
 import io.vigil.core.role.Replication;
+import io.vigil.core.session.Session;
+import java.util.List;
 
 /**
  * What a group's primary does so that any voter can take over: it keeps the data within the
- * smallest node's limits, and sends {@link UsageReports}.
+ * smallest node's limits, and sends {@link UsageReports}. Replicas send it {@link ReadReports}.
  */
 public final class GroupEviction {
+  private static final int CONGESTED_BYTES = 1024;
+
   private final Services services;
   private final Settings settings;
   private final Group group;
@@ -27,6 +32,7 @@ public final class GroupEviction {
   private final Eviction eviction;
   private final Propagation propagation;
   private final UsageReports reports;
+  private final ReadReports reads;
   private long loggedLimitBytes = MemoryLimits.UNLIMITED;
 
   public GroupEviction(
@@ -44,12 +50,22 @@ public final class GroupEviction {
     this.eviction = eviction;
     this.propagation = propagation;
     this.reports = new UsageReports(keyspace, propagation, services.env().log());
+    this.reads = new ReadReports(keyspace, services.env().timers(), this::sendReads);
+    replication.readReports(reports::replicaRead);
     group.memory().bind(this::ownLimits, this::step);
   }
 
   /** The argument of a PING in the primary's stream. */
   public void primaryNoted(String note) {
     reports.received(note);
+  }
+
+  /** Reports must not pile up before the acknowledgements on a congested link. */
+  private void sendReads(List<String> report) {
+    Session link = replication.replica.session();
+    if (link != null && link.connection().written().sendableBytes() < CONGESTED_BYTES) {
+      replication.replica.acknowledgeWith(report);
+    }
   }
 
   private MemoryLimits ownLimits() {
@@ -63,6 +79,8 @@ public final class GroupEviction {
     // A node that is too small to join may shrink a cache, but must not make writes fail.
     boolean evicts = limited && eviction.isEnabled();
     limitTo(limited ? group.memory().lowest(evicts) : MemoryLimits.NONE, evicts);
+    boolean follows = group.primary() != null && replication.replica.isConnected();
+    keyspace.logReads(follows && keyspace.settings().evictionPolicy.goesByReads() ? reads : null);
     if (leads && isReportWanted() && mayAppend()) {
       services.clock().refresh();
       keyspace.setWallMs(services.clock().wallMs());

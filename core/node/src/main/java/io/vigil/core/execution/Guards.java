@@ -68,6 +68,8 @@ public final class Guards implements Guard {
   static final Refusal PRIMARY_DOWN =
       Refusal.error(
           "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.");
+  private static final Refusal NO_RECENT_COPY =
+      Refusal.error("MASTERDOWN This node has no recent copy of its primary's data.");
   static final Refusal IS_LOADING = Refusal.error("LOADING Redis is loading the dataset in memory");
   static final Refusal IS_REPLICA = Refusal.error("ERR Replica can't interact with the keyspace");
 
@@ -180,7 +182,7 @@ public final class Guards implements Guard {
       refusal = subscribed(in);
     }
     if (refusal == null) {
-      refusal = data(flags);
+      refusal = data(in, flags);
     }
     if (refusal == null && !spec.has(ALLOW_BUSY)) {
       refusal = busy();
@@ -365,7 +367,12 @@ public final class Guards implements Guard {
   }
 
   /** Are the data there, and fit to be served? */
-  private Refusal data(long flags) {
+  private Refusal data(Invocation in, long flags) {
+    if (in.session().isOnReadPort()
+        && usesKeys(in, flags)
+        && in.services().role().refusesReadPort()) {
+      return NO_RECENT_COPY;
+    }
     if (!has(flags, STALE) && conditions.isStale()) {
       return PRIMARY_DOWN;
     }

@@ -123,6 +123,11 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   }
 
   @Override
+  public boolean refusesReadPort() {
+    return !forwards() && !group.copy().isRecent();
+  }
+
+  @Override
   public long groupEpoch() {
     return group.epoch();
   }

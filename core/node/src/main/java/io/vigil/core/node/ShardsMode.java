@@ -93,6 +93,7 @@ final class ShardsMode extends GroupMode {
                 forwarding::announce,
                 forwarding::restrictRelays,
                 router::membership));
+    forwarding.readLocallyIf(shards::areSlotsCurrent);
     node.replication.service.bindMembership(shards::problem);
     node.observed.info.section("replication", out -> shards.writeInfo(out::field));
   }

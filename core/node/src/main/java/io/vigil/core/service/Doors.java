@@ -1,6 +1,7 @@
 package io.vigil.core.service;
 
 import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.NumberDirective;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
@@ -8,6 +9,9 @@ import io.vigil.core.env.Network;
 import io.vigil.core.env.Network.Encryption;
 import io.vigil.core.node.NodeMode.BusDoor;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * All sockets that a node listens on, as its configuration says: for clients, for clients with TLS,
@@ -25,7 +29,10 @@ public final class Doors {
   private final Served served;
   private final Listeners listeners;
   private final Listeners tlsListeners;
-  private final Listeners clusterListeners;
+
+  /** A group's further ports for clients. */
+  private final Map<NumberDirective, Listeners> groupListeners = new LinkedHashMap<>();
+
   private final TlsSetup tls;
   private final TlsReload tlsReload;
 
@@ -40,7 +47,13 @@ public final class Doors {
     this.served = served;
     listeners = new Listeners(network, log, served.acceptor());
     tlsListeners = new Listeners(network, log, served.acceptor(), () -> Encryption.TLS);
-    clusterListeners = new Listeners(network, log, served.acceptor(), this::clusterEncryption);
+    if (settings.vigilGroup.isSet()) {
+      for (NumberDirective port :
+          List.of(settings.vigilShardsClusterPort, settings.vigilGroupReadPort)) {
+        groupListeners.put(
+            port, new Listeners(network, log, served.acceptor(), this::groupEncryption));
+      }
+    }
     tls = new TlsSetup(settings, network, log);
     tlsReload = new TlsReload(env, settings, tls);
   }
@@ -65,12 +78,7 @@ public final class Doors {
       log.warning("Failed listening on port " + tlsPort + " (TLS), aborting.");
       return false;
     }
-    if (!clusterListeners.listenTcp(settings.bindAddresses.get(), clusterPort(), backlog)) {
-      log.warning(
-          "Failed listening on port " + clusterPort() + " (vigil-shards-cluster-port), aborting.");
-      return false;
-    }
-    if (!openToBus(backlog)) {
+    if (!bindGroupPorts() || !openToBus(backlog)) {
       return false;
     }
     if (settings.unixSocket.isSet()
@@ -90,18 +98,22 @@ public final class Doors {
     return true;
   }
 
-  private int clusterPort() {
-    return settings.vigilShards.isSet() ? settings.vigilShardsClusterPort.getInt() : 0;
-  }
-
   /** That of the port in the node's address. */
-  private Encryption clusterEncryption() {
+  private Encryption groupEncryption() {
     return settings.tlsReplication.get() ? Encryption.TLS : Encryption.NONE;
   }
 
-  private boolean clusterMoved() {
-    return clusterListeners.moveTcp(
-        settings.bindAddresses.get(), clusterPort(), settings.tcpBacklog.getInt());
+  private boolean bindGroupPorts() {
+    for (Map.Entry<NumberDirective, Listeners> each : groupListeners.entrySet()) {
+      int port = each.getKey().getInt();
+      if (!each.getValue()
+          .moveTcp(settings.bindAddresses.get(), port, settings.tcpBacklog.getInt())) {
+        log.warning(
+            "Failed listening on port " + port + " (" + each.getKey().name() + "), aborting.");
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean setSocketGroup() {
@@ -152,7 +164,7 @@ public final class Doors {
     registry.onChange(
         "bind",
         () ->
-            moved() && tlsMoved() && clusterMoved()
+            moved() && tlsMoved() && bindGroupPorts()
                 ? null
                 : "Failed to bind to specified addresses.");
     registry.onChange("tls-port", this::tlsPortChanged);
@@ -196,7 +208,7 @@ public final class Doors {
   public void close() {
     listeners.close();
     tlsListeners.close();
-    clusterListeners.close();
+    groupListeners.values().forEach(Listeners::close);
     if (busListeners != null) {
       busListeners.close();
     }

@@ -8,6 +8,7 @@ import io.vigil.core.propagation.Propagation;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 
 /**
  * Tells replicas which keys are read, so that a new primary evicts the right ones. The primary
@@ -23,7 +24,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class UsageReports {
   private static final String PREFIX = "vigil-usage ";
-  private static final int MAX_KEY_BYTES = 4096;
+  static final int MAX_KEY_BYTES = 4096;
   private static final long MIN_STEP_MS = 20;
 
   /** The resolution of an LRU clock. */
@@ -35,6 +36,9 @@ public final class UsageReports {
 
   /** What a reported key costs in buckets: one lookup. */
   private static final int KEY_COST = BUCKETS_PER_LOOKUP;
+
+  /** A replica reports only the reads that change a clock, so each stands for many lookups. */
+  private static final int LOOKUPS_PER_READ = 16;
 
   private final Keyspace keyspace;
   private final Propagation propagation;
@@ -128,22 +132,42 @@ public final class UsageReports {
 
   /** Takes the argument of a PING of the primary, if it is a report for this node's policy. */
   public void received(String text) {
-    if (!text.startsWith(PREFIX) || !text.startsWith(header())) {
-      return;
+    if (text.startsWith(PREFIX) && text.startsWith(header())) {
+      apply(text.substring(header().length()).getBytes(StandardCharsets.ISO_8859_1), false);
     }
-    Fields fields =
-        Fields.of(text.substring(header().length()).getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** Takes a replica's {@link ReadReports report}. Its keys pay for the scan as lookups do. */
+  public void replicaRead(String policy, String entries) {
+    if (policy.equals(ReadReports.policyOf(keyspace))) {
+      try {
+        apply(Base64.getDecoder().decode(entries), true);
+      } catch (IllegalArgumentException malformed) {
+        warn(malformed);
+      }
+    }
+  }
+
+  private void apply(byte[] entries, boolean fromReplica) {
+    Fields fields = Fields.of(entries);
     try {
       while (fields.remaining() > 0) {
         long index = fields.number();
         byte[] key = fields.bytes();
         int usage = (int) fields.number();
-        if (index < keyspace.databaseCount()) {
+        if (index < keyspace.databaseCount() && fromReplica) {
+          keyspace.database((int) index).usage().merge(key, usage);
+          credit += LOOKUPS_PER_READ * BUCKETS_PER_LOOKUP;
+        } else if (index < keyspace.databaseCount()) {
           keyspace.database((int) index).usage().adopt(key, usage);
         }
       }
     } catch (Fields.Malformed malformed) {
-      log.warning("Cannot read the primary's report of key usage: " + malformed.getMessage());
+      warn(malformed);
     }
+  }
+
+  private void warn(Exception malformed) {
+    log.warning("Cannot read another node's report of key usage: " + malformed.getMessage());
   }
 }

@@ -129,6 +129,8 @@ final class ReplconfCommand {
       }
       if (in.is(more, "DISK") && in.is(more + 2, "NODE")) {
         node.fitness.reported(in.session(), in.text(more + 1), in.text(more + 3));
+      } else if (in.is(more, "USAGE") && primary.isReplica(in.session())) {
+        node.readReports.accept(in.text(more + 1), in.text(more + 3));
       } else if (in.is(more, "GRAPH")
           && in.isInteger(more + 3)
           && primary.isReplica(in.session())) {

@@ -26,6 +26,7 @@ import io.vigil.core.reply.ReplyGate;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
@@ -55,6 +56,7 @@ public final class Replication {
   Consumer<Invocation> historyRequests;
   Consumer<Invocation> shardRequests;
   ObjLongConsumer<String> graphRequests;
+  BiConsumer<String, String> readReports = (policy, entries) -> {};
   Consumer<Invocation> sharedEdits;
   Consumer<Invocation> sharedChecks;
   private Runnable afterRelease;
@@ -172,6 +174,11 @@ public final class Replication {
   /** Binds the handler of REPLCONF SHARD, under {@code vigil-shards}. */
   public void shardRequests(Consumer<Invocation> handler) {
     shardRequests = handler;
+  }
+
+  /** Binds who hears which keys a replica's clients have read. */
+  public void readReports(BiConsumer<String, String> handler) {
+    readReports = handler;
   }
 
   /** Binds who hears that a replica wants the HNSW graph of an index's field. */

@@ -84,6 +84,7 @@ enum Check {
   GROUP_LINK_DOWN(
       "Check that it resolves and reaches that address, and that both have the same password and"
           + " TLS settings."),
+  NO_READ_PORT("Add vigil-group-read-port to its configuration, and restart it."),
   STALE_GROUP_LIST("List the current nodes in its configuration file, for its next start."),
   STALE_PASSWORD(
       "Put the current requirepass or masterauth into its configuration, and restart it."),

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** What only a {@code vigil-group} needs: an elected primary, and nodes that reach each other. */
 record SelfManagedChecks(Discovery found, Report report) {
   private static final String WAITING = "vigil_group_waiting_for";
+  private static final String READ_PORT = "vigil_group_read_port";
   private static final List<String> SAME_EVERYWHERE =
       List.of("vigil-group-name", "vigil-group-timeout");
 
@@ -74,6 +75,17 @@ record SelfManagedChecks(Discovery found, Report report) {
       seeds(node);
     }
     SAME_EVERYWHERE.forEach(directive -> compare(directive, name, nodes));
+    // The numbers may differ, but the readers of a node without one load the primary.
+    if (nodes.stream().anyMatch(each -> each.info.number(READ_PORT) > 0)) {
+      nodes.stream()
+          .filter(each -> each.info.number(READ_PORT) <= 0)
+          .forEach(
+              each ->
+                  report.warning(
+                      Check.NO_READ_PORT,
+                      each,
+                      "It has no vigil-group-read-port, unlike other nodes."));
+    }
     for (Watch watch : found.watches()) {
       report.warning(
           Check.NEEDLESS_SENTINEL,

@@ -365,7 +365,7 @@ public final class ConnectionCommands {
     session.noTouch(false);
     session.noEvict(false);
     session.importSource(false);
-    session.readOnly(false);
+    session.resetReadOnly();
     session.output().replyMode(ClientOutput.ReplyMode.ON);
     in.rereadReply();
     in.reply().simple("RESET");

@@ -18,6 +18,11 @@ public interface ServerRole {
     return false;
   }
 
+  /** True if the read port has neither a recent copy nor a group to forward to. */
+  default boolean refusesReadPort() {
+    return false;
+  }
+
   /** In a self-managed group, the epoch of its latest primary; otherwise 0. */
   default long groupEpoch() {
     return 0;

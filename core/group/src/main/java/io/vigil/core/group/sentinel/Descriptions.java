@@ -82,7 +82,8 @@ final class Descriptions {
 
   private Map<String, Object> replica(Member member) {
     Map<String, Object> fields =
-        common(member, member.address().joined(), "slave", !member.isReachable());
+        common(member, member.readAddress().joined(), "slave", !member.isReachable());
+    fields.put("port", member.readAddress().port());
     addDataNode(fields, member, "slave");
     // A node gets its vote once it has caught up; until then, clients should not read from it.
     boolean follows = member.isReachable() && member.isVoter() && group.primaryForClients() != null;

@@ -68,9 +68,16 @@ final class SentinelEvents {
   private String describe(Address node) {
     Address primary = descriptions.lastPrimary();
     String named = group.name() + " " + primary.spaced();
-    return node.equals(primary)
-        ? "master " + named
-        : "slave " + node.joined() + " " + node.spaced() + " @ " + named;
+    if (node.equals(primary)) {
+      return "master " + named;
+    }
+    Address shown =
+        group.members().stream()
+            .filter(each -> each.address().equals(node))
+            .map(Member::readAddress)
+            .findFirst()
+            .orElse(node);
+    return "slave " + shown.joined() + " " + shown.spaced() + " @ " + named;
   }
 
   private void publish(ByteString channel, String text) {
