@@ -50,6 +50,7 @@ final class SimNetwork {
   private final Map<Way, Integer> cuts = new LinkedHashMap<>();
   private final Set<Way> rejected = new LinkedHashSet<>();
   private final Map<Way, Long> slowNanos = new LinkedHashMap<>();
+  private final Map<Way, Long> distanceNanos = new LinkedHashMap<>();
   private final List<Direction> directions = new ArrayList<>();
   private final Map<String, Supplier<String>> names = new LinkedHashMap<>();
   private final Set<String> nameless = new LinkedHashSet<>();
@@ -116,6 +117,7 @@ final class SimNetwork {
     for (Direction each : List.copyOf(directions)) {
       if (ways.contains(new Way(each.source.process.machine(), each.target.process.machine()))) {
         each.waiting.clear();
+        each.travelling.clear();
         each.source.fail("Connection reset by peer");
       }
     }
@@ -124,6 +126,11 @@ final class SimNetwork {
   /** The firewall lets connections be opened in this direction again. */
   void admit(Way way) {
     rejected.remove(way);
+  }
+
+  /** Sets the latency of bytes on these ways. Unlike {@link #slow}, it limits no throughput. */
+  void distance(List<Way> ways, long oneWayMs) {
+    ways.forEach(way -> distanceNanos.put(way, oneWayMs * 1_000_000));
   }
 
   /** Slows these ways for so long. */
@@ -310,6 +317,7 @@ final class SimNetwork {
     private final SimConnection source;
     private final SimConnection target;
     private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> travelling = new ArrayDeque<>();
     private boolean endWaiting;
     private boolean moving;
     private boolean awaitsRetransmission;
@@ -321,13 +329,31 @@ final class SimNetwork {
     }
 
     void send(byte[] bytes) {
-      waiting.add(bytes);
-      pump();
+      travel(() -> waiting.add(bytes));
     }
 
     void end() {
-      endWaiting = true;
-      pump();
+      travel(() -> endWaiting = true);
+    }
+
+    /** Keeps the order, also when the distance changes. */
+    private void travel(Runnable arrival) {
+      travelling.add(arrival);
+      long nanos =
+          distanceNanos.getOrDefault(
+              new Way(source.process.machine(), target.process.machine()), 0L);
+      if (nanos == 0) {
+        arriveNext();
+      } else {
+        scheduler.after(nanos, this::arriveNext);
+      }
+    }
+
+    private void arriveNext() {
+      if (!travelling.isEmpty()) {
+        travelling.remove().run();
+        pump();
+      }
     }
 
     void pump() {
@@ -537,6 +563,7 @@ final class SimNetwork {
       open = false;
       if (outgoing != null) {
         outgoing.waiting.clear();
+        outgoing.travelling.clear();
         outgoing.end();
       }
     }

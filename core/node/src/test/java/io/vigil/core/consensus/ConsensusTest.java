@@ -8,6 +8,7 @@ import static io.vigil.core.consensus.ConsensusState.OFF;
 import static io.vigil.core.consensus.ConsensusState.SERVING;
 import static io.vigil.core.consensus.ConsensusState.SYNCING;
 import static io.vigil.core.consensus.Status.BUSY;
+import static io.vigil.core.consensus.Status.FITS_LEASE;
 import static io.vigil.core.consensus.Status.GRANTED;
 import static io.vigil.core.consensus.Status.LEADING;
 import static io.vigil.core.consensus.Trace.address;
@@ -297,7 +298,7 @@ class ConsensusTest {
   void aLeaderServesOnlyAfterThePreviousLease() {
     elect();
     a.attach(status("b", 2, 1, 100)).acknowledge(110);
-    a.pass(ReadLease.DURATION_MS);
+    a.pass(ReadLease.MIN_MS);
     a.expectState(SYNCING);
     a.pass(100);
     a.expectState(SERVING);
@@ -323,8 +324,80 @@ class ConsensusTest {
     a.expectLocally("append empty entry");
     b.acknowledge(120);
     assertThat(leadership.holdsLease(a.world.monotonicMs())).isTrue();
-    a.pass(ReadLease.DURATION_MS);
+    a.pass(ReadLease.MIN_MS);
     assertThat(leadership.holdsLease(a.world.monotonicMs())).isFalse();
+  }
+
+  private boolean holdsLease() {
+    return a.node.leadership().holdsLease(a.world.monotonicMs());
+  }
+
+  private void resizeLease(long ms) {
+    a.node.leadership().append(a.node.view().withLease(ms));
+  }
+
+  /** Leaves a with a lease of 1,000 ms, of which 300 have passed. */
+  private void holdLongLease() {
+    serve();
+    FakeReplica b = a.attach(status("b", 2, 2, 110, FITS_LEASE));
+    assertThat(holdsLease()).isFalse();
+    a.write();
+    resizeLease(1_000);
+    b.acknowledge(120);
+    a.pass(300);
+    assertThat(holdsLease()).as("renewed before b had the longer lease").isFalse();
+    a.write();
+    b.acknowledge(140);
+    a.pass(300);
+    assertThat(holdsLease()).isTrue();
+  }
+
+  @Test
+  void aLongerLeaseAppliesFromTheNextRenewalAndExpires() {
+    holdLongLease();
+    a.pass(700);
+    assertThat(holdsLease()).isFalse();
+  }
+
+  @Test
+  void aShorterLeaseAppliesAtOnceAndToARenewalUnderWay() {
+    holdLongLease();
+    resizeLease(200);
+    assertThat(holdsLease()).isFalse();
+    a.attach(status("c", 2, 2, 110, FITS_LEASE)).acknowledge(a.log.offset);
+    assertThat(holdsLease()).isTrue();
+    a.pass(200);
+    assertThat(holdsLease()).isFalse();
+  }
+
+  @Test
+  void aVoterOfAnOlderReleaseLimitsTheLease() {
+    holdLongLease();
+    a.write();
+    a.attach(status("c", 2, 2, 110)).acknowledge(a.log.offset);
+    assertThat(holdsLease()).isTrue();
+    a.pass(200);
+    assertThat(holdsLease()).isFalse();
+  }
+
+  @Test
+  void soDoesOneWhoseViewAnOlderReleaseHasStored() {
+    holdLongLease();
+    a.attach(status("c", 2, 2, 140, FITS_LEASE, Status.LONG_LEASE));
+    assertThat(holdsLease()).isTrue();
+    a.attach(status("c", 2, 2, 140, FITS_LEASE));
+    assertThat(holdsLease()).isFalse();
+  }
+
+  @Test
+  void aVoterReportsALongLeaseUntilItEnds() {
+    followC();
+    a.node.received(a.node.view().withLease(1_000).encode());
+    a.write();
+    a.pass(100);
+    a.node.received(view(2, 2, "a b c").encode());
+    a.write();
+    assertThat(a.node.status().leaseMs()).isEqualTo(1_150);
   }
 
   @Test

@@ -121,6 +121,7 @@ public final class Consensus {
         restored);
     lostData = loaded.group().isEmpty() && voter.isAmnesic();
     install(lostData ? voter.remembered().view() : loaded);
+    handshakes.restarted(Math.max(loaded.leaseMs(), voter.remembered().view().leaseMs()));
     // The role is not known yet; refresh corrects this for a replica.
     wasGroupPrimary = hasVoterFile() && knowsFormedGroup() && !(restored && stored.isEmpty());
     return isMember();
@@ -418,7 +419,8 @@ public final class Consensus {
     flag(flags, Status.BUSY, !granted && (ballot.isPending() || isElecting()));
     flag(flags, Status.RECOVERS, state instanceof Candidate each && each.isRecovering());
     flag(flags, Status.DAMAGED, log.isDamaged());
-    flags.append(manager.flags());
+    flag(flags, Status.LONG_LEASE, view.leaseMs() > ReadLease.MIN_MS);
+    flags.append(Status.FITS_LEASE).append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
     return new Status(

@@ -17,6 +17,7 @@ public final class ConsensusInfo {
     out.accept("vigil_consensus_problem", node.availability.isInterrupted() ? node.problem() : "");
     out.accept("vigil_unavailable_ms", node.unavailableMs());
     out.accept("vigil_view_version", view.version());
+    out.accept("vigil_read_lease_ms", view.leaseMs());
     out.accept("vigil_is_voter", node.isVoter() && !node.isAmnesic() ? 1 : 0);
     out.accept("vigil_voter_durable", node.voter.isDurable() ? 1 : 0);
     Leadership leadership = node.leadership();

@@ -16,6 +16,7 @@ final class ElectionTiming {
   /** How often a candidate asks its peers. */
   static final long POLL_MS = 100;
 
+  private static final long NOTABLE_LAG_MS = 20;
   private static final int MAX_DOUBLINGS = 3;
   private static final long FORGET_FAILURES_MS = 30_000;
 
@@ -58,6 +59,11 @@ final class ElectionTiming {
     record(local, Math.min(lateMs, lastLagMs));
     lastLagMs = lateMs;
     roundTrip.age(nowMs());
+  }
+
+  /** True while this node is so busy that its round trips say little about the links. */
+  boolean isLagging() {
+    return lastLagMs > NOTABLE_LAG_MS;
   }
 
   /** A peer replied after this long. Only a vote counts at once, since it includes an fsync. */

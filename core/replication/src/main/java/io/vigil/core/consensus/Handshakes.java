@@ -28,11 +28,19 @@ public final class Handshakes {
 
   private long acknowledged;
   private long sentMs;
-  private long advancedMs;
+  private final long startedMs;
+
+  /** Until then a read lease may rest on this node's acknowledgements. */
+  private long leaseEndsMs;
 
   Handshakes(Consensus node) {
     this.node = node;
-    this.advancedMs = node.nowMs(); // An earlier run may have acknowledged until now.
+    this.startedMs = node.nowMs();
+  }
+
+  /** An earlier run may have renewed a lease of this length until this one started. */
+  void restarted(long leaseMs) {
+    leaseEndsMs = startedMs + ReadLease.reportedFor(leaseMs);
   }
 
   // ---- at the source
@@ -137,7 +145,8 @@ public final class Handshakes {
       return false;
     }
     acknowledged = reached;
-    advancedMs = node.nowMs();
+    leaseEndsMs =
+        Math.max(leaseEndsMs, node.nowMs() + ReadLease.reportedFor(node.view().leaseMs()));
     return true;
   }
 
@@ -165,6 +174,6 @@ public final class Handshakes {
   }
 
   long leaseMs() {
-    return ReadLease.remainder(node.nowMs() - advancedMs);
+    return Math.max(0, leaseEndsMs - node.nowMs());
   }
 }

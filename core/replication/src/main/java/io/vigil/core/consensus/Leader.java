@@ -65,7 +65,7 @@ final class Leader implements State {
       node.dissolve();
     } else if (leadership.isEstablished()) {
       warnIfSetToAsync();
-      membership.next().ifPresent(leadership::changeVoters);
+      membership.next().ifPresentOrElse(leadership::changeVoters, leadership::fitLease);
     }
   }
 

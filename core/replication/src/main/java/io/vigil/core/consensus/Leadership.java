@@ -57,6 +57,9 @@ public final class Leadership {
   private long[] offsets;
   private int ownIndex;
 
+  /** True if one of those links is to a node that would report only the shortest lease. */
+  private boolean hasOlderVoter;
+
   Leadership(Consensus node, View marker, long leaseEndsMs) {
     this.node = node;
     this.log = node.log;
@@ -107,10 +110,37 @@ public final class Leadership {
 
   /** True if no other primary serves at {@code nowMs}. */
   public boolean holdsLease(long nowMs) {
-    if (lease.isRenewalDue(nowMs)) {
+    // A distant successor would never reach the end of a log that early renewals keep extending.
+    if (lease.isRenewalDue(nowMs) && !(node.isHandingOver() && lease.isHeld(nowMs))) {
       lease.renewBy(confirmation(log.offset()), nowMs);
     }
     return lease.isHeld(nowMs) || node.hasBug(PlantedBug.STRONG_READ_WITHOUT_LEASE);
+  }
+
+  /** Appends a view with another lease, if the links to the nearest majority call for one. */
+  void fitLease() {
+    View view = node.view();
+    long[] roundTripsMs = new long[links.length];
+    for (int i = 0; i < links.length; i++) {
+      String id = view.voters().get(i).id();
+      roundTripsMs[i] =
+          i == ownIndex ? 0 : isOnline(id) ? node.peers.roundTripMs(id) : LinkDelay.UNKNOWN;
+    }
+    Arrays.sort(roundTripsMs);
+    long roundTripMs = roundTripsMs[view.majority() - 1];
+    if (roundTripMs == LinkDelay.UNKNOWN) {
+      return;
+    }
+    long leaseMs = hasOlderVoter ? ReadLease.MIN_MS : ReadLease.fit(view.leaseMs(), roundTripMs);
+    if (leaseMs != view.leaseMs()) {
+      String reason =
+          hasOlderVoter
+              ? "a voter runs an older release, or has its view from one"
+              : "a round trip to a majority takes " + roundTripMs + " ms";
+      node.env.log().notice("The read lease is now " + leaseMs + " ms: " + reason + ".");
+      append(view.withLease(leaseMs));
+      node.stepSoon();
+    }
   }
 
   // ---- commit
@@ -141,11 +171,22 @@ public final class Leadership {
     links = new ReplicaLink[voters.size()];
     offsets = new long[voters.size()];
     ownIndex = -1;
+    hasOlderVoter = false;
     for (int i = 0; i < links.length; i++) {
       AttachedReplica follower = followers.get(voters.get(i).id());
       links[i] = follower == null ? null : follower.link();
       ownIndex = voters.get(i).id().equals(node.voter.id()) ? i : ownIndex;
+      hasOlderVoter |= follower != null && !knowsLease(follower.status());
     }
+    lease.resize(hasOlderVoter ? ReadLease.MIN_MS : node.view().leaseMs());
+  }
+
+  /** True if a node that attached with this status has the view's lease, or gets it from here. */
+  private boolean knowsLease(Status follower) {
+    return follower.has(Status.FITS_LEASE)
+        && (node.view().leaseMs() == ReadLease.MIN_MS
+            || follower.has(Status.LONG_LEASE)
+            || new LogPosition(epoch, viewOffset).isAfter(follower.position()));
   }
 
   /** Ends a batch of commands. */

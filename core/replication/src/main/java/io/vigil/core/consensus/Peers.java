@@ -62,6 +62,7 @@ final class Peers {
     private int quickRedials;
     private boolean portClosed;
     private long busyMs = LONG_AGO;
+    private final LinkDelay delay = new LinkDelay();
 
     /** The peer has news, so it is asked without waiting for the next heartbeat. */
     private boolean prompted;
@@ -182,6 +183,9 @@ final class Peers {
       long afterMs = repliedMs - askedMs;
       if (!haveHeartbeats() || (afterMs <= patienceMs && busyMs < askedMs)) {
         node.timing.replied(afterMs, isVoteRequest());
+        if (haveHeartbeats() && !node.timing.isLagging()) {
+          delay.record(afterMs);
+        }
       }
     }
 
@@ -323,6 +327,17 @@ final class Peers {
       }
     }
     return lastMs;
+  }
+
+  /** By the heartbeats, so {@link LinkDelay#UNKNOWN} outside a self-managed group. */
+  long roundTripMs(String id) {
+    long shortestMs = LinkDelay.UNKNOWN;
+    for (Peer peer : peers.values()) {
+      if (peer.lastStatus != null && peer.accepted && peer.lastStatus.id().equals(id)) {
+        shortestMs = Math.min(shortestMs, peer.delay.ms());
+      }
+    }
+    return shortestMs;
   }
 
   List<Contact> contacts() {

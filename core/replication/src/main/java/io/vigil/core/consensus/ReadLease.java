@@ -7,44 +7,76 @@ package io.vigil.core.consensus;
  * includes one of them, which reports the rest of the lease, and the winner waits that out, unless
  * its predecessor has {@link Status#RESIGNED}. The lease is renewed only while reads need it, so an
  * idle stream stays idle.
+ *
+ * <p>Its length is in the {@link View}, so a voter has stored it before it acknowledges a renewal.
  */
 final class ReadLease {
-  static final long DURATION_MS = 200;
+  /** Also the only length that release 0.4.0 knows. */
+  static final long MIN_MS = 200;
 
-  private static final long RENEW_AFTER_MS = 50;
+  private static final long MAX_MS = 2_000;
+  private static final long STEP_MS = 100;
+
+  /** A lease must outlast its own commit and the next. The third is for fsyncs and jitter. */
+  private static final int ROUND_TRIPS = 3;
+
+  private static final int RENEWALS_PER_LEASE = 4;
   private static final long NOT_RENEWING = Long.MAX_VALUE;
 
   private long startMs = Long.MIN_VALUE / 2;
   private long renewalOffset = NOT_RENEWING;
   private long renewalMs;
 
+  // Of the running lease, of the one that is being renewed, and of later ones.
+  private long lengthMs = MIN_MS;
+  private long renewalLengthMs = MIN_MS;
+  private long nextLengthMs = MIN_MS;
+
+  /** The length for this round trip to a majority. A small decrease keeps {@code currentMs}. */
+  static long fit(long currentMs, long roundTripMs) {
+    return Math.clamp(currentMs, lengthFor(roundTripMs), lengthFor(roundTripMs + roundTripMs / 4));
+  }
+
+  private static long lengthFor(long roundTripMs) {
+    return Math.clamp(Math.ceilDiv(ROUND_TRIPS * roundTripMs, STEP_MS) * STEP_MS, MIN_MS, MAX_MS);
+  }
+
   /** How long a new primary waits for a lease with {@code leftMs} to run on a voter's clock. */
   static long waitFor(long leftMs) {
     return leftMs == 0 ? 0 : leftMs + leftMs / 8 + 2;
   }
 
-  /** What a voter reports {@code sinceMs} after it last acknowledged something new. */
-  static long remainder(long sinceMs) {
-    return Math.max(0, DURATION_MS + DURATION_MS / 4 - sinceMs);
+  /** For how long a voter reports a lease of this length after it acknowledges something new. */
+  static long reportedFor(long lengthMs) {
+    return lengthMs + lengthMs / 4;
+  }
+
+  /** A shorter length applies at once, and a longer one from the next renewal. */
+  void resize(long ms) {
+    nextLengthMs = ms;
+    lengthMs = Math.min(lengthMs, ms);
+    renewalLengthMs = Math.min(renewalLengthMs, ms);
   }
 
   boolean isHeld(long nowMs) {
-    return nowMs - startMs < DURATION_MS;
+    return nowMs - startMs < lengthMs;
   }
 
   boolean isRenewalDue(long nowMs) {
-    return nowMs - startMs >= RENEW_AFTER_MS && renewalOffset == NOT_RENEWING;
+    return nowMs - startMs >= lengthMs / RENEWALS_PER_LEASE && renewalOffset == NOT_RENEWING;
   }
 
   /** The commit of {@code offset}, which is yet to be appended, starts a lease at {@code nowMs}. */
   void renewBy(long offset, long nowMs) {
     renewalOffset = offset;
     renewalMs = nowMs;
+    renewalLengthMs = nextLengthMs;
   }
 
   void committed(long offset) {
     if (offset >= renewalOffset) {
       startMs = renewalMs;
+      lengthMs = renewalLengthMs;
       renewalOffset = NOT_RENEWING;
     }
   }

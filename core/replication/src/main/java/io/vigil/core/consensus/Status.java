@@ -71,6 +71,14 @@ public record Status(
   /** It has set damaged files aside, which may hold more than any other copy. */
   static final char DAMAGED = 'd';
 
+  /** It reports read leases of its view's length, which release 0.4.0 does not. */
+  static final char FITS_LEASE = 'e';
+
+  /**
+   * Its view has a longer read lease, which release 0.4.0 drops when it stores or passes one on.
+   */
+  static final char LONG_LEASE = 'k';
+
   private static final int FIELDS = 9;
 
   public Status(

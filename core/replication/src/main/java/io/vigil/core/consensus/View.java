@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param removed the ids that the operator has taken out of a self-managed group, oldest first.
  *     They stop being voters one at a time, and are not added again.
  * @param loss the last election that may have lost acknowledged writes; see {@link Recovery}
+ * @param leaseMs the length of the {@link ReadLease}
  */
 public record View(
     String group,
@@ -30,14 +31,15 @@ public record View(
     List<Voter> voters,
     String slots,
     List<String> removed,
-    Loss loss) {
+    Loss loss,
+    long leaseMs) {
   public static final View NONE = new View("", 0, 0, List.of(), "");
 
   private static final int FIELDS = 5;
   private static final int MAX_REMOVED = 32;
 
   public View(String group, long epoch, long version, List<Voter> voters, String slots) {
-    this(group, epoch, version, voters, slots, List.of(), Loss.NONE);
+    this(group, epoch, version, voters, slots, List.of(), Loss.NONE, ReadLease.MIN_MS);
   }
 
   /** The epoch that began without acknowledged writes, and when, in seconds since 1970. */
@@ -95,20 +97,24 @@ public record View(
             ? List.of()
             : Stream.of(fields[FIELDS].split(",", -1)).filter(Position::isId).toList();
     Loss loss = fields.length > FIELDS + 1 ? Loss.parse(fields[FIELDS + 1]) : Loss.NONE;
+    long leaseMs =
+        Math.max(
+            ReadLease.MIN_MS, fields.length > FIELDS + 2 ? Position.number(fields[FIELDS + 2]) : 0);
     return epoch < 0 || version < 0
         ? null
-        : new View(fields[0], epoch, version, List.copyOf(voters), fields[4], removed, loss);
+        : new View(
+            fields[0], epoch, version, List.copyOf(voters), fields[4], removed, loss, leaseMs);
   }
 
   public String encode() {
     String list = voters.stream().map(Voter::encode).collect(Collectors.joining(","));
-    String end = slots;
-    if (!removed.isEmpty() || loss.epoch > 0) {
-      end += ";" + String.join(",", removed);
+    List<String> rest = new ArrayList<>(List.of(slots, String.join(",", removed)));
+    rest.add(loss.epoch > 0 ? loss.epoch + "/" + loss.seconds : "");
+    rest.add(leaseMs > ReadLease.MIN_MS ? Long.toString(leaseMs) : "");
+    while (rest.size() > 1 && rest.getLast().isEmpty()) {
+      rest.removeLast();
     }
-    if (loss.epoch > 0) {
-      end += ";" + loss.epoch + "/" + loss.seconds;
-    }
+    String end = String.join(";", rest);
     return group.isEmpty() ? "" : group + ";" + epoch + ";" + version + ";" + list + ";" + end;
   }
 
@@ -199,11 +205,15 @@ public record View(
   }
 
   View inEpoch(long next) {
-    return new View(group, next, version, voters, slots, removed, loss);
+    return new View(group, next, version, voters, slots, removed, loss, leaseMs);
   }
 
   View withLoss(Loss next) {
-    return new View(group, epoch, version, voters, slots, removed, next);
+    return new View(group, epoch, version, voters, slots, removed, next, leaseMs);
+  }
+
+  View withLease(long nextMs) {
+    return new View(group, epoch, version + 1, voters, slots, removed, loss, nextMs);
   }
 
   /** Orders the views of one group as its log does. */
@@ -217,13 +227,13 @@ public record View(
   }
 
   View withVoters(List<Voter> next) {
-    return new View(group, epoch, version + 1, List.copyOf(next), slots, removed, loss);
+    return new View(group, epoch, version + 1, List.copyOf(next), slots, removed, loss, leaseMs);
   }
 
   public View withNames(UnaryOperator<String> byId) {
     List<Voter> named =
         voters.stream().map(each -> Voter.of(each.id, byId.apply(each.id))).toList();
-    return new View(group, epoch, version, named, slots, removed, loss);
+    return new View(group, epoch, version, named, slots, removed, loss, leaseMs);
   }
 
   View without(Voter voter) {
@@ -231,13 +241,14 @@ public record View(
   }
 
   View withSlots(String next) {
-    return new View(group, epoch, version == 0 ? 0 : version + 1, voters, next, removed, loss);
+    return new View(
+        group, epoch, version == 0 ? 0 : version + 1, voters, next, removed, loss, leaseMs);
   }
 
   /** Marks these ids as removed; the voters stay as they are. */
   View removing(List<String> ids) {
     List<String> all = Stream.concat(removed.stream(), ids.stream()).distinct().toList();
     List<String> kept = all.subList(Math.max(0, all.size() - MAX_REMOVED), all.size());
-    return new View(group, epoch, version + 1, voters, slots, List.copyOf(kept), loss);
+    return new View(group, epoch, version + 1, voters, slots, List.copyOf(kept), loss, leaseMs);
   }
 }
