@@ -44,6 +44,9 @@ final class Scenario {
   /** The clock of each new process runs up to so much too fast or too slow. */
   int clockErrorPercent;
 
+  /** Otherwise the wall clock of each new process is up to a second off. */
+  boolean synchronizesClocks;
+
   /** The memory for data of each new process. */
   long dataLimitBytes = SimProcess.DATA_LIMIT_BYTES;
 
@@ -126,6 +129,9 @@ final class Scenario {
         new SimProcess(
             machine, scheduler, network, disk, trace, rng, totals, (_, line) -> log(machine, line));
     process.dataLimitBytes = dataLimits.getOrDefault(machine, dataLimitBytes);
+    if (synchronizesClocks) {
+      process.synchronizeClock();
+    }
     if (clockErrorPercent > 0) {
       process.clockRate(100 - clockErrorPercent + rng.nextInt(2 * clockErrorPercent + 1));
     }

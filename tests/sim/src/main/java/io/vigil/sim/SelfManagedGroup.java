@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,13 +38,21 @@ final class SelfManagedGroup extends StrongDeployment {
   private final List<String> removedVoters = new ArrayList<>();
   private final List<String> vacatedAddresses = new ArrayList<>();
   private final boolean usesNames;
+  private final IntFunction<String> ownLines;
   private final SingleGroupCheck formation;
   private boolean needsRemoval;
   private boolean acceptedLoss;
 
   /** Starts the group, or for {@link StrongPlan.Mode#SWITCHED_ON} the server that becomes one. */
   SelfManagedGroup(Scenario scenario, StrongPlan plan, boolean needsNames) {
+    this(scenario, plan, needsNames, _ -> "");
+  }
+
+  /** {@code ownLines} gives further configuration for each node, in the order of their starts. */
+  SelfManagedGroup(
+      Scenario scenario, StrongPlan plan, boolean needsNames, IntFunction<String> ownLines) {
     super(scenario, plan);
+    this.ownLines = ownLines;
     usesNames = needsNames || rng.nextInt(2) == 0;
     timeLimitMs = rng.nextInt(4) == 0 ? 300 + rng.nextInt(2_000) : PATIENT_MS;
     shards.add(nodes);
@@ -96,6 +105,7 @@ final class SelfManagedGroup extends StrongDeployment {
     return "vigil-group %s\nvigil-group-timeout %d\nvigil-group-client-timeout %d\n"
             .formatted(list, plan.timeoutMs(), timeLimitMs)
         + settings.lines()
+        + ownLines.apply(nodes.size())
         + (settings.routed() ? "vigil-shards " + list + "\n" : "")
         + (plan.isDurable() ? "" : "vigil-group-durability " + plan.durability().wireName() + "\n");
   }

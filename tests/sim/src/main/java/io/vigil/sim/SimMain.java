@@ -33,6 +33,8 @@ import java.util.function.LongFunction;
  *
  * <p>{@code --copies} loses a majority while a copy survives ({@link BestCopyWorld}).
  *
+ * <p>{@code --sites} switches between two sites, as planned and by force ({@link SiteWorld}).
+ *
  * <p>{@code --shards} grows and shrinks a sharded deployment ({@link ShardWorld}).
  *
  * <p>{@code --search} checks search indexes through faults ({@link SearchWorld}).
@@ -52,7 +54,7 @@ public final class SimMain {
       System.err.println(
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
               + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]"
-              + " | --restarts [--bug NAME] | --copies [--bug NAME]"
+              + " | --restarts [--bug NAME] | --copies [--bug NAME] | --sites [--bug NAME]"
               + " | --shards [--bug NAME] | --search [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
@@ -70,6 +72,8 @@ public final class SimMain {
       summary = restarts(range[0], range[1], words);
     } else if (words.contains("--copies")) {
       summary = copies(range[0], range[1], words);
+    } else if (words.contains("--sites")) {
+      summary = sites(range[0], range[1], words);
     } else if (words.contains("--shards")) {
       summary = shards(range[0], range[1], words);
     } else if (words.contains("--search")) {
@@ -202,6 +206,11 @@ public final class SimMain {
   /** Runs seeds in which a copy outlasts the majority. */
   static Summary<BestCopyWorld.Counts> copies(long first, long last, List<String> options) {
     return seeds("--copies ", first, last, options, new BestCopyWorld.Counts(), BestCopyWorld::run);
+  }
+
+  /** Runs seeds of groups with a standby site. */
+  static Summary<SiteWorld.Counts> sites(long first, long last, List<String> options) {
+    return seeds("--sites ", first, last, options, new SiteWorld.Counts(), SiteWorld::run);
   }
 
   /** Runs seeds of shards that join and leave. */

@@ -133,6 +133,10 @@ final class SimNetwork {
     ways.forEach(way -> distanceNanos.put(way, oneWayMs * 1_000_000));
   }
 
+  private long distanceNanos(String from, String to) {
+    return distanceNanos.getOrDefault(new Way(from, to), 0L);
+  }
+
   /** Slows these ways for so long. */
   void slow(List<Way> ways, long extraNanos, long durationMs) {
     ways.forEach(way -> slow(way, extraNanos));
@@ -274,7 +278,8 @@ final class SimNetwork {
     String from = near.process.machine();
     String machine = machineAt(to);
     if (machine != null && !isCut(from, machine) && !isCut(machine, from)) {
-      scheduler.after(delayNanos(from, machine), () -> arrive(near, to, port));
+      scheduler.after(
+          delayNanos(from, machine) + distanceNanos(from, machine), () -> arrive(near, to, port));
     } else if (backsOff && rtoMs < leftMs) {
       scheduler.after(rtoMs * 1_000_000, () -> sendSyn(near, to, port, leftMs - rtoMs, 2 * rtoMs));
     } else {
@@ -309,7 +314,10 @@ final class SimNetwork {
       far.closeAfterFlush("refused");
     }
     far.events = events;
-    scheduler.after(delayNanos(server.machine(), near.process.machine()), near::opened);
+    scheduler.after(
+        delayNanos(server.machine(), near.process.machine())
+            + distanceNanos(server.machine(), near.process.machine()),
+        near::opened);
   }
 
   /** What travels one way. */
@@ -339,9 +347,7 @@ final class SimNetwork {
     /** Keeps the order, also when the distance changes. */
     private void travel(Runnable arrival) {
       travelling.add(arrival);
-      long nanos =
-          distanceNanos.getOrDefault(
-              new Way(source.process.machine(), target.process.machine()), 0L);
+      long nanos = distanceNanos(source.process.machine(), target.process.machine());
       if (nanos == 0) {
         arriveNext();
       } else {

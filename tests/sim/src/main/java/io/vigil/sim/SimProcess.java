@@ -194,6 +194,11 @@ final class SimProcess {
     clockPercent = percent;
   }
 
+  /** Leaves its wall clock up to 50 ms off. */
+  void synchronizeClock() {
+    wallSkewMicros /= 20;
+  }
+
   /** Somebody sets the wall clock, forwards or backwards. */
   void jumpWallClock(long byMicros) {
     wallSkewMicros += byMicros;

@@ -127,6 +127,10 @@ public enum PlantedBug {
   NON_VOTER_COPY_IGNORED,
   /** A recovery takes users, scripts and settings from the copy that wins. */
   SAVED_USERS_IGNORED,
+  /** The node that is sent SWITCH FORCE wins although another has a later log. */
+  FORCE_SKIPS_CATCH_UP,
+  /** Slots move before the target's standby site has their keys. */
+  MOVE_IGNORES_STANDBY,
   /** An ordinary election can outbid CONSISTENCY ACCEPT-LOSS. */
   FORCED_PROMOTION_OUTBID;
 

@@ -82,6 +82,13 @@ final class GroupSettings {
     }
   }
 
+  static void requireGroupForSite(Settings settings) {
+    refuse(
+        settings.vigilGroupSite,
+        () -> settings.vigilGroupSite.isSet() && !settings.vigilGroup.isSet(),
+        () -> "vigil-group-site needs vigil-group, which lists the nodes of both sites.");
+  }
+
   static void requireGroupForShards(Settings settings) {
     refuse(
         settings.vigilShards,

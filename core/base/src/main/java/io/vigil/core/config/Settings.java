@@ -554,6 +554,10 @@ public final class Settings {
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);
 
+  /** The site of this node. In a group with two sites, one votes and the other is its standby. */
+  public final TextDirective vigilGroupSite =
+      with(text("vigil-group-site", "").check(SiteName::check), IMMUTABLE);
+
   /**
    * What a majority of a group does before a write is answered: fsync it (always), write it to the
    * AOF (everysec), or only hold it (memory, without data files).

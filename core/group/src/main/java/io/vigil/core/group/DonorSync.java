@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.replication.replica.ReplicaSide;
 import java.util.Comparator;
+import java.util.List;
 
 /**
  * Spares the primary full syncs. A node that needs one takes it from a replica, the donor, and
@@ -11,6 +12,9 @@ import java.util.Comparator;
  * up, it continues from the primary.
  */
 final class DonorSync {
+  /** A full sync may saturate the link between two sites, so that heartbeats are late. */
+  private static final long CONGESTED_MS = 10_000;
+
   private final Group group;
 
   /** The donor's offset at the last step, which a node under load can reach. */
@@ -26,11 +30,44 @@ final class DonorSync {
     if (!group.roster.any(this::isServingPrimary)) {
       return null;
     }
-    return group.roster.peers().stream()
-        .filter(this::isFit)
+    List<Peer> fit = group.roster.peers().stream().filter(this::isFit).toList();
+    return fit.stream()
+        .filter(peer -> isInOwnSite(peer) && (!isStandby() || isCurrent(peer)))
         .max(Comparator.comparingLong(peer -> peer.heartbeat().offset()))
+        // All standbys choose the same voter, so that the others commit undisturbed.
+        .or(
+            () ->
+                fit.stream()
+                    .filter(peer -> isStandby() && !isInOwnSite(peer))
+                    .min(Comparator.comparing(Peer::id)))
         .map(Peer::address)
         .orElse(null);
+  }
+
+  private boolean isInOwnSite(Peer peer) {
+    return peer.heartbeat().site().equals(group.sites.own());
+  }
+
+  /** By the heartbeats, since a new node has no view yet. */
+  private boolean isStandby() {
+    return group.roster.any(peer -> isServingPrimary(peer) && !isInOwnSite(peer));
+  }
+
+  /** After an outage of the link, the other standbys need a full sync too. */
+  private boolean isCurrent(Peer peer) {
+    return group.sites.lagMs(peer.id()) <= GroupSites.IN_SYNC_MS;
+  }
+
+  private boolean copiesOtherSite(ReplicaSide replica) {
+    return replica.state() == ReplicaSide.LinkState.TRANSFER
+        && !group.controls().isElecting()
+        && group.roster.any(
+            peer ->
+                peer.address().equals(replica.donor())
+                    && peer.heartbeat() != null
+                    && !isInOwnSite(peer)
+                    && !group.consensus().isVoter()
+                    && peer.silentMs() < CONGESTED_MS);
   }
 
   private boolean isServingPrimary(Peer peer) {
@@ -56,6 +93,10 @@ final class DonorSync {
     boolean copying = missing && group.roster.any(peer -> peer.isMember() && isAbsent(peer));
     group.replication.primary.absentMembers().update(missing, copying);
     ReplicaSide replica = group.replication.replica;
+    if (copiesOtherSite(replica)) {
+      replica.donors().reset(); // If the link is too slow, the primary could do no better.
+      return true;
+    }
     Address address = replica.donor();
     Peer donor =
         group.roster.peers().stream()

@@ -41,6 +41,8 @@ public final class Group {
   final PlannedFailover planned;
   final OutsidePrimary outside;
   final DonorSync donors;
+  final GroupSites sites;
+  final SiteSwitch siteSwitch = new SiteSwitch(this);
   final GroupMemory memory = new GroupMemory(this);
   final OwnCopy copy = new OwnCopy(this);
   final GroupSharding sharding = new GroupSharding(this);
@@ -68,6 +70,7 @@ public final class Group {
     this.planned = new PlannedFailover(this);
     this.outside = new OutsidePrimary(this);
     this.donors = new DonorSync(this);
+    this.sites = new GroupSites(this);
     replication.entry(outside);
   }
 
@@ -82,6 +85,14 @@ public final class Group {
 
   public OwnCopy copy() {
     return copy;
+  }
+
+  public GroupSites sites() {
+    return sites;
+  }
+
+  public SiteSwitch siteSwitch() {
+    return siteSwitch;
   }
 
   public GroupMemory memory() {
@@ -201,6 +212,7 @@ public final class Group {
       String node = "addr=" + each.getKey().joined() + ",offset_ms=" + each.getValue();
       out.field("vigil_group_clock" + index++, node);
     }
+    sites.writeInfo(out);
   }
 
   /** How far this node's wall clock is ahead of the group's time. */

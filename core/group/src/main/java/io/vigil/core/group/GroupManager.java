@@ -52,10 +52,12 @@ final class GroupManager implements Manager {
     group.unlisted.step();
     group.outside.step();
     group.copy.step();
+    group.sites.step();
     if (mayAct) {
       if (!group.donors.step()) {
         group.watch.follow();
       }
+      group.siteSwitch.step();
       group.nomination.step();
       group.planned.step();
     }
@@ -117,7 +119,9 @@ final class GroupManager implements Manager {
       return consensus.problem();
     }
     if (group.primary() != null && group.self() != null) {
-      return consensus.handshakes().isVoting() ? "" : "synchronizing with " + group.primary();
+      return consensus.handshakes().isVoting()
+          ? ""
+          : "synchronizing with " + group.primary() + group.sites.hint();
     }
     String reason = group.self() == null ? group.founding.obstacle() : group.founding.conflict();
     reason = reason == null ? group.nomination.objection() : reason;
@@ -140,7 +144,11 @@ final class GroupManager implements Manager {
       return;
     }
     String line = "This node has no primary: " + reason + ".";
-    if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.controls().lacksMajority()) {
+    if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS
+        && group.sites.stored().exist()
+        && group.consensus().promotion.objection() == null) {
+      line += " If the other site is lost, run CONSISTENCY SWITCH " + site() + " FORCE here.";
+    } else if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.controls().lacksMajority()) {
       line +=
           " If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the node with"
               + " the newest data.";
@@ -172,7 +180,9 @@ final class GroupManager implements Manager {
         group.clocks.reading(),
         group.memory.own.get(),
         group.sharding.line(),
-        group.readPort());
+        group.readPort(),
+        site(),
+        group.siteSwitch.requested());
   }
 
   @Override
@@ -224,6 +234,7 @@ final class GroupManager implements Manager {
   @Override
   public String objectionTo(Status peer) {
     String objection = group.identities.objectionTo(peer);
+    objection = objection == null ? group.sites.objectionTo(siteOf(peer)) : objection;
     return objection == null ? group.sharding.objectionTo(peer) : objection;
   }
 
@@ -320,6 +331,24 @@ final class GroupManager implements Manager {
   @Override
   public boolean keepsMembersInView() {
     return true;
+  }
+
+  // ---- sites
+
+  @Override
+  public String site() {
+    return group.sites.own();
+  }
+
+  @Override
+  public String siteOf(Status peer) {
+    Heartbeat said = group.roster.heartbeatOf(peer);
+    return said == null ? "" : said.site();
+  }
+
+  @Override
+  public void switchSite(Invocation in, String site, boolean force) {
+    group.siteSwitch.command(in, site, force);
   }
 
   // ---- clients

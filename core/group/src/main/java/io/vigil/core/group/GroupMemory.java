@@ -29,7 +29,7 @@ public final class GroupMemory {
   }
 
   /**
-   * The lowest limits among the other voters, even those that are down.
+   * The lowest limits among the other voters and standbys, even those that are down.
    *
    * @param withJoining whether nodes count that will vote once they have synchronized
    */
@@ -38,7 +38,7 @@ public final class GroupMemory {
     MemoryLimits lowest = MemoryLimits.NONE;
     for (Peer peer : group.roster.peers()) {
       boolean joins = withJoining && peer.isMember() && !view.isRemoved(peer.id());
-      if (peer.heartbeat() != null && (joins || view.contains(peer.id()))) {
+      if (peer.heartbeat() != null && (joins || view.hasMember(peer.id()))) {
         lowest = lowest.min(peer.heartbeat().limits());
       }
     }

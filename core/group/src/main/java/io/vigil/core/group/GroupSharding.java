@@ -25,17 +25,17 @@ public final class GroupSharding {
     return group.settings.vigilShards.isSet() ? group.settings.vigilShardsDatabase.text() : "";
   }
 
-  /** True if every voter runs with the same directives for shards. */
+  /** True if every member runs with the same directives for shards. */
   public boolean isUnanimous() {
     View view = group.consensus().view();
     long others =
         group.roster.peers().stream()
-            .filter(peer -> view.contains(peer.id()) && !peer.id().equals(group.controls().id()))
+            .filter(peer -> view.hasMember(peer.id()) && !peer.id().equals(group.controls().id()))
             .filter(peer -> peer.heartbeat() != null && peer.heartbeat().shards().equals(line()))
             .map(Peer::id)
             .distinct()
             .count();
-    return others >= view.voters().size() - 1;
+    return others >= view.members().size() - 1;
   }
 
   /** True while a node that replies has another {@code vigil-group} line. */

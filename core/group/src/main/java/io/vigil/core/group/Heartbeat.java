@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.config.SiteName;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.propagation.Position;
 import java.util.Collections;
@@ -19,6 +20,8 @@ import java.util.List;
  * @param limits none from release 0.3.0
  * @param shards see {@link GroupSharding#line}
  * @param readPort 0 for none
+ * @param site its {@code vigil-group-site}, or empty
+ * @param requestedSwitch see {@link SiteSwitch#requested}
  */
 record Heartbeat(
     String runId,
@@ -32,7 +35,9 @@ record Heartbeat(
     Time time,
     MemoryLimits limits,
     String shards,
-    int readPort) {
+    int readPort,
+    String site,
+    long requestedSwitch) {
   private static final int FIELDS = 9;
   private static final int MAX_PORT = 65_535;
   private static final String NO_DATA = "-";
@@ -99,7 +104,11 @@ record Heartbeat(
         fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null,
         MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""),
         fields.length > FIELDS + 2 ? fields[FIELDS + 2] : "",
-        fields.length > FIELDS + 3 ? port(fields[FIELDS + 3]) : 0);
+        fields.length > FIELDS + 3 ? port(fields[FIELDS + 3]) : 0,
+        fields.length > FIELDS + 5 && SiteName.isValid(fields[FIELDS + 4])
+            ? fields[FIELDS + 4]
+            : "",
+        fields.length > FIELDS + 5 ? Position.number(fields[FIELDS + 5]) : 0);
   }
 
   private static int port(String text) {
@@ -119,6 +128,6 @@ record Heartbeat(
         time.encode(),
         limits.encode(),
         shards,
-        Integer.toString(readPort));
+        readPort + (site.isEmpty() ? "" : ";" + site + ";" + requestedSwitch));
   }
 }

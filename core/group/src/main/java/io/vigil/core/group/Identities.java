@@ -194,20 +194,21 @@ final class Identities {
   /** The running member whose voter id or address that peer claims; null if there is none. */
   private Holder holderOf(Status peer) {
     View view = group.consensus().view();
-    boolean votes = view.contains(peer.id());
-    Address claimed = votes ? addressInView(peer.id()) : Address.parse(peer.nodeId());
+    boolean known = view.hasMember(peer.id());
+    Address claimed = known ? addressInView(peer.id()) : Address.parse(peer.nodeId());
     Seen last = claimed == null ? null : seen.get(claimed);
     if (claimed == null || (last != null && last.runId.equals(runId(peer)))) {
       return null;
     }
     if (claimed.equals(group.roster.found())) {
-      boolean holds = votes ? peer.id().equals(group.controls().id()) : group.consensus().isVoter();
+      boolean holds =
+          known ? peer.id().equals(group.controls().id()) : view.hasMember(group.controls().id());
       return holds ? new Holder(claimed, true) : null;
     }
     for (Contact contact : group.controls().contacts()) {
       if (contact.isMember() && contact.address().equals(claimed)) {
         String id = contact.status().id();
-        boolean holds = votes ? id.equals(peer.id()) : view.contains(id);
+        boolean holds = known ? id.equals(peer.id()) : view.hasMember(id);
         if (holds && !runId(contact.status()).equals(runId(peer))) {
           Refused first = refused.get(runId(peer));
           return new Holder(claimed, first != null && contact.askedMs() > first.sinceMs);

@@ -4,6 +4,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.Status;
 import java.util.Comparator;
 import java.util.List;
@@ -17,16 +18,26 @@ final class Nomination {
   /** A node with an outdated view waits this many turns before it fetches a newer one. */
   private static final int CATCH_UP_RANK = 10;
 
+  /** To dial the successor, log in, send PSYNC FAILOVER, and for its pre-vote. */
+  private static final int HAND_OVER_ROUND_TRIPS = 5;
+
   private static final long NEVER = Long.MAX_VALUE;
 
-  private record Rival(boolean complete, int priority, LogPosition position, String name) {
-    static Rival of(Status status, int priority, LogPosition position) {
-      return new Rival(status.has(Status.COMPLETE), priority, position, status.nodeId());
+  private record Rival(
+      boolean complete, boolean wanted, int priority, LogPosition position, String name) {
+    static Rival of(Status status, Sites sites, int priority, LogPosition position) {
+      return new Rival(
+          status.has(Status.COMPLETE),
+          sites.wants(status.id()),
+          priority,
+          position,
+          status.nodeId());
     }
   }
 
   private static final Comparator<Rival> ORDER =
       Comparator.comparing((Rival each) -> !each.complete())
+          .thenComparing(each -> !each.wanted())
           .thenComparingLong(each -> preference(each.priority()))
           .thenComparingLong(each -> -each.position().epoch())
           .thenComparingLong(each -> -each.position().offset())
@@ -155,7 +166,7 @@ final class Nomination {
     if (dueMs == NEVER || current != rank) {
       readyMs = dueMs == NEVER ? group.nowMs() : readyMs;
       rank = current;
-      dueMs = readyMs + group.controls().turnMs(rank);
+      dueMs = readyMs + group.controls().turnMs(rank) + (awaitsSuccessor() ? handOverMs() : 0);
     }
     if (group.nowMs() >= dueMs && (rank == 0 || !anyFellSilent())) {
       dueMs = NEVER;
@@ -167,7 +178,9 @@ final class Nomination {
   /** A node whose turn came earlier may be blocked in saving its own vote. */
   private boolean anyFellSilent() {
     long sinceMs = dueMs - group.manager.heartbeatMs();
-    return group.roster.any(peer -> peer.isMember() && peer.contact().askedMs() < sinceMs);
+    return group.roster.any(
+        peer ->
+            peer.isMember() && peer.contact().askedMs() < sinceMs && !group.sites.isRemote(peer));
   }
 
   private void reportElection(Status own) {
@@ -228,7 +241,7 @@ final class Nomination {
     if (voters == 0) {
       return turns;
     }
-    Rival self = Rival.of(own, group.priority(), own.position());
+    Rival self = Rival.of(own, group.sites.stored(), group.priority(), own.position());
     long better =
         group.roster.peers().stream()
             .filter(peer -> peer.isMember() && group.consensus().view().contains(peer.id()))
@@ -238,7 +251,25 @@ final class Nomination {
             .distinct()
             .count();
     // The successor in a hand-over has the first turn.
-    return turns + (int) better + (group.watch.hasSteppedDown() ? 1 : 0);
+    return turns + (int) better + (awaitsSuccessor() ? 1 : 0);
+  }
+
+  /** In a switch of sites any node of the wanted one will do, and heartbeats get there first. */
+  private boolean awaitsSuccessor() {
+    return group.watch.hasSteppedDown()
+        && !(group.consensus().view().isSwitching()
+            && group.sites.stored().wants(group.controls().id()));
+  }
+
+  /** What a distant successor needs beyond its turn. */
+  private long handOverMs() {
+    long roundTripMs =
+        group.roster.peers().stream()
+            .filter(peer -> peer.isMember() && group.consensus().view().contains(peer.id()))
+            .mapToLong(peer -> peer.contact().heardMs() - peer.contact().askedMs())
+            .max()
+            .orElse(0);
+    return Math.min(HAND_OVER_ROUND_TRIPS * roundTripMs, group.timeoutMs());
   }
 
   /**
@@ -247,7 +278,11 @@ final class Nomination {
   private Rival rival(Peer peer, Status own) {
     Status status = peer.status();
     boolean outdated = peer.contact().askedMs() < group.watch.lostMs();
-    return Rival.of(status, priority(peer), outdated ? own.position() : status.position());
+    return Rival.of(
+        status,
+        group.sites.stored(),
+        priority(peer),
+        outdated ? own.position() : status.position());
   }
 
   private static int priority(Peer peer) {

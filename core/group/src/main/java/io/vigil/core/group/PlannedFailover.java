@@ -2,6 +2,7 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.consensus.View;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -37,6 +38,7 @@ public final class PlannedFailover {
   private final HandOver handOver;
   private final Failback failback = new Failback();
   private final Backoff attempts = new Backoff();
+  private long seenSwitches;
   private long inSyncOffset;
   private long sampledOffset;
   private long sampledMs;
@@ -50,7 +52,17 @@ public final class PlannedFailover {
   }
 
   private boolean mayLead(Member member) {
-    return member.isVoter() && member.priority() > 0 && !isRemoved(member);
+    return member.isVoter()
+        && member.priority() > 0
+        && !isRemoved(member)
+        && (isWanted(member.voterId())
+            || !isWanted(group.controls().id())
+            || !group.consensus().isServing());
+  }
+
+  /** False for a node of the site that has no votes or is losing them. */
+  private boolean isWanted(String id) {
+    return group.sites.stored().wants(id);
   }
 
   private boolean isRemoved(Member member) {
@@ -163,6 +175,8 @@ public final class PlannedFailover {
     sampleOffset(nowMs);
     if (isRemoved(self)) {
       giveWay(best(handOver.successorsAt(inSyncOffset)), "it has been removed from the group");
+    } else if (!isWanted(self.voterId())) {
+      leaveSite(self);
     } else if (self.priority() == 0) {
       giveWay(best(handOver.successorsAt(inSyncOffset)), "its replica-priority is 0");
     } else if (group.settings.vigilGroupFailback.get()) {
@@ -173,6 +187,22 @@ public final class PlannedFailover {
       giveWay(failback.due(better, nowMs), "that node has a better replica-priority");
     } else {
       failback.interrupt();
+    }
+  }
+
+  /** Waits to be its site's last voter, so that the election need not cross the sites. */
+  private void leaveSite(Member self) {
+    View view = group.consensus().view();
+    if (seenSwitches != view.sites().switches()) {
+      seenSwitches = view.sites().switches();
+      attempts.clear();
+    }
+    if (view.isSwitching()
+        && group.consensus().isViewFinal()
+        && view.sites().hasMajority(view.sites().wanted(), view::contains)
+        && view.voters().stream()
+            .allMatch(each -> each.id().equals(self.voterId()) || isWanted(each.id()))) {
+      giveWay(best(handOver.successorsAt(inSyncOffset)), "the other site becomes active");
     }
   }
 

@@ -60,7 +60,7 @@ final class Provenance {
   }
 
   private boolean isStored(Address address) {
-    return view().voters().stream()
+    return view().members().stream()
         .anyMatch(voter -> voter.name().equalsIgnoreCase(address.toString()));
   }
 
@@ -83,7 +83,7 @@ final class Provenance {
 
   private String displacement() {
     return "the data come from the group at "
-        + view().voters().stream().map(View.Voter::name).collect(Collectors.joining(" "))
+        + view().members().stream().map(View.Voter::name).collect(Collectors.joining(" "))
         + ", which this node does not contact because vigil-group names none of them. If the data"
         + " are a copy, run CONSISTENCY FORK to make them a new group. If the group has moved, it"
         + " resumes once most of its nodes run at the new addresses";
@@ -142,7 +142,7 @@ final class Provenance {
       known.put(group.controls().id(), group.self());
     }
     for (Peer peer : group.roster.peers()) {
-      if (peer.isMember() && view.contains(peer.id())) {
+      if (peer.isMember() && view.hasMember(peer.id())) {
         known.putIfAbsent(peer.id(), peer.address());
       }
     }

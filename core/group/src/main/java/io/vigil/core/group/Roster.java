@@ -198,12 +198,12 @@ final class Roster {
         : "no reply for " + peer.silentMs() + " ms";
   }
 
-  /** The voters, or the listed nodes before there are any, and other nodes that take part. */
+  /** The members, or the listed nodes before there are any, and other nodes that take part. */
   List<Member> members() {
     View view = group.consensus().view();
     Set<Address> addresses = new LinkedHashSet<>();
     if (view.isActive() && !group.provenance.isApart()) {
-      view.voters().forEach(voter -> addresses.add(Address.parse(voter.name())));
+      view.members().forEach(voter -> addresses.add(Address.parse(voter.name())));
     } else {
       // Clients and proxies dial these, so a copy names no voter of its original either.
       addresses.addAll(group.provenance.seeds());
@@ -211,7 +211,7 @@ final class Roster {
     addresses.add(self);
     addresses.add(group.primary());
     for (Peer peer : peers) {
-      if (peer.isMember() && !view.contains(peer.id())) {
+      if (peer.isMember() && !view.hasMember(peer.id())) {
         addresses.add(addressOf(peer));
       }
     }
@@ -265,7 +265,8 @@ final class Roster {
         heard.readPort());
   }
 
-  private Peer at(Address address) {
+  /** Null if that address is not dialed. */
+  Peer at(Address address) {
     Peer best = null;
     for (Peer peer : peers) {
       boolean matches =

@@ -24,6 +24,7 @@ import java.util.SortedMap;
  * <pre>
  *   JOIN id database empty|data nodes map state   to the first group
  *   TOTALS                                    to the first group, from any node
+ *   SITE, SWITCH sender site -|FORCE          between any nodes; see ShardSwitch
  *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
  *   POLL  first epoch -|sizes                 from the first group; each gets a ShardReport
  *   COPY  first epoch changes
@@ -65,6 +66,9 @@ final class Orders {
     }
     if (in.is(2, Totals.REQUEST)) {
       in.reply().bulk(node.coordinator == null ? "" : node.totals.text());
+      return;
+    }
+    if (node.siteSwitch.receive(in)) {
       return;
     }
     if (!node.own.isFree() || !node.entries.mayPublish()) {
@@ -285,6 +289,8 @@ final class Orders {
         node.own.ledger(),
         node.own.isSettled(),
         consensus.servesWithAllOf(consensus.view().voters().size())
+            && consensus.leadership().otherSiteHoldsView()
+            && !consensus.view().isSwitching()
             && node.group.sharding().isUnanimous(),
         node.state().digest(),
         node.map() == null ? "" : node.map().encode(),

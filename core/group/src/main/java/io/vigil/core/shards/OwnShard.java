@@ -91,6 +91,13 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
     if (!moves.isIdle() && !moves.holdsWrites() && Rebalancer.isPaused(node)) {
       moves.cancel();
     }
+    if (!moves.isIdle()
+        && !moves.holdsWrites()
+        && ledger().transfers().isEmpty()
+        && isPrimary()
+        && !consensus().leadership().otherSiteHolds(0)) {
+      moves.failAll("The shard's standby site is offline");
+    }
     if (reviewed != ledger()) {
       reviewed = ledger();
       moves.reviewExports();

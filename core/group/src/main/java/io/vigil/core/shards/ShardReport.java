@@ -18,7 +18,8 @@ import java.util.TreeMap;
  *
  * @param version of its view, which has the ledger
  * @param settled see {@link OwnShard#isSettled}
- * @param fit all its voters are online and have {@code vigil-shards}
+ * @param fit all its voters are online and have {@code vigil-shards}, and a standby site has its
+ *     ledger
  * @param digest of its {@link CopiedState}
  * @param map its copy, or empty
  * @param move the slots that it is exporting or importing, or empty

@@ -61,6 +61,7 @@ public final class Shards {
   final Orders orders = new Orders(this);
   final Joining joining = new Joining(this);
   final Totals totals = new Totals(this);
+  final ShardSwitch siteSwitch = new ShardSwitch(this);
   final ShardsLine line;
   private final Standing standing = new Standing(this);
   private final OutsideReplicas outsiders = new OutsideReplicas(this);
@@ -118,6 +119,7 @@ public final class Shards {
     line = ShardsLine.of(settings);
     own = new OwnShard(this);
     group.sharding().onReview(this::review);
+    group.siteSwitch().bind(siteSwitch);
     directory.onChange(() -> soon(0));
     replication.shardRequests(orders::receive);
   }

@@ -139,7 +139,8 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public String objectionToData() {
-    return group.sharding().objectionToData();
+    String objection = group.sharding().objectionToData();
+    return objection == null ? group.sites().objectionToData() : objection;
   }
 
   // ---- start, hand-over and stop

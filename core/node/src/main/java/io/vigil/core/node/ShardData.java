@@ -5,10 +5,13 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.command.data.Recipients;
 import io.vigil.core.config.Durability;
+import io.vigil.core.consensus.Leadership;
+import io.vigil.core.consensus.View;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.persist.store.LibraryStore;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.replication.UsageReports;
+import io.vigil.core.role.GroupMember;
 import io.vigil.core.session.Session;
 import io.vigil.core.shards.OwnSlots;
 import io.vigil.core.shards.ShardHost;
@@ -63,13 +66,27 @@ final class ShardData extends SlotTransfer implements ShardHost {
     return !isSafe(offset);
   }
 
-  /** At everysec, the source would otherwise delete keys of any age that only memory holds. */
+  /**
+   * The source would otherwise delete keys of any age that only one site, or at everysec only
+   * memory, holds.
+   */
   @Override
   public boolean isDurable(long offset) {
-    int voters = node.replication.consensus().view().voters().size();
+    Leadership leadership = node.replication.consensus().leadership();
+    if (leadership == null || !leadership.otherSiteHolds(offset)) {
+      return false;
+    }
+    View view = node.replication.consensus().view();
+    long saved =
+        node.primary().replicas().stream()
+            .filter(
+                each ->
+                    each.isOnline()
+                        && each.savedOffset() >= offset
+                        && view.contains(GroupMember.voterId(each)))
+            .count();
     return node.settings.durability() != Durability.EVERYSEC
-        || (node.aof.syncedOffset() >= offset ? 1 : 0) + node.primary().savedBy(offset)
-            > voters / 2;
+        || (node.aof.syncedOffset() >= offset ? 1 : 0) + saved > view.voters().size() / 2;
   }
 
   @Override

@@ -282,7 +282,7 @@ final class Candidate implements State {
       return hasTurn();
     }
     if (node.forced.overrule(node.view())) {
-      obstacle = ForcedPromotions.OVERRULED;
+      obstacle = node.forced.explanation();
       catchUp(best);
       return false;
     }
@@ -376,10 +376,7 @@ final class Candidate implements State {
 
   private void stand() {
     Recovery.Plan plan = node.recovery.plan();
-    long next =
-        plan != null && plan.skipsEpochs()
-            ? node.forced.distantEpoch()
-            : node.highestKnownEpoch() + 1;
+    long next = epochFor(plan);
     if (!node.ballot.promise(next, node.voter.id())) {
       obstacle = "this node cannot save its vote";
       withdraw();
@@ -398,6 +395,13 @@ final class Candidate implements State {
     obstacle = "waiting for votes in epoch " + epoch;
     node.env.log().notice("Requesting the votes of the data nodes for epoch " + epoch + ".");
     node.peers.poll(POLL_MS, this::request);
+  }
+
+  private long epochFor(Recovery.Plan plan) {
+    if (plan == null || !plan.skipsEpochs()) {
+      return node.highestKnownEpoch() + 1;
+    }
+    return plan.forced() ? node.forced.forcedEpoch() : node.forced.distantEpoch();
   }
 
   private void withdraw() {
@@ -466,7 +470,8 @@ final class Candidate implements State {
         each ->
             each.has(Status.COMPLETE)
                 && each.has(Status.ACTIVE)
-                && (each.isAheadOf(own) || !own.has(Status.COMPLETE));
+                && (each.isAheadOf(own) || !own.has(Status.COMPLETE))
+                && !(recovery.forced() && node.hasBug(PlantedBug.FORCE_SKIPS_CATCH_UP));
     // Nodes may have come or gone since the votes were requested.
     boolean losesTooMuch =
         recovery.losesData()
@@ -478,8 +483,15 @@ final class Candidate implements State {
             || !recovery.participants().stream().allMatch(hasVoted)
             || others.stream().anyMatch(hasBetterCopy);
     Recovery.Plan decided = waits ? null : node.recovery.plan(others);
+    // Another node of this site may have been promoted in the same generation.
+    boolean overtaken =
+        recovery.forced()
+            && !ForcedPromotions.separate(node.view().epoch(), epoch)
+            && !node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID);
     boolean won =
         decided != null
+            && !overtaken
+            && decided.forced() == recovery.forced()
             && decided.participants().stream().allMatch(hasVoted)
             && (recovery.losesData() || !decided.losesData())
             && (recovery.skipsEpochs() || !decided.skipsEpochs());

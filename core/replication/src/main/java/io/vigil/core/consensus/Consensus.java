@@ -44,6 +44,7 @@ public final class Consensus {
   final Formation formation = new Formation(this);
   final Recovery recovery = new Recovery(this);
   final ForcedPromotions forced = new ForcedPromotions(this);
+  public final SitePromotion promotion = new SitePromotion(this);
   public final Discards discards = new Discards(this);
   public final LatestSharedState sharedState = new LatestSharedState(this);
   final ElectionTiming timing;
@@ -467,16 +468,17 @@ public final class Consensus {
     return View.Voter.of(voter.id(), manager.ownName());
   }
 
-  /** A view from a foreign backup names other people's nodes, so only a voter dials its names. */
+  /** A view from a foreign backup names other people's nodes, so only a member dials its names. */
   Set<Address> peerAddresses() {
     Set<Address> addresses = new LinkedHashSet<>(manager.peers());
     if (!manager.knowsAllPeers()) {
       addresses.addAll(log.replicas());
       addresses.addAll(handshakes.refused());
     }
-    for (View.Voter each : manager.isApart() ? List.<View.Voter>of() : view.voters()) {
+    boolean dials = isVoter || isHeldByRole() || view.isStandby(voter.id());
+    for (View.Voter each : manager.isApart() ? List.<View.Voter>of() : view.members()) {
       Address address = manager.addressOf(each.name());
-      if ((isVoter || isHeldByRole()) && address != null && !each.id().equals(voter.id())) {
+      if (dials && address != null && !each.id().equals(voter.id())) {
         addresses.add(address);
       }
     }
@@ -716,6 +718,7 @@ public final class Consensus {
     log.beginEpoch(marker.epoch(), view.isActive() && tail != Tail.OWN);
     log.seal(false);
     voter.recovered();
+    promotion.cancel();
     tail = Tail.OWN;
     formation.switchedOnLive(false);
     handshakes.refused().clear();
@@ -755,6 +758,9 @@ public final class Consensus {
     voter.renew(env.entropy().nextId());
     String slots = manager.nominatesItself() && !forks ? view.slots() : manager.initialSlots();
     View alone = new View(group, epoch, view.version() + 1, List.of(asVoter()), slots);
+    if (view.sites().exist() && !forks) {
+      alone = alone.withSites(view.sites().ledBy(new Sites.Member(asVoter(), manager.site())));
+    }
     elected(manager.nominatesItself() && !forks ? alone.withLoss(lossIn(epoch)) : alone, nowMs());
   }
 

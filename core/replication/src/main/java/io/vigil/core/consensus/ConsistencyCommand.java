@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import static io.vigil.core.spec.ArgumentSpec.Type.STRING;
 import static io.vigil.core.spec.ArgumentSpec.arg;
+import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.command.common.Help;
@@ -24,7 +25,10 @@ public final class ConsistencyCommand {
           "    With vigil-group, make copies of a group's nodes a new group with the same data.",
           "REMOVE <voter> [<voter> ...]",
           "    Remove a voter that is gone for good, by its id or name in INFO replication.",
-          "    With vigil-group, remove any number of nodes, also running ones.");
+          "    With vigil-group, remove any number of nodes, also running ones.",
+          "SWITCH <site> [FORCE]",
+          "    Make that vigil-group-site the active one, without a loss. With FORCE, promote",
+          "    this node's site after a disaster. Writes that it lacks are lost.");
 
   private final Consensus node;
 
@@ -50,7 +54,11 @@ public final class ConsistencyCommand {
             change("remove", -3)
                 .arguments(arg("voter", STRING).multiple())
                 .summary("Removes an offline voter, or any nodes of a group.")
-                .handler(this::remove));
+                .handler(this::remove),
+            change("switch", -3)
+                .arguments(arg("site", STRING), flag("force", "FORCE").optional())
+                .summary("Makes a group's standby site the active one.")
+                .handler(this::switchSite));
   }
 
   private static CommandSpec.Builder declare(String name, int arity) {
@@ -83,6 +91,14 @@ public final class ConsistencyCommand {
     in.reply().ok(); // First, because a promotion disconnects the clients.
     node.manager.takeOver();
     node.acceptLoss(node.manager.isApart());
+  }
+
+  private void switchSite(Invocation in) {
+    boolean force = in.count() == 4 && in.is(3, "FORCE");
+    if (in.count() > 3 && !force) {
+      throw CommandError.SYNTAX;
+    }
+    node.manager.switchSite(in, in.text(2), force);
   }
 
   private void fork(Invocation in) {
@@ -156,7 +172,7 @@ public final class ConsistencyCommand {
 
   private List<View.Voter> named(String wanted) {
     List<View.Voter> named =
-        node.view().voters().stream()
+        node.view().members().stream()
             .filter(each -> each.id().equals(wanted) || each.name().equals(wanted))
             .toList();
     if (named.isEmpty()) {

@@ -196,4 +196,10 @@ public final class Controls {
   public void renamed() {
     node.log.reconnect();
   }
+
+  /** Begins a planned switch; only while {@link Consensus#isViewFinal}, and in no hand-over. */
+  public void wantSite(String site) {
+    View view = node.view();
+    node.leadership().changeVoters(view.withSites(view.sites().wanting(site)));
+  }
 }

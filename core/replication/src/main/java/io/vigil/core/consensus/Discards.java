@@ -87,7 +87,10 @@ public final class Discards {
       waitsSinceMs = node.nowMs();
     }
     List<Status> others =
-        node.recovery.others().stream().filter(each -> !each.id().equals(source.id())).toList();
+        node.recovery.others().stream()
+            .filter(each -> !each.id().equals(source.id()))
+            .filter(each -> !node.handshakes().remoteness(each).getAsBoolean())
+            .toList();
     return others.isEmpty()
         || others.stream().anyMatch(each -> outlasts(each, own))
         || node.nowMs() - waitsSinceMs >= TURN_MS;

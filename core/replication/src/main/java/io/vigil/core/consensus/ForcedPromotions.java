@@ -3,14 +3,15 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.PlantedBug;
 
 /**
- * Lets only an operator overrule CONSISTENCY ACCEPT-LOSS. Each forced promotion starts a new
- * generation, which is the high bits of the epoch, and no election leaves its view's generation.
+ * Lets only an operator overrule CONSISTENCY ACCEPT-LOSS or SWITCH FORCE. Each forced promotion
+ * starts a new generation, which is the high bits of the epoch, and no election leaves its view's
+ * generation.
  *
  * <p>A node that hears of a later generation promises that generation's epoch 0. The promise is
  * saved and passed on like any other, and ends the node's part in all earlier epochs.
  */
 final class ForcedPromotions {
-  static final String OVERRULED =
+  private static final String OVERRULED =
       "CONSISTENCY ACCEPT-LOSS has promoted another node, with which this one has yet to"
           + " synchronize";
 
@@ -52,6 +53,12 @@ final class ForcedPromotions {
         Math.max(
             generation(node.highestKnownEpoch()) + 1,
             Math.clamp(seconds, FIRST_GENERATION, MAX_SECONDS));
+    Sites sites = node.view().sites();
+    if (sites.exist()) {
+      // Odd for one site and even for the other, so that they never share a generation.
+      String own = node.manager.site();
+      next += (next + (own.compareTo(sites.otherThan(own)) < 0 ? 0 : 1)) % 2;
+    }
     return node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID)
         ? distantEpoch()
         : (next << LOW_BITS) + 1 + node.random().nextInt(WIDE_SKIP);
@@ -78,12 +85,22 @@ final class ForcedPromotions {
     boolean belongs =
         peer.group().isEmpty() ? peer.has(Status.FORMED) : peer.group().equals(view.group());
     if (belongs && node.isMember()) {
-      node.env.log().warning(OVERRULED + ". Until then it neither serves nor elects a primary.");
+      node.env
+          .log()
+          .warning(explanation() + ". Until then it neither serves nor elects a primary.");
       node.stepDown("the operator has promoted another node");
       // If the save fails, the promise still holds in this run and the save is retried.
       node.ballot.promise(generation(peer.promised()) << LOW_BITS, "");
       node.refresh();
       node.stepSoon();
     }
+  }
+
+  /** What a node says while its view is overruled. */
+  String explanation() {
+    return node.view().sites().exist()
+        ? "A site has been promoted by force, and this node has yet to synchronize with its"
+              + " primary. If it has none, repeat CONSISTENCY SWITCH with FORCE"
+        : OVERRULED;
   }
 }

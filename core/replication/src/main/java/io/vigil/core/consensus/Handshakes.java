@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.spec.Identity;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.function.BooleanSupplier;
 
 /** Strong mode's part in replication links: who may copy whom, and what a voter acknowledges. */
 public final class Handshakes {
@@ -63,7 +64,8 @@ public final class Handshakes {
       Leadership leadership = node.leadership();
       return leadership == null
           ? null
-          : leadership.attach(new AttachedReplica(replica, link, node.nowMs()));
+          : leadership.attach(
+              new AttachedReplica(replica, link, node.nowMs(), node.manager.siteOf(replica)));
     }
     if (replica.isRelatedTo(own)) {
       refused.add(link.address());
@@ -77,6 +79,14 @@ public final class Handshakes {
       }
     }
     return objection;
+  }
+
+  /** Tells whether that peer is in another site, unless both it and this node have a vote. */
+  public BooleanSupplier remoteness(Status peer) {
+    String site = node.manager.siteOf(peer);
+    boolean apart =
+        !site.isEmpty() && !node.manager.site().isEmpty() && !site.equals(node.manager.site());
+    return () -> apart && !(node.isVoter() && node.view().contains(peer.id()));
   }
 
   Collection<Address> refused() {

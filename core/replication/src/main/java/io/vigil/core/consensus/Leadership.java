@@ -161,7 +161,9 @@ public final class Leadership {
   void changeVoters(View next) {
     Invariant.check(isViewCommitted(), "the voters change before the last change has committed");
     Invariant.check(next.votersChangedFrom(node.view()) <= 1, "several voters change at once");
-    node.env.log().notice("Voters: " + next.voters().stream().map(View.Voter::name).toList());
+    if (next.sites().equals(node.view().sites()) || !next.voters().equals(node.view().voters())) {
+      node.env.log().notice("Voters: " + next.voters().stream().map(View.Voter::name).toList());
+    }
     append(next);
     node.stepSoon();
   }
@@ -305,6 +307,23 @@ public final class Leadership {
         && inherited.isActive()
         && follower.group().equals(inherited.group())
         && follower.position().epoch() == inherited.epoch();
+  }
+
+  /** True unless there is another site, and no majority of it is online with {@code offset}. */
+  public boolean otherSiteHolds(long offset) {
+    Sites sites = node.view().sites();
+    return !sites.exist()
+        || node.hasBug(PlantedBug.MOVE_IGNORES_STANDBY)
+        || sites.hasMajority(
+            sites.otherThan(node.manager.site()),
+            id ->
+                isAttached(id)
+                    && isOnline(id)
+                    && followers.get(id).link().acknowledgedOffset() >= offset);
+  }
+
+  public boolean otherSiteHoldsView() {
+    return otherSiteHolds(viewOffset);
   }
 
   Collection<AttachedReplica> followers() {

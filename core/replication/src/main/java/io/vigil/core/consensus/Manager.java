@@ -3,6 +3,7 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Refusal;
 import java.util.List;
 import java.util.function.Consumer;
@@ -162,4 +163,19 @@ public interface Manager {
 
   /** Cancels the timers. */
   default void stop() {}
+
+  /** This node's {@code vigil-group-site}, or empty. */
+  default String site() {
+    return "";
+  }
+
+  /** The site that a peer reports, or empty. */
+  default String siteOf(Status peer) {
+    return "";
+  }
+
+  /** Runs CONSISTENCY SWITCH. */
+  default void switchSite(Invocation in, String site, boolean force) {
+    throw new CommandError("ERR This node has no vigil-group");
+  }
 }

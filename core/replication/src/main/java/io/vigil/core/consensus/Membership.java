@@ -19,6 +19,7 @@ final class Membership {
 
   private final Consensus node;
   private final Leadership leadership;
+  private final SiteChanges sites;
 
   /** The commit offset of the last tick, which a newcomer under load can reach. */
   private long caughtUpOffset;
@@ -34,6 +35,7 @@ final class Membership {
   public Membership(Consensus node, Leadership leadership) {
     this.node = node;
     this.leadership = leadership;
+    this.sites = new SiteChanges(node, leadership);
   }
 
   void tick() {
@@ -49,6 +51,7 @@ final class Membership {
     View view = node.view();
     rejoining.removeIf(view::contains);
     List<View> changes = new ArrayList<>();
+    Optional.ofNullable(sites.roster()).ifPresent(changes::add);
     for (View.Voter voter : view.voters()) {
       if (isLeaving(voter)) {
         changes.add(view.without(voter));
@@ -69,9 +72,10 @@ final class Membership {
           && view.count(view::isRemoved) == 0
           && !leadership.isOnItsWay(voter.id())
           && leadership.silentMs(voter.id()) > node.timing.silenceMs()) {
-        changes.add(view.without(voter));
+        changes.add(sites.withoutSpare(voter));
       }
     }
+    changes.addAll(sites.steps());
     return changes.stream()
         .filter(next -> next != null && next.hasMajority(leadership::isOnline))
         .findFirst();
@@ -82,6 +86,7 @@ final class Membership {
     List<View.Voter> members = new ArrayList<>(List.of(node.asVoter()));
     for (AttachedReplica follower : leadership.followers()) {
       if (follower.wantsToVote()
+          && sites.mayVote(follower)
           && leadership.isOnline(follower.voter().id())
           && hasCaughtUp(follower)
           && !hasSuccessor(follower.voter())) {

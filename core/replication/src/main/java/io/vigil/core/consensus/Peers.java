@@ -180,6 +180,10 @@ final class Peers {
 
     /** A group's peer reports how slow it is, so a later reply was held up by an outage. */
     private void recordRoundTrip() {
+      if (status != null
+          && node.view().isStandby(status.id()) != node.view().isStandby(node.id())) {
+        return; // The link between two sites must not slow an election within one.
+      }
       long afterMs = repliedMs - askedMs;
       if (!haveHeartbeats() || (afterMs <= patienceMs && busyMs < askedMs)) {
         node.timing.replied(afterMs, isVoteRequest());

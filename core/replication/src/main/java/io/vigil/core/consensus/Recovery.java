@@ -35,8 +35,18 @@ final class Recovery {
    * @param view the winner's
    * @param participants the nodes that must all vote, this one included
    * @param skipsEpochs whether nodes that have lost their files may have used later epochs
+   * @param forced whether it is a {@link SitePromotion}
    */
-  record Plan(View view, List<String> participants, boolean losesData, boolean skipsEpochs) {}
+  record Plan(
+      View view,
+      List<String> participants,
+      boolean losesData,
+      boolean skipsEpochs,
+      boolean forced) {
+    Plan(View view, List<String> participants, boolean losesData, boolean skipsEpochs) {
+      this(view, participants, losesData, skipsEpochs, false);
+    }
+  }
 
   private final Consensus node;
 
@@ -51,6 +61,9 @@ final class Recovery {
 
   /** Null if an ordinary election will do, or none may be held now. */
   Plan plan() {
+    if (node.promotion.isOrdered()) {
+      return plan(others());
+    }
     Plan plan = null;
     if (node.storage.durability() != Durability.ALWAYS
         || node.voter.isAmnesic()
@@ -72,13 +85,33 @@ final class Recovery {
     boolean onlyVoters = node.hasBug(PlantedBug.NON_VOTER_COPY_IGNORED);
     return node.peers.members().stream()
         .map(peer -> peer.status)
-        .filter(each -> !(onlyVoters && node.view().isRemoved(each.id())))
+        .filter(
+            each ->
+                !(onlyVoters
+                    && (node.view().isRemoved(each.id()) || node.view().isStandby(each.id()))))
         .toList();
   }
 
   /** True while a node that does not reply may still return with a better copy. */
   boolean awaitsAbsent() {
-    return !awaited().isEmpty() && !node.hasBug(PlantedBug.ABSENT_COPY_NOT_AWAITED);
+    return (!awaited().isEmpty() || awaitsOtherSite())
+        && !node.promotion.isOrdered()
+        && !node.hasBug(PlantedBug.ABSENT_COPY_NOT_AWAITED);
+  }
+
+  /** That site has not shared this one's fate, and may have been promoted meanwhile. */
+  private boolean awaitsOtherSite() {
+    Sites sites = node.view().sites();
+    List<View.Voter> nodes = sites.nodesOf(sites.otherThan(node.manager.site()));
+    // By address, since a wiped node has a new id and no copy to wait for.
+    long replying =
+        nodes.stream()
+            .filter(
+                each ->
+                    node.peers.any(
+                        peer -> peer.id().equals(each.id()) || peer.nodeId().equals(each.name())))
+            .count();
+    return !nodes.isEmpty() && replying <= nodes.size() / 2;
   }
 
   private List<Address> awaited() {
@@ -105,6 +138,10 @@ final class Recovery {
 
   /** Why no node is elected although a majority may reply; null if that is not the case. */
   String obstacle() {
+    if (waiting && awaitsOtherSite()) {
+      return "a majority has lost its state, and the other site may have a better copy. The group"
+                 + " waits for it, or for CONSISTENCY ACCEPT-LOSS";
+    }
     if (waiting) {
       String names = awaited().stream().map(Address::toString).collect(Collectors.joining(" or "));
       return "a majority has lost its state, and "
@@ -114,7 +151,7 @@ final class Recovery {
           + " s, or until CONSISTENCY ACCEPT-LOSS";
     }
     if (node.forced.overrule(node.view())) {
-      return ForcedPromotions.OVERRULED;
+      return node.forced.explanation();
     }
     boolean damaged = node.log.isDamaged() || node.peers.any(peer -> peer.has(Status.DAMAGED));
     return damaged
@@ -127,6 +164,9 @@ final class Recovery {
 
   /** The election that this node and {@code others} could hold by themselves; null if none. */
   Plan plan(List<Status> others) {
+    if (node.promotion.isOrdered()) {
+      return node.promotion.plan(others);
+    }
     Status own = node.status();
     List<Status> all = new ArrayList<>(others);
     all.add(own);

@@ -3,7 +3,9 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.Address;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
  *     They stop being voters one at a time, and are not added again.
  * @param loss the last election that may have lost acknowledged writes; see {@link Recovery}
  * @param leaseMs the length of the {@link ReadLease}
+ * @param sites which nodes are in which site, if there is a standby site
  */
 public record View(
     String group,
@@ -32,14 +35,15 @@ public record View(
     String slots,
     List<String> removed,
     Loss loss,
-    long leaseMs) {
+    long leaseMs,
+    Sites sites) {
   public static final View NONE = new View("", 0, 0, List.of(), "");
 
   private static final int FIELDS = 5;
   private static final int MAX_REMOVED = 32;
 
   public View(String group, long epoch, long version, List<Voter> voters, String slots) {
-    this(group, epoch, version, voters, slots, List.of(), Loss.NONE, ReadLease.MIN_MS);
+    this(group, epoch, version, voters, slots, List.of(), Loss.NONE, ReadLease.MIN_MS, Sites.NONE);
   }
 
   /** The epoch that began without acknowledged writes, and when, in seconds since 1970. */
@@ -68,7 +72,7 @@ public record View(
       return new Voter(id, UNSAFE.matcher(name).replaceAll("_"));
     }
 
-    private String encode() {
+    String encode() {
       return id + "=" + name;
     }
   }
@@ -97,13 +101,22 @@ public record View(
             ? List.of()
             : Stream.of(fields[FIELDS].split(",", -1)).filter(Position::isId).toList();
     Loss loss = fields.length > FIELDS + 1 ? Loss.parse(fields[FIELDS + 1]) : Loss.NONE;
+    Sites sites = Sites.parse(fields.length > FIELDS + 3 ? fields[FIELDS + 3] : "");
     long leaseMs =
         Math.max(
             ReadLease.MIN_MS, fields.length > FIELDS + 2 ? Position.number(fields[FIELDS + 2]) : 0);
-    return epoch < 0 || version < 0
+    return epoch < 0 || version < 0 || sites == null
         ? null
         : new View(
-            fields[0], epoch, version, List.copyOf(voters), fields[4], removed, loss, leaseMs);
+            fields[0],
+            epoch,
+            version,
+            List.copyOf(voters),
+            fields[4],
+            removed,
+            loss,
+            leaseMs,
+            sites);
   }
 
   public String encode() {
@@ -111,6 +124,7 @@ public record View(
     List<String> rest = new ArrayList<>(List.of(slots, String.join(",", removed)));
     rest.add(loss.epoch > 0 ? loss.epoch + "/" + loss.seconds : "");
     rest.add(leaseMs > ReadLease.MIN_MS ? Long.toString(leaseMs) : "");
+    rest.add(sites.exist() ? sites.encode() : "");
     while (rest.size() > 1 && rest.getLast().isEmpty()) {
       rest.removeLast();
     }
@@ -167,9 +181,38 @@ public record View(
     return count(id::equals) > 0;
   }
 
-  /** Null unless that id is a voter's whose name is an address. */
+  /** True for a voter or a standby. */
+  public boolean hasMember(String id) {
+    return contains(id) || !sites.siteOf(id).isEmpty();
+  }
+
+  public boolean isStandby(String id) {
+    return !sites.siteOf(id).isEmpty() && !contains(id);
+  }
+
+  /** The voters, followed by the standbys. */
+  public List<Voter> members() {
+    if (!sites.exist()) {
+      return voters;
+    }
+    List<Voter> all = new ArrayList<>(voters);
+    for (Sites.Member each : sites.members()) {
+      if (!contains(each.node().id())) {
+        all.add(each.node());
+      }
+    }
+    return all;
+  }
+
+  /** True while the votes move from one site to the other. */
+  public boolean isSwitching() {
+    return sites.exist()
+        && (!sites.active().equals(sites.wanted()) || voters.stream().anyMatch(sites::isUnwanted));
+  }
+
+  /** Null unless that id is a member's whose name is an address. */
   public Address addressOf(String id) {
-    for (Voter voter : voters) {
+    for (Voter voter : members()) {
       if (voter.id().equals(id)) {
         return Address.parse(voter.name());
       }
@@ -205,15 +248,15 @@ public record View(
   }
 
   View inEpoch(long next) {
-    return new View(group, next, version, voters, slots, removed, loss, leaseMs);
+    return new View(group, next, version, voters, slots, removed, loss, leaseMs, sites);
   }
 
   View withLoss(Loss next) {
-    return new View(group, epoch, version, voters, slots, removed, next, leaseMs);
+    return new View(group, epoch, version, voters, slots, removed, next, leaseMs, sites);
   }
 
   View withLease(long nextMs) {
-    return new View(group, epoch, version + 1, voters, slots, removed, loss, nextMs);
+    return new View(group, epoch, version + 1, voters, slots, removed, loss, nextMs, sites);
   }
 
   /** Orders the views of one group as its log does. */
@@ -221,19 +264,30 @@ public record View(
     return epoch == other.epoch ? version > other.version : epoch > other.epoch;
   }
 
-  /** True if CONSISTENCY ACCEPT-LOSS has replaced the voters since {@code earlier}. */
+  /** True if a forced promotion has replaced the voters since {@code earlier}. */
   public boolean overrules(View earlier) {
     return ForcedPromotions.separate(earlier.epoch, epoch);
   }
 
   View withVoters(List<Voter> next) {
-    return new View(group, epoch, version + 1, List.copyOf(next), slots, removed, loss, leaseMs);
+    return new View(
+        group, epoch, version + 1, List.copyOf(next), slots, removed, loss, leaseMs, sites);
   }
 
   public View withNames(UnaryOperator<String> byId) {
-    List<Voter> named =
-        voters.stream().map(each -> Voter.of(each.id, byId.apply(each.id))).toList();
-    return new View(group, epoch, version, named, slots, removed, loss, leaseMs);
+    Map<String, Voter> renamed = new LinkedHashMap<>();
+    members().forEach(each -> renamed.put(each.id, Voter.of(each.id, byId.apply(each.id))));
+    List<Voter> named = voters.stream().map(each -> renamed.get(each.id)).toList();
+    List<Sites.Member> placed =
+        sites.members().stream()
+            .map(each -> new Sites.Member(renamed.get(each.node().id()), each.site()))
+            .toList();
+    return new View(
+        group, epoch, version, named, slots, removed, loss, leaseMs, sites.withMembers(placed));
+  }
+
+  View withSites(Sites next) {
+    return new View(group, epoch, version + 1, voters, slots, removed, loss, leaseMs, next);
   }
 
   View without(Voter voter) {
@@ -242,13 +296,14 @@ public record View(
 
   View withSlots(String next) {
     return new View(
-        group, epoch, version == 0 ? 0 : version + 1, voters, next, removed, loss, leaseMs);
+        group, epoch, version == 0 ? 0 : version + 1, voters, next, removed, loss, leaseMs, sites);
   }
 
   /** Marks these ids as removed; the voters stay as they are. */
   View removing(List<String> ids) {
     List<String> all = Stream.concat(removed.stream(), ids.stream()).distinct().toList();
     List<String> kept = all.subList(Math.max(0, all.size() - MAX_REMOVED), all.size());
-    return new View(group, epoch, version + 1, voters, slots, List.copyOf(kept), loss, leaseMs);
+    return new View(
+        group, epoch, version + 1, voters, slots, List.copyOf(kept), loss, leaseMs, sites);
   }
 }

@@ -129,7 +129,7 @@ public final class GroupMember {
         replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
     Status voter = voterStatus(replica);
     // A group that has restarted empty may have lost its lineage, but not its view.
-    boolean member = voter != null && node.consensus().view().contains(voter.id());
+    boolean member = voter != null && node.consensus().view().hasMember(voter.id());
     if (isStranger(theirs) && !isEmptyFounder(theirs) && !member) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
@@ -149,6 +149,9 @@ public final class GroupMember {
     }
     refuseWhileBehind();
     node.safeguards().admitted();
+    if (voter != null) {
+      replica.remoteWhile(handshakes.remoteness(voter));
+    }
     if (replica.position() != null) {
       long epochStart = Math.max(0, node.stream.secondIdLimit() - 1);
       String position = lineage.announced().at(epochStart).encode();

@@ -226,8 +226,9 @@ public final class Replication {
     return consensus.id();
   }
 
-  public boolean isVoter(String id) {
-    return consensus.view().contains(id);
+  /** True for a voter or a standby. */
+  public boolean isMember(String id) {
+    return consensus.view().hasMember(id);
   }
 
   /** True for a primary that serves, and for a replica whose acknowledgements count. */

@@ -129,7 +129,10 @@ public final class ServiceState implements Obstacle.Source {
     if (consensus.handshakes().missesPrimary()) {
       return "its primary does not reply";
     }
-    return consensus.isVoter() ? null : "it has no vote yet";
+    boolean standsBy =
+        consensus.view().isStandby(consensus.id())
+            && !consensus.view().sites().wants(consensus.id());
+    return consensus.isVoter() || standsBy ? null : "it has no vote yet";
   }
 
   /** True while this node loads its files, or receives data from another. */

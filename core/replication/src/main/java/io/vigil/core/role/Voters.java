@@ -4,12 +4,12 @@ import io.vigil.core.consensus.Controls;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A group's voters, for the layers that do not see consensus. */
+/** A group's voters and standbys, for the layers that do not see consensus. */
 public record Voters(Replication node) {
   /** Their addresses by voter id; empty until the group has formed. */
   public Map<String, String> names() {
     Map<String, String> names = new LinkedHashMap<>();
-    node.consensus().view().voters().forEach(voter -> names.put(voter.id(), voter.name()));
+    node.consensus().view().members().forEach(voter -> names.put(voter.id(), voter.name()));
     return names;
   }
 

@@ -180,7 +180,7 @@ final class NodeKeys {
   private boolean mayHoldKey(Holder holder) {
     return !isRetired()
         && access.user(holder.user) != null
-        && (!isInGroup() || node.isVoter(holder.voterId));
+        && (!isInGroup() || node.isMember(holder.voterId));
   }
 
   /** The keys of this node and of its replicas. */

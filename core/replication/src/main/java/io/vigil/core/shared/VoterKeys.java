@@ -161,7 +161,7 @@ final class VoterKeys {
     for (String name : entries.names(Kind.SHARD_KEY)) {
       String[] fields = entries.get(name).split(" ", -1);
       String voterId = Kind.SHARD_KEY.id(name);
-      if (fields.length >= 2 && !node.isVoter(voterId) && !voters.isRemoved(voterId)) {
+      if (fields.length >= 2 && !node.isMember(voterId) && !voters.isRemoved(voterId)) {
         trusted.put(fields[0], new Holder(fields[1], voterId));
       }
     }
@@ -229,13 +229,13 @@ final class VoterKeys {
     wanted.forEach(
         (name, value) -> {
           boolean kept =
-              node.isVoter(Kind.VOTER_KEY.id(name))
+              node.isMember(Kind.VOTER_KEY.id(name))
                   && access.user(value.substring(value.indexOf(' ') + 1)) != null;
           if (kept ? !value.equals(entries.get(name)) : entries.get(name) != null) {
             changes.add(new SharedRecord(name, kept ? value : null));
           }
         });
-    offered.keySet().removeIf(node::isVoter);
+    offered.keySet().removeIf(node::isMember);
     return changes;
   }
 

@@ -33,6 +33,11 @@ public final class SlotTransfers implements MigrationPolicy {
   private static final String PENDING = "pending";
   private static final String UNKNOWN = "unknown";
 
+  /**
+   * As {@link #UNKNOWN}, but a standby site may lack step 3, so the source must not forget step 2.
+   */
+  private static final String UNKNOWN_IN_ONE_SITE = "unknown-in-one-site";
+
   private final Env env;
   private final LedgerKeeper shard;
   private final Map<String, Inquiry> inquiries = new LinkedHashMap<>();
@@ -102,7 +107,10 @@ public final class SlotTransfers implements MigrationPolicy {
     if (transfer != null) {
       return transfer.incoming() ? PENDING : OUTGOING;
     }
-    return running ? PENDING : UNKNOWN;
+    if (running) {
+      return PENDING;
+    }
+    return dissolved || consensus.leadership().otherSiteHoldsView() ? UNKNOWN : UNKNOWN_IN_ONE_SITE;
   }
 
   /** Asks about the committed transfers whose migration link is gone. */
@@ -159,7 +167,8 @@ public final class SlotTransfers implements MigrationPolicy {
       } else if (shard.isFinal()
           && !shard.log().isBusy()
           && shard.ledger().find(transfer.name()) != null) {
-        if (answer.text().equals(UNKNOWN)) {
+        if (answer.text().equals(UNKNOWN)
+            || (answer.text().equals(UNKNOWN_IN_ONE_SITE) && transfer.incoming())) {
           shard.record(shard.ledger().without(transfer));
         } else if (answer.text().equals(OUTGOING) && transfer.incoming()) {
           env.log().notice("Completing the interrupted slot migration " + transfer.name() + ".");

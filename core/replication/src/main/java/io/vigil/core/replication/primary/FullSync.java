@@ -67,6 +67,12 @@ final class FullSync {
       sendWithoutKeys(replica);
     } else if (streaming != null) {
       env.log().notice("Current BGSAVE has socket target. Waiting for next BGSAVE for SYNC");
+      if (isLocalVoter(replica)) {
+        streaming.replicas().stream()
+            .filter(Replica::isRemote)
+            .toList()
+            .forEach(each -> each.session().close("a node of this site needs a full sync first"));
+      }
     } else if (persistence.isRunning()) {
       if (startOfDiskSnapshot != null
           && (diskTtls == FieldTtlFormat.NONE || formatFor(replica, diskTtls) == diskTtls)) {
@@ -90,6 +96,11 @@ final class FullSync {
   /** A majority may depend on a voter, and a backup has a gap until its snapshot begins. */
   private static boolean isUrgent(Replica replica) {
     return replica.voter != null || replica.isObserver();
+  }
+
+  /** The slowest receiver sets a snapshot's pace, so these share none with a standby site. */
+  private static boolean isLocalVoter(Replica replica) {
+    return replica.voter != null && !replica.isRemote();
   }
 
   /** A node that keeps no data files may have no room for one. */
@@ -160,6 +171,9 @@ final class FullSync {
   private void start() {
     List<Replica> waiting = new ArrayList<>(primary.links());
     waiting.removeIf(each -> each.state != Replica.State.WAITING_FOR_SNAPSHOT);
+    if (waiting.stream().anyMatch(FullSync::isLocalVoter)) {
+      waiting.removeIf(Replica::isRemote);
+    }
     boolean hasTtls = persistence.hasFieldDeadlines();
     FieldTtlFormat fileTtls = persistence.fieldTtls();
     FieldTtlFormat ttls = hasTtls ? formatFor(waiting.getFirst(), fileTtls) : fileTtls;

@@ -67,6 +67,7 @@ public final class PrimarySide {
   private int requiredReplicas;
   private boolean flushScheduled;
   private final AbsentMembers absent;
+  private final LongSupplier dataBytes;
   private final GroupCommit groupCommit;
   private boolean acknowledgementsWanted;
   private Timer timer;
@@ -116,7 +117,7 @@ public final class PrimarySide {
     this.waiting = new WaitingClients(this);
     this.redial = new ReplicaRedial(this, stream, settings);
     this.spill = new BacklogSpill(env, stream, settings);
-    LongSupplier dataBytes = () -> persistence.keyspace().memory().usedBytes();
+    this.dataBytes = () -> persistence.keyspace().memory().usedBytes();
     this.absent = new AbsentMembers(stream, spill, settings, dataBytes, this::cursorsChanged);
     this.isGood = replica -> lagSeconds(replica) <= settings.minReplicasMaxLagSeconds.getInt();
     this.noReplicasSinceMs = nowMs();
@@ -527,6 +528,7 @@ public final class PrimarySide {
     for (Replica replica : List.copyOf(replicas.values())) {
       feed(replica);
       dropIfRefused(replica);
+      dropIfLinkTooSlow(replica);
     }
     cursorsChanged();
     spill.check();
@@ -561,6 +563,19 @@ public final class PrimarySide {
   private void dropIfRefused(Replica replica) {
     if (replica.refusal != null && !replica.session().isClosing()) {
       drop(replica, "module-type", replica.refusal);
+    }
+  }
+
+  /** On a link that is faster than the writes, a full sync leaves less backlog than it has data. */
+  private void dropIfLinkTooSlow(Replica replica) {
+    long beyond =
+        replica.heldBytes()
+            - Math.max(settings.vigilBacklogMemoryBytes.get(), stream.backlogBytes());
+    if (beyond > 0
+        && replica.isRemote()
+        && !replica.session().isClosing()
+        && (beyond > 2 * dataBytes.getAsLong() || growth() > 0.5)) {
+      drop(replica, "standby-link", "the link to its site is slower than the writes");
     }
   }
 

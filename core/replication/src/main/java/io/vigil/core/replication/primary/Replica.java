@@ -6,6 +6,7 @@ import io.vigil.core.replication.ReplicaFormats;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Peer;
 import io.vigil.core.session.Session;
+import java.util.function.BooleanSupplier;
 
 /**
  * A client that wants our data set: what it said of itself by REPLCONF, how far its synchronisation
@@ -41,6 +42,8 @@ public final class Replica implements Peer {
 
   /** See {@link SyncOffer#DONOR_CAPABILITY}. */
   boolean hasDonor;
+
+  private BooleanSupplier remote = () -> false;
 
   boolean takesEndMark;
   boolean takesNewIds;
@@ -158,6 +161,19 @@ public final class Replica implements Peer {
   /** True from PSYNC or SYNC on. */
   boolean counts() {
     return state != State.HANDSHAKE;
+  }
+
+  public void remoteWhile(BooleanSupplier condition) {
+    remote = condition;
+  }
+
+  /** True for a node of a standby site, for which neither writers nor voters may wait. */
+  boolean isRemote() {
+    return remote.getAsBoolean();
+  }
+
+  public long savedOffset() {
+    return savedOffset;
   }
 
   public boolean isObserver() {

@@ -66,6 +66,7 @@ final class WriterBrake {
 
   private boolean deserves(Replica replica) {
     return !replica.observes
+        && !replica.isRemote()
         && replica.slowedMs < settings.replTimeoutSeconds.getInt() * 1000L
         && env.clock().monotonicMs() - replica.progressMs() <= PROGRESS_WITHIN_MS;
   }

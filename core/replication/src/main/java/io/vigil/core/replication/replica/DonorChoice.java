@@ -35,8 +35,8 @@ public final class DonorChoice {
     return donor;
   }
 
-  /** The replica is linked to its primary, or has another. */
-  void reset() {
+  /** Allows another attempt, as when the replica is linked to its primary or has another. */
+  public void reset() {
     next = null;
     tried = false;
   }

@@ -36,7 +36,8 @@ import java.util.Locale;
  * {@link #fail}, {@link #abandon} or the peer; afterwards nothing it still hears has an effect.
  */
 final class PrimaryLink extends Link implements SyncSource {
-  private static final int LONGEST_LINE = 1024;
+  /** The offer of a node that recovers includes its view. */
+  private static final int LONGEST_LINE = 8 * 1024;
 
   /** Keepalives are replies to acknowledgements, which are sent every second. */
   private static final long KEEPALIVE_OVERDUE_MS = 1_300;

@@ -1,0 +1,203 @@
+package io.vigil.core.group;
+
+import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Sites;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
+import io.vigil.core.replication.InfoLines;
+import java.util.List;
+import java.util.Locale;
+
+/** What this node knows of its group's active and standby sites (ADR 34). */
+public final class GroupSites {
+  /** A node that lags by more is fit neither to take over nor to be copied. */
+  static final long IN_SYNC_MS = 2_000;
+
+  final LogTimeline timeline = new LogTimeline();
+  private final Group group;
+  private final long startedMs;
+  private String logged = "";
+
+  GroupSites(Group group) {
+    this.group = group;
+    this.startedMs = group.nowMs();
+  }
+
+  /** This node's site; empty without {@code vigil-group-site}. */
+  public String own() {
+    return group.settings.vigilGroupSite.get();
+  }
+
+  /** Empty unless the group has two sites. It changes when a switch ends. */
+  public String active() {
+    return stored().active();
+  }
+
+  /** Empty unless the group has two sites. */
+  public String standby() {
+    return stored().otherThan(active());
+  }
+
+  /** The site to which the votes are moving, or empty. */
+  public String switchingTo() {
+    return view().isSwitching() ? stored().wanted() : "";
+  }
+
+  /** Empty if it is unknown. */
+  public String siteOf(Member member) {
+    Peer peer = group.roster.at(member.address());
+    if (member.isSelf()) {
+      return own();
+    }
+    return peer != null && peer.isReachable()
+        ? peer.heartbeat().site()
+        : stored().siteAt(member.address().toString());
+  }
+
+  public boolean isStandby(Member member) {
+    return stored().exist() && !member.isVoter() && siteOf(member).equals(standby());
+  }
+
+  /** For how long the primary has had writes that this member is not known to have. */
+  public long lagMs(Member member) {
+    return lagMs(member.voterId());
+  }
+
+  /** The lag that a majority of the standby site stays within; 0 without one. */
+  public long standbyLagMs() {
+    long[] lags =
+        stored().nodesOf(standby()).stream().mapToLong(each -> lagMs(each.id())).sorted().toArray();
+    return lags.length == 0 ? 0 : lags[lags.length / 2];
+  }
+
+  long lagMs(String id) {
+    long nowMs = group.nowMs();
+    if (id.equals(group.controls().id())) {
+      return group.consensus().isServing() ? 0 : nowMs - completeMs(group.controls().status());
+    }
+    long lagMs = nowMs - startedMs;
+    for (Peer peer : group.roster.peers()) {
+      if (!id.isEmpty() && peer.id().equals(id)) {
+        long repliedMs = (peer.contact().askedMs() + peer.contact().heardMs()) / 2;
+        long completeMs = Math.min(repliedMs, completeMs(peer.status()));
+        lagMs = Math.min(lagMs, (peer.isMember() ? repliedMs : nowMs) - completeMs);
+      }
+    }
+    return lagMs;
+  }
+
+  private long completeMs(Status status) {
+    return timeline.passedMs(
+        status.has(Status.COMPLETE) ? status.position() : LogPosition.START, startedMs);
+  }
+
+  /** True for a node of the other site, except while the votes move. */
+  boolean isRemote(Peer peer) {
+    return stored().exist()
+        && peer.heartbeat() != null
+        && !peer.heartbeat().site().equals(own())
+        && !view().isSwitching();
+  }
+
+  /** Runs on each step of the group. */
+  void step() {
+    if (own().isEmpty()) {
+      return;
+    }
+    if (group.consensus().isServing()) {
+      timeline.add(new LogPosition(view().epoch(), group.offset()), group.nowMs());
+    }
+    for (Peer peer : group.roster.peers()) {
+      if (peer.isMember()
+          && peer.status().has(Status.SERVING)
+          && peer.status().position().epoch() >= group.epoch()) {
+        timeline.add(peer.status().position(), peer.contact().askedMs());
+      }
+    }
+    String state =
+        !stored().exist()
+            ? ""
+            : view().isSwitching()
+                ? "Switching to the site " + stored().wanted() + "."
+                : "The site " + active() + " is active, and " + standby() + " is the standby.";
+    if (!state.equals(logged)) {
+      logged = state;
+      group.log().notice(state.isEmpty() ? "The group no longer has a standby site." : state);
+    }
+  }
+
+  /** Why this node must not run with its data, or null. */
+  public String objectionToData() {
+    return objectionTo(own());
+  }
+
+  /** Why a node with this {@code vigil-group-site} must stay out, or null. */
+  String objectionTo(String site) {
+    return !stored().exist() || stored().has(site)
+        ? null
+        : "The group has two sites, so its nodes need vigil-group-site "
+            + active()
+            + " or "
+            + standby()
+            + ".";
+  }
+
+  /** For a node that has no view yet, and so cannot tell why the primary refuses it. */
+  String hint() {
+    List<String> others =
+        group.roster.peers().stream()
+            .filter(Peer::isMember)
+            .map(peer -> peer.heartbeat().site())
+            .distinct()
+            .toList();
+    return view().isActive() || others.contains(own()) || (!own().isEmpty() && others.size() < 2)
+        ? ""
+        : ". Check vigil-group-site, which on the other nodes is " + String.join(" or ", others);
+  }
+
+  void writeInfo(InfoLines out) {
+    if (own().isEmpty()) {
+      return;
+    }
+    out.field("vigil_group_site", own());
+    out.field("vigil_group_active_site", active());
+    out.field("vigil_group_standby_site", standby());
+    out.field("vigil_group_switching_to", switchingTo());
+    if (!stored().exist() || group.isLoading()) {
+      return;
+    }
+    List<Member> members = group.members();
+    List<Member> standbys =
+        members.stream()
+            .filter(each -> siteOf(each).equals(standby()) && !view().isRemoved(each.voterId()))
+            .toList();
+    out.field("vigil_group_standby_lag_seconds", seconds(standbyLagMs()));
+    out.field("vigil_group_standbys", standbys.size());
+    out.field("vigil_group_standbys_online", standbys.stream().filter(Member::isReachable).count());
+    int index = 0;
+    for (Member each : members) {
+      out.field(
+          "vigil_group_site_member" + index++,
+          String.format(
+              Locale.ROOT,
+              "addr=%s,site=%s,voter=%d,online=%d,lag_seconds=%s",
+              each.address().joined(),
+              siteOf(each),
+              each.isVoter() ? 1 : 0,
+              each.isReachable() ? 1 : 0,
+              seconds(lagMs(each))));
+    }
+  }
+
+  private static String seconds(long ms) {
+    return String.format(Locale.ROOT, "%.3f", ms / 1000.0);
+  }
+
+  Sites stored() {
+    return view().sites();
+  }
+
+  private View view() {
+    return group.consensus().view();
+  }
+}
