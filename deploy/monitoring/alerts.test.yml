@@ -194,6 +194,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_group_standby_lag_seconds{instance="good"}', values: 0.1+0x30}
+      - {series: 'vigil_group_standby_lag_seconds{instance="bad"}', values: 0+60x30}
+      - {series: 'vigil_group_active_site{instance="good", site="east"}', values: 1x30}
+      - {series: 'vigil_group_active_site{instance="bad", site="east"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilStandbyBehind
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, site: east}
+            exp_annotations: {summary: "bad sees the standby 300 s behind the active site, east. A forced switch would lose those writes."}
+
+  - interval: 1m
+    input_series:
       - {series: 'redis_cluster_state{instance="good"}', values: 1x30}
       - {series: 'redis_cluster_state{instance="bad"}', values: 1x30}
       - {series: 'redis_cluster_slots_ok{instance="good"}', values: 16384x30}

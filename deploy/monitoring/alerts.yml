@@ -110,6 +110,13 @@ groups:
         annotations:
           summary: "A majority of the group of {{ $labels.instance }} lost its state within the last hour, and answered writes may be gone."
 
+      - alert: VigilStandbyBehind
+        expr: vigil_group_standby_lag_seconds * on (job, instance) group_left (site) vigil_group_active_site > 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees the standby {{ $value | printf \"%.0f\" }} s behind the active site, {{ $labels.site }}. A forced switch would lose those writes."
+
       - alert: VigilShardUnreachable
         expr: vigil_shards_member_has_primary == 0 and on (job, instance) vigil_shards > 1
         for: 1m

@@ -267,6 +267,26 @@ async function hundredNodes(page) {
   await capture(page, "hundred-narrow", "light", { width: 360, height: 700 });
 }
 
+async function sites(page) {
+  await see(page, ".badge", "Active site east");
+  await see(page, ".badge.good", /Standby west · [\d.]+ s behind/);
+  ok(first, "consistency", "switch", "west");
+  await see(page, ".badge", "Active site west");
+  await see(page, ".node.primary", "west");
+  await see(page, "#doctor", "No findings at");
+  await capture(page, "sites");
+  const frozen = [first + 1, first + 2].map(pid);
+  frozen.forEach((each) => process.kill(each, "SIGSTOP"));
+  try {
+    await see(page, ".badge.warn", "Standby east");
+    await see(page, ".finding", "standby-down");
+    await see(page, ".badge", "Ready to fail over");
+    await capture(page, "sites-narrow", "dark", { width: 360, height: 700 });
+  } finally {
+    frozen.forEach((each) => process.kill(each, "SIGCONT"));
+  }
+}
+
 async function main() {
   const browser = await chromium.launch({
     executablePath: execSync("command -v chromium", { encoding: "utf8" }).trim(),
@@ -279,7 +299,7 @@ async function main() {
   page.on("request", (request) => new URL(request.url()).hostname !== "127.0.0.1" && faults.push(request.url()));
   try {
     assert.match((await page.goto(url)).headers()["content-security-policy"], /^default-src 'none'/);
-    await { group, strong, selfManaged, shards, cluster }[scenario](page);
+    await { group, strong, selfManaged, shards, sites, cluster }[scenario](page);
     for (const base of [url, `http://127.0.0.1:${first + 3101}/`]) {
       for (const path of ["console/status", "metrics"]) assert.doesNotMatch(await (await fetch(base + path)).text(), /secret/);
     }

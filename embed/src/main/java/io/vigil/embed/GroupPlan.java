@@ -12,6 +12,7 @@ import java.util.Map;
  * The configuration of all nodes of a group. Each Sentinel is told of all others and of the
  * replicas, which it would otherwise learn in the course of some seconds.
  *
+ * @param standby the further servers of each self-managed group that form its second site
  * @param sentinels 0 for a self-managed group
  * @param shards 0 without {@code vigil-shards}
  * @param ports of the servers, the first of which is the primary, then of the Sentinels
@@ -19,6 +20,7 @@ import java.util.Map;
 record GroupPlan(
     String name,
     int replicas,
+    int standby,
     int sentinels,
     int shards,
     long downAfterMs,
@@ -43,11 +45,35 @@ record GroupPlan(
         Blueprint.line("vigil-group-name", name),
         Blueprint.line("vigil-group-durability", durability.name().toLowerCase(Locale.ROOT)),
         Blueprint.line("vigil-group-timeout", downAfterMs));
-    return portsOf(shard).stream().map(port -> members.server(port, ports.size(), group)).toList();
+    return portsOf(shard).stream().map(port -> selfManagedServer(port, group)).toList();
+  }
+
+  private Blueprint selfManagedServer(int port, List<String> group) {
+    List<String> lines = new ArrayList<>(group);
+    if (standby > 0) {
+      lines.add(Blueprint.line("vigil-group-site", siteOf(port)));
+    }
+    return members.server(port, ports.size(), lines);
+  }
+
+  /** Empty without a standby site. */
+  String siteOf(int port) {
+    if (standby == 0) {
+      return "";
+    }
+    return ports.indexOf(port) % groupSize() <= replicas ? "east" : "west";
+  }
+
+  List<VigilServer> inSite(String site, List<VigilServer> servers) {
+    return servers.stream().filter(each -> siteOf(each.port()).equals(site)).toList();
+  }
+
+  private int groupSize() {
+    return 1 + replicas + standby;
   }
 
   private List<Integer> portsOf(int shard) {
-    return ports.subList(shard * (replicas + 1), (shard + 1) * (replicas + 1));
+    return ports.subList(shard * groupSize(), (shard + 1) * groupSize());
   }
 
   private Object[] addressesOf(int shard) {

@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.core.group.GroupSites;
 import io.vigil.core.base.Address;
 import io.vigil.core.node.Node;
 import io.vigil.embed.Waiting.Deadline;
@@ -52,7 +53,8 @@ final class SelfManager implements GroupManager {
 
   @Override
   public VigilServer primary() {
-    for (VigilServer server : responsive()) {
+    // A forced switch can elect a primary on either side of a partition.
+    for (VigilServer server : plan.standby() > 0 ? running() : responsive()) {
       note(Waiting.answer(server.ask(this::elected)));
     }
     return note(null);
@@ -79,9 +81,21 @@ final class SelfManager implements GroupManager {
     return primary != null && primary.port() == server.port();
   }
 
+  private List<VigilServer> running() {
+    return servers.stream().filter(each -> each.isRunning() && !each.life().isSuspended()).toList();
+  }
+
+  /** The running servers on the side that has the most voters. */
   List<VigilServer> responsive() {
-    return faults.largestSide(
-        servers.stream().filter(each -> each.isRunning() && !each.life().isSuspended()).toList());
+    List<VigilServer> running = running();
+    List<VigilServer> voters = faults.largestSide(inSiteOf(note(null), running));
+    return voters.isEmpty()
+        ? faults.largestSide(running)
+        : running.stream().filter(each -> !faults.isPartitioned(each.port(), voters.getFirst().port())).toList();
+  }
+
+  private List<VigilServer> inSiteOf(VigilServer server, List<VigilServer> among) {
+    return plan.inSite(plan.siteOf(server.port()), among);
   }
 
   @Override
@@ -100,7 +114,7 @@ final class SelfManager implements GroupManager {
 
   @Override
   public void requestFailover(VigilServer primary, Deadline deadline) {
-    List<VigilServer> others = primary.othersIn(responsive());
+    List<VigilServer> others = primary.othersIn(inSiteOf(primary, responsive()));
     if (!responsive().contains(primary) || others.isEmpty()) {
       throw new VigilException("a planned failover needs a reachable primary and replica");
     }
@@ -115,10 +129,27 @@ final class SelfManager implements GroupManager {
   public void heal(Deadline deadline) {
     VigilNode.revive(servers);
     awaitPrimary(
-        primary -> primary.whenAllVote(primary.othersIn(servers)),
+        this::whenWhole,
         null,
         deadline,
         "all servers of " + plan.name() + " to vote");
+  }
+
+  private List<CompletableFuture<Void>> whenWhole(VigilServer primary) {
+    List<VigilServer> voters = inSiteOf(primary, servers);
+    List<VigilServer> standbys = servers.stream().filter(each -> !voters.contains(each)).toList();
+    List<CompletableFuture<Void>> whole = new ArrayList<>(primary.whenAllVote(primary.othersIn(voters)));
+    if (!standbys.isEmpty()) {
+      whole.addAll(primary.whenFollowedBy(standbys));
+      servers.forEach(each -> whole.add(each.when(node -> hasStandbys(node, standbys.size()))));
+    }
+    return whole;
+  }
+
+  private static boolean hasStandbys(Node node, int count) {
+    GroupSites sites = node.group().sites();
+    return sites.switchingTo().isEmpty()
+        && node.group().members().stream().filter(each -> sites.isStandby(each) && each.isReachable()).count() == count;
   }
 
   /** Waits for a reachable primary other than {@code excluded} that meets its conditions. */

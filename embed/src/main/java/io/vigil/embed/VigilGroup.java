@@ -29,14 +29,14 @@ import java.util.function.Consumer;
 public final class VigilGroup implements AutoCloseable {
   private static final Duration LONGEST_START = Duration.ofSeconds(30);
 
-  private final String name;
+  private final GroupPlan plan;
   private final Faults faults = new Faults();
   private final List<VigilServer> servers = new ArrayList<>();
   private final List<VigilSentinel> sentinels = new ArrayList<>();
   private final GroupManager manager;
 
   private VigilGroup(GroupPlan plan) {
-    name = plan.name();
+    this.plan = plan;
     manager =
         plan.shards() > 0
             ? new ShardsManager(plan, faults, servers)
@@ -65,7 +65,7 @@ public final class VigilGroup implements AutoCloseable {
 
   /** The master name that Sentinel clients use. */
   public String name() {
-    return name;
+    return plan.name();
   }
 
   /**
@@ -117,6 +117,24 @@ public final class VigilGroup implements AutoCloseable {
     return servers.stream().filter(server -> !primaries.contains(server)).toList();
   }
 
+  /**
+   * The servers of the site {@code east} or {@code west}; see {@link Builder#standby}.
+   *
+   * @throws IllegalArgumentException if the group has no such site
+   */
+  public List<VigilServer> site(String site) {
+    List<VigilServer> found = plan.inSite(site, servers);
+    if (site.isEmpty() || found.isEmpty()) {
+      throw new IllegalArgumentException("no site '" + site + "': standby(...) creates east and west");
+    }
+    return found;
+  }
+
+  /** The site of the {@link #primary}; empty without a {@linkplain Builder#standby standby}. */
+  public String activeSite() {
+    return plan.siteOf(primary().port());
+  }
+
   // ---- what happens to it
 
   /**
@@ -144,7 +162,7 @@ public final class VigilGroup implements AutoCloseable {
   /**
    * Cuts {@code nodes} off from the rest of the group until {@link #heal}. They still reach each
    * other, and clients reach every node. Meanwhile, queries such as {@link #awaitFailover} use the
-   * view of the largest side.
+   * view of the largest side; a standby site does not count.
    *
    * @throws IllegalArgumentException if there is no node, or one from another group
    */
@@ -193,7 +211,7 @@ public final class VigilGroup implements AutoCloseable {
 
   @Override
   public String toString() {
-    return name + " " + servers;
+    return name() + " " + servers;
   }
 
   /** What a self-managed group keeps when most of its servers are killed together. */
@@ -226,6 +244,7 @@ public final class VigilGroup implements AutoCloseable {
     private int replicas = 2;
     private int sentinels = 3;
     private int shards;
+    private int standby;
     private long downAfterMs = 1000;
     private Durability durability = Durability.ALWAYS;
 
@@ -247,6 +266,7 @@ public final class VigilGroup implements AutoCloseable {
     public Builder sentinels(int count) {
       sentinels = MemberOptions.atLeast(1, "sentinels", count);
       shards = 0;
+      standby = 0;
       return this;
     }
 
@@ -270,6 +290,16 @@ public final class VigilGroup implements AutoCloseable {
             "shards " + count + ": must be from 1 to " + ShardMap.MAX_SHARDS);
       }
       shards = count;
+      return selfManaged();
+    }
+
+    /**
+     * Adds the standby site {@code west} with this many servers, usually 3 or 1, to each group. The
+     * primary and its {@link #replicas} form the site {@code east}, which must not be smaller.
+     * Clients switch sites with {@code CONSISTENCY SWITCH}. Implies {@link #selfManaged}.
+     */
+    public Builder standby(int count) {
+      standby = MemberOptions.atLeast(1, "standby", count);
       return selfManaged();
     }
 
@@ -330,12 +360,16 @@ public final class VigilGroup implements AutoCloseable {
      * @throws VigilException if startup fails; all resources are released
      */
     public VigilGroup start() {
+      if (standby > 1 + replicas) {
+        throw new VigilException("standby " + standby + ": the active site has only " + (1 + replicas) + " servers");
+      }
+      // Of two equal sites, that with the lowest address becomes active.
       return Ports.startAtFree(
-          Math.max(1, shards) * (1 + replicas) + sentinels,
+          Math.max(1, shards) * (1 + replicas + standby) + sentinels,
           ports ->
               new VigilGroup(
                   new GroupPlan(
-                      name, replicas, sentinels, shards, downAfterMs, durability, members, ports)));
+                      name, replicas, standby, sentinels, shards, downAfterMs, durability, members, ports.stream().sorted().toList())));
     }
   }
 }

@@ -4,8 +4,8 @@ import { subjectOf } from "./doctor.js";
 import { el } from "./view.js";
 
 /** Of another shard's node, the live view has only the role and state. */
-function reportedLinks({ voter, link, syncedBytes, syncTotalBytes } = {}, { vote, lagBytes } = {}) {
-  return { voter: voter ?? vote, link, syncedBytes, syncTotalBytes, estimatedLagBytes: lagBytes };
+function reportedLinks({ voter, link, syncedBytes, syncTotalBytes } = {}, { vote, lagBytes, site } = {}) {
+  return { voter: voter ?? vote, site, link, syncedBytes, syncTotalBytes, estimatedLagBytes: lagBytes };
 }
 
 /** Gives each node its shard, and the `facts` and `row` that the doctor has on it. */

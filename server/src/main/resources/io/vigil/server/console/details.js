@@ -12,6 +12,7 @@ function topologyRows(node, nodes) {
     ["Role", [node.role, node.voter && "voter", node.self && "this node"].filter(Boolean).join(" · ")],
     ["State", node.state],
     ["Shard", node.shard],
+    ["Site", node.site],
     ["Node ID", node.slots && node.id],
     ["Slots", node.slots?.map(([first, last]) => (first === last ? first : `${first}–${last}`)).join(", ")],
     ["Primary", parent && address(parent.address)],

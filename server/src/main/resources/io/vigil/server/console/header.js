@@ -6,6 +6,7 @@ import { address, byId, clock, el, render } from "./view.js";
 
 const MODES = { sentinel: "Sentinel", cluster: "Cluster node", group: "Group node", standalone: "Server" };
 const ANSWERS = { degraded: "no", down: "no, and it is not serving", unknown: "unknown" };
+const MAX_STANDBY_LAG_MS = 2000;
 
 /** That of `vigil status`; undefined until the doctor has seen the nodes that are down now. */
 function verdictOf({ mode, doctor, nodes }) {
@@ -20,6 +21,19 @@ function consistencyBadge({ consensus, shards }) {
   const { voters, online } = shards ? {} : consensus;
   const detail = voters ? ` · ${online === undefined ? "" : `${online} of `}${voters} voters` : "";
   return el(`span.badge.${online < voters ? "warn" : "info"}`, `Strong consistency${detail}`);
+}
+
+/** With shards, the doctor's report adds the others, and the largest lag counts. */
+function siteBadges({ sites, shards, doctor }) {
+  const all = [sites, ...((shards && doctor?.overview?.sites) || [])].filter(Boolean);
+  if (all.length === 0) return [];
+  const names = (field) => [...new Set(all.map((each) => each[field]).filter(Boolean))];
+  const [active, [wanted]] = [names("active"), names("switchingTo")];
+  const lagMs = Math.max(...all.map((each) => each.lagMs));
+  return [
+    el(`span.badge.${wanted || active.length > 1 ? "warn" : "info"}`, wanted ? `Switching to ${wanted}` : `Active site ${active.join(", ")}`),
+    el(`span.badge.${lagMs > MAX_STANDBY_LAG_MS ? "warn" : "good"}`, `Standby ${names("standby").join(", ")} · ${(lagMs / 1000).toFixed(1)} s behind`),
+  ];
 }
 
 function failoverBadge({ failovers, quorum, obstacle, doctor, shards }, verdict) {
@@ -67,6 +81,7 @@ export function showHeader(status, previous) {
       doctorBadge(status.doctor),
       el(`span.badge.${up < nodes.length ? "warn" : "good"}`, `${up} of ${nodes.length} nodes up`),
       consistencyBadge(status),
+      ...siteBadges(status),
     ],
   );
   render(byId("problems"), banners(status, verdict));

@@ -28,6 +28,7 @@ const COLUMNS = [
   ["Shard", (node) => node.shard && shardLink(node.shard, node.shard)],
   ["Role", (node) => [node.role, node.voter && "voter", node.self && "this node"].filter(Boolean).join(" · ")],
   ["State", state],
+  ["Site", (node) => node.site],
   ["Zone", fact("zone", String)],
   ["Version", fact("version", String)],
   ["Uptime", fact("uptimeSeconds", duration)],
@@ -44,7 +45,7 @@ export function showNodes(status) {
   const nodes = [...status.nodes].sort(
     (a, b) => byAddress(a.shard ?? "", b.shard ?? "") || ROLES.indexOf(a.role) - ROLES.indexOf(b.role) || byAddress(a.address, b.address),
   );
-  const columns = COLUMNS.filter(([heading, cell]) => !["Shard", "Zone"].includes(heading) || nodes.some(cell));
+  const columns = COLUMNS.filter(([heading, cell]) => !["Shard", "Site", "Zone"].includes(heading) || nodes.some(cell));
   const row = (node, index) =>
     el(node.shard === nodes[index - 1]?.shard ? "tr" : "tr.first", columns.map(([, cell]) => el("td", cell(node, status) || "–")));
   render(byId("nodes"), el("table", el("thead", el("tr", columns.map(([heading]) => el("th", heading)))), el("tbody", nodes.map(row))));

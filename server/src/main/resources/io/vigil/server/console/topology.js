@@ -41,7 +41,7 @@ const linkTone = (node) => (node.link || node.state !== "up" ? tone(node) : "qui
 const wrappable = (text) => text.split(/(?=:\d+$)/).flatMap((part) => [part, el("wbr")]);
 
 function box(node) {
-  const facts = [node.role, node.voter && "voter", node.self && "this node", linkText(node)];
+  const facts = [node.site, node.role, node.voter && "voter", node.self && "this node", linkText(node)];
   const button = el(
     `button.node.${node.role}.${tone(node)}`,
     el("bdi.address", wrappable(address(node.address))),

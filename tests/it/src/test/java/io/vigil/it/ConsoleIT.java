@@ -47,6 +47,11 @@ class ConsoleIT {
     browse("shards", "--group --shards=2", 6);
   }
 
+  @Test
+  void sites() throws IOException {
+    browse("sites", "--group --standby=3", 6);
+  }
+
   private void browse(String scenario, String options, int processes) throws IOException {
     int port = Ports.block(8);
     List<String> arguments = new ArrayList<>(List.of(options.split(" ", -1)));

@@ -56,7 +56,7 @@ class PrometheusIT {
     int first = Ports.block(6);
     int web = first + 4;
     int backupMetrics = first + 5;
-    GroupProcesses group = new GroupProcesses(folder);
+    GroupProcesses group = new GroupProcesses(folder, 2);
     int member = group.ports.getFirst();
     group.with("--vigil-shards", "127.0.0.1:" + member);
     List<Integer> targets =
@@ -85,7 +85,8 @@ class PrometheusIT {
             DataNode.ours(
                 folder, "--cluster-enabled", "yes", "--vigil-http-port", "" + targets.getLast());
         BackupTool backup = new BackupTool(folder)) {
-      group.start(member);
+      group.with("--vigil-group-site", "east").start(member);
+      group.with("--vigil-group-site", "west").start(group.otherThan(member));
       up.awaitTable(4);
       backup.start(first, "--metrics", backupMetrics);
       Process prometheus = startPrometheus(web, targets);

@@ -76,6 +76,60 @@ class StatusIT {
   }
 
   @Test
+  void twoSitesThroughAPartitionAndAForcedSwitch() throws IOException {
+    try (VigilGroup group = VigilGroup.builder().standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
+      VigilServer old = group.primary();
+      VigilServer west = group.site("west").getFirst();
+      assertThat(await(0, west.port(), ""))
+          .containsPattern(old.address() + " +primary +yes .* east")
+          .containsPattern(west.address() + " +replica +no .* west")
+          .containsPattern("Sites: east is active; west is the standby, [\\d.]+ s behind, with 3 of 3");
+      assertThat(Diagnosis.expect(west.port())).contains("A forced switch to west loses");
+      assertThat(Client.text(Resp.ask(west.port(), "SENTINEL", "REPLICAS", group.name()))).doesNotContain("err");
+      assertThat(Client.text(Resp.ask(old.port(), "SENTINEL", "REPLICAS", group.name()))).contains("err");
+
+      group.partition(group.site("west").toArray(VigilServer[]::new));
+      awaitFinding(old.port(), "WARNING standby-down");
+      assertThat(new JSONObject(await(0, old.port(), "--json")).query("/sites/0/standbysOnline")).isEqualTo(0);
+
+      Await.until("a forced switch", Await.PATIENCE, () -> Resp.text(west.port(), "CONSISTENCY", "SWITCH", "west", "FORCE").startsWith("OK"));
+      assertThat(group.awaitFailover(old, Await.PATIENCE)).isIn(group.site("west"));
+      assertThat(await(1, old.port(), "")).contains("west is active", old.address() + ": It still serves");
+
+      group.heal(Await.PATIENCE);
+      assertThat(group.activeSite()).isEqualTo("west");
+      Diagnosis.expect(old.port(), "WARNING writes-lost");
+
+      group.site("west").forEach(VigilServer::kill);
+      awaitFinding(old.port(), "CRITICAL active-site-down");
+      assertThat(await(2, old.port(), "")).containsPattern(west.address() + " +unreachable +yes .* west");
+    }
+  }
+
+  private static void awaitFinding(int port, String finding) {
+    Await.until(finding, Await.PATIENCE, () -> Diagnosis.of(port, null).text().contains(finding));
+  }
+
+  @Test
+  @Tag("slow")
+  void shardsSwitchSitesTogether() throws IOException {
+    try (VigilGroup group = VigilGroup.builder().shards(2).standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
+      int port = group.site("west").getLast().port();
+      Diagnosis.ok(port, "MSET a 1 b 2");
+      Diagnosis.ok(port, "CONSISTENCY SWITCH west");
+      assertThat(group.primaries()).isSubsetOf(group.site("west"));
+      Diagnosis.expect(port);
+      assertThat(await(0, port, "").lines()).filteredOn(line -> line.matches("Sites of shard \\S+: west is active.*")).hasSize(2);
+
+      group.site("west").forEach(VigilServer::kill);
+      int east = group.site("east").getFirst().port();
+      Await.until("a forced switch", Await.PATIENCE, () -> Resp.text(east, "CONSISTENCY", "SWITCH", "east", "FORCE").startsWith("OK"));
+      assertThat(Resp.text(east, "GET", "a") + Resp.text(east, "GET", "b")).isEqualTo("12");
+      assertThat(await(0, east, "")).contains("with 0 of 3 nodes online");
+    }
+  }
+
+  @Test
   void whatCannotBeExaminedIsUnknown() throws IOException {
     assertThat(status(Ports.block(1), "").expect(3)).contains("unknown", "Connection refused");
     assertThat(status(1, "--jsn").expect(3)).contains("--jsn");

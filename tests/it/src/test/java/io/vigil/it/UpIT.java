@@ -127,6 +127,23 @@ class UpIT {
   }
 
   @Test
+  @Tag("slow")
+  void twoSitesResumeWhereTheyWereActive() throws Exception {
+    int port = Ports.block(4);
+    try (RunningUp up = up("up.log", "--group", "--standby", "1", "--port", "" + port)) {
+      up.awaitTable(4);
+      assertThat(up.output()).contains("Site east (active)", "Site west (standby): " + (port + 3));
+      Diagnosis.ok(port, "SET name vigil");
+      Diagnosis.ok(port, "CONSISTENCY SWITCH west");
+    }
+    try (RunningUp up = up("again.log")) {
+      assertThat(primaryOf(up.awaitTable(4)).port()).isEqualTo(port + 3);
+      assertThat(up.output()).contains("Site west (active)");
+      assertThat(Resp.text(port, "GET", "name")).isEqualTo("vigil");
+    }
+  }
+
+  @Test
   void shardsServeAsOneAndResume() throws Exception {
     int port = Ports.block(6);
     try (RunningUp up = up("up.log", "--group", "--shards", "2", "--port", "" + port)) {

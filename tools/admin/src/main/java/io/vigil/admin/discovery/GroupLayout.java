@@ -56,6 +56,8 @@ final class GroupLayout implements Layout {
             .filter(each -> each.isPrimary() && mayLead(each, nodes, named))
             .max(
                 Comparator.comparing((Sample each) -> each.address().equals(named))
+                    // After a forced promotion, the old primary may still have more replicas.
+                    .thenComparingLong(Sample::lossEpoch)
                     .thenComparingLong(each -> followers(each, nodes))
                     .thenComparingLong(each -> each.info().number("vigil_epoch"))
                     .thenComparing(this::isCurrent))
@@ -123,6 +125,9 @@ final class GroupLayout implements Layout {
 
   /** A former primary that returns must not take the place of one that is only slow to answer. */
   private boolean mayLead(Sample node, List<Sample> nodes, Address named) {
+    if (current != null && current.overrules(node)) {
+      return false;
+    }
     return current == null
         || isCurrent(node)
         || node.isStrong()

@@ -1,5 +1,7 @@
 package io.vigil.admin.discovery;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.vigil.admin.client.Address;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
@@ -104,6 +106,32 @@ public interface NodeView {
         .toList();
   }
 
+  /** The last epoch in which its group went on without some writes, or 0. */
+  default long lossEpoch() {
+    return info().number("vigil_group_last_loss_epoch");
+  }
+
+  /** True if {@code other} is of the same group, but has not learnt of a forced promotion. */
+  default boolean overrules(NodeView other) {
+    return lossEpoch() > other.lossEpoch()
+        && info().is("vigil_group_id", other.info().text("vigil_group_id"));
+  }
+
+  /** Its {@code vigil-group-site}; empty if it has none. */
+  default String site() {
+    return info().text("vigil_group_site");
+  }
+
+  /** The members of both sites of its group, by address; none without a standby site. */
+  default Map<Address, InfoFields> siteMembers() {
+    Map<Address, InfoFields> members = new LinkedHashMap<>();
+    for (InfoFields each : info().numbered("vigil_group_site_member")) {
+      members.put(Address.parse(each.text("addr")), each);
+    }
+    members.remove(null);
+    return members;
+  }
+
   /**
    * Every node that its INFO names; a new kind of peer belongs here. Replicas are optional, since
    * INFO has only their source addresses, which behind NAT lead nowhere.
@@ -117,6 +145,7 @@ public interface NodeView {
     found.add(source());
     found.add(Address.parse(info().text("vigil_group_primary")));
     found.addAll(isSelfManaged() ? voters() : List.of());
+    found.addAll(siteMembers().keySet());
     shards().forEach(shard -> found.addAll(nodesOf(shard)));
     found.removeIf(Objects::isNull);
     return found;

@@ -87,7 +87,9 @@ record DurabilityChecks(Group group, Report report) {
           group,
           "At "
               + Instant.ofEpochSecond(lossSeconds)
-              + " it went on without a majority's state, so earlier writes may be lost.");
+              + " it went on without a majority's state"
+              + (group.primary().site().isEmpty() ? "" : ", as in a forced switch")
+              + ", so earlier writes may be lost.");
     }
   }
 

@@ -22,7 +22,11 @@ final class Guarantee {
                   + " restarts, the group goes on from the best copy left, or empty.";
           default -> powerLoss(group.nodes());
         };
-    return failover(group) + " " + files;
+    String sites =
+        Sites.of(group.name(), group.nodes())
+            .map(each -> " A forced switch to " + each.standby() + " loses what that site has not received.")
+            .orElse("");
+    return failover(group) + " " + files + sites;
   }
 
   private static String failover(Group group) {

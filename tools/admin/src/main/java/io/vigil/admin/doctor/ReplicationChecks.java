@@ -52,6 +52,9 @@ record ReplicationChecks(Discovery found, Group group, Report report) {
 
   /** Why a replica cannot be promoted; null if nothing known prevents it. */
   private String obstacle(Member replica) {
+    if (report.isStandby(replica)) {
+      return "is in the standby site";
+    }
     if (!replica.isReachable()) {
       return "is unreachable";
     }

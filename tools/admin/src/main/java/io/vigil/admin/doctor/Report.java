@@ -38,6 +38,9 @@ public final class Report {
   /** Null without {@code vigil-shards}. */
   ShardTable shards;
 
+  /** One for each group or shard that has a standby site. */
+  final List<Sites> sites = new ArrayList<>();
+
   Report(boolean forConsole) {
     this.forConsole = forConsole;
   }
@@ -201,6 +204,15 @@ public final class Report {
                     each ->
                         NodeStatus.details(NodeStatus.describe(json(each), each.info), each.info))
                 .toList());
+  }
+
+  boolean isStandby(Member node) {
+    return sites.stream().anyMatch(each -> each.isStandby(node));
+  }
+
+  /** Empty if it has none. */
+  String siteOf(Member node) {
+    return sites.stream().map(each -> each.siteOf(node)).filter(site -> !site.isEmpty()).findAny().orElse(node.site());
   }
 
   static JsonObject json(Member member) {

@@ -45,6 +45,8 @@ record SelfManagedChecks(Discovery found, Report report) {
       String name = ShardChecks.name(shard.stream().map(each -> each.address).toList());
       groups.addAll(check(name, nodes.stream().filter(shard::contains).toList()));
     }
+    groups.forEach(shard -> SiteChecks.requireStandby(shard, report));
+    SiteChecks.acrossShards(report);
     return groups;
   }
 
@@ -66,6 +68,7 @@ record SelfManagedChecks(Discovery found, Report report) {
   }
 
   private List<Group> check(String name, List<Member> nodes) {
+    new SiteChecks(name, nodes, report).run();
     for (Member node : nodes) {
       if (!node.info.is(WAITING, "")) {
         report.warning(
@@ -97,6 +100,14 @@ record SelfManagedChecks(Discovery found, Report report) {
       report.critical(Check.NO_PRIMARY, name, "No node knows of an elected primary.");
       return List.of();
     }
+    for (Member node : nodes) {
+      if (node.isPrimary() && primary.overrules(node)) {
+        report.critical(
+            Check.TWO_PRIMARIES,
+            node,
+            "It still serves, although " + primary + " was promoted by force. Its writes will be discarded.");
+      }
+    }
     List<Member> replicas =
         Stream.concat(
                 nodes.stream(), nodes.stream().flatMap(each -> each.peers.stream()).map(found::at))
@@ -110,7 +121,7 @@ record SelfManagedChecks(Discovery found, Report report) {
   private Member primary(List<Member> nodes) {
     return nodes.stream()
         .filter(each -> each.info.is("vigil_consensus_state", "serving"))
-        .findFirst()
+        .max(Comparator.comparingLong(Member::lossEpoch))
         .or(
             () ->
                 nodes.stream()
@@ -124,8 +135,9 @@ record SelfManagedChecks(Discovery found, Report report) {
   private void links(Member node) {
     for (InfoFields peer : node.peers) {
       if (Watch.isDown(peer) && found.at(peer).hasReplied()) {
+        boolean ofStandby = report.isStandby(node) || report.isStandby(found.at(peer));
         report.warning(
-            Check.GROUP_LINK_DOWN,
+            ofStandby ? Check.STANDBY_LINK_DOWN : Check.GROUP_LINK_DOWN,
             node,
             "It gets no reply from " + found.at(peer) + ", which the doctor can reach.");
       }

@@ -1,5 +1,7 @@
 package io.vigil.admin.doctor;
 
+import java.util.function.Function;
+import java.util.Objects;
 import io.vigil.admin.discovery.Discovery;
 import io.vigil.admin.discovery.Member;
 import io.vigil.admin.discovery.NodeView;
@@ -40,6 +42,7 @@ public final class Status {
   }
 
   private final Discovery found;
+  private final Report report;
   private final List<Group> groups;
   private final List<StatusRow> rows;
   private final List<String> reasons = new ArrayList<>();
@@ -50,10 +53,11 @@ public final class Status {
 
   Status(Discovery found, List<Group> groups, Report report) {
     this.found = found;
+    this.report = report;
     this.groups = groups.stream().sorted(Comparator.comparing(Group::name)).toList();
     this.rows = rows();
     this.shards = report.shards;
-    this.verdict = judge(report);
+    this.verdict = judge();
   }
 
   /** Each primary with its replicas, and then the other members. */
@@ -72,7 +76,7 @@ public final class Status {
     return List.copyOf(all.values());
   }
 
-  private Verdict judge(Report report) {
+  private Verdict judge() {
     if (report.isBlind()) {
       reasons.addAll(report.messages((check, critical) -> critical));
       return Verdict.UNKNOWN;
@@ -80,7 +84,9 @@ public final class Status {
     // Replicas that cannot reach each other cannot elect one of them.
     List<String> obstacles =
         report.messages((check, critical) -> critical || check == Check.GROUP_LINK_DOWN);
-    for (StatusRow row : rows) {
+    // A failover within the active site does not depend on the standby.
+    List<StatusRow> active = rows.stream().filter(row -> !report.isStandby(row.member())).toList();
+    for (StatusRow row : active) {
       Member member = row.member();
       if (member.isReachable() && !member.isKnown() && row.group() != null) {
         reasons.add(
@@ -109,7 +115,7 @@ public final class Status {
     }
     reasons.addAll(obstacles);
     if (reasons.isEmpty()) {
-      rows.stream()
+      active.stream()
           .filter(
               row -> Boolean.FALSE.equals(row.ready()) && row.member().info.has("vigil_group_name"))
           .forEach(row -> reasons.add(row.member() + ": It is not ready. " + whyUnready(row)));
@@ -142,30 +148,39 @@ public final class Status {
   }
 
   public String text() {
-    boolean named = groups.size() > 1;
     List<List<String>> table = new ArrayList<>();
-    table.add(withGroup(StatusRow.HEADINGS, "GROUP", named));
-    rows.forEach(
-        row ->
-            table.add(
-                withGroup(row.cells(), row.group() == null ? "-" : row.group().name(), named)));
+    table.add(new ArrayList<>(StatusRow.HEADINGS));
+    rows.forEach(row -> table.add(new ArrayList<>(row.cells())));
+    if (rows.stream().anyMatch(row -> siteOf(row) != null)) {
+      addColumn(table, "SITE", this::siteOf);
+    }
+    if (groups.size() > 1) {
+      addColumn(table, "GROUP", row -> row.group() == null ? null : row.group().name());
+    }
     List<String> lines = aligned(table);
     lines.add("");
     if (shards != null) {
       lines.addAll(aligned(shards.rows()));
       lines.addAll(List.of("", shards.summary()));
     }
+    for (Sites sites : report.sites) {
+      lines.add("Sites" + (shards == null ? "" : " of " + sites.group()) + ": " + sites.summary());
+    }
     lines.add("Can lose a node now: " + verdict.answer);
     reasons.forEach(reason -> lines.add("  " + reason));
     return Report.printable(lines);
   }
 
-  private static List<String> withGroup(List<String> cells, String group, boolean named) {
-    List<String> all = new ArrayList<>(cells);
-    if (named) {
-      all.add(group);
+  private String siteOf(StatusRow row) {
+    String site = report.siteOf(row.member());
+    return site.isEmpty() ? null : site;
+  }
+
+  private void addColumn(List<List<String>> table, String heading, Function<StatusRow, String> cell) {
+    table.getFirst().add(heading);
+    for (int i = 0; i < rows.size(); i++) {
+      table.get(i + 1).add(Objects.requireNonNullElse(cell.apply(rows.get(i)), "-"));
     }
-    return all;
   }
 
   private static List<String> aligned(List<List<String>> table) {
@@ -189,6 +204,7 @@ public final class Status {
         .put("status", verdict.name().toLowerCase(Locale.ROOT))
         .put("canLoseNode", verdict == Verdict.OK)
         .put("reasons", reasons)
-        .put("members", rows.stream().map(StatusRow::json).toList());
+        .put("sites", report.sites.isEmpty() ? null : report.sites.stream().map(Sites::json).toList())
+        .put("members", rows.stream().map(row -> row.json().put("site", siteOf(row))).toList());
   }
 }

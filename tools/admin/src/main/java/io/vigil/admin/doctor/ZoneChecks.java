@@ -20,8 +20,9 @@ record ZoneChecks(List<Group> groups, Report report) {
               + String.join(", ", unknown)
               + ".");
     }
+    Set<String> activeZones = zones(withoutStandbys(nodes));
     for (Group group : groups) {
-      replicas(group, zones);
+      replicas(new Group(group.name(), group.primary(), withoutStandbys(group.replicas()), group.watches()), activeZones);
       if (group.isStrong()) {
         List<Member> voters =
             group.nodes().stream().filter(each -> each.info.is("vigil_is_voter", "1")).toList();
@@ -42,6 +43,11 @@ record ZoneChecks(List<Group> groups, Report report) {
       majority(
           "cluster", "primaries", groups.stream().map(Group::primary).toList(), groups.size(), 0);
     }
+  }
+
+  /** A standby site takes no part in an automatic failover. */
+  private List<Member> withoutStandbys(List<Member> members) {
+    return members.stream().filter(each -> !report.isStandby(each)).toList();
   }
 
   private static Set<String> zones(List<Member> members) {

@@ -29,6 +29,11 @@ final class DefaultDirectory {
         : base.resolve(port + "-cluster-" + cluster);
   }
 
+  /** For {@code --standby}, with any number of shards. */
+  static Path forSites(Path base, int port) {
+    return base.resolve(port + "-sites");
+  }
+
   /**
    * The directory that was created for this number, or else the one that is to grow or shrink: the
    * only one created for another number, or the plain group's if there is none.

@@ -97,6 +97,7 @@ final class GroupFolder implements Closeable {
         stored.load(in);
       }
       stored.putIfAbsent("cluster", "1");
+      stored.putIfAbsent("standby", "0");
       stored.putIfAbsent("consistency", "async");
       this.selfManaged = "yes".equals(stored.getProperty("self-managed"));
       this.strong =
@@ -109,7 +110,7 @@ final class GroupFolder implements Closeable {
               directory,
               number(stored, "port"),
               number(stored, sharded ? "shards" : "cluster"),
-              number(stored, "replicas"),
+              number(stored, "replicas"), number(stored, "standby"),
               number(stored, "sentinels"),
               sharded);
       this.password = stored.getProperty("password");
@@ -136,7 +137,7 @@ final class GroupFolder implements Closeable {
         options.directory(),
         options.port() < 0 ? UpOptions.DEFAULT_PORT : options.port(),
         cluster ? options.cluster() : Math.max(1, options.shards()),
-        options.replicas() < 0 ? usualReplicas : options.replicas(),
+        options.replicas() < 0 ? usualReplicas : options.replicas(), Math.max(0, options.standby()),
         options.sentinels() < 0 ? usualSentinels : options.sentinels(),
         options.shards() > 0);
   }
@@ -186,6 +187,7 @@ final class GroupFolder implements Closeable {
     }
     check("cluster", options.cluster(), stored);
     check("replicas", options.replicas(), stored);
+    check("standby", options.standby(), stored);
     check("sentinels", options.sentinels(), stored);
     if (options.consistency() != null
         && !options.consistency().equals(stored.getProperty("consistency"))) {
@@ -409,6 +411,9 @@ final class GroupFolder implements Closeable {
     if (selfManaged) {
       text.append("self-managed=yes\n");
     }
+    if (layout.standby() > 0) {
+      text.append("standby=").append(layout.standby()).append('\n');
+    }
     if (strong) {
       text.append("consistency=strong\n");
     }
@@ -501,6 +506,9 @@ final class GroupFolder implements Closeable {
       layout.groupOf(node).forEach(each -> text.append(' ').append(each.address()));
       text.append('\n').append(layout.isSharded() ? shardsLine() : "");
       text.append("vigil-group-name ").append(MASTER_NAME).append('\n');
+      if (layout.standby() > 0) {
+        text.append("vigil-group-site ").append(layout.siteOf(node)).append('\n');
+      }
       if (durability != null) {
         text.append("vigil-group-durability ").append(durability).append('\n');
       }

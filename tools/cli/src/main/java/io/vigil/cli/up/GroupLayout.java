@@ -18,10 +18,11 @@ final class GroupLayout {
   private final List<Member> nodes = new ArrayList<>();
   private final List<Member> sentinels = new ArrayList<>();
   private final int primaries;
+  private final int standby;
   private final boolean sharded;
 
   GroupLayout(Path directory, int firstPort, int primaries, int replicas, int sentinelCount) {
-    this(directory, firstPort, primaries, replicas, sentinelCount, false);
+    this(directory, firstPort, primaries, replicas, 0, sentinelCount, false);
   }
 
   /**
@@ -29,6 +30,7 @@ final class GroupLayout {
    *
    * @param primaries 1, or those of a cluster or of the shards
    * @param replicas of each primary
+   * @param standby the further nodes of each self-managed group that form its second site
    * @throws UpException if they do not fit below 65536, or are too many
    */
   GroupLayout(
@@ -36,28 +38,35 @@ final class GroupLayout {
       int firstPort,
       int primaries,
       int replicas,
+      int standby,
       int sentinelCount,
       boolean sharded) {
     this.primaries = primaries;
     this.sharded = sharded;
-    if (primaries * (1 + replicas) > UpOptions.MAX_MEMBERS) {
+    this.standby = standby;
+    if (standby > 1 + replicas) {
+      throw new UpException("--standby %d is more than the %d nodes of the active site.".formatted(standby, 1 + replicas));
+    }
+    int count = primaries * (1 + replicas + standby);
+    if (count > UpOptions.MAX_MEMBERS) {
       throw new UpException(
           (sharded ? "--shards " : "--cluster ")
               + primaries
               + " with --replicas "
               + replicas
+              + (standby > 0 ? " and --standby " + standby : "")
               + " makes more than "
               + UpOptions.MAX_MEMBERS
               + " nodes.");
     }
-    requireFit(firstPort, "node", primaries * (1 + replicas) - 1);
+    requireFit(firstPort, "node", count - 1);
     if (sentinelCount > 0) {
       requireFit(firstPort, "Sentinel", UpOptions.SENTINEL_PORT_DISTANCE + sentinelCount - 1);
     }
     if (isCluster()) {
-      requireFit(firstPort, "cluster bus", BUS_PORT_DISTANCE + primaries * (1 + replicas) - 1);
+      requireFit(firstPort, "cluster bus", BUS_PORT_DISTANCE + count - 1);
     }
-    for (int i = 0; i < primaries * (1 + replicas); i++) {
+    for (int i = 0; i < count; i++) {
       int port = firstPort + i;
       nodes.add(new Member(Member.Kind.NODE, port, directory.resolve("node-" + port)));
     }
@@ -87,7 +96,7 @@ final class GroupLayout {
 
   /** The nodes of the self-managed group that {@code node} is in. */
   List<Member> groupOf(Member node) {
-    int size = replicas() + 1;
+    int size = nodes.size() / primaries;
     int first = nodes.indexOf(node) / size * size;
     return nodes.subList(first, first + size);
   }
@@ -101,7 +110,7 @@ final class GroupLayout {
   GroupLayout withShards(int shards) {
     Member first = nodes.getFirst();
     return new GroupLayout(
-        first.directory().getParent(), first.port(), shards, replicas(), 0, true);
+        first.directory().getParent(), first.port(), shards, replicas(), standby, 0, true);
   }
 
   /** How many primaries there are. */
@@ -109,9 +118,18 @@ final class GroupLayout {
     return primaries;
   }
 
-  /** How many replicas each primary has at first. */
+  /** How many replicas each primary has at first, without a standby site. */
   int replicas() {
-    return nodes.size() / primaries - 1;
+    return nodes.size() / primaries - 1 - standby;
+  }
+
+  /** The nodes of each group's second site; 0 without sites. */
+  int standby() {
+    return standby;
+  }
+
+  String siteOf(Member node) {
+    return groupOf(node).indexOf(node) <= replicas() ? "east" : "west";
   }
 
   List<Member> nodes() {

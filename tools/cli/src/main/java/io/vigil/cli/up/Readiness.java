@@ -126,6 +126,11 @@ record Readiness(boolean serves, String problem) {
     if (!primary) {
       return info.is("master_link_status", "up");
     }
+    if (info.has("vigil_group_site")) {
+      return info.number("vigil_group_standbys_online") > 0
+          && info.is("vigil_group_switching_to", "")
+          && info.number("vigil_voters_online") == info.number("vigil_voters");
+    }
     return !info.is("vigil_consistency", "strong")
         || info.number("vigil_voters_online") >= Math.min(shardSize, VOTERS_FOR_FAILOVER);
   }

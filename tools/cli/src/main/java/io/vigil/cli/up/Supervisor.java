@@ -272,6 +272,9 @@ final class Supervisor {
             folder.isResizing() ? layout().withShards(folder.wantedShards()) : layout(),
             folder.isSelfManaged())
         .ifPresent(url -> announcer.plain("Console: " + url));
+    if (layout().standby() > 0) {
+      introduceSites(primaries);
+    }
     announcer.plain("%-9s %-16s %8s  %s".formatted("role", "address", "pid", "folder"));
     for (Member member : layout().all()) {
       String role =
@@ -283,10 +286,21 @@ final class Supervisor {
     }
   }
 
+  private void introduceSites(Set<Integer> primaries) {
+    Map<String, List<Member>> sites =
+        layout().nodes().stream().collect(Collectors.groupingBy(layout()::siteOf, TreeMap::new, Collectors.toList()));
+    sites.forEach(
+        (site, nodes) -> {
+          boolean active = nodes.stream().map(Member::port).anyMatch(primaries::contains);
+          String ports = nodes.stream().map(each -> " " + each.port()).collect(Collectors.joining());
+          announcer.plain("Site %s (%s):%s".formatted(site, active ? "active" : "standby", ports));
+        });
+  }
+
   private String contents() {
     if (layout().isSharded()) {
       return "%s of %d nodes, strong consistency"
-          .formatted(counted(layout().primaries(), "shard"), layout().replicas() + 1);
+          .formatted(counted(layout().primaries(), "shard"), layout().groups().getFirst().size());
     }
     if (folder.isSelfManaged()) {
       return "a group of " + layout().nodes().size() + " nodes, strong consistency";

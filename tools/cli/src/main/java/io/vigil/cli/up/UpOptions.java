@@ -14,6 +14,7 @@ import java.util.List;
  * @param shards number of groups that share the keys, or -1 if not said
  * @param cluster number of primaries of a cluster, or -1 if not said
  * @param replicas number of replicas of each primary, or -1 if not said
+ * @param standby number of nodes in the standby site of each group, or -1 if not said
  * @param sentinels number of Sentinels, or -1 if not said
  * @param port port of the first node, from which the others are counted, or -1 if not said
  * @param directory where the group lives
@@ -28,6 +29,7 @@ record UpOptions(
     int shards,
     int cluster,
     int replicas,
+    int standby,
     int sentinels,
     int port,
     Path directory,
@@ -50,13 +52,14 @@ record UpOptions(
         --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
         --shards N      with --group: start N groups (1 to 16) that share the keys, and serve as one;
                         an existing group grows or is drained to N, and drained nodes' folders are deleted
+        --standby N     with --group: the nodes form the site east, and N more (usually 3 or 1) the standby site west
         --durability L  of a new group: always (default) fsyncs each write, everysec once a second, memory has no data files
         --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
         --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)
         --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
         --port P        nodes listen on P, P+1, ..., Sentinels on P+20000, ... (default 6379)
         --dir PATH      directory for data, configuration and logs; an existing group is resumed
-                        (default: P, P-group, P-shards-N or P-cluster-N under ~/.local/state/vigil, or a clone's .vigil)
+                        (default: P, P-group, P-sites, P-shards-N or P-cluster-N under ~/.local/state/vigil, or a clone's .vigil)
         --password X    password of every node and Sentinel
         --consistency M async (default) or strong: linearizable, with an AOF that is fsynced before each reply;
                         a strong cluster has 2 replicas per primary by default
@@ -76,6 +79,9 @@ record UpOptions(
     if (shards > 0 && !selfManaged) {
       throw new UpException("--shards needs --group. For a Redis Cluster, use --cluster.");
     }
+    if (standby > 0 && !selfManaged) {
+      throw new UpException("--standby needs --group.");
+    }
     if (durability != null && !selfManaged) {
       throw new UpException("--durability needs --group.");
     }
@@ -92,14 +98,14 @@ record UpOptions(
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
           "--group",
-          "--(shards|cluster|replicas|sentinels|port|dir|password|consistency|durability|(server|sentinel)-command)",
+          "--(shards|cluster|replicas|standby|sentinels|port|dir|password|consistency|durability|(server|sentinel)-command)",
           "",
           false,
           word ->
               "Unknown option '"
                   + word
                   + "' of vigil up. Options are --cluster, --group, --shards, --replicas,"
-                  + " --sentinels, --port, --dir, --password, --consistency, --durability and"
+                  + " --standby, --sentinels, --port, --dir, --password, --consistency, --durability and"
                   + " --help.");
 
   /** Whether the arguments ask for help and nothing else. */
@@ -127,10 +133,12 @@ record UpOptions(
         shards,
         cluster,
         given.number("--replicas", 0, MAX_MEMBERS - 1, -1),
+        given.number("--standby", 1, MAX_MEMBERS / 2, -1),
         given.number("--sentinels", 0, MAX_MEMBERS - 1, -1),
         port,
         given.has("--dir")
             ? Path.of(given.text("--dir")).toAbsolutePath().normalize()
+            : given.has("--standby") ? DefaultDirectory.forSites(Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port)
             : DefaultDirectory.choose(
                 Installation.stateDirectory(),
                 port < 0 ? DEFAULT_PORT : port,

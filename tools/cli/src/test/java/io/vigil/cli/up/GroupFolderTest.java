@@ -56,6 +56,22 @@ class GroupFolderTest {
   }
 
   @Test
+  void eachShardListsBothSites() throws IOException {
+    assertThatThrownBy(() -> open("--standby", "1")).hasMessageContaining("needs --group");
+    assertThatThrownBy(() -> open("--group", "--standby", "4")).hasMessageContaining("3 nodes");
+    try (GroupFolder folder = open("--group", "--standby", "1", "--port", "7000")) {
+      folder.prepare();
+    }
+    assertThatThrownBy(() -> open("--group", "--standby", "3")).hasMessageContaining("--standby 1");
+    try (GroupFolder folder = open("--group", "--shards", "2")) {
+      folder.prepare();
+    }
+    String list = "vigil-group 127.0.0.1:7004 127.0.0.1:7005 127.0.0.1:7006 127.0.0.1:7007\n";
+    assertThat(node(7006)).content().contains(list, "vigil-group-site east\n");
+    assertThat(node(7007)).content().contains(list, "vigil-group-site west\n");
+  }
+
+  @Test
   void eachShardIsAGroupThatNamesTheFirst() throws IOException {
     assertThatThrownBy(() -> open("--shards", "2")).hasMessageContaining("needs --group");
     try (GroupFolder folder = open("--group", "--shards", "2", "--port", "7000")) {

@@ -1,5 +1,6 @@
 package io.vigil.core.group.sentinel;
 
+import io.vigil.core.group.GroupSites;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Clock;
@@ -86,7 +87,7 @@ final class Descriptions {
     fields.put("port", member.readAddress().port());
     addDataNode(fields, member, "slave");
     // A node gets its vote once it has caught up; until then, clients should not read from it.
-    boolean follows = member.isReachable() && member.isVoter() && group.primaryForClients() != null;
+    boolean follows = member.isReachable() && (member.isVoter() || isLocalStandby(member)) && group.primaryForClients() != null;
     fields.put("master-link-down-time", follows ? 0 : member.silentMs());
     fields.put("master-link-status", follows ? "ok" : "err");
     Address primary = lastPrimary();
@@ -96,6 +97,14 @@ final class Descriptions {
     fields.put("slave-repl-offset", member.offset());
     fields.put("replica-announced", 1);
     return fields;
+  }
+
+  /** Only their own site offers standbys, so that no reads are drawn away from the active one. */
+  private boolean isLocalStandby(Member member) {
+    GroupSites sites = group.sites();
+    return sites.isStandby(member)
+        && sites.own().equals(sites.standby())
+        && sites.lagMs(member) < settings.vigilGroupTimeoutMs.get();
   }
 
   private Map<String, Object> sentinel(Member member) {

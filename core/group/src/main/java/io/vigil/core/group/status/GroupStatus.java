@@ -1,5 +1,6 @@
 package io.vigil.core.group.status;
 
+import io.vigil.core.group.GroupSites;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
@@ -114,6 +115,16 @@ public final class GroupStatus implements DeploymentStatus {
         .put(
             "consensus",
             new JsonObject().put("voters", quorum.voters()).put("online", quorum.reachable()));
+    GroupSites sites = group.sites();
+    if (!sites.active().isEmpty()) {
+      out.put(
+          "sites",
+          new JsonObject()
+              .put("active", sites.active())
+              .put("standby", sites.standby())
+              .put("switchingTo", sites.switchingTo())
+              .put("lagMs", sites.standbyLagMs()));
+    }
     if (!group.waitingFor().isEmpty()) {
       out.putBytes("problem", group.waitingFor());
     }
@@ -191,7 +202,7 @@ public final class GroupStatus implements DeploymentStatus {
     }
   }
 
-  private static JsonObject describe(Member member, Member primary, InfoFields info) {
+  private JsonObject describe(Member member, Member primary, InfoFields info) {
     JsonObject node =
         NodeStatus.node(
             member.address().joined(),
@@ -207,6 +218,9 @@ public final class GroupStatus implements DeploymentStatus {
       if (primary.isSelf()) {
         describeLink(node, member.address(), info);
       }
+    }
+    if (!group.sites().active().isEmpty()) {
+      node.put("site", group.sites().siteOf(member));
     }
     return node.put("voter", member.isVoter());
   }
