@@ -52,15 +52,30 @@ class AnyClientIT {
         proxy.awaitReady();
         atReplica.start(LIBRARIES);
         atProxy.start(LIBRARIES);
-        List<Row> rows = new FaultDrill(group, List.of(atReplica, atProxy)).run(ROUNDS);
+        assertOnlyPauses(new FaultDrill(group, List.of(atReplica, atProxy)).run(ROUNDS));
+      }
+    }
+  }
+
+  /** The node is by turns a primary and a standby, and the proxy is in the other site. */
+  @Test
+  void aPlannedSwitchOfSitesIsOnlyAPause() throws IOException {
+    try (SiteProcesses sites = new SiteProcesses(folder, 3).start();
+        Applications atNode = new Applications(folder, "node", "", sites.east.subList(0, 1));
+        Applications atProxy = new Applications(folder, "proxy", "", List.of(sites.startProxy()))) {
+      atNode.start(LIBRARIES);
+      atProxy.start(LIBRARIES);
+      assertOnlyPauses(new FaultDrill(sites, List.of(atNode, atProxy)).run(ROUNDS, FaultDrill.Fault.PLANNED));
+    }
+  }
+
+  private static void assertOnlyPauses(List<Row> rows) {
         assertThat(rows).filteredOn(row -> row.lost() + row.duplicated() > 0).isEmpty();
         assertThat(rows).filteredOn(row -> row.excessMs() >= FaultDrill.STUCK.toMillis()).isEmpty();
         // By default GLIDE gives up on any call after 250 ms.
         assertThat(rows)
             .filteredOn(row -> row.errors() > 0 && !row.library().equals("glide"))
             .isEmpty();
-      }
-    }
   }
 
   /** The control: the same drill does find errors. GLIDE does not support Sentinel. */

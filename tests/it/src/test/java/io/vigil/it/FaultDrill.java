@@ -70,10 +70,14 @@ final class FaultDrill {
 
   /** Prints the results as a Markdown table. */
   List<Row> run(int rounds) throws IOException {
+    return run(rounds, Fault.values());
+  }
+
+  List<Row> run(int rounds, Fault... faults) throws IOException {
     entries.forEach(Applications::awaitWork);
     waitsMs.keySet().forEach(Tally::forgetErrors);
     for (int round = 0; round < rounds; round++) {
-      for (Fault fault : Fault.values()) {
+      for (Fault fault : faults) {
         inject(fault);
       }
     }
@@ -171,8 +175,8 @@ final class FaultDrill {
           row.errors,
           row.lost,
           row.duplicated,
-          row.waitsMs.get(Fault.KILL),
-          row.waitsMs.get(Fault.FREEZE),
+          row.waitsMs.getOrDefault(Fault.KILL, 0L),
+          row.waitsMs.getOrDefault(Fault.FREEZE, 0L),
           row.waitsMs.get(Fault.PLANNED),
           row.excessMs);
     }
