@@ -1,7 +1,7 @@
 package io.vigil.embed;
 
-import io.vigil.core.group.GroupSites;
 import io.vigil.core.base.Address;
+import io.vigil.core.group.GroupSites;
 import io.vigil.core.node.Node;
 import io.vigil.embed.Waiting.Deadline;
 import java.util.ArrayList;
@@ -91,7 +91,9 @@ final class SelfManager implements GroupManager {
     List<VigilServer> voters = faults.largestSide(inSiteOf(note(null), running));
     return voters.isEmpty()
         ? faults.largestSide(running)
-        : running.stream().filter(each -> !faults.isPartitioned(each.port(), voters.getFirst().port())).toList();
+        : running.stream()
+            .filter(each -> !faults.isPartitioned(each.port(), voters.getFirst().port()))
+            .toList();
   }
 
   private List<VigilServer> inSiteOf(VigilServer server, List<VigilServer> among) {
@@ -128,17 +130,14 @@ final class SelfManager implements GroupManager {
   @Override
   public void heal(Deadline deadline) {
     VigilNode.revive(servers);
-    awaitPrimary(
-        this::whenWhole,
-        null,
-        deadline,
-        "all servers of " + plan.name() + " to vote");
+    awaitPrimary(this::whenWhole, null, deadline, "all servers of " + plan.name() + " to vote");
   }
 
   private List<CompletableFuture<Void>> whenWhole(VigilServer primary) {
     List<VigilServer> voters = inSiteOf(primary, servers);
     List<VigilServer> standbys = servers.stream().filter(each -> !voters.contains(each)).toList();
-    List<CompletableFuture<Void>> whole = new ArrayList<>(primary.whenAllVote(primary.othersIn(voters)));
+    List<CompletableFuture<Void>> whole =
+        new ArrayList<>(primary.whenAllVote(primary.othersIn(voters)));
     if (!standbys.isEmpty()) {
       whole.addAll(primary.whenFollowedBy(standbys));
       servers.forEach(each -> whole.add(each.when(node -> hasStandbys(node, standbys.size()))));
@@ -149,7 +148,10 @@ final class SelfManager implements GroupManager {
   private static boolean hasStandbys(Node node, int count) {
     GroupSites sites = node.group().sites();
     return sites.switchingTo().isEmpty()
-        && node.group().members().stream().filter(each -> sites.isStandby(each) && each.isReachable()).count() == count;
+        && node.group().members().stream()
+                .filter(each -> sites.isStandby(each) && each.isReachable())
+                .count()
+            == count;
   }
 
   /** Waits for a reachable primary other than {@code excluded} that meets its conditions. */

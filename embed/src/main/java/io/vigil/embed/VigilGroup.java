@@ -125,7 +125,8 @@ public final class VigilGroup implements AutoCloseable {
   public List<VigilServer> site(String site) {
     List<VigilServer> found = plan.inSite(site, servers);
     if (site.isEmpty() || found.isEmpty()) {
-      throw new IllegalArgumentException("no site '" + site + "': standby(...) creates east and west");
+      throw new IllegalArgumentException(
+          "no site '" + site + "': standby(...) creates east and west");
     }
     return found;
   }
@@ -361,7 +362,8 @@ public final class VigilGroup implements AutoCloseable {
      */
     public VigilGroup start() {
       if (standby > 1 + replicas) {
-        throw new VigilException("standby " + standby + ": the active site has only " + (1 + replicas) + " servers");
+        throw new VigilException(
+            "standby " + standby + ": the active site has only " + (1 + replicas) + " servers");
       }
       // Of two equal sites, that with the lowest address becomes active.
       return Ports.startAtFree(
@@ -369,7 +371,15 @@ public final class VigilGroup implements AutoCloseable {
           ports ->
               new VigilGroup(
                   new GroupPlan(
-                      name, replicas, standby, sentinels, shards, downAfterMs, durability, members, ports.stream().sorted().toList())));
+                      name,
+                      replicas,
+                      standby,
+                      sentinels,
+                      shards,
+                      downAfterMs,
+                      durability,
+                      members,
+                      ports.stream().sorted().toList())));
     }
   }
 }

@@ -65,17 +65,18 @@ class AnyClientIT {
         Applications atProxy = new Applications(folder, "proxy", "", List.of(sites.startProxy()))) {
       atNode.start(LIBRARIES);
       atProxy.start(LIBRARIES);
-      assertOnlyPauses(new FaultDrill(sites, List.of(atNode, atProxy)).run(ROUNDS, FaultDrill.Fault.PLANNED));
+      assertOnlyPauses(
+          new FaultDrill(sites, List.of(atNode, atProxy)).run(ROUNDS, FaultDrill.Fault.PLANNED));
     }
   }
 
   private static void assertOnlyPauses(List<Row> rows) {
-        assertThat(rows).filteredOn(row -> row.lost() + row.duplicated() > 0).isEmpty();
-        assertThat(rows).filteredOn(row -> row.excessMs() >= FaultDrill.STUCK.toMillis()).isEmpty();
-        // By default GLIDE gives up on any call after 250 ms.
-        assertThat(rows)
-            .filteredOn(row -> row.errors() > 0 && !row.library().equals("glide"))
-            .isEmpty();
+    assertThat(rows).filteredOn(row -> row.lost() + row.duplicated() > 0).isEmpty();
+    assertThat(rows).filteredOn(row -> row.excessMs() >= FaultDrill.STUCK.toMillis()).isEmpty();
+    // By default GLIDE gives up on any call after 250 ms.
+    assertThat(rows)
+        .filteredOn(row -> row.errors() > 0 && !row.library().equals("glide"))
+        .isEmpty();
   }
 
   /** The control: the same drill does find errors. GLIDE does not support Sentinel. */

@@ -1,6 +1,7 @@
 package io.vigil.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vigil.core.observe.InfoFields;
 import io.vigil.it.consistency.ProxyNetwork;
 import java.io.IOException;
@@ -13,8 +14,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A group with three nodes in the site east and some in west, 80 ms away and back. A site is one
@@ -49,7 +50,10 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     tlsFiles = tls ? createCertificate() : "";
     network.delay(EAST, WEST, Duration.ofMillis(40));
     for (int port : ports) {
-      network.expose(host(port), port, new InetSocketAddress(InetAddress.getLoopbackAddress(), tls ? tlsPort(port) : port));
+      network.expose(
+          host(port),
+          port,
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), tls ? tlsPort(port) : port));
     }
   }
 
@@ -88,7 +92,10 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
 
   void start(int port) throws IOException {
     String site = east.contains(port) ? "east" : "west";
-    start(port, ServerProcess.script("vigil-server").toString(), addresses(ports) + " --vigil-group-site " + site);
+    start(
+        port,
+        ServerProcess.script("vigil-server").toString(),
+        addresses(ports) + " --vigil-group-site " + site);
   }
 
   /** As a node of a group that has only the eastern nodes. */
@@ -100,7 +107,10 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     String options =
         "--vigil-group %s --vigil-group-timeout %s --vigil-group-durability %s --requirepass %s"
             .formatted(group, TestGroup.DOWN_AFTER_MS, durability, GroupProcesses.PASSWORD);
-    run(port, program, options + (tlsFiles.isEmpty() ? "" : " --tls-replication yes --tls-port " + tlsPort(port)));
+    run(
+        port,
+        program,
+        options + (tlsFiles.isEmpty() ? "" : " --tls-replication yes --tls-port " + tlsPort(port)));
   }
 
   /** Starts a proxy in the west, and returns its port. */
@@ -112,14 +122,17 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   }
 
   private void run(int port, String program, String options) throws IOException {
-    String where = " --bind 127.0.0.1 --port " + port + " --bind-source-addr " + host(port).getHostAddress();
+    String where =
+        " --bind 127.0.0.1 --port " + port + " --bind-source-addr " + host(port).getHostAddress();
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of((options + where + tlsFiles).split(" ", -1)));
     processes.put(port, ServerProcess.run(directory(port), List.of(), command));
   }
 
   private String addresses(List<Integer> nodes) {
-    return nodes.stream().map(port -> host(port).getHostAddress() + ":" + port).collect(Collectors.joining(" "));
+    return nodes.stream()
+        .map(port -> host(port).getHostAddress() + ":" + port)
+        .collect(Collectors.joining(" "));
   }
 
   /** Sends a command whose arguments are separated by spaces. */
@@ -166,7 +179,10 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     int primary = namedPrimary();
     long offset = info(primary).number("master_repl_offset");
     for (int port : ports) {
-      Await.until(port + " to catch up", Await.PATIENCE, () -> info(port).number("master_repl_offset") >= offset);
+      Await.until(
+          port + " to catch up",
+          Await.PATIENCE,
+          () -> info(port).number("master_repl_offset") >= offset);
     }
     return primary;
   }
@@ -204,7 +220,8 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
 
   @Override
   public void handOver(int primary) throws IOException {
-    assertThat(ask(primary, "CONSISTENCY SWITCH " + (east.contains(primary) ? "west" : "east"))).isEqualTo("OK");
+    assertThat(ask(primary, "CONSISTENCY SWITCH " + (east.contains(primary) ? "west" : "east")))
+        .isEqualTo("OK");
   }
 
   @Override

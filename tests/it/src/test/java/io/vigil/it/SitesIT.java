@@ -1,27 +1,29 @@
 package io.vigil.it;
 
-import io.vigil.core.resp.Reply;
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.vigil.it.GroupProcesses.PASSWORD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.resp.Reply;
 import io.vigil.embed.VigilServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Planned and forced switches between two distant sites of real processes. */
 @Tag("slow")
 class SitesIT {
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path folder;
 
   @ParameterizedTest
   @ValueSource(strings = {"always", "everysec", "memory"})
@@ -41,11 +43,23 @@ class SitesIT {
 
       sites.heal();
       assertThat(sites.awaitWhole()).isIn(sites.west);
-      Path tail = sites.directory(old).resolve(Resp.field(sites.ask(old, "INFO everything"), "vigil_kept_tail"));
+      Path tail =
+          sites
+              .directory(old)
+              .resolve(Resp.field(sites.ask(old, "INFO everything"), "vigil_kept_tail"));
       assertThat(Files.readString(tail, StandardCharsets.ISO_8859_1)).contains("given-up");
       countThroughSwitch(sites, old, PASSWORD);
       assertThat(sites.ask(old, "GET early") + sites.ask(old, "GET owner")).isEqualTo("1west");
-      assertThat(Tool.run(folder, ServerProcess.script("vigil-cli"), "-p", west, "-a", PASSWORD, "--verify").expect(0))
+      assertThat(
+              Tool.run(
+                      folder,
+                      ServerProcess.script("vigil-cli"),
+                      "-p",
+                      west,
+                      "-a",
+                      PASSWORD,
+                      "--verify")
+                  .expect(0))
           .contains("5 identical, 0 different, 0 not compared");
     }
   }
@@ -61,7 +75,21 @@ class SitesIT {
       sites.changePassword(proxy, "changed");
       sites.awaitWhole();
       Path cert = folder.resolve("cert");
-      backup.start(east, "-h", sites.host(east).getHostAddress(), "--user", "backup", "-a", "own", "--tls", "--cacert", cert, "--cert", cert, "--key", folder.resolve("key"));
+      backup.start(
+          east,
+          "-h",
+          sites.host(east).getHostAddress(),
+          "--user",
+          "backup",
+          "-a",
+          "own",
+          "--tls",
+          "--cacert",
+          cert,
+          "--cert",
+          cert,
+          "--key",
+          folder.resolve("key"));
       countThroughSwitch(sites, proxy, "changed");
       long count = countThroughSwitch(sites, proxy, "changed");
       long planned = backup.awaitNow();
@@ -90,13 +118,15 @@ class SitesIT {
       }
       assertThat(sites.awaitWhole()).isIn(sites.west);
       long last = countThroughSwitch(sites, proxy, "changed-again");
- assertThat(restored(backup, backup.awaitNow())).containsExactly(last, 0L, 1L);
+      assertThat(restored(backup, backup.awaitNow())).containsExactly(last, 0L, 1L);
     }
   }
 
   private static List<Long> restored(BackupTool backup, long ms) throws IOException {
     try (VigilServer target = VigilServer.start()) {
-      backup.call("restore", "--at", Instant.ofEpochMilli(ms), "-p", target.port(), "--yes").expect(0);
+      backup
+          .call("restore", "--at", Instant.ofEpochMilli(ms), "-p", target.port(), "--yes")
+          .expect(0);
       return Resp.ask(target.port(), "MGET", "count", "given-up", "promoted").elements().stream()
           .map(each -> each instanceof Reply.Bulk ? Long.parseLong(each.utf8()) : 0)
           .toList();
@@ -116,7 +146,8 @@ class SitesIT {
         assertThat(sites.ask(port, "INCR restarts")).isEqualTo(Integer.toString(++count));
         sites.process(port).signal("TERM");
         sites.restart(port);
-        Await.until(port + " to be ready", Await.PATIENCE, () -> sites.info(port).is("vigil_ready", "1"));
+        Await.until(
+            port + " to be ready", Await.PATIENCE, () -> sites.info(port).is("vigil_ready", "1"));
       }
       for (int port : sites.west) {
         sites.start(port);
@@ -141,7 +172,8 @@ class SitesIT {
   }
 
   /** Requires each increment and each message exactly once, and returns the last count. */
-  private static long countThroughSwitch(SiteProcesses sites, int entry, String password) throws Exception {
+  private static long countThroughSwitch(SiteProcesses sites, int entry, String password)
+      throws Exception {
     int old = sites.awaitWhole();
     try (Client client = new Client(entry);
         Client subscriber = new Client(entry)) {

@@ -77,24 +77,34 @@ class StatusIT {
 
   @Test
   void twoSitesThroughAPartitionAndAForcedSwitch() throws IOException {
-    try (VigilGroup group = VigilGroup.builder().standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
+    try (VigilGroup group =
+        VigilGroup.builder().standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
       VigilServer old = group.primary();
       VigilServer west = group.site("west").getFirst();
       assertThat(await(0, west.port(), ""))
           .containsPattern(old.address() + " +primary +yes .* east")
           .containsPattern(west.address() + " +replica +no .* west")
-          .containsPattern("Sites: east is active; west is the standby, [\\d.]+ s behind, with 3 of 3");
+          .containsPattern(
+              "Sites: east is active; west is the standby, [\\d.]+ s behind, with 3 of 3");
       assertThat(Diagnosis.expect(west.port())).contains("A forced switch to west loses");
-      assertThat(Client.text(Resp.ask(west.port(), "SENTINEL", "REPLICAS", group.name()))).doesNotContain("err");
-      assertThat(Client.text(Resp.ask(old.port(), "SENTINEL", "REPLICAS", group.name()))).contains("err");
+      assertThat(Client.text(Resp.ask(west.port(), "SENTINEL", "REPLICAS", group.name())))
+          .contains(west.address())
+          .doesNotContain("err");
+      assertThat(Client.text(Resp.ask(old.port(), "SENTINEL", "REPLICAS", group.name())))
+          .doesNotContain(west.address());
 
       group.partition(group.site("west").toArray(VigilServer[]::new));
       awaitFinding(old.port(), "WARNING standby-down");
-      assertThat(new JSONObject(await(0, old.port(), "--json")).query("/sites/0/standbysOnline")).isEqualTo(0);
+      assertThat(new JSONObject(await(0, old.port(), "--json")).query("/sites/0/standbysOnline"))
+          .isEqualTo(0);
 
-      Await.until("a forced switch", Await.PATIENCE, () -> Resp.text(west.port(), "CONSISTENCY", "SWITCH", "west", "FORCE").startsWith("OK"));
+      Await.until(
+          "a forced switch",
+          Await.PATIENCE,
+          () -> Resp.text(west.port(), "CONSISTENCY", "SWITCH", "west", "FORCE").startsWith("OK"));
       assertThat(group.awaitFailover(old, Await.PATIENCE)).isIn(group.site("west"));
-      assertThat(await(1, old.port(), "")).contains("west is active", old.address() + ": It still serves");
+      assertThat(await(1, old.port(), ""))
+          .contains("west is active", old.address() + ": It still serves");
 
       group.heal(Await.PATIENCE);
       assertThat(group.activeSite()).isEqualTo("west");
@@ -102,7 +112,8 @@ class StatusIT {
 
       group.site("west").forEach(VigilServer::kill);
       awaitFinding(old.port(), "CRITICAL active-site-down");
-      assertThat(await(2, old.port(), "")).containsPattern(west.address() + " +unreachable +yes .* west");
+      assertThat(await(2, old.port(), ""))
+          .containsPattern(west.address() + " +unreachable +yes .* west");
     }
   }
 
@@ -113,17 +124,23 @@ class StatusIT {
   @Test
   @Tag("slow")
   void shardsSwitchSitesTogether() throws IOException {
-    try (VigilGroup group = VigilGroup.builder().shards(2).standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
+    try (VigilGroup group =
+        VigilGroup.builder().shards(2).standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
       int port = group.site("west").getLast().port();
       Diagnosis.ok(port, "MSET a 1 b 2");
       Diagnosis.ok(port, "CONSISTENCY SWITCH west");
       assertThat(group.primaries()).isSubsetOf(group.site("west"));
       Diagnosis.expect(port);
-      assertThat(await(0, port, "").lines()).filteredOn(line -> line.matches("Sites of shard \\S+: west is active.*")).hasSize(2);
+      assertThat(await(0, port, "").lines())
+          .filteredOn(line -> line.matches("Sites of shard \\S+: west is active.*"))
+          .hasSize(2);
 
       group.site("west").forEach(VigilServer::kill);
       int east = group.site("east").getFirst().port();
-      Await.until("a forced switch", Await.PATIENCE, () -> Resp.text(east, "CONSISTENCY", "SWITCH", "east", "FORCE").startsWith("OK"));
+      Await.until(
+          "a forced switch",
+          Await.PATIENCE,
+          () -> Resp.text(east, "CONSISTENCY", "SWITCH", "east", "FORCE").startsWith("OK"));
       assertThat(Resp.text(east, "GET", "a") + Resp.text(east, "GET", "b")).isEqualTo("12");
       assertThat(await(0, east, "")).contains("with 0 of 3 nodes online");
     }

@@ -79,7 +79,10 @@ public final class Exposition {
       case "vigil_group_id", "vigil_shard_id" -> {} // Hexadecimal, even if it has only digits.
       case "vigil_group_name" -> {} // Text, even if it has only digits.
       case "vigil_group_clock_offset_ms" -> {} // The group exports it in seconds.
-      case "vigil_group_site", "vigil_group_active_site", "vigil_group_standby_site", "vigil_group_switching_to" -> {
+      case "vigil_group_site",
+          "vigil_group_active_site",
+          "vigil_group_standby_site",
+          "vigil_group_switching_to" -> {
         if (!value.isEmpty()) {
           out.gauge(name, help(name), 1, "site", value);
         }

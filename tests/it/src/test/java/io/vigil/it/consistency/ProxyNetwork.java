@@ -1,26 +1,26 @@
 package io.vigil.it.consistency;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.Map;
-import java.util.Arrays;
-import java.time.Duration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Partitions and delays without privileges. Each process has a loopback address of its own and announces the
- * port of a proxy, which knows the sender by its source address. Across a cut, bytes and closes
- * wait as under TCP retransmission. Clients reach every node.
+ * Partitions and delays without privileges. Each process has a loopback address of its own and
+ * announces the port of a proxy, which knows the sender by its source address. Across a cut, bytes
+ * and closes wait as under TCP retransmission. Clients reach every node.
  */
 public final class ProxyNetwork implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(ProxyNetwork.class.getName());
@@ -122,7 +122,7 @@ public final class ProxyNetwork implements AutoCloseable {
     for (Member inside : side) {
       for (Member outside : others) {
         if (!side.contains(outside)) {
-cut(inside.host, outside.host);
+          cut(inside.host, outside.host);
         }
       }
     }

@@ -1,12 +1,12 @@
 package io.vigil.admin.discovery;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.vigil.admin.client.Address;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

@@ -93,12 +93,13 @@ enum Check {
       "Give every node a vigil-group-site, with two names in all, and start the nodes of both"
           + " sites."),
   STANDBY_DOWN("Start its nodes, or restore the link between the sites."),
-  STANDBY_LAG("Wait for a running sync. Otherwise compare the write rate with the link's bandwidth."),
+  STANDBY_LAG(
+      "Wait for a running sync. Otherwise compare the write rate with the link's bandwidth."),
   STANDBY_LINK_DOWN("Check the link between the sites, and both nodes' password and TLS settings."),
   ONE_SITE_LISTED("List the nodes of both sites in its configuration file, and restart it."),
   SITE_SWITCHING(
-      "If this lasts, restore the nodes of both sites. CONSISTENCY SWITCH with the other site's name"
-          + " cancels it."),
+      "If this lasts, restore the nodes of both sites. CONSISTENCY SWITCH with the other site's"
+          + " name cancels it."),
   ACTIVE_SITES_DIFFER("Repeat CONSISTENCY SWITCH with the site that you want."),
   ACTIVE_SITE_DOWN(
       "It may only be cut off, and still serve. If it is lost, keep clients away from it and run"

@@ -71,7 +71,8 @@ public final class Doctor {
       DifferenceChecks.within(group, report);
       report.guarantee(group, Guarantee.of(group));
     }
-    report.sites.forEach(each -> report.note("Sites of " + each.group() + ": " + each.summary() + "."));
+    report.sites.forEach(
+        each -> report.note("Sites of " + each.group() + ": " + each.summary() + "."));
     new ShardChecks(found, report).run();
     if (!seed.clusterView.isEmpty()) {
       DifferenceChecks.acrossShards(groups, report);

@@ -24,7 +24,11 @@ final class Guarantee {
         };
     String sites =
         Sites.of(group.name(), group.nodes())
-            .map(each -> " A forced switch to " + each.standby() + " loses what that site has not received.")
+            .map(
+                each ->
+                    " A forced switch to "
+                        + each.standby()
+                        + " loses what that site has not received.")
             .orElse("");
     return failover(group) + " " + files + sites;
   }

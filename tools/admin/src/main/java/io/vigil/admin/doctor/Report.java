@@ -212,7 +212,11 @@ public final class Report {
 
   /** Empty if it has none. */
   String siteOf(Member node) {
-    return sites.stream().map(each -> each.siteOf(node)).filter(site -> !site.isEmpty()).findAny().orElse(node.site());
+    return sites.stream()
+        .map(each -> each.siteOf(node))
+        .filter(site -> !site.isEmpty())
+        .findAny()
+        .orElse(node.site());
   }
 
   static JsonObject json(Member member) {

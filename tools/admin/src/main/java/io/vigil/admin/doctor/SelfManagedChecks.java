@@ -105,7 +105,9 @@ record SelfManagedChecks(Discovery found, Report report) {
         report.critical(
             Check.TWO_PRIMARIES,
             node,
-            "It still serves, although " + primary + " was promoted by force. Its writes will be discarded.");
+            "It still serves, although "
+                + primary
+                + " was promoted by force. Its writes will be discarded.");
       }
     }
     List<Member> replicas =

@@ -34,7 +34,8 @@ record SiteChecks(String group, List<Member> nodes, Report report) {
 
   /** Voters in three sites need no standby. */
   private void withoutStandby() {
-    long names = nodes.stream().map(Member::site).filter(each -> !each.isEmpty()).distinct().count();
+    long names =
+        nodes.stream().map(Member::site).filter(each -> !each.isEmpty()).distinct().count();
     if (names == 1 || names == 2) {
       report.warning(
           Check.NO_STANDBY,
@@ -42,7 +43,8 @@ record SiteChecks(String group, List<Member> nodes, Report report) {
           nodes.stream()
               .map(each -> each + " has " + (each.site().isEmpty() ? "none" : each.site()))
               .sorted()
-              .collect(Collectors.joining(", ", "It has no standby site. As vigil-group-site, ", ".")));
+              .collect(
+                  Collectors.joining(", ", "It has no standby site. As vigil-group-site, ", ".")));
     }
   }
 

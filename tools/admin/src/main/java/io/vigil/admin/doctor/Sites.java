@@ -1,8 +1,8 @@
 package io.vigil.admin.doctor;
 
 import io.vigil.admin.discovery.Member;
-import io.vigil.core.observe.InfoFields;
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.observe.InfoFields;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;

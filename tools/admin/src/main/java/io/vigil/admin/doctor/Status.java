@@ -1,7 +1,5 @@
 package io.vigil.admin.doctor;
 
-import java.util.function.Function;
-import java.util.Objects;
 import io.vigil.admin.discovery.Discovery;
 import io.vigil.admin.discovery.Member;
 import io.vigil.admin.discovery.NodeView;
@@ -14,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -176,7 +176,8 @@ public final class Status {
     return site.isEmpty() ? null : site;
   }
 
-  private void addColumn(List<List<String>> table, String heading, Function<StatusRow, String> cell) {
+  private void addColumn(
+      List<List<String>> table, String heading, Function<StatusRow, String> cell) {
     table.getFirst().add(heading);
     for (int i = 0; i < rows.size(); i++) {
       table.get(i + 1).add(Objects.requireNonNullElse(cell.apply(rows.get(i)), "-"));
@@ -204,7 +205,9 @@ public final class Status {
         .put("status", verdict.name().toLowerCase(Locale.ROOT))
         .put("canLoseNode", verdict == Verdict.OK)
         .put("reasons", reasons)
-        .put("sites", report.sites.isEmpty() ? null : report.sites.stream().map(Sites::json).toList())
+        .put(
+            "sites",
+            report.sites.isEmpty() ? null : report.sites.stream().map(Sites::json).toList())
         .put("members", rows.stream().map(row -> row.json().put("site", siteOf(row))).toList());
   }
 }

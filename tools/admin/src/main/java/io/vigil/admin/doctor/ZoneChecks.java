@@ -22,7 +22,10 @@ record ZoneChecks(List<Group> groups, Report report) {
     }
     Set<String> activeZones = zones(withoutStandbys(nodes));
     for (Group group : groups) {
-      replicas(new Group(group.name(), group.primary(), withoutStandbys(group.replicas()), group.watches()), activeZones);
+      replicas(
+          new Group(
+              group.name(), group.primary(), withoutStandbys(group.replicas()), group.watches()),
+          activeZones);
       if (group.isStrong()) {
         List<Member> voters =
             group.nodes().stream().filter(each -> each.info.is("vigil_is_voter", "1")).toList();

@@ -45,7 +45,8 @@ class LayoutTest {
   void aForcedPromotionOutweighsTheOldPrimarysReplicas() throws IOException {
     String serves = "role:master vigil_voters:3 vigil_consensus_state:serving vigil_group_id:g ";
     Sample old = node(1, serves + "master_replid:a master_replid2:z");
-    Sample forced = node(2, serves + "master_replid:b master_replid2:a vigil_group_last_loss_epoch:9");
+    Sample forced =
+        node(2, serves + "master_replid:b master_replid2:a vigil_group_last_loss_epoch:9");
     assertThat(primaries(group, old)).containsExactly("n:1");
     assertThat(primaries(group, old, forced, node(3, FOLLOWS + "a"))).containsExactly("n:2");
     assertThat(primaries(group, old, node(3, FOLLOWS + "a"))).containsExactly("n:2 down");

@@ -1,6 +1,7 @@
 package io.vigil.admin.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Member;
 import io.vigil.core.observe.InfoFields;
@@ -41,24 +42,34 @@ class SiteChecksTest {
   @Test
   void everyListMustNameBothSites() {
     assertThat(findings(node(HEALTHY, "e:1 w:1"))).isEmpty();
-    assertThat(findings(node(HEALTHY, "e:1 gone:1"))).singleElement().asString().contains("no node of the other site");
+    assertThat(findings(node(HEALTHY, "e:1 gone:1")))
+        .singleElement()
+        .asString()
+        .contains("no node of the other site");
   }
 
   @Test
   void theLagIsReportedInSeconds() {
-    assertThat(findings(node(HEALTHY.replace("0.040", "12.5"), ""))).singleElement().asString().contains("west, is 12.50 s behind");
+    assertThat(findings(node(HEALTHY.replace("0.040", "12.5"), "")))
+        .singleElement()
+        .asString()
+        .contains("west, is 12.50 s behind");
   }
 
   @Test
   void shardsShouldBeActiveInOneSite() {
     assertThat(findings(node(HEALTHY, ""))).isEmpty();
-    assertThat(findings(node(HEALTHY.replace("active_site:east", "active_site:west"), ""))).singleElement().asString().contains("different sites");
+    assertThat(findings(node(HEALTHY.replace("active_site:east", "active_site:west"), "")))
+        .singleElement()
+        .asString()
+        .contains("different sites");
   }
 
   @Test
   void onlyThreeSitesNeedNoStandby() {
     Member first = node("vigil_group_site:a", "");
-    assertThat(findings(first, node("vigil_group_site:b", ""), node("vigil_group_site:c", ""))).isEmpty();
+    assertThat(findings(first, node("vigil_group_site:b", ""), node("vigil_group_site:c", "")))
+        .isEmpty();
     assertThat(findings(first, node("", ""))).singleElement().asString().contains("has none");
   }
 }

@@ -110,7 +110,8 @@ final class GroupFolder implements Closeable {
               directory,
               number(stored, "port"),
               number(stored, sharded ? "shards" : "cluster"),
-              number(stored, "replicas"), number(stored, "standby"),
+              number(stored, "replicas"),
+              number(stored, "standby"),
               number(stored, "sentinels"),
               sharded);
       this.password = stored.getProperty("password");
@@ -137,7 +138,8 @@ final class GroupFolder implements Closeable {
         options.directory(),
         options.port() < 0 ? UpOptions.DEFAULT_PORT : options.port(),
         cluster ? options.cluster() : Math.max(1, options.shards()),
-        options.replicas() < 0 ? usualReplicas : options.replicas(), Math.max(0, options.standby()),
+        options.replicas() < 0 ? usualReplicas : options.replicas(),
+        Math.max(0, options.standby()),
         options.sentinels() < 0 ? usualSentinels : options.sentinels(),
         options.shards() > 0);
   }

@@ -45,7 +45,9 @@ final class GroupLayout {
     this.sharded = sharded;
     this.standby = standby;
     if (standby > 1 + replicas) {
-      throw new UpException("--standby %d is more than the %d nodes of the active site.".formatted(standby, 1 + replicas));
+      throw new UpException(
+          "--standby %d is more than the %d nodes of the active site."
+              .formatted(standby, 1 + replicas));
     }
     int count = primaries * (1 + replicas + standby);
     if (count > UpOptions.MAX_MEMBERS) {

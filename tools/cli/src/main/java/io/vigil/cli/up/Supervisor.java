@@ -288,11 +288,13 @@ final class Supervisor {
 
   private void introduceSites(Set<Integer> primaries) {
     Map<String, List<Member>> sites =
-        layout().nodes().stream().collect(Collectors.groupingBy(layout()::siteOf, TreeMap::new, Collectors.toList()));
+        layout().nodes().stream()
+            .collect(Collectors.groupingBy(layout()::siteOf, TreeMap::new, Collectors.toList()));
     sites.forEach(
         (site, nodes) -> {
           boolean active = nodes.stream().map(Member::port).anyMatch(primaries::contains);
-          String ports = nodes.stream().map(each -> " " + each.port()).collect(Collectors.joining());
+          String ports =
+              nodes.stream().map(each -> " " + each.port()).collect(Collectors.joining());
           announcer.plain("Site %s (%s):%s".formatted(site, active ? "active" : "standby", ports));
         });
   }

@@ -105,8 +105,8 @@ record UpOptions(
               "Unknown option '"
                   + word
                   + "' of vigil up. Options are --cluster, --group, --shards, --replicas,"
-                  + " --standby, --sentinels, --port, --dir, --password, --consistency, --durability and"
-                  + " --help.");
+                  + " --standby, --sentinels, --port, --dir, --password, --consistency,"
+                  + " --durability and --help.");
 
   /** Whether the arguments ask for help and nothing else. */
   static boolean asksForHelp(String[] arguments) {
@@ -138,13 +138,15 @@ record UpOptions(
         port,
         given.has("--dir")
             ? Path.of(given.text("--dir")).toAbsolutePath().normalize()
-            : given.has("--standby") ? DefaultDirectory.forSites(Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port)
-            : DefaultDirectory.choose(
-                Installation.stateDirectory(),
-                port < 0 ? DEFAULT_PORT : port,
-                cluster,
-                shards,
-                given.has("--group")),
+            : given.has("--standby")
+                ? DefaultDirectory.forSites(
+                    Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port)
+                : DefaultDirectory.choose(
+                    Installation.stateDirectory(),
+                    port < 0 ? DEFAULT_PORT : port,
+                    cluster,
+                    shards,
+                    given.has("--group")),
         given.text("--password"),
         given.has("--consistency")
             ? consistency("--consistency", given.text("--consistency"))

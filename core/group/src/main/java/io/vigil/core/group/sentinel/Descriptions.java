@@ -1,10 +1,10 @@
 package io.vigil.core.group.sentinel;
 
-import io.vigil.core.group.GroupSites;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Clock;
 import io.vigil.core.group.Group;
+import io.vigil.core.group.GroupSites;
 import io.vigil.core.group.Member;
 import io.vigil.core.group.Quorum;
 import java.util.LinkedHashMap;
@@ -43,8 +43,13 @@ final class Descriptions {
     return current == null ? lastPrimary : current;
   }
 
+  /** The active site leaves standbys out, or its clients would read across the link. */
   List<Member> replicaMembers() {
-    return group.members().stream().filter(each -> !each.address().equals(lastPrimary())).toList();
+    GroupSites sites = group.sites();
+    return group.members().stream()
+        .filter(each -> !each.address().equals(lastPrimary()))
+        .filter(each -> !sites.isStandby(each) || sites.own().equals(sites.standby()))
+        .toList();
   }
 
   /** Null until this node has known a primary, or if that one has left the group. */
@@ -73,7 +78,7 @@ final class Descriptions {
     addDataNode(fields, member, "master");
     int others = group.members().size() - 1;
     fields.put("config-epoch", group.epoch());
-    fields.put("num-slaves", others);
+    fields.put("num-slaves", group.sites().active().isEmpty() ? others : replicaMembers().size());
     fields.put("num-other-sentinels", others);
     fields.put("quorum", Quorum.of(group).needed());
     fields.put("failover-timeout", settings.vigilGroupTimeoutMs.get());
@@ -87,7 +92,10 @@ final class Descriptions {
     fields.put("port", member.readAddress().port());
     addDataNode(fields, member, "slave");
     // A node gets its vote once it has caught up; until then, clients should not read from it.
-    boolean follows = member.isReachable() && (member.isVoter() || isLocalStandby(member)) && group.primaryForClients() != null;
+    boolean follows =
+        member.isReachable()
+            && (member.isVoter() || isCurrentStandby(member))
+            && group.primaryForClients() != null;
     fields.put("master-link-down-time", follows ? 0 : member.silentMs());
     fields.put("master-link-status", follows ? "ok" : "err");
     Address primary = lastPrimary();
@@ -99,12 +107,9 @@ final class Descriptions {
     return fields;
   }
 
-  /** Only their own site offers standbys, so that no reads are drawn away from the active one. */
-  private boolean isLocalStandby(Member member) {
-    GroupSites sites = group.sites();
-    return sites.isStandby(member)
-        && sites.own().equals(sites.standby())
-        && sites.lagMs(member) < settings.vigilGroupTimeoutMs.get();
+  private boolean isCurrentStandby(Member member) {
+    return group.sites().isStandby(member)
+        && group.sites().lagMs(member) < settings.vigilGroupTimeoutMs.get();
   }
 
   private Map<String, Object> sentinel(Member member) {

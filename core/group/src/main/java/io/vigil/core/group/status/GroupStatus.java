@@ -1,11 +1,11 @@
 package io.vigil.core.group.status;
 
-import io.vigil.core.group.GroupSites;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.env.Clock;
 import io.vigil.core.group.Group;
+import io.vigil.core.group.GroupSites;
 import io.vigil.core.group.Member;
 import io.vigil.core.group.Quorum;
 import io.vigil.core.observe.DeploymentStatus;
