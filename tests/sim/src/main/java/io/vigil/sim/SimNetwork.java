@@ -49,6 +49,7 @@ final class SimNetwork {
   private final Map<String, Listening> listeners = new LinkedHashMap<>();
   private final Map<Way, Integer> cuts = new LinkedHashMap<>();
   private final Set<Way> rejected = new LinkedHashSet<>();
+  private final Set<Way> narrow = new LinkedHashSet<>();
   private final Map<Way, Long> slowNanos = new LinkedHashMap<>();
   private final Map<Way, Long> distanceNanos = new LinkedHashMap<>();
   private final List<Direction> directions = new ArrayList<>();
@@ -137,6 +138,14 @@ final class SimNetwork {
     return distanceNanos.getOrDefault(new Way(from, to), 0L);
   }
 
+  /**
+   * Until the network heals, each connection carries one write per period, and its sender backs up.
+   */
+  void narrow(List<Way> ways, long periodMs) {
+    narrow.addAll(ways);
+    ways.forEach(way -> slow(way, periodMs * 1_000_000));
+  }
+
   /** Slows these ways for so long. */
   void slow(List<Way> ways, long extraNanos, long durationMs) {
     ways.forEach(way -> slow(way, extraNanos));
@@ -220,6 +229,7 @@ final class SimNetwork {
     nameless.clear();
     cuts.clear();
     rejected.clear();
+    narrow.clear();
     slowNanos.clear();
     pumpAll();
   }
@@ -523,7 +533,10 @@ final class SimNetwork {
     }
 
     private boolean isSocketFull() {
-      return (bounded || peer.bounded)
+      return (bounded
+              || peer.bounded
+              || (!narrow.isEmpty()
+                  && narrow.contains(new Way(process.machine(), peer.process.machine()))))
           && !peer.closed
           && outgoing.waiting.stream().mapToInt(bytes -> bytes.length).sum() >= SOCKET_BUFFER_BYTES;
     }

@@ -128,10 +128,11 @@ final class SiteDisaster {
         force();
       }
       SimMachine actor = faults.awaitStep(6);
-      faults.hit(
-          west.contains(actor) && rng.nextInt(2) == 0 ? actor : faults.oneOf(west),
-          level == Durability.ALWAYS || west.size() > 1);
-      scenario.run(1_600);
+      long faultMs =
+          faults.hit(
+              west.contains(actor) && rng.nextInt(2) == 0 ? actor : faults.oneOf(west),
+              level == Durability.ALWAYS || west.size() > 1);
+      scenario.run(faultMs + 50);
     }
     for (int tries = 0; !scenario.runUntil(1_000, this::westServes); tries++) {
       Violation.check(tries < (disturbed ? 20 : 2), "FORCE does not promote the west");
@@ -170,7 +171,16 @@ final class SiteDisaster {
     String other = faults.oneOf(west).id();
     scenario.network.admit(
         rng.nextInt(2) == 0 ? new SimNetwork.Way(one, other) : new SimNetwork.Way(other, one));
-    scenario.run(1_200);
+    long epoch = west.getFirst().node().group().epoch();
+    scenario.runUntil(
+        1_200,
+        () ->
+            east.stream()
+                .allMatch(
+                    each ->
+                        each.node().group().epoch() >= epoch
+                            || each.node().group().waitingFor().contains("by force")));
+    scenario.run(rng.nextInt(300));
     for (SimMachine node : east) {
       Violation.check(!consensus(node).isServing(), node + " overrules the operator");
     }

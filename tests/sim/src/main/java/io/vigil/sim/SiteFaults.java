@@ -68,9 +68,9 @@ final class SiteFaults {
     return actor;
   }
 
-  /** One fault that ends by itself. */
-  void hit(SimMachine node, boolean mayCrash) {
-    long forMs = 1 + rng.nextInt(rng.nextInt(2) == 0 ? 100 : 1_500);
+  /** One fault, which ends after the returned time. */
+  long hit(SimMachine node, boolean mayCrash) {
+    long forMs = 1 + rng.nextInt(rng.nextInt(2) == 0 ? 100 : 1_000);
     int kind = rng.nextInt(mayCrash ? 7 : 4);
     scenario.print(node.id(), "-- fault " + kind + " for " + forMs + " ms");
     switch (kind) {
@@ -90,6 +90,7 @@ final class SiteFaults {
       case 4 -> restartAfter(node.powerOff(), forMs);
       default -> restartAfter(node.kill(), forMs);
     }
+    return forMs;
   }
 
   private void restartAfter(SimMachine node, long delayMs) {

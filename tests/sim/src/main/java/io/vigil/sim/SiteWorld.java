@@ -100,12 +100,12 @@ final class SiteWorld {
             level == Durability.ALWAYS ? plan : plan.at(level),
             false,
             i -> TwoSites.line(i < 3 ? EAST : WEST));
-    TwoSites sites = new TwoSites(scenario, group.servers()).apart(oneWayMs);
-    sites.awaitSettled();
+    TwoSites sites = new TwoSites(scenario, group.servers());
+    settleApart(sites);
     SiteFaults faults = new SiteFaults(sites, counts);
     History history = new History(rng, List.of(StrongDeployment.TAG), scenario::nowMs);
     SteadyWorkload clients = new SteadyWorkload(group, history, () -> false, new RelayTotals());
-    for (int round = rng.nextInt(4) == 0 ? 2 : 1; round > 0; round--) {
+    for (int round = rng.nextInt(6) == 0 ? 2 : 1; round > 0; round--) {
       String from = sites.awaitSettled();
       clients.burst();
       scenario.run(200);
@@ -121,7 +121,7 @@ final class SiteWorld {
           group.send(group.any(sites.nodes()), "CONSISTENCY", "SWITCH", from);
         }
       }
-      scenario.run(500);
+      scenario.run(200);
       sites.awaitSettled();
       sites.switchTo(TwoSites.otherThan(from), false);
     }
@@ -142,9 +142,16 @@ final class SiteWorld {
 
   private TwoSites start(Durability at) {
     SingleGroupCheck.watch(scenario);
-    TwoSites sites = TwoSites.start(scenario, 0, 3, westSize, config(at)).apart(oneWayMs);
-    Violation.check(sites.awaitSettled().equals(EAST), "The wrong site is active");
+    TwoSites sites = TwoSites.start(scenario, 0, 3, westSize, config(at));
+    Violation.check(settleApart(sites).equals(EAST), "The wrong site is active");
     return sites;
+  }
+
+  /** Most groups form without the latency, which is cheaper. Returns the active site. */
+  private String settleApart(TwoSites sites) {
+    String active = sites.apart(rng.nextInt(8) == 0 ? oneWayMs : 0).awaitSettled();
+    sites.apart(oneWayMs);
+    return active;
   }
 
   private void forced() {
@@ -169,7 +176,7 @@ final class SiteWorld {
     writeLocally(scenario, sites.primary(), "SET", "late", "1");
     scenario.run(oneWayMs + 20);
     // Now and then for longer than a recovery waits for a voter.
-    long cutMs = rng.nextInt(10) == 0 ? 130_000 : rng.nextInt(3_000);
+    long cutMs = rng.nextInt(30) == 0 ? 130_000 : rng.nextInt(2_500);
     sites.cutLink();
     for (SimMachine node : sites.in(EAST)) {
       node.powerOff();

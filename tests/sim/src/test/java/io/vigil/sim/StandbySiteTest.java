@@ -5,6 +5,7 @@ import static io.vigil.sim.TwoSites.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -243,6 +244,76 @@ class StandbySiteTest {
     west(0).kill().wipe().start();
     sites.awaitEqualData();
     assertThat(sites.in(EAST).stream().map(each -> each.info("sync_full"))).isEqualTo(before);
+  }
+
+  @Test
+  void aSlowLinkNeitherSlowsNorFillsTheActiveSite() {
+    sites =
+        TwoSites.start(
+            scenario,
+            0,
+            3,
+            1,
+            "vigil-group-durability memory",
+            "rdbcompression no",
+            "repl-backlog-size 64kb",
+            "vigil-backlog-memory 1mb");
+    sites.awaitSettled();
+    SimMachine primary = sites.primary();
+    String fullSyncs = primary.info("sync_full");
+    scenario.network.narrow(sites.link(), 100);
+    for (int i = 0; i < 500; i++) {
+      SiteWorld.writeLocally(scenario, primary, "SET", "key" + i % 30, i + "x".repeat(100_000));
+      scenario.run(25);
+      sites
+          .in(EAST)
+          .forEach(each -> assertThat(each.node().stream().historyLength()).isLessThan(16 << 20));
+    }
+    assertThat(primary.log()).anyMatch(line -> line.contains("standby-link"));
+    assertThat(primary.info("sync_full")).isEqualTo(fullSyncs);
+    assertThat(lag()).isGreaterThan(5);
+
+    while (west(0).node().replica().state() != LinkState.TRANSFER) {
+      primary.require("SET", "key0", "x".repeat(100_000));
+      scenario.run(25);
+      assertThat(scenario.nowMs()).isLessThan(60_000);
+    }
+    SimMachine donor = scenario.machineAt(west(0).node().replica().donor().host());
+    SimMachine voter =
+        sites.in(EAST).stream()
+            .filter(each -> each != primary && each != donor)
+            .findFirst()
+            .orElseThrow();
+    voter.kill().start();
+    scenario.await("the voter's full sync", 1_500, () -> voter.node().keyspace().size() == 30);
+    scenario.network.heal();
+    sites.awaitEqualData();
+  }
+
+  @Test
+  void oneCommandSwitchesAllShards() {
+    String line = "vigil-shards " + TwoSites.addresses(0, 6);
+    start(3, 3, line).require("MSET", "a", "1", "b", "2");
+    TwoSites second = TwoSites.start(scenario, 1, 3, 3, line).apart(40);
+    scenario.awaitLog("Slot migration: ", 20_000);
+    sites.primary().require("CONSISTENCY", "SWITCH", WEST);
+    assertThat(second.awaitSettled()).isEqualTo(WEST);
+    scenario.run(2_000);
+    for (TwoSites shard : List.of(sites, second)) {
+      shard.in(WEST).forEach(SimMachine::powerOff);
+    }
+    second.in(EAST).forEach(SimMachine::kill);
+    scenario.run(2_000);
+    SimMachine entry = sites.in(EAST).getFirst();
+    assertThat(entry.call("CONSISTENCY", "SWITCH", EAST, "FORCE"))
+        .startsWith("ERR Not every shard")
+        .contains("10.1.2.1");
+    second.in(EAST).forEach(SimMachine::start);
+    scenario.run(2_000);
+    assertThat(entry.call("CONSISTENCY", "SWITCH", EAST, "FORCE"))
+        .startsWith("OK")
+        .contains("age of its data is unknown");
+    assertThat(entry.call("MGET", "a", "b")).isEqualTo("[1, 2]");
   }
 
   @Test

@@ -72,7 +72,8 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     if (words.length != 4 || !words[0].equals("SWITCH")) {
       return false;
     }
-    if (node.group.isLoading() || node.map() == null || node.map().find(words[1]) == null) {
+    // The standby of a shard that had just joined may have no map.
+    if (node.group.isLoading() || (node.map() != null && node.map().find(words[1]) == null)) {
       throw new CommandError(
           "ERR It does not know the sender's shard. Send the command to one of its own nodes");
     }

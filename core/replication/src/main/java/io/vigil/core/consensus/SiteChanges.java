@@ -58,7 +58,13 @@ record SiteChanges(Consensus node, Leadership leadership) {
 
   private Sites updated() {
     View view = node.view();
-    Sites next = sites().without(each -> view.isRemoved(each.id()) && !view.contains(each.id()));
+    // A group that has moved without its standby has no addresses for it.
+    Sites next =
+        sites()
+            .without(
+                each ->
+                    (view.isRemoved(each.id()) || each.name().isEmpty())
+                        && !view.contains(each.id()));
     for (Sites.Member each : online()) {
       if (!next.members().contains(each) && sites().has(each.site()) && !isTaken(each.node())) {
         next = next.with(each);
