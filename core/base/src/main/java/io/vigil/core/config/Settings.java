@@ -90,7 +90,7 @@ public final class Settings {
       flag("cluster-allow-reads-when-down", false);
   public final FlagDirective clusterAllowPubsubshardWhenDown =
       flag("cluster-allow-pubsubshard-when-down", true);
-  public final FlagDirective importMode = flag("import-mode", false);
+  public final FlagDirective importMode = groupWide(flag("import-mode", false));
   public final ChoiceDirective clusterSlotStatsEnabled =
       with(choice("cluster-slot-stats-enabled", "no", "no", "yes", "cpu", "net", "mem"), MULTIPLE);
   public final FlagDirective crashLogEnabled = flag("crash-log-enabled", true);

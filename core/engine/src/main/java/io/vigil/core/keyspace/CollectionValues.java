@@ -181,6 +181,11 @@ public abstract class CollectionValues {
     walk(address, ItemParts.BOTH, digest::mix);
   }
 
+  /** For {@link Digest#ofContent}. */
+  protected void digestContent(long address, Digest digest) {
+    digest(address, digest);
+  }
+
   /** The reply of OBJECT ENCODING. */
   protected String encodingName(long address) {
     return encoding(address).redisName();

@@ -42,6 +42,13 @@ public final class Digest {
     return new Digest().mixValue(database, record).value;
   }
 
+  /** The digest of a collection, without what depends on the server that has built it. */
+  public static byte[] ofContent(Database database, long record) {
+    Digest digest = new Digest();
+    database.collections(database.type(record)).digestContent(record, digest);
+    return digest.value;
+  }
+
   private void combineKey(Database database, long record) {
     combine(nested().feed(database.key(record)).mix().mixValue(database, record));
   }

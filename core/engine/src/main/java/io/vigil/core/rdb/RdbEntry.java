@@ -16,6 +16,7 @@ public final class RdbEntry {
   int keyLength;
   int type;
   RdbValue value;
+  long valueOffset;
   long deadlineMs = NONE;
   long idleSeconds = NONE;
   int frequency = (int) NONE;
@@ -63,6 +64,11 @@ public final class RdbEntry {
   /** The RDB type of the value. */
   public int type() {
     return type;
+  }
+
+  /** Where the value begins in the file. */
+  public long valueOffset() {
+    return valueOffset;
   }
 
   public RdbValue value() {

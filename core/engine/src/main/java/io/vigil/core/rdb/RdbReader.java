@@ -81,6 +81,10 @@ public final class RdbReader {
     }
   }
 
+  public int version() {
+    return input.version;
+  }
+
   public boolean isDone() {
     return state == State.DONE;
   }
@@ -280,6 +284,7 @@ public final class RdbReader {
   private void moduleValue(long at, int type) throws RdbException {
     input.string();
     entry.key(input.stringArray, input.stringOffset, input.stringLength);
+    entry.valueOffset = input.offset();
     String key = input.text();
     ModuleValue value = new ModuleValue(input);
     if (input.starved()) {
@@ -310,6 +315,7 @@ public final class RdbReader {
     }
     input.string();
     entry.key(input.stringArray, input.stringOffset, input.stringLength);
+    entry.valueOffset = input.offset();
     long longBytes = stringsInParts && type == RdbFormat.TYPE_STRING ? input.longStringLength() : 0;
     RdbValue value =
         longBytes > 0 ? new RdbValue.LongText(input, longBytes) : input.value(types, type);

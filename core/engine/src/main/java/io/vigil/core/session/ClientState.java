@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  * clients have is made on first use: an idle client costs little.
  */
 public abstract class ClientState extends ClientMemory.Share {
+  /** How the name of a connection of {@code vigil import} begins. */
+  public static final ByteString IMPORT_NAME = ByteString.of("vigil-import-");
+
   private static final List<Watches.Watched> NONE_WATCHED = List.of();
 
   /** How Sentinels, stock ones too, name their connections. */
@@ -209,6 +212,11 @@ public abstract class ClientState extends ClientMemory.Share {
   /** True when this client brings data from another server, which says what has expired. */
   public final boolean isImportSource() {
     return importSource;
+  }
+
+  /** True for a connection of {@code vigil import}. */
+  public final boolean isImportRun() {
+    return importSource && name() != null && name().startsWith(IMPORT_NAME);
   }
 
   public final void importSource(boolean value) {

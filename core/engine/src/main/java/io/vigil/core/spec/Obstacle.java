@@ -47,7 +47,9 @@ public enum Obstacle {
       Trait.CLIENTS_ONLY,
       Trait.NOT_WITHIN_BURST),
   BUSY("a script has run for longer than busy-reply-threshold"),
-  PAUSED("clients are paused");
+  PAUSED("clients are paused"),
+  /** It stops reads too. The import's own connection and the shared state pass, so it is last. */
+  IMPORTING("vigil import has not cut over yet");
 
   private enum Trait {
     /** Commands that must be obeyed, such as a primary's, pass. */

@@ -24,6 +24,7 @@ record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scri
           "acl|deluser",
           "acl|load",
           "ft.config|set",
+          "import-run",
           "function|load",
           "function|delete",
           "function|flush",

@@ -159,6 +159,8 @@ final class Rebalancer {
     if (isPaused(node)) {
       waitingFor =
           planning.isDue(map) ? "the operator: moves are paused. SHARDS RESUME continues them" : "";
+    } else if (node.replication.service.isInImportMode()) {
+      waitingFor = planning.isDue(map) ? "the end of the import" : "";
     } else if (planning.mayRetry()) {
       Planner.Plan plan = planning.next(map);
       waitingFor = planning.waitingFor();

@@ -139,7 +139,7 @@ public final class Eviction {
   private boolean decidesEviction() {
     return !(replication.role.isReplica()
         ? settings.replicaIgnoreMaxmemory.get() || replication.service.mirrorsExactly()
-        : settings.importMode.get());
+        : replication.service.isInImportMode());
   }
 
   /** The limit has changed: keys go from the next turn on, where it is exceeded. */

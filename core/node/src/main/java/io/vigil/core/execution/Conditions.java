@@ -128,4 +128,9 @@ public interface Conditions extends ScriptConditions {
   default boolean isStale() {
     return false;
   }
+
+  /** Why an import keeps this client from the data, or null. */
+  default Refusal importRefusal(Session session) {
+    return null;
+  }
 }

@@ -184,6 +184,9 @@ public final class Guards implements Guard {
     if (refusal == null) {
       refusal = data(in, flags);
     }
+    if (refusal == null) {
+      refusal = importing(in, flags);
+    }
     if (refusal == null && !spec.has(ALLOW_BUSY)) {
       refusal = busy();
     }
@@ -212,6 +215,7 @@ public final class Guards implements Guard {
     }
     Refusal refusal = permission(in, in.session());
     refusal = refusal == null ? conditions.misplacedRetry(in) : refusal;
+    refusal = refusal == null ? conditions.importRefusal(in.session()) : refusal;
     return refusal == null && in.spec().has(DENYOOM) && conditions.isOutOfMemory()
         ? OUT_OF_MEMORY
         : refusal;
@@ -383,6 +387,19 @@ public final class Guards implements Guard {
       return null;
     }
     return conditions.hasJustBegunToLoad() ? Refusal.AWAIT_DATA : IS_LOADING;
+  }
+
+  /** Changes of users and settings pass, although their {@code flags} make them writes. */
+  private Refusal importing(Invocation in, long flags) {
+    Refusal refusal = conditions.importRefusal(in.session());
+    if (refusal == null || in.origin() != Origin.CLIENT) {
+      return null;
+    }
+    boolean usesData =
+        in.spec().has(RUNS_QUEUE)
+            ? (flags & (MAY_CHANGE_STREAM | READONLY.mask())) != 0
+            : usesKeys(in, in.spec().flags());
+    return usesData ? refusal : null;
   }
 
   private Refusal busy() {

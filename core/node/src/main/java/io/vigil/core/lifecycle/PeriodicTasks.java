@@ -47,7 +47,7 @@ public record PeriodicTasks(
   public boolean mayExpire() {
     return keyspace.settings().activeExpiry
         && !replication.role.isReplica()
-        && !observed.settings.importMode.get()
+        && !replication.service.isInImportMode()
         && !services.sessions().pause().isActive()
         && !loading.isLoading()
         && !services.sessions().exclusive().isActive()

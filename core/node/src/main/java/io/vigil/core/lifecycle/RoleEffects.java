@@ -8,6 +8,7 @@ import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.migrate.MigrateCommand;
 import io.vigil.core.replication.Role;
+import io.vigil.core.role.ServiceState;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
@@ -21,11 +22,13 @@ public final class RoleEffects {
   private final MigrateCommand migrate;
   private final OutOfMemoryScore outOfMemoryScore;
   private final Role role;
+  private final ServiceState service;
 
   public RoleEffects(
       Settings settings,
       Sessions sessions,
       Role role,
+      ServiceState service,
       CommandCore core,
       NodeEffects effects,
       MigrateCommand migrate,
@@ -37,6 +40,8 @@ public final class RoleEffects {
     this.migrate = migrate;
     this.outOfMemoryScore = outOfMemoryScore;
     this.role = role;
+    this.service = service;
+    service.onImportChange(this::apply);
   }
 
   void start() {
@@ -76,10 +81,10 @@ public final class RoleEffects {
   public void apply() {
     boolean isReplica = role.isReplica();
     effects.localDeadlines().active(isReplica);
-    core.importing(!isReplica && settings.importMode.get());
+    core.importing(!isReplica && service.isInImportMode());
     if (!isReplica) {
       core.clientExpiry(
-          settings.importMode.get() ? ExpiryMode.HIDE_UNLESS_WRITTEN : ExpiryMode.DELETE);
+          service.isInImportMode() ? ExpiryMode.HIDE_UNLESS_WRITTEN : ExpiryMode.DELETE);
     } else if (settings.replicaReadOnly.get()) {
       core.clientExpiry(ExpiryMode.HIDE);
     } else {

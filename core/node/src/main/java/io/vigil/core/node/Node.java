@@ -196,7 +196,15 @@ public final class Node {
         new Eviction(services, observed, keyspace, memory, loading, replication, throttle, effects);
     outOfMemoryScore = new OutOfMemoryScore(env.host(), env.log(), settings, role()::isReplica);
     roleEffects =
-        new RoleEffects(settings, sessions, role(), core, effects, migrate, outOfMemoryScore);
+        new RoleEffects(
+            settings,
+            sessions,
+            role(),
+            replication.service,
+            core,
+            effects,
+            migrate,
+            outOfMemoryScore);
     NodeSettings.bind(this);
     housekeeper = newHousekeeper(registerInfo());
     lifecycle = newLifecycle();

@@ -171,4 +171,9 @@ final class NodeConditions implements Conditions {
   public boolean isStale() {
     return service.isStale();
   }
+
+  @Override
+  public Refusal importRefusal(Session session) {
+    return service.importRefusal(session);
+  }
 }

@@ -142,7 +142,7 @@ public abstract class NodeMode implements Mode {
 
   @Override
   public boolean isImporting() {
-    return node.settings.importMode.get();
+    return node.replication.service.isInImportMode();
   }
 
   @Override

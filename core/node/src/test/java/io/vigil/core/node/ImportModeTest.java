@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,5 +93,31 @@ class ImportModeTest {
     node.run("SET", "another", "1");
     node.world().advanceMs(1000);
     assertThat(node.text("DBSIZE")).isNotEqualTo(":102\r\n");
+  }
+
+  @Test
+  void everyCommandThatSetsAPastTtlKeepsTheKey() {
+    node.configure("import-mode", "yes");
+    answers("+OK\r\n", "CLIENT IMPORT-SOURCE ON");
+    node.run("SET", "a", "1");
+    String dump = node.text("DUMP", "a");
+    String payload = dump.substring(dump.indexOf('\n') + 1, dump.length() - 2);
+    assertThat(node.text("RESTORE", "b", "1", payload, "ABSTTL")).isEqualTo("+OK\r\n");
+    answers(":1\r\n", "PERSIST b");
+    for (String command :
+        List.of("GETEX a PXAT 1", "EXPIREAT a 1", "MSETEX 1 a 1 PXAT 1", "INCREX a PXAT 1")) {
+      node.run(command.split(" "));
+      assertThat(node.text("PERSIST", "a")).as(command).isEqualTo(":1\r\n");
+    }
+    for (String command :
+        List.of(
+            "HSETEX h PXAT 1 FIELDS 1 f v",
+            "HGETEX h PXAT 1 FIELDS 1 f",
+            "HPEXPIREAT h 1 FIELDS 1 f")) {
+      node.run(command.split(" "));
+      assertThat(node.text("HPERSIST", "h", "FIELDS", "1", "f"))
+          .as(command)
+          .isEqualTo("*1\r\n:1\r\n");
+    }
   }
 }

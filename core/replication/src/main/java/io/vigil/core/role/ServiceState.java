@@ -1,11 +1,13 @@
 package io.vigil.core.role;
 
+import io.vigil.core.base.ByteString;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Obstacle;
 import io.vigil.core.spec.Refusal;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -14,12 +16,21 @@ import java.util.function.Supplier;
  * asked, because leases and replica lag change with time alone.
  */
 public final class ServiceState implements Obstacle.Source {
+  private static final Refusal IMPORTING =
+      Refusal.error("LOADING vigil import is copying the dataset, and has not cut over yet");
+  private static final Refusal IMPORT_REPLACED =
+      Refusal.error("ERR This import has ended, or another has taken over");
+
   private final Replication node;
   private BooleanSupplier clusterIsUp = () -> true;
   private BooleanSupplier clusterServesReads = () -> true;
   private BooleanSupplier inClusterMinority = () -> false;
   private BooleanSupplier shuttingDown = () -> false;
   private Supplier<String> groupProblem = () -> null;
+  private Runnable onImportChange = () -> {};
+
+  /** The name of the only connection that may use the data; null outside {@code vigil import}. */
+  private ByteString importer;
 
   // Of the current link: where the primary's log ended at the handshake, and the last ACK.
   long offeredOffset;
@@ -53,6 +64,9 @@ public final class ServiceState implements Obstacle.Source {
     Obstacle first = forWrites();
     if (first != null && first.compareTo(Obstacle.STALE) <= 0) {
       return first;
+    }
+    if (importer != null) {
+      return Obstacle.IMPORTING;
     }
     return clusterServesReads.getAsBoolean() ? null : Obstacle.CLUSTER_DOWN;
   }
@@ -175,6 +189,7 @@ public final class ServiceState implements Obstacle.Source {
       case DISK_ERROR -> node.persistence.refusesWrites() || node.aof.failure() != null;
       case BUSY -> node.sessions.exclusive().busyError() != null;
       case PAUSED -> isPaused();
+      case IMPORTING -> importer != null;
     };
   }
 
@@ -227,5 +242,32 @@ public final class ServiceState implements Obstacle.Source {
   /** True if reads too must wait while the role changes hands. */
   public boolean pausesReadsInHandOver() {
     return node.consensus().takesPart();
+  }
+
+  // ---- imports
+
+  public void onImportChange(Runnable listener) {
+    onImportChange = listener;
+  }
+
+  /** Closes the data to all but the import's connection of that name; null opens them. */
+  public void reserveFor(ByteString clientName) {
+    if (!Objects.equals(importer, clientName)) {
+      importer = clientName;
+      onImportChange.run();
+    }
+  }
+
+  /** True while another server decides what expires and is evicted. */
+  public boolean isInImportMode() {
+    return importer != null || node.settings.importMode.get();
+  }
+
+  /** Why an import keeps this client from the data, or null. */
+  public Refusal importRefusal(Session session) {
+    if (session.isImportRun()) {
+      return session.name().equals(importer) ? null : IMPORT_REPLACED;
+    }
+    return importer == null ? null : IMPORTING;
   }
 }

@@ -12,6 +12,8 @@ enum Kind {
   SHARD_KEY("shard-key:"),
   /** What the {@code shards} package records, such as the map. */
   SHARDS("shards:"),
+  /** The state of {@code vigil import}. */
+  IMPORT("import:"),
   /** A user, or requirepass, that a node's file has changed lately: when, and which node. */
   FILE_EDIT("edited:"),
   /** A script's SHA1 digest and its source. */

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 /** The shared state as shards see it: the first group's entries are copied to all others. */
 public final class ShardEntries {
   private static final List<Kind> COPIED =
-      List.of(Kind.SETTING, Kind.USER, Kind.SCRIPT, Kind.SHARD_KEY, Kind.SHARDS);
+      List.of(Kind.SETTING, Kind.USER, Kind.SCRIPT, Kind.SHARD_KEY, Kind.SHARDS, Kind.IMPORT);
 
   private final SharedState state;
 

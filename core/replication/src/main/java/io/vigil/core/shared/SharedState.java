@@ -19,6 +19,7 @@ import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Obstacle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,7 @@ public final class SharedState implements SharedStore {
   private final Data data;
   private final NodeFile file;
   private final Proposals proposals;
+  private final ImportRun importRun;
   private Timer timer;
 
   /** True while the entries are older than what is in effect and in the state file. */
@@ -111,6 +113,7 @@ public final class SharedState implements SharedStore {
     level = auth == null ? null : new DurabilityLevel(services.env(), node, entries, data);
     keys = new NodeKeys(entries, services, config.settings(), node, file.key(), auth);
     edits = new FileEdits(file, live, config.settings(), services.env().log());
+    importRun = new ImportRun(this, node);
     notices = new EditNotices(this, services.env(), node);
     proposals = new Proposals(this, services.env(), node, data.stream);
     services.sessions().onDeparture(keys::forget);
@@ -125,8 +128,12 @@ public final class SharedState implements SharedStore {
   public List<CommandSpec> adapt(List<CommandSpec> commands) {
     SharedCommands wrappers = new SharedCommands(this, services, config, node);
     node.sharedRequests(wrappers::takeEdit, wrappers::check);
-    List<CommandSpec> shared = wrappers.adapt(commands);
-    return auth == null ? shared : auth.adapt(shared, keys);
+    List<CommandSpec> shared = new ArrayList<>(wrappers.adapt(commands));
+    if (auth == null) {
+      return shared;
+    }
+    shared.add(importRun.spec());
+    return auth.adapt(shared, keys);
   }
 
   /** Once, before the data are loaded. */
@@ -149,6 +156,9 @@ public final class SharedState implements SharedStore {
   /** Adds to INFO replication. */
   public void writeInfo(InfoLines out) {
     notices.writeInfo(out);
+    if (auth != null) {
+      out.field(ImportState.FIELD, importRun.text());
+    }
   }
 
   /** Keeps CONFIG REWRITE from looking like an edit; see {@link FileEdits#outlastsRewrite}. */
@@ -199,8 +209,9 @@ public final class SharedState implements SharedStore {
 
   /** True if a write could run now, outside a command too. */
   boolean mayPublish() {
+    Obstacle obstacle = node.service.forWrites();
     return !node.role.isReplica()
-        && node.service.forWrites() == null
+        && (obstacle == null || obstacle == Obstacle.IMPORTING)
         && !data.loading.isActive()
         && !data.propagation.isSealed()
         && !services.sessions().pause().isActive()
@@ -306,9 +317,13 @@ public final class SharedState implements SharedStore {
 
   private void keep(List<SharedRecord> changes) {
     if (level != null && !pinned) {
+      importRun.refresh();
       if (changes.stream()
           .anyMatch(
-              each -> Kind.USER.includes(each.name()) || Kind.SETTING.includes(each.name()))) {
+              each ->
+                  Kind.USER.includes(each.name())
+                      || Kind.SETTING.includes(each.name())
+                      || Kind.IMPORT.includes(each.name()))) {
         node.requireFsync();
       }
       level.changed(changes.stream().allMatch(each -> Kind.SCRIPT.includes(each.name())));

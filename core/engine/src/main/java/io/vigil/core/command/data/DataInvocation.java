@@ -611,6 +611,11 @@ public final class DataInvocation extends Invocation {
         && keyspace.expiryMode() == ExpiryMode.DELETE;
   }
 
+  /** True for a command in the form that a primary propagates, which may differ from a client's. */
+  public boolean isReplayed() {
+    return origin().mustObey() || session().isImportRun();
+  }
+
   /** Counts what a past expiry time in this command has removed. */
   public void expiredAtOnce(int keys, int fields) {
     if (redisVersion().expiresPastTimesAtOnce()) {

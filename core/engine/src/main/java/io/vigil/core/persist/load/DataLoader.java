@@ -172,7 +172,7 @@ public final class DataLoader {
 
   void loadRdb(String path, boolean keepsExpired, DataFileLoad.Owner owner) {
     // A group's node has yet to compare its clock with the others.
-    boolean keeps = keepsExpired || settings.vigilGroup.isSet();
+    boolean keeps = keepsExpired || settings.vigilGroup.isSet() || settings.importMode.get();
     new DataFileLoad(env, persistence, loading, path, data.loadBeside(), keeps, owner).start();
   }
 

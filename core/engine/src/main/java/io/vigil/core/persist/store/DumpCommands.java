@@ -288,7 +288,7 @@ public final class DumpCommands {
     ValueLoader value = value(in);
     boolean deleted = options.replace && database.delete(words, 1);
     long deadlineMs = ttl == 0 || options.absolute ? ttl : ttl + in.nowMs();
-    if (deadlineMs != 0 && deadlineMs <= in.nowMs() && !in.origin().mustObey()) {
+    if (deadlineMs != 0 && in.isPassed(deadlineMs)) {
       if (deleted) {
         in.rewrite(DEL, words.copy(1));
         changed(in, "del");

@@ -36,7 +36,7 @@ public final class RecordReader {
     return definitions(record, Omission::refuse);
   }
 
-  private static List<Definition> definitions(byte[] record, Consumer<Omission> omissions)
+  public static List<Definition> definitions(byte[] record, Consumer<Omission> omissions)
       throws RdbException {
     try {
       RecordReader reader = new RecordReader(record);

@@ -205,7 +205,7 @@ final class JsonArrayCommands {
   private static RespForm popForm(Request request) {
     RespForm form = RespForm.named(request.call.arguments().text(3, 16), "STRINGS");
     // Replicas and the AOF apply the command over RESP2.
-    if (request.reply().protocol() == 2 && !request.call.origin().mustObey()) {
+    if (request.reply().protocol() == 2 && !request.call.isReplayed()) {
       throw RespForm.NEEDS_RESP3;
     }
     if (form != null && request.isLegacy(4)) {

@@ -122,9 +122,7 @@ final class ClaimCommands {
     ClaimOptions options = new ClaimOptions(call);
     Deliveries.requireRoom(call, options.ids.size());
     boolean propagatesPlace = options.lastId.compareTo(group.lastId()) > 0;
-    if (propagatesPlace
-        && call.origin().mustObey()
-        && options.ids.equals(List.of(options.lastId))) {
+    if (propagatesPlace && call.isReplayed() && options.ids.equals(List.of(options.lastId))) {
       // A replicated XREADGROUP. Older primaries and AOFs do not send the read count after it.
       to.readTo(options.lastId);
     } else if (propagatesPlace) {

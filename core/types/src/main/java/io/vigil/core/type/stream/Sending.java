@@ -72,7 +72,7 @@ record Sending(int producer, boolean named) {
     }
     StreamProducers known = record == 0 ? null : Streams.values(call).get(record).producers();
     StreamId id = known == null ? null : known.find(message, call.nowMs());
-    if (id == null && !call.origin().mustObey()) {
+    if (id == null && !call.isReplayed()) {
       return false;
     }
     if (known != null) {

@@ -370,7 +370,7 @@ final class StreamCommands {
       throw CommandError.NO_SUCH_KEY;
     }
     Stream stream = Streams.values(call).get(record);
-    boolean reusesIds = id.compareTo(stream.maxDeletedId()) < 0 && !call.origin().mustObey();
+    boolean reusesIds = id.compareTo(stream.maxDeletedId()) < 0 && !call.isReplayed();
     if (!reusesIds || !call.redisVersion().validatesStrictly()) {
       requireFit(stream, id, entriesAdded);
     }

@@ -1,6 +1,5 @@
 package io.vigil.core.type.stream;
 
-import io.vigil.core.base.Invariant;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.structure.Listpack;
 import io.vigil.core.type.Fingerprint;
@@ -29,6 +28,12 @@ final class StreamFingerprinter implements ValueVisitor {
         out.element(group);
         endMember(next.last());
       }
+      case StreamPart.OldFacts facts -> endMember(facts.last());
+      case StreamPart.OldGroup next -> part(new StreamPart.Group(next.name(), next.last(), 0));
+      case StreamPart.Ownerless released -> {
+        consumer = new byte[0]; // As the server loads it.
+        part(new StreamPart.Owned(released.id()));
+      }
       case StreamPart.Consumer next -> consumer = next.name();
       case StreamPart.Owned owned -> {
         out.element(group);
@@ -37,7 +42,6 @@ final class StreamFingerprinter implements ValueVisitor {
       }
       case StreamPart.Pending repeatedByItsOwner -> {}
       case StreamPart.GroupEnd end -> {}
-      default -> throw Invariant.broken("a snapshot has no " + part.getClass().getSimpleName());
     }
   }
 

@@ -110,7 +110,7 @@ final class StreamGroupCommands {
 
   /** Caps ENTRIESREAD at the entries ever added, also for replicas: more means a negative lag. */
   private static long entriesRead(DataInvocation call, Stream stream, Options options) {
-    if (options.entriesRead <= stream.entriesAdded() || call.origin().mustObey()) {
+    if (options.entriesRead <= stream.entriesAdded() || call.isReplayed()) {
       return options.entriesRead;
     }
     byte[][] capped = new byte[call.count()][];

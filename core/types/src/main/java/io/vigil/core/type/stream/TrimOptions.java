@@ -193,7 +193,7 @@ record TrimOptions(
     }
 
     private void checkTogether() {
-      if (sending != null && id != null && !call.origin().mustObey()) {
+      if (sending != null && id != null && !call.isReplayed()) {
         throw SENT_WITH_ID;
       }
       if (limit != 0 && trim == null) {
@@ -202,7 +202,7 @@ record TrimOptions(
       if (!adds && trim == null) {
         throw NO_STRATEGY;
       }
-      if (call.origin().mustObey()) {
+      if (call.isReplayed()) {
         limit = 0;
       } else if (limitGiven && !approximate) {
         throw LIMIT_EXACT;

@@ -95,7 +95,7 @@ record SeriesOptions(
     }
     DuplicatePolicy named = DuplicatePolicy.named(call.arguments(), at + 1);
     // A primary names NONE for the destinations that ts-compaction-policy creates.
-    if (named == null || named == DuplicatePolicy.NONE && !call.origin().mustObey()) {
+    if (named == null || named == DuplicatePolicy.NONE && !call.isReplayed()) {
       throw new CommandError("ERR TSDB: Unknown DUPLICATE_POLICY");
     }
     return named;

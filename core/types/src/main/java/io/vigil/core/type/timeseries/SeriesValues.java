@@ -122,4 +122,18 @@ final class SeriesValues extends CollectionValues {
           }
         });
   }
+
+  /** Leaves out how the samples are divided into chunks. */
+  @Override
+  protected void digestContent(long record, Digest digest) {
+    Series series = series(record);
+    digest.mix(series.options().retention() + " " + series.options().labels());
+    for (Rule rule : series.rules()) {
+      digest.mix(rule.destination + " " + rule.buckets + " " + rule.state.aggregator);
+    }
+    Samples samples = series.samples(series.retainedFrom(), Long.MAX_VALUE, false);
+    while (samples.next()) {
+      digest.mix(samples.timestamp + " " + Double.doubleToLongBits(samples.value));
+    }
+  }
 }

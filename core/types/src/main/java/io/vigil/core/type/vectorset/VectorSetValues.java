@@ -76,4 +76,18 @@ final class VectorSetValues extends CollectionValues {
       }
     }
   }
+
+  /** Leaves out the graph, the order, and the vectors, which servers round differently. */
+  @Override
+  protected void digestContent(long record, Digest digest) {
+    VectorSet set = set(record);
+    digest.mix(set.shape.toString());
+    for (int node = 0; node < set.count(); node++) {
+      digest.combine(
+          digest
+              .nested()
+              .mix(set.elements.name(node))
+              .mix(set.elements.item(set.elements.attributes(node))));
+    }
+  }
 }
