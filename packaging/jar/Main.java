@@ -1,6 +1,7 @@
 package io.vigil.jar;
 
 import io.vigil.backup.BackupMain;
+import io.vigil.backup.ImportMain;
 import io.vigil.cli.CliMain;
 import io.vigil.cli.StatusMain;
 import io.vigil.cli.check.CheckAofMain;
@@ -17,7 +18,8 @@ public final class Main {
   private static final int OLDEST_JAVA = 21;
   private static final String USAGE =
       "usage: java -jar vigil.jar"
-          + " server|sentinel|cli|up|join|status|proxy|backup|check-aof|check-rdb [ARGUMENT...]";
+          + " server|sentinel|cli|up|join|status|proxy|backup|import|check-aof|check-rdb"
+          + " [ARGUMENT...]";
 
   private Main() {}
 
@@ -63,6 +65,9 @@ public final class Main {
         break;
       case "backup":
         BackupMain.main(arguments);
+        break;
+      case "import":
+        ImportMain.main(arguments);
         break;
       case "check-aof":
         CheckAofMain.main(arguments);

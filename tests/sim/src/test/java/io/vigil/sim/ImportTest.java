@@ -104,7 +104,7 @@ class ImportTest extends ShardFixture {
     RawClient other = connect(replica(1));
     RawClient tool = connect(groups.primary(0));
     assertThat(call(other, "MULTI", "SET B queued")).isEqualTo("+OK +QUEUED");
-    assertThat(await(tool, "IMPORT-RUN none " + COPYING)).isEqualTo("+OK");
+    assertThat(await(tool, "IMPORT-RUN none " + COPYING, "SHARDS AWAIT")).isEqualTo("+OK +OK");
     await(tool, LOGIN);
     assertThat(call(tool, "RPUSH B x", "LLEN B")).isEqualTo(":1 :1");
     assertThat(blocked.read(100)).startsWith("-LOADING");
@@ -124,9 +124,9 @@ class ImportTest extends ShardFixture {
     assertThat(await(other, "IMPORT-RUN none " + DONE)).startsWith("-TRYAGAIN");
 
     String second = COPYING.replace("one", "two");
-    await(other, "IMPORT-RUN " + COPYING + " " + second);
+    await(other, "IMPORT-RUN " + COPYING + " " + second, "SHARDS AWAIT");
     assertThat(call(tool, "DEL B")).contains("another has taken over");
-    await(other, "IMPORT-RUN " + second + " " + DONE);
+    await(other, "IMPORT-RUN " + second + " " + DONE, "SHARDS AWAIT");
     assertThat(call(tool, "FLUSHALL")).contains("has ended");
     assertThat(call(other, "LLEN B")).isEqualTo(":1");
   }

@@ -2,6 +2,7 @@ package io.vigil.backup;
 
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.tool.ConnectionOptions;
+import io.vigil.admin.tool.Options;
 import io.vigil.backup.archive.EncryptedStore;
 import io.vigil.backup.archive.Keys;
 import io.vigil.backup.archive.Units;
@@ -41,7 +42,13 @@ public record Context(
   }
 
   Connector connector(BackupOptions options) throws IOException {
-    return NodeOptions.connector(ConnectionOptions.of(options), environment, in, err, this::log);
+    return connector(ConnectionOptions.of(options), environment, "REDISCLI_AUTH");
+  }
+
+  /** {@code password} is the name of the variable that holds it. */
+  Connector connector(ConnectionOptions options, Map<String, String> variables, String password)
+      throws IOException {
+    return NodeOptions.connector(options, variables, password, in, err, this::log);
   }
 
   private void log(String line) {
@@ -49,7 +56,7 @@ public record Context(
   }
 
   /** /tmp is often in memory. */
-  Path spool(BackupOptions options) throws IOException {
+  Path spool(Options options) throws IOException {
     String usual = Files.isWritable(Path.of("/var/tmp")) ? "/var/tmp" : "/tmp";
     Path directory =
         Path.of(

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Applies the connection options, and follows changes of the TLS and password files. */
 final class NodeOptions {
-  private static final String PASSWORD = "REDISCLI_AUTH";
+
   private static final String SENTINEL_PASSWORD = "VIGIL_SENTINEL_AUTH";
 
   private NodeOptions() {}
@@ -30,6 +30,7 @@ final class NodeOptions {
   static Connector connector(
       ConnectionOptions options,
       Map<String, String> variables,
+      String variable,
       InputStream in,
       PrintStream err,
       Consumer<String> log)
@@ -39,16 +40,19 @@ final class NodeOptions {
         .entrySet()
         .removeIf(each -> each.getKey().endsWith("_FILE") && each.getValue().isEmpty());
     if (options.password != null || options.askPassword) {
-      environment.remove(PASSWORD + "_FILE");
+      environment.remove(variable + "_FILE");
     }
     options.choosePassword(environment, in, Environment.isInputTerminal(), err);
+    if (options.password == null && environment.containsKey(variable)) {
+      options.password = environment.get(variable).getBytes(StandardCharsets.UTF_8);
+    }
     List<Path> files =
         Stream.of(
                 options.certificateFile,
                 options.keyFile,
                 options.authorityFile,
                 options.authorityDirectory,
-                environment.get(PASSWORD + "_FILE"),
+                environment.get(variable + "_FILE"),
                 environment.get(SENTINEL_PASSWORD + "_FILE"))
             .filter(Objects::nonNull)
             .map(Path::of)
@@ -56,17 +60,18 @@ final class NodeOptions {
     String what = "the TLS and password files";
     return new Connector(
         Connector.addresses(options.address()),
-        new Reloaded<>(what, files, () -> load(options, environment), log));
+        new Reloaded<>(what, files, () -> load(options, environment, variable), log));
   }
 
-  private static Access load(ConnectionOptions options, Map<String, String> environment)
+  private static Access load(
+      ConnectionOptions options, Map<String, String> environment, String variable)
       throws IOException {
     Map<String, String> current = new HashMap<>(environment);
     if (environment.containsKey(SENTINEL_PASSWORD + "_FILE")) {
       current.put(SENTINEL_PASSWORD, password(SENTINEL_PASSWORD, environment));
     }
-    if (environment.containsKey(PASSWORD + "_FILE")) {
-      options.password = password(PASSWORD, environment).getBytes(StandardCharsets.UTF_8);
+    if (environment.containsKey(variable + "_FILE")) {
+      options.password = password(variable, environment).getBytes(StandardCharsets.UTF_8);
     }
     return options.access(current);
   }

@@ -19,7 +19,7 @@ record ImportRun(SharedState state, Replication node) {
 
   CommandSpec spec() {
     return CommandSpec.command("import-run")
-        .routing(Routing.SHARED_STATE)
+        .routing(Routing.FIRST_GROUP)
         .group(CommandGroup.SERVER)
         .since("7.0.0")
         .arity(3)

@@ -38,7 +38,7 @@ class Redis8DifferentialIT {
   private static final int CALLS = DifferentialIT.setting("VIGIL_DIFFERENTIAL_CALLS", 200_000);
   private static final int MAX_DIFFERENCES = 25;
 
-  private static final List<Call> INITIAL_DATA =
+  static final List<Call> INITIAL_DATA =
       """
       SET string:0 10
       SET generic:0 foobar

@@ -113,6 +113,11 @@ public final class Monitor implements AutoCloseable {
     }
   }
 
+  /** The latest replies of Sentinels. */
+  public List<Sample> sentinels() {
+    return survey.answers().values().stream().filter(each -> each.watch() != null).toList();
+  }
+
   public boolean hasFailures() {
     return !survey.failures().isEmpty();
   }

@@ -15,7 +15,7 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A queue on the local disk. Its files have no names, so a crash leaves nothing behind. */
-final class Spool implements Closeable {
+public final class Spool implements Closeable {
   private static final long FILE_BYTES = 64L << 20;
 
   private final Space space;
@@ -24,8 +24,8 @@ final class Spool implements Closeable {
   private boolean finished;
 
   /** Disk space that several spools may share. */
-  record Space(Path directory, long limitBytes, AtomicLong usedBytes) {
-    Space(Path directory, long limitBytes) {
+  public record Space(Path directory, long limitBytes, AtomicLong usedBytes) {
+    public Space(Path directory, long limitBytes) {
       this(directory, limitBytes, new AtomicLong());
     }
   }
@@ -40,19 +40,19 @@ final class Spool implements Closeable {
     }
   }
 
-  Spool(Space space) {
+  public Spool(Space space) {
     this.space = space;
   }
 
   /** Throws if there is no room, and then holds nothing of the entry. */
-  synchronized void add(byte[] entry) throws IOException {
+  public synchronized void add(byte[] entry) throws IOException {
     int length = Integer.BYTES + entry.length;
     if (finished || space.usedBytes.get() + length > space.limitBytes) {
       throw new IOException("the spool is full, because the destination is too slow or absent");
     }
     try {
       if (parts.isEmpty() || parts.getLast().written >= FILE_BYTES) {
-        parts.add(new Part(newFile()));
+        parts.add(new Part(newFile(space.directory)));
       }
       Part part = parts.getLast();
       ByteBuffer buffer = ByteBuffer.allocate(length).putInt(entry.length).put(entry).flip();
@@ -68,9 +68,10 @@ final class Spool implements Closeable {
     notifyAll();
   }
 
-  private FileChannel newFile() throws IOException {
+  /** A temporary file without a name. */
+  public static FileChannel newFile(Path directory) throws IOException {
     return FileChannel.open(
-        Files.createTempFile(space.directory, "vigil-spool-", ""),
+        Files.createTempFile(directory, "vigil-spool-", ""),
         StandardOpenOption.READ,
         StandardOpenOption.WRITE,
         StandardOpenOption.DELETE_ON_CLOSE);
@@ -85,7 +86,7 @@ final class Spool implements Closeable {
   }
 
   /** Waits up to {@code ms} for an entry; false once none will be added. */
-  synchronized boolean awaitEntry(long ms) throws IOException {
+  public synchronized boolean awaitEntry(long ms) throws IOException {
     long startNanos = System.nanoTime();
     long leftMs = ms;
     while (bytes == 0 && !finished && leftMs > 0) {
@@ -101,7 +102,7 @@ final class Spool implements Closeable {
   }
 
   /** The oldest entry, or null. */
-  synchronized byte[] poll() throws IOException {
+  public synchronized byte[] poll() throws IOException {
     if (bytes == 0) {
       return null;
     }
@@ -135,7 +136,7 @@ final class Spool implements Closeable {
   }
 
   /** Nothing more will be added. */
-  synchronized void finish() {
+  public synchronized void finish() {
     finished = true;
     notifyAll();
   }

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The replica's side of PSYNC, for a tool. It announces no port, so nobody can promote it. */
-final class SyncLink {
+public final class SyncLink {
   private static final Pattern ANSWER =
       Pattern.compile("\\+(?:CONTINUE (\\w{40})|FULLRESYNC (\\w{40}) (\\d{1,18}))");
   private static final Pattern PAYLOAD = Pattern.compile("\\$(EOF:.{40}|\\d{1,18})");
@@ -21,14 +21,14 @@ final class SyncLink {
   private final RedisConnection connection;
 
   /** Where the stream continues. With {@code hasPayload}, an RDB file comes first. */
-  record Start(String history, long offset, boolean hasPayload) {}
+  public record Start(String history, long offset, boolean hasPayload) {}
 
-  SyncLink(RedisConnection connection) {
+  public SyncLink(RedisConnection connection) {
     this.connection = connection;
   }
 
   /** Asks for the stream alone. Where it cannot continue, it starts after an empty RDB file. */
-  Start stream(String history, long offset) throws IOException {
+  public Start stream(String history, long offset) throws IOException {
     announce();
     checked(connection.call("REPLCONF", "rdb-filter-only", ""));
     Start start = psync(history, offset);
@@ -40,7 +40,7 @@ final class SyncLink {
   }
 
   /** Asks for an RDB file alone, in a version that leaves nothing out. */
-  Start snapshot() throws IOException {
+  public Start snapshot() throws IOException {
     announce();
     checked(connection.call("REPLCONF", "rdb-only", "1"));
     connection.call(
@@ -65,12 +65,12 @@ final class SyncLink {
         : new Start(answer.group(2), Long.parseLong(answer.group(3)), true);
   }
 
-  void copyPayload(OutputStream out) throws IOException {
+  public void copyPayload(OutputStream out) throws IOException {
     connection.copyPayload(expect(PAYLOAD).group(1), out);
   }
 
   /** A sign of life. Its offset is always 0, so that even Redis counts it in no WAIT. */
-  void acknowledge() throws IOException {
+  public void acknowledge() throws IOException {
     connection.send(RedisConnection.words("REPLCONF", "ACK", "0"));
   }
 

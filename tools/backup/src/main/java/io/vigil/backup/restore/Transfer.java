@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.function.IntPredicate;
 
 /** The way in which one large value gets to the target. */
-record Transfer(LargeValue value, Way way) {
+public record Transfer(LargeValue value, Way way) {
   /** Parts that an interrupted restore leaves behind expire. */
   private static final String PART_TTL_SECONDS = "21600";
 
@@ -45,7 +45,7 @@ record Transfer(LargeValue value, Way way) {
   }
 
   /** A name that no application uses, in one of the slots. */
-  static String unusedKey(IntPredicate slots) {
+  public static String unusedKey(IntPredicate slots) {
     String prefix = "vigil-restore-" + UUID.randomUUID() + "-";
     for (int i = 0; ; i++) {
       byte[] key = bytes(prefix + i);

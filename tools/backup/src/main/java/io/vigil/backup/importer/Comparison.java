@@ -1,0 +1,196 @@
+package io.vigil.backup.importer;
+
+import io.vigil.core.config.Settings;
+import io.vigil.core.keyspace.Database;
+import io.vigil.core.keyspace.Digest;
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.replication.verify.KeyPrint;
+import io.vigil.core.structure.HyperLogLog;
+import io.vigil.core.type.CollectionBuilder;
+import io.vigil.core.type.DataType;
+import io.vigil.core.type.Fingerprint;
+import io.vigil.core.type.ModuleType;
+import io.vigil.core.type.builtin.BuiltinTypes;
+import io.vigil.transport.GuestHost;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * Compares the images of the two sides in constant memory. Each key's fingerprint is added to a
+ * bucket for the source and subtracted for the target, so their shards need not match.
+ */
+final class Comparison implements RdbVisitor {
+  /** Top-K draws random numbers, and reads change a t-digest, so replicas differ from a primary. */
+  static final Set<String> APPROXIMATE = Set.of("TopK-TYPE", "TDIS-TYPE");
+
+  private static final int MOST_NAMED = 10;
+
+  private final boolean replayed;
+  private final Fingerprint fingerprint;
+  private final ValueVisitor[] fingerprinters = new ValueVisitor[ValueType.CODES];
+  private final long[] sums = new long[KeyPrint.BUCKETS];
+
+  /** For the second pass: the buckets whose keys are listed, and the sum for each key. */
+  private final BitSet listed = new BitSet();
+
+  private final Map<String, Long> listing = new TreeMap<>();
+  private Definitions definitions;
+  private int sign;
+
+  /** Holds one module value at a time; null before the first. */
+  private Keyspace scratch;
+
+  // The key being read.
+  private RdbEntry current;
+  private long id;
+  private int type;
+  private CollectionBuilder module;
+
+  /**
+   * @param nowMs what has expired by then counts as absent
+   * @param replayed leaves out the values of {@link #APPROXIMATE} types, which are copied again
+   *     later
+   */
+  Comparison(long nowMs, boolean replayed) {
+    this.replayed = replayed;
+    fingerprint = new Fingerprint(nowMs);
+    for (DataType each : BuiltinTypes.ALL.all()) {
+      fingerprinters[each.valueType().code()] = each.fingerprinter(fingerprint);
+    }
+  }
+
+  /** Names some of the differences; empty if there are none. */
+  List<String> differences(Images source, Images target, Report report) throws IOException {
+    List<String> found =
+        new ArrayList<>(add(source, 1, report).differencesFrom(add(target, -1, report)));
+    IntStream.range(0, sums.length)
+        .filter(i -> sums[i] != 0)
+        .limit(MOST_NAMED)
+        .forEach(listed::set);
+    if (!listed.isEmpty()) {
+      add(source, 1, report);
+      add(target, -1, report);
+      listing.values().removeIf(sum -> sum == 0);
+      found.addAll(
+          listing.isEmpty()
+              ? List.of("a file that has changed")
+              : listing.keySet().stream().limit(MOST_NAMED).toList());
+    }
+    return found;
+  }
+
+  private Definitions add(Images images, int factor, Report report) throws IOException {
+    sign = factor;
+    definitions = new Definitions();
+    for (Image image : images.all) {
+      image.read(this, true, report);
+    }
+    return definitions;
+  }
+
+  @Override
+  public boolean takesStringParts() {
+    return true;
+  }
+
+  @Override
+  public void library(byte[] source) throws RdbException {
+    definitions.addLibrary(source);
+  }
+
+  @Override
+  public void indexRecord(byte[] record) throws RdbException {
+    definitions.addIndexes(record);
+  }
+
+  @Override
+  public ValueVisitor entry(RdbEntry entry) {
+    if (entry.deadlineMs() != RdbEntry.NONE && fingerprint.isExpired(entry.deadlineMs())) {
+      return ValueVisitor.SKIP;
+    }
+    current = entry;
+    fingerprint.integer(entry.database());
+    fingerprint.element(entry.keyArray(), entry.keyOffset(), entry.keyLength());
+    id = fingerprint.take();
+    type = ValueType.STRING.code();
+    if (entry.value() instanceof RdbValue.Text text) {
+      byte[] registers = HyperLogLog.withoutCount(text.array(), text.offset(), text.length());
+      if (registers != null) {
+        fingerprint.element(registers);
+      } else {
+        fingerprint.element(text.array(), text.offset(), text.length());
+      }
+      elementsEnd();
+      return ValueVisitor.SKIP;
+    }
+    if (entry.value() instanceof RdbValue.LongText text) {
+      fingerprint.beginString(text.remainingBytes());
+      return fingerprint;
+    }
+    DataType collection = BuiltinTypes.ALL.of(entry.type(), entry.value());
+    type = collection.valueType().code();
+    return collection instanceof ModuleType ? beginModule(collection) : fingerprinters[type];
+  }
+
+  /** Servers encode these differently, so each is loaded. */
+  private ValueVisitor beginModule(DataType collection) {
+    fingerprint.integer(type);
+    if (replayed && APPROXIMATE.contains(collection.valueType().redisName())) {
+      return ValueVisitor.SKIP;
+    }
+    if (scratch == null) {
+      scratch =
+          new Keyspace(
+              new Settings(new GuestHost(status -> {})),
+              BuiltinTypes.ALL.valueTypes(),
+              new Keyspace.Options(1, 0, Long.MAX_VALUE, false));
+    }
+    module = collection.builder(scratch.database(0));
+    return module;
+  }
+
+  private void endModule() {
+    byte[] key = current.key();
+    Database database = scratch.database(0);
+    module.attach(key, 0, key.length, Database.NO_DEADLINE);
+    module = null;
+    fingerprint.element(Digest.ofContent(database, database.peekStored(key, 0, key.length)));
+    database.delete(key, 0, key.length);
+    scratch.reclaimStep(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void elementsEnd() {
+    if (module != null) {
+      endModule();
+    }
+    if (fingerprint.isEmpty()) {
+      return; // The key has expired, or all its fields.
+    }
+    long value = fingerprint.take();
+    fingerprint.integer(id);
+    fingerprint.integer(type);
+    fingerprint.integer(current.deadlineMs());
+    fingerprint.integer(value);
+    long term = sign * fingerprint.take();
+    sums[KeyPrint.bucketOf(id)] += term;
+    if (listed.get(KeyPrint.bucketOf(id))) {
+      listing.merge(
+          "the key " + Report.key(current.key()) + " in database " + current.database(),
+          term,
+          Long::sum);
+    }
+  }
+}

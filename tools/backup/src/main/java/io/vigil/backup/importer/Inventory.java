@@ -1,0 +1,137 @@
+package io.vigil.backup.importer;
+
+import io.vigil.admin.discovery.Primary;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.rdb.ModuleValue;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbValue;
+import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueVisitor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Reads the source's images before the target is changed, to learn what they need. */
+final class Inventory implements RdbVisitor, ValueVisitor {
+  /** A record's header and its place in the table. */
+  private static final int KEY_BYTES = 16;
+
+  /** With this many slots in use, chance leaves no run of {@link #GAP_SLOTS} empty. */
+  private static final int MANY_SLOTS = 2000;
+
+  private static final int GAP_SLOTS = 250;
+
+  final Definitions definitions = new Definitions();
+  long keys;
+  int lastDatabase;
+
+  private final Map<Integer, long[]> bytesByDatabase = new TreeMap<>();
+  private final long[] largestBySlot = new long[KeySlot.COUNT];
+  private final BitSet usedSlots = new BitSet();
+  private Image image;
+  private long[] slotBytes;
+  private int slot;
+  private RdbEntry current;
+  private long elementBytes;
+
+  Inventory(Images images, Report report) throws IOException {
+    for (Image each : images.all) {
+      image = each;
+      database(0);
+      each.read(this, true, report);
+    }
+  }
+
+  @Override
+  public boolean takesStringParts() {
+    return true;
+  }
+
+  @Override
+  public void library(byte[] source) throws RdbException {
+    definitions.addLibrary(source);
+  }
+
+  @Override
+  public void indexRecord(byte[] record) throws RdbException {
+    definitions.addIndexes(record);
+  }
+
+  @Override
+  public void database(int index) {
+    slotBytes = bytesByDatabase.computeIfAbsent(index, any -> new long[KeySlot.COUNT]);
+  }
+
+  @Override
+  public ValueVisitor entry(RdbEntry entry) {
+    slot = KeySlot.of(entry.keyArray(), entry.keyOffset(), entry.keyLength());
+    if (image.primary != null && !image.primary.slots().get(slot)) {
+      throw new UncheckedIOException(
+          new IOException(
+              image.name + " has the key " + Report.key(entry.key()) + " of another node's slot"));
+    }
+    keys++;
+    usedSlots.set(slot);
+    lastDatabase = Math.max(lastDatabase, entry.database());
+    slotBytes[slot] += KEY_BYTES + entry.keyLength();
+    if (entry.value() instanceof RdbValue.Text text) {
+      slotBytes[slot] += text.length();
+      return SKIP;
+    }
+    current = entry;
+    elementBytes = entry.value() instanceof RdbValue.Packed packed ? packed.length() : 0;
+    return elementBytes > 0 ? SKIP : this;
+  }
+
+  /** Numbers and JSON take less memory than their text. */
+  @Override
+  public void element(byte[] array, int offset, int length) {
+    elementBytes += length - length / 4;
+  }
+
+  @Override
+  public void part(Part part) {
+    elementBytes += part instanceof ModuleValue.LongString ? 0 : part.bytes();
+  }
+
+  @Override
+  public void elementsEnd() {
+    long serialized = image.position() - current.valueOffset();
+    slotBytes[slot] += Math.max(serialized, elementBytes);
+    if (current.type() != RdbFormat.TYPE_STRING) {
+      largestBySlot[slot] = Math.max(largestBySlot[slot], serialized);
+    }
+  }
+
+  /** A low estimate, with room for the parts in which the largest value arrives. */
+  long bytesFor(Primary shard) {
+    long bytes = 0;
+    long largest = 0;
+    for (Map.Entry<Integer, long[]> database : bytesByDatabase.entrySet()) {
+      for (int i = 0; i < KeySlot.COUNT; i++) {
+        if (database.getValue()[i] > 0 && shard.holds(database.getKey(), i)) {
+          bytes += database.getValue()[i];
+          largest = Math.max(largest, largestBySlot[i]);
+        }
+      }
+    }
+    return bytes + largest;
+  }
+
+  /** A range of slots whose emptiness suggests that a shard's file is missing, or null. */
+  String gap() {
+    int from = usedSlots.cardinality() < MANY_SLOTS ? KeySlot.COUNT : 0;
+    while (from < KeySlot.COUNT) {
+      int next = usedSlots.nextSetBit(from) < 0 ? KeySlot.COUNT : usedSlots.nextSetBit(from);
+      if (next - from >= GAP_SLOTS) {
+        return from + "-" + (next - 1);
+      }
+      from = next + 1;
+    }
+    return null;
+  }
+}

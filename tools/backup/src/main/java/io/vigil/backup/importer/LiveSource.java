@@ -1,0 +1,234 @@
+package io.vigil.backup.importer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.NodeView;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.backup.capture.Spool;
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.IndexRecord;
+import io.vigil.core.command.data.NewerCommand;
+import io.vigil.core.observe.InfoFields;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** A source that takes writes: snapshots by PSYNC, and then the commands of each shard's stream. */
+final class LiveSource implements Source {
+  private static final String MOVED = "a slot of the source has moved";
+  private static final int FEEDS_AT_ONCE = 16;
+
+  /** The source takes no writes meanwhile. */
+  private static final long FINAL_TIMEOUT_MS = 5000;
+
+  /** The most that one shard passes on before the others, and the status, get their turn. */
+  private static final long ROUND_BYTES = 8 << 20;
+
+  private final Side side;
+  private final Target target;
+  private final List<Primary> layout;
+  private final Path spool;
+  private final Report report;
+  private final Map<BitSet, Feed> feeds = new LinkedHashMap<>();
+
+  /** Keys, of any database, with writes that replay differently: see {@link Comparison}. */
+  private final Set<ByteString> approximate = new LinkedHashSet<>();
+
+  private Definitions definitions;
+  private long currentMs = Report.nowMs();
+
+  LiveSource(Side side, List<Primary> layout, Target target, Path spool, Report report) {
+    this.side = side;
+    this.layout = layout;
+    this.target = target;
+    this.spool = spool;
+    this.report = report;
+  }
+
+  @Override
+  public void read(Images into) throws IOException {
+    if (feeds.isEmpty()) {
+      Spool.Space space = new Spool.Space(spool, Files.getFileStore(spool).getUsableSpace() / 2);
+      layout.forEach(each -> feeds.put(each.slots(), new Feed(side, each, space, report)));
+      side.listener = this::observe;
+      Parallel.forEach(feeds.values(), FEEDS_AT_ONCE, Feed::start);
+    }
+    into.take(
+        primaries(),
+        spool,
+        image -> {
+          image.download(side, report);
+          feedOf(image.primary).await(image.start.history(), image.start.offset(), Side.TIMEOUT_MS);
+        });
+  }
+
+  private Feed feedOf(Primary primary) {
+    return feeds.get(primary.slots());
+  }
+
+  private void observe(List<Primary> primaries) {
+    for (Primary primary : primaries.stream().filter(each -> each.sample() != null).toList()) {
+      if (feedOf(primary) == null || !primary.open().isEmpty()) {
+        feeds.values().forEach(each -> each.fail(MOVED));
+      } else {
+        feedOf(primary).observe(primary);
+      }
+    }
+  }
+
+  private List<Primary> primaries() throws IOException {
+    List<Primary> now = side.primaries();
+    if (!SourceChecks.isSameLayout(layout, now)) {
+      throw new IOException(MOVED);
+    }
+    return now;
+  }
+
+  @Override
+  public void requireSameLayout() throws IOException {
+    primaries();
+    for (Feed feed : feeds.values()) {
+      feed.received();
+    }
+  }
+
+  /** A primary selects the database anew after each snapshot. */
+  @Override
+  public void copied(Images images, Definitions copied) throws IOException {
+    definitions = copied;
+    for (Image image : images.all) {
+      feedOf(image.primary).skipTo(image.start.offset());
+    }
+  }
+
+  @Override
+  public Comparison advanceTo(Images images) throws IOException {
+    for (Image image : images.all) {
+      apply(feedOf(image.primary), image.start.offset());
+    }
+    return new Comparison(0, true);
+  }
+
+  @Override
+  public long catchUp() throws IOException {
+    long reachedMs = Long.MAX_VALUE;
+    for (Feed feed : feeds.values()) {
+      long receivedMs = feed.currentMs();
+      long end = feed.received();
+      apply(feed, Math.min(end, feed.position + ROUND_BYTES));
+      reachedMs = Math.min(reachedMs, feed.position >= end ? receivedMs : currentMs);
+    }
+    target.writer.sync();
+    currentMs = Math.max(currentMs, reachedMs);
+    return Report.nowMs() - currentMs;
+  }
+
+  private void apply(Feed feed, long end) throws IOException {
+    while (feed.position < end) {
+      apply(feed, feed.next());
+    }
+  }
+
+  /** Transactions are dropped, since nobody reads the target yet. */
+  private void apply(Feed feed, List<byte[]> command) throws IOException {
+    String name = text(command.getFirst()).toUpperCase(Locale.ROOT);
+    switch (name) {
+      case "MULTI", "EXEC", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT" -> {}
+      case "PING" ->
+          startOverIf(
+              text(command.getLast())
+                  .startsWith(IndexRecord.PREFIX + (char) IndexRecord.DEFINITION),
+              "FT._RESTORE");
+      case "SELECT" -> feed.database = Integer.parseInt(text(command.get(1)));
+      case "RESTORE-ASKING", "CLUSTER", "TRIMSLOTS", "SFLUSH" -> throw new IOException(MOVED);
+      case "FLUSHALL", "FLUSHDB", "SWAPDB" -> {
+        startOverIf(feeds.size() > 1 || definitions.hasIndexes(), name);
+        target.writer.send(feed.database, command);
+      }
+      case "FUNCTION" -> {
+        // Each shard of a cluster has its own, and applications load them again when they start.
+        if (feeds.size() == 1) {
+          target.writer.send(feed.database, command);
+        } else {
+          startOverIf(!definitions.hasLibrary(text(command.getLast())), name);
+        }
+      }
+      case "EVAL" -> {
+        // Vigil's wrapper for a newer command would hide that command's error.
+        int inner = NewerCommand.unwrap(Arguments.of(command.toArray(byte[][]::new))).count();
+        startOverIf(inner == command.size(), name);
+        apply(feed, command.subList(command.size() - inner, command.size()));
+      }
+      default -> {
+        startOverIf(name.startsWith("FT.") || name.startsWith("_FT."), name);
+        if (name.startsWith("TOPK.") || name.startsWith("TDIGEST.")) {
+          approximate.add(ByteString.wrap(command.get(1)));
+        } else if ((name.startsWith("RENAME") || name.equals("COPY"))
+            && approximate.contains(ByteString.wrap(command.get(1)))) {
+          approximate.add(ByteString.wrap(command.get(2)));
+        }
+        target.writer.send(feed.database, command);
+      }
+    }
+  }
+
+  private static void startOverIf(boolean needed, String command) throws IOException {
+    if (needed) {
+      throw new IOException("the source has run " + command);
+    }
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, ISO_8859_1);
+  }
+
+  /** Keys still expire, so each primary's counts must come with its offset, in one reply. */
+  @Override
+  public void finish() throws IOException {
+    List<Primary> primaries = primaries();
+    Map<Address, InfoFields> infos = new ConcurrentHashMap<>();
+    Parallel.forEach(
+        primaries,
+        FEEDS_AT_ONCE,
+        each -> infos.put(each.address(), side.info(each.address(), "default")));
+    Map<String, Long> counts = new TreeMap<>();
+    for (Primary primary : primaries) {
+      NodeView node = () -> infos.get(primary.address());
+      feedOf(primary)
+          .await(node.isPrimary() ? node.history() : "", node.offset(), FINAL_TIMEOUT_MS);
+      apply(feedOf(primary), node.offset());
+      Target.addCounts(node.info(), counts);
+    }
+    if (!approximate.isEmpty()) {
+      try (Images images = new Images()) {
+        images.take(primaries, spool, image -> Dumper.dump(side, image, approximate, report));
+        for (Image image : images.all) {
+          Copier.copy(image, target.writer, report);
+        }
+      }
+    }
+    Map<String, Long> copied = target.settle();
+    if (!copied.equals(counts)) {
+      throw new Refused("the source has " + counts + ", but the target " + copied);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    side.listener = primaries -> {};
+    for (Feed feed : feeds.values()) {
+      feed.close();
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.vigil.backup.importer;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.client.Pause;
+import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Monitor;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.admin.discovery.Sample;
+import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The source or the target deployment, polled in the background. */
+final class Side implements AutoCloseable {
+  private static final long POLL_MS = 200;
+
+  /** Longer than a failover with Sentinel's defaults. */
+  static final long TIMEOUT_MS = 60_000;
+
+  final Connector connector;
+  private final String name;
+  private final Monitor monitor;
+  private Thread poller;
+  private volatile boolean closed;
+
+  /** Gets the primaries after each poll, on another thread. */
+  volatile Consumer<List<Primary>> listener = primaries -> {};
+
+  Side(String name, Connector connector, String groupName) {
+    this.name = name;
+    this.connector = connector;
+    monitor = new Monitor(connector, groupName, Report::nowMs);
+  }
+
+  /** Waits until every shard has a primary that has replied since this call. */
+  List<Primary> primaries() throws IOException {
+    long startMs = Report.nowMs();
+    while (true) {
+      List<Primary> primaries = poll();
+      if (!primaries.isEmpty()
+          && primaries.stream()
+              .allMatch(each -> each.sample() != null && each.sample().ms() >= startMs)) {
+        return primaries;
+      }
+      if (Report.nowMs() - startMs > TIMEOUT_MS) {
+        throw new Refused(name + " lacks a primary: " + failures());
+      }
+      Pause.forMs(POLL_MS / 4);
+    }
+  }
+
+  private synchronized String failures() {
+    return monitor.failures();
+  }
+
+  private synchronized List<Primary> poll() throws Refused {
+    if (closed) {
+      return List.of();
+    }
+    try {
+      if (poller == null) {
+        monitor.awaitPrimaries(TIMEOUT_MS);
+        poller = Thread.ofPlatform().daemon().start(this::watch);
+      }
+      return monitor.poll().stream().filter(Primary::required).toList();
+    } catch (IOException e) {
+      String side = name.endsWith("source") ? "from" : "to";
+      String hint =
+          e.getMessage().contains("NOAUTH")
+              ? " Check VIGIL_" + side.toUpperCase(Locale.ROOT) + "_AUTH and --" + side + "-user."
+              : "";
+      throw new Refused(name + ": " + e.getMessage().replace("--tls", "rediss://") + hint);
+    }
+  }
+
+  private void watch() {
+    while (!closed) {
+      try {
+        Pause.forMs(POLL_MS);
+        listener.accept(poll());
+      } catch (IOException e) {
+        listener.accept(List.of()); // The next call of primaries() reports the cause.
+      }
+    }
+  }
+
+  /** The latest replies of its data nodes and Sentinels. */
+  synchronized List<Sample> samples() throws IOException {
+    Set<Sample> samples = new LinkedHashSet<>();
+    poll().forEach(each -> samples.addAll(each.members()));
+    samples.addAll(monitor.sentinels());
+    return List.copyOf(samples);
+  }
+
+  /**
+   * On a connection of its own, which no idle timeout can have closed. The reply may be an error.
+   */
+  Reply call(Address node, String... command) throws IOException {
+    try (RedisConnection connection = connector.open(node)) {
+      return connection.call(command);
+    } catch (IOException e) {
+      throw new IOException(describe(node) + ": " + e.getMessage(), e);
+    }
+  }
+
+  Reply require(Address node, String... command) throws IOException {
+    return Refused.ifError(describe(node) + " refuses " + command[0], call(node, command));
+  }
+
+  InfoFields info(Address node, String section) throws IOException {
+    return InfoFields.parse(require(node, "INFO", section).utf8());
+  }
+
+  String describe(Address node) {
+    return name + "'s node " + node;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    monitor.close();
+  }
+}
