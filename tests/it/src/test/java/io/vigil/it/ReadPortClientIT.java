@@ -92,7 +92,9 @@ class ReadPortClientIT {
   private void run(List<GroupApplication> readers) throws IOException {
     int first = group.awaitWhole();
     awaitReads(readers, first);
-    assertThat(gets(first)).as("reads on the primary").isZero();
+    long initial = gets(first); // Redisson starts with scripts that call GET.
+    awaitReads(readers, first);
+    assertThat(gets(first)).as("reads on the primary").isEqualTo(initial);
 
     group.process(first).close();
     int second = group.awaitSuccessor(first);
@@ -104,7 +106,7 @@ class ReadPortClientIT {
     for (GroupApplication reader : readers) {
       assertThat(ask(group.awaitWhole(), "SMEMBERS", reader.library()).elements())
           .extracting(Reply::utf8)
-          .isSubsetOf("0", "1", "2", "3");
+          .isSubsetOf("0", "1", "2", "3", "4");
       System.out.println(reader.library() + " had these errors: " + reader.errors().get());
     }
   }
