@@ -55,6 +55,26 @@ class DonorSyncTest {
   }
 
   @Test
+  void theReceivedFileIsTheAofsBaseAndSurvivesAPowerCut() {
+    primary.require("ACL", "SETUSER", "app", "on", "nopass");
+    newcomer.kill().wipe().start();
+    writeUntil(this::votes);
+    assertEqual();
+    assertThat(newcomer.info("aof_rewrites")).isEqualTo("0");
+
+    donor.kill();
+    primary.require("SET", "last", "1");
+    var digest = primary.node().keyspace().digest();
+    primary.kill();
+    newcomer.powerOff().start();
+    scenario.run(1_000);
+    assertThat(newcomer.node().keyspace().digest()).isEqualTo(digest);
+    assertThat(newcomer.call("AUTH", "app", "any")).isEqualTo("OK");
+    donor.start();
+    assertThat(group.awaitSuccessor(primary, 10_000).call("GET", "last")).isEqualTo("1");
+  }
+
+  @Test
   void aWipedNodeCostsThePrimaryNoSnapshot() {
     newcomer.kill().wipe().start();
     writeUntil(this::isCopying);

@@ -291,6 +291,32 @@ public final class AppendOnlyFile {
     }
   }
 
+  /**
+   * Spares the rewrite that {@link #dataReplaced} has scheduled, if that is possible now.
+   *
+   * @param path an fsynced RDB file of exactly the present data and position, which is moved
+   */
+  public void adoptBase(String path) {
+    // A cancelled rewrite that has yet to end would delete a base of that name.
+    if (state != State.WAITING || !mayRewrite() || !settings.aofUseRdbPreamble.get()) {
+      return;
+    }
+    String name = manifest.withNextBase(files.fileName(), true).base().name();
+    try {
+      disk().createDirectory(files.directory());
+      openIncrement();
+      disk().rename(path, files.path(name));
+      disk().syncDirectory(files.directory());
+      disk().syncDirectory(".");
+      log().notice("The received RDB file becomes the AOF base file " + name);
+      replace(true);
+    } catch (IOException e) {
+      log().warning("Cannot use the received RDB file as the AOF's base: " + e.getMessage());
+    }
+    dropTemporaryIncrement();
+    scheduled = state == State.WAITING;
+  }
+
   /** Leaves the files as they are, and confirms nothing until a rewrite has replaced them. */
   private void abandon(String reason) {
     if (abandonedFor == null) {

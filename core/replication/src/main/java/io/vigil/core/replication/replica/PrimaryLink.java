@@ -480,6 +480,7 @@ final class PrimaryLink extends Link implements SyncSource {
       return;
     }
     startStream();
+    side.space.keepAsBase(payload.file(), facts.position());
     log().notice("MASTER <-> REPLICA sync: Finished with success");
     double seconds = (side.env.clock().monotonicMs() - createdMs) / 1e3;
     String effort = payload.receivedBytes() + " bytes, " + Numbers.fixed(seconds, 3) + " s";

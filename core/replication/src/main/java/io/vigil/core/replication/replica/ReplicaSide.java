@@ -70,7 +70,7 @@ public final class ReplicaSide implements SyncTarget {
   final Role role;
   final ReplicaGroup group;
   private final Store store;
-  private final AppendOnlyFile aof;
+  final AppendOnlyFile aof;
   private final PrimarySide primarySide;
   private LinkState state = LinkState.NONE;
   private PrimaryLink link;

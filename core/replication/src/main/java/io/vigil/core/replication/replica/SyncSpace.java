@@ -1,5 +1,6 @@
 package io.vigil.core.replication.replica;
 
+import io.vigil.core.propagation.Position;
 import io.vigil.core.base.PlantedBug;
 
 /**
@@ -48,6 +49,16 @@ final class SyncSpace {
       case "swapdb" -> avoidsDisk() || (!crowded && !diverged.isSaving());
       default -> false;
     };
+  }
+
+  /**
+   * A group's node votes only once its AOF has the new data. The received file, if any, serves as
+   * the base if it records the position that a rewrite would. Call before the stream is applied.
+   */
+  void keepAsBase(String file, Position recorded) {
+    if (file != null && side.settings.vigilGroup.isSet() && side.lineage().stored().equals(recorded)) {
+      side.aof.adoptBase(file);
+    }
   }
 
   /** A diskless load would cancel the save of the old data. */

@@ -51,6 +51,7 @@ final class FileLoad {
   private boolean announced;
 
   private boolean renamed;
+  private String installedPath;
 
   /** The old data are gone. */
   private boolean alone;
@@ -259,7 +260,9 @@ final class FileLoad {
               }
               if (failure == null) {
                 renamed = true;
+                installedPath = dataFile;
                 side.whenNoScriptRuns(() -> goOn(this::commit));
+                installedPath = null; // While the commit waits, a save may replace the file.
                 return;
               }
               store
@@ -327,6 +330,11 @@ final class FileLoad {
   /** True once the old data have been dropped: to abandon the load now would leave nothing. */
   boolean isAlone() {
     return alone;
+  }
+
+  /** The renamed file, while it is certain to hold the payload; otherwise null. */
+  String installedPath() {
+    return installedPath;
   }
 
   /** True once the file has taken the place of the data file. */

@@ -191,6 +191,11 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   }
 
   @Override
+  public String file() {
+    return load.installedPath();
+  }
+
+  @Override
   public boolean isAllThereIs() {
     return load.isAlone();
   }

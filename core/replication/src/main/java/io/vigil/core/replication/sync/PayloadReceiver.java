@@ -87,6 +87,11 @@ public abstract class PayloadReceiver {
     return bytes;
   }
 
+  /** Within {@link SyncSource#payloadLoaded}: the fsynced file of this payload, or null. */
+  public String file() {
+    return null;
+  }
+
   /** True once the old data are gone, before the new ones are loaded. */
   public boolean isAllThereIs() {
     return false;
