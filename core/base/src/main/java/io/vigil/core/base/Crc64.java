@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 
 /**
  * CRC-64 with the Jones polynomial, reflected, initial value and final xor 0: the checksum at the
- * end of RDB files and DUMP payloads. Eight bytes are folded in per step through eight tables.
+ * end of RDB files and DUMP payloads. Sixteen bytes are folded in per step.
  */
 public final class Crc64 {
   /** 0xad93d23594c935a9 with its bits reversed. */
@@ -15,24 +15,23 @@ public final class Crc64 {
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private static final long[][] TABLES = tables();
+  /** Sixteen tables in one constant array, so that the compiler drops every bounds check. */
+  private static final long[] TABLES = tables();
 
   private Crc64() {}
 
-  private static long[][] tables() {
-    long[][] tables = new long[8][256];
+  private static long[] tables() {
+    long[] tables = new long[16 * 256];
     for (int i = 0; i < 256; i++) {
       long crc = i;
       for (int bit = 0; bit < 8; bit++) {
         crc = (crc & 1) != 0 ? crc >>> 1 ^ POLYNOMIAL : crc >>> 1;
       }
-      tables[0][i] = crc;
+      tables[i] = crc;
     }
-    for (int k = 1; k < 8; k++) {
-      for (int i = 0; i < 256; i++) {
-        long previous = tables[k - 1][i];
-        tables[k][i] = previous >>> 8 ^ tables[0][(int) previous & 0xff];
-      }
+    for (int i = 256; i < tables.length; i++) {
+      long previous = tables[i - 256];
+      tables[i] = previous >>> 8 ^ tables[(int) previous & 0xff];
     }
     return tables;
   }
@@ -42,22 +41,20 @@ public final class Crc64 {
     int at = offset;
     int end = offset + length;
     long sum = crc;
-    long[][] t = TABLES;
-    for (; end - at >= 8; at += 8) {
-      long word = sum ^ (long) WORDS.get(bytes, at);
-      sum =
-          t[7][(int) word & 0xff]
-              ^ t[6][(int) (word >>> 8) & 0xff]
-              ^ t[5][(int) (word >>> 16) & 0xff]
-              ^ t[4][(int) (word >>> 24) & 0xff]
-              ^ t[3][(int) (word >>> 32) & 0xff]
-              ^ t[2][(int) (word >>> 40) & 0xff]
-              ^ t[1][(int) (word >>> 48) & 0xff]
-              ^ t[0][(int) (word >>> 56)];
+    for (; at < end - 15; at += 16) {
+      long first = sum ^ (long) WORDS.get(bytes, at);
+      long second = (long) WORDS.get(bytes, at + 8);
+      sum = fold((int) (second >>> 32), 0) ^ fold((int) second, 1024) ^ (fold((int) (first >>> 32), 2048) ^ fold((int) first, 3072));
     }
     for (; at < end; at++) {
-      sum = sum >>> 8 ^ t[0][(int) (sum ^ bytes[at]) & 0xff];
+      sum = sum >>> 8 ^ TABLES[(int) (sum ^ bytes[at]) & 0xff];
     }
     return sum;
+  }
+
+  /** Four bytes through the four tables from {@code base} on. */
+  private static long fold(int bytes, int base) {
+    return (TABLES[base + 768 + (bytes & 0xff)] ^ TABLES[base + 512 + (bytes >>> 8 & 0xff)])
+        ^ (TABLES[base + 256 + (bytes >>> 16 & 0xff)] ^ TABLES[base + (bytes >>> 24)]);
   }
 }
