@@ -146,11 +146,28 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
         .submit(
             lane,
             () -> {
-              file.sync();
-              long size = file.size();
-              file.close();
+              DiskFile written = file;
               file = null;
-              return size;
+              return written;
+            },
+            (written, failure) -> sync(written));
+  }
+
+  /** In a lane of its own, so that the load goes on reading the file meanwhile. */
+  private void sync(DiskFile written) {
+    if (written == null) {
+      return; // It could not be created, which has ended this payload.
+    }
+    store
+        .env()
+        .offload()
+        .submit(
+            lane + "-fsync",
+            () -> {
+              try (written) {
+                written.sync();
+                return written.size();
+              }
             },
             (size, failure) -> {
               if (over) {
