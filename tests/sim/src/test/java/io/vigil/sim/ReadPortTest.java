@@ -1,6 +1,7 @@
 package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.script.LoadedScripts;
@@ -100,7 +101,12 @@ class ReadPortTest implements GroupFixture {
   void readsDoNotPauseInAFailover() {
     RawClient client = reader(replica);
     replica.require("CONFIG", "SET", "replica-priority", "0");
+    primary.require("ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all");
+    assertThat(client.call("INCR n")).isEqualTo(":1");
     primary.pause(60_000);
+    assertThat(client.call("PING")).isEqualTo("+PONG");
+    client = reader(replica);
+    assertThat(client.call("AUTH app secret", "CLIENT SETINFO LIB-NAME x", "SELECT 0")).isEqualTo("+OK +OK +OK");
     for (int i = 0; i < 80; i++) {
       assertReadsOn(replica, client);
     }
@@ -209,6 +215,47 @@ class ReadPortTest implements GroupFixture {
     String digest = LoadedScripts.digest(Arguments.of(source), 0);
     assertThat(reader(replica).call("EVAL " + source + " 0", "EVALSHA_RO " + digest + " 0"))
         .isEqualTo(":7 :7");
+  }
+
+  @Test
+  void writesFollowTheStateThatWasSetLocally() {
+    primary.require("ACL", "SETUSER", "app", "on", ">secret", "~n", "+@all");
+    scenario.run(200);
+    assertThat(reader(replica).call("INCR n", "SELECT 1", "INCR n", "AUTH app secret", "INCR n", "INCR a"))
+        .startsWith(":1 +OK :1 +OK :2 -NOPERM");
+  }
+
+  @Test
+  void commandsAboutForwardedOnesAreForwardedToo() {
+    RawClient blocked = reader(replica);
+    String id = blocked.call("CLIENT ID", "XREAD BLOCK 0 STREAMS s $").substring(1);
+    String digest = LoadedScripts.digest(Arguments.of("return(7)"), 0);
+    assertThat(reader(replica).call("CLIENT UNBLOCK " + id, "EVAL return(7) 0", "SCRIPT EXISTS " + digest))
+        .isEqualTo(":1 :7 *1 :1");
+  }
+
+  @Test
+  void anAggregationMayContinueOnAnyNode() {
+    assumeFalse(this instanceof Routed, "a spread database has no indexes");
+    RawClient client = reader(replica);
+    client.call("FT.CREATE i SCHEMA n NUMERIC", "HSET h1 n 1", "HSET h2 n 2");
+    String first = client.call("FT.AGGREGATE i * LOAD 1 @n WITHCURSOR COUNT 1");
+    String cursor = first.substring(first.lastIndexOf(':') + 1);
+    assertThat(reader(group.others(primary).getLast()).call("FT.CURSOR READ i " + cursor)).contains("$1 n");
+  }
+
+  @Test
+  @Tag("slow")
+  void aQueueOfEndlessScriptsDoesNotStopTheGroup() {
+    String epoch = primary.info("vigil_epoch");
+    List<RawClient> clients = IntStream.range(0, 12).mapToObj(i -> reader(group.others(primary).get(i % 2))).toList();
+    group.others(primary).forEach(node -> node.slowCpu(60)); // Time passes between a script's turns.
+    clients.forEach(client -> client.write(RawClient.encode("EVAL_RO", "while true do end", "0")));
+    scenario.run(200);
+    assertThat(new RawClient(scenario, primary).send("INCR n").read(1_500)).isEqualTo(":1");
+    scenario.run(4_000);
+    clients.forEach(client -> assertThat(client.read(0)).startsWith("-ERR Script killed"));
+    assertThat(primary.info("vigil_epoch")).isEqualTo(epoch);
   }
 
   @Test

@@ -457,6 +457,14 @@ public final class Scripting {
 
   /** A turn of a run has ended without its end. */
   void stillRuns(ScriptRun run) {
+    // A replica applies no writes meanwhile, and its group may need it for a majority.
+    long limitMs = settings.vigilGroupTimeoutMs.get() / 2;
+    if (run.caller().isOnReadPort()
+        && run.isReadOnly()
+        && !services.role().roleName().equals("master")
+        && run.elapsedMs() >= limitMs) {
+      run.kill("ERR Script killed: a replica's read port allows " + limitMs + " ms. Use the main port.");
+    }
     Exclusive exclusive = services.sessions().exclusive();
     long thresholdMs = settings.busyReplyThresholdMs.get();
     boolean slow = thresholdMs > 0 && run.elapsedMs() >= thresholdMs;

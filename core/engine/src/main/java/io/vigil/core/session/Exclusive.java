@@ -17,12 +17,18 @@ public final class Exclusive {
   private final ArrayDeque<Session> held = new ArrayDeque<>();
   private final List<Runnable> listeners = new ArrayList<>();
   private Runnable becameBusy = () -> {};
+  private Runnable beforeRelease = () -> {};
   private boolean active;
   private String busyError;
 
   /** Runs {@code action} when it has begun and when it has ended. */
   public void onChange(Runnable action) {
     listeners.add(action);
+  }
+
+  /** Runs {@code action} when it has ended, before waiting clients can begin the next one. */
+  public void beforeRelease(Runnable action) {
+    beforeRelease = action;
   }
 
   /** Runs {@code action} when it has taken too long. */
@@ -56,6 +62,7 @@ public final class Exclusive {
   public void end() {
     active = false;
     busyError = null;
+    beforeRelease.run();
     releaseAll();
     listeners.forEach(Runnable::run);
   }

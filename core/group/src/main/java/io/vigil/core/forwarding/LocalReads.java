@@ -1,5 +1,7 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.spec.CommandGroup;
+import io.vigil.core.spec.Routing;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.group.OwnCopy;
 import io.vigil.core.script.LoadedScripts;
@@ -9,7 +11,7 @@ import io.vigil.core.spec.CommandFlag;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Decides which reads of a READONLY connection a replica runs itself. It forwards the others. */
+/** Decides which commands of a READONLY connection a replica runs itself. It forwards the others. */
 final class LocalReads {
   private final OwnCopy copy;
   private final LoadedScripts scripts;
@@ -23,23 +25,41 @@ final class LocalReads {
   }
 
   boolean includes(Session session, Command command, Arguments arguments) {
-    if (!command.spec().has(CommandFlag.READONLY) || !knowsItsSlots.getAsBoolean()) {
-      return false;
+    if (!command.spec().has(CommandFlag.READONLY)) {
+      return session.isOnReadPort() ? staysOnReadPort(command) : command.routing().isLocalIfReadOnly();
     }
-    return session.isOnReadPort()
-        ? copy.isRecent() && !needsPrimary(command, arguments)
-        : copy.isComplete();
+    boolean isFit =
+        session.isOnReadPort() ? copy.isRecent() && !needsPrimary(command, arguments) : copy.isComplete();
+    return isFit && knowsItsSlots.getAsBoolean();
+  }
+
+  /** Handshakes and health checks must not wait for a failover either. */
+  private boolean staysOnReadPort(Command command) {
+    Routing routing = command.routing();
+    return switch (routing.node()) {
+      case PRIMARY_IF_ANY, PRIMARY_ONCE_USED -> copy.isRecent();
+      // Scripts and blocking commands run on the primary, and so does what concerns them.
+      default ->
+          routing.isLocalIfReadOnly()
+              && routing.kind() != Routing.Kind.INTERRUPT
+              && command.spec().group() != CommandGroup.SCRIPTING;
+    };
   }
 
   private boolean needsPrimary(Command command, Arguments arguments) {
     return switch (command.fullName()) {
-      // Each node orders its tables differently, and the next call may reach another node.
-      case "scan", "hscan", "sscan", "zscan" -> true;
+      // A cursor is valid on one node, and the next call may reach another.
+      case "scan", "hscan", "sscan", "zscan", "ft.cursor|read", "ft.cursor|del" -> true;
+      case "ft.aggregate" -> contains(arguments, "WITHCURSOR");
       // It would go on waiting on a replica that has lost touch.
-      case "xread" -> IntStream.range(1, arguments.count()).anyMatch(i -> arguments.is(i, "BLOCK"));
+      case "xread" -> contains(arguments, "BLOCK");
       // EVAL and SCRIPT LOAD were forwarded.
       case "evalsha_ro" -> arguments.count() > 1 && !scripts.has(arguments, 1);
       default -> false;
     };
+  }
+
+  private static boolean contains(Arguments arguments, String option) {
+    return IntStream.range(1, arguments.count()).anyMatch(i -> arguments.is(i, option));
   }
 }

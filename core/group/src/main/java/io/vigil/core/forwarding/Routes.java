@@ -53,12 +53,11 @@ final class Routes {
       return Route.LOCAL;
     }
     Routing routing = command.routing();
-    if (session.isReadOnly()
-        && (routing.isLocalIfReadOnly() || localReads.includes(session, command, arguments))) {
-      return Route.LOCAL_READ;
-    }
     if (routing.kind() == Routing.Kind.RESET) {
       session.resetReadOnly();
+    }
+    if (session.isReadOnly() && localReads.includes(session, command, arguments)) {
+      return Route.LOCAL_READ;
     }
     return switch (routing.node()) {
       case PRIMARY ->

@@ -217,7 +217,7 @@ public final class ReplicaSide implements SyncTarget {
     this.role = role;
     this.group = group;
     this.lineage = new Lineage(this, nowMs());
-    sessions.exclusive().onChange(() -> env.timers().schedule(0, this::goOn));
+    sessions.exclusive().beforeRelease(() -> env.timers().schedule(0, this::goOn));
   }
 
   /** What waited for a script of a client, which had the core to itself, goes on. */
