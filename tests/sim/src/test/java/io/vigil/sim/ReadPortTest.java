@@ -106,7 +106,8 @@ class ReadPortTest implements GroupFixture {
     primary.pause(60_000);
     assertThat(client.call("PING")).isEqualTo("+PONG");
     client = reader(replica);
-    assertThat(client.call("AUTH app secret", "CLIENT SETINFO LIB-NAME x", "SELECT 0")).isEqualTo("+OK +OK +OK");
+    assertThat(client.call("AUTH app secret", "CLIENT SETINFO LIB-NAME x", "SELECT 0"))
+        .isEqualTo("+OK +OK +OK");
     for (int i = 0; i < 80; i++) {
       assertReadsOn(replica, client);
     }
@@ -221,7 +222,9 @@ class ReadPortTest implements GroupFixture {
   void writesFollowTheStateThatWasSetLocally() {
     primary.require("ACL", "SETUSER", "app", "on", ">secret", "~n", "+@all");
     scenario.run(200);
-    assertThat(reader(replica).call("INCR n", "SELECT 1", "INCR n", "AUTH app secret", "INCR n", "INCR a"))
+    assertThat(
+            reader(replica)
+                .call("INCR n", "SELECT 1", "INCR n", "AUTH app secret", "INCR n", "INCR a"))
         .startsWith(":1 +OK :1 +OK :2 -NOPERM");
   }
 
@@ -230,7 +233,9 @@ class ReadPortTest implements GroupFixture {
     RawClient blocked = reader(replica);
     String id = blocked.call("CLIENT ID", "XREAD BLOCK 0 STREAMS s $").substring(1);
     String digest = LoadedScripts.digest(Arguments.of("return(7)"), 0);
-    assertThat(reader(replica).call("CLIENT UNBLOCK " + id, "EVAL return(7) 0", "SCRIPT EXISTS " + digest))
+    assertThat(
+            reader(replica)
+                .call("CLIENT UNBLOCK " + id, "EVAL return(7) 0", "SCRIPT EXISTS " + digest))
         .isEqualTo(":1 :7 *1 :1");
   }
 
@@ -241,15 +246,19 @@ class ReadPortTest implements GroupFixture {
     client.call("FT.CREATE i SCHEMA n NUMERIC", "HSET h1 n 1", "HSET h2 n 2");
     String first = client.call("FT.AGGREGATE i * LOAD 1 @n WITHCURSOR COUNT 1");
     String cursor = first.substring(first.lastIndexOf(':') + 1);
-    assertThat(reader(group.others(primary).getLast()).call("FT.CURSOR READ i " + cursor)).contains("$1 n");
+    assertThat(reader(group.others(primary).getLast()).call("FT.CURSOR READ i " + cursor))
+        .contains("$1 n");
   }
 
   @Test
   @Tag("slow")
   void aQueueOfEndlessScriptsDoesNotStopTheGroup() {
     String epoch = primary.info("vigil_epoch");
-    List<RawClient> clients = IntStream.range(0, 12).mapToObj(i -> reader(group.others(primary).get(i % 2))).toList();
-    group.others(primary).forEach(node -> node.slowCpu(60)); // Time passes between a script's turns.
+    List<RawClient> clients =
+        IntStream.range(0, 12).mapToObj(i -> reader(group.others(primary).get(i % 2))).toList();
+    group
+        .others(primary)
+        .forEach(node -> node.slowCpu(60)); // Time passes between a script's turns.
     clients.forEach(client -> client.write(RawClient.encode("EVAL_RO", "while true do end", "0")));
     scenario.run(200);
     assertThat(new RawClient(scenario, primary).send("INCR n").read(1_500)).isEqualTo(":1");

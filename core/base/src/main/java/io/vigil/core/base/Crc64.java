@@ -44,7 +44,10 @@ public final class Crc64 {
     for (; at < end - 15; at += 16) {
       long first = sum ^ (long) WORDS.get(bytes, at);
       long second = (long) WORDS.get(bytes, at + 8);
-      sum = fold((int) (second >>> 32), 0) ^ fold((int) second, 1024) ^ (fold((int) (first >>> 32), 2048) ^ fold((int) first, 3072));
+      sum =
+          fold((int) (second >>> 32), 0)
+              ^ fold((int) second, 1024)
+              ^ (fold((int) (first >>> 32), 2048) ^ fold((int) first, 3072));
     }
     for (; at < end; at++) {
       sum = sum >>> 8 ^ TABLES[(int) (sum ^ bytes[at]) & 0xff];

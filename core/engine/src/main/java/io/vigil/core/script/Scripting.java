@@ -463,7 +463,8 @@ public final class Scripting {
         && run.isReadOnly()
         && !services.role().roleName().equals("master")
         && run.elapsedMs() >= limitMs) {
-      run.kill("ERR Script killed: a replica's read port allows " + limitMs + " ms. Use the main port.");
+      run.kill(
+          "ERR Script killed: a replica's read port allows " + limitMs + " ms. Use the main port.");
     }
     Exclusive exclusive = services.sessions().exclusive();
     long thresholdMs = settings.busyReplyThresholdMs.get();

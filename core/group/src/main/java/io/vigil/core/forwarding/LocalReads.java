@@ -1,17 +1,19 @@
 package io.vigil.core.forwarding;
 
-import io.vigil.core.spec.CommandGroup;
-import io.vigil.core.spec.Routing;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.group.OwnCopy;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.CommandGroup;
+import io.vigil.core.spec.Routing;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Decides which commands of a READONLY connection a replica runs itself. It forwards the others. */
+/**
+ * Decides which commands of a READONLY connection a replica runs itself. It forwards the others.
+ */
 final class LocalReads {
   private final OwnCopy copy;
   private final LoadedScripts scripts;
@@ -26,10 +28,14 @@ final class LocalReads {
 
   boolean includes(Session session, Command command, Arguments arguments) {
     if (!command.spec().has(CommandFlag.READONLY)) {
-      return session.isOnReadPort() ? staysOnReadPort(command) : command.routing().isLocalIfReadOnly();
+      return session.isOnReadPort()
+          ? staysOnReadPort(command)
+          : command.routing().isLocalIfReadOnly();
     }
     boolean isFit =
-        session.isOnReadPort() ? copy.isRecent() && !needsPrimary(command, arguments) : copy.isComplete();
+        session.isOnReadPort()
+            ? copy.isRecent() && !needsPrimary(command, arguments)
+            : copy.isComplete();
     return isFit && knowsItsSlots.getAsBoolean();
   }
 

@@ -1,7 +1,7 @@
 package io.vigil.core.replication.replica;
 
-import io.vigil.core.propagation.Position;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.propagation.Position;
 
 /**
  * Chooses where a full sync is received: beside the old data or, once they have left no room, on
@@ -56,7 +56,9 @@ final class SyncSpace {
    * the base if it records the position that a rewrite would. Call before the stream is applied.
    */
   void keepAsBase(String file, Position recorded) {
-    if (file != null && side.settings.vigilGroup.isSet() && side.lineage().stored().equals(recorded)) {
+    if (file != null
+        && side.settings.vigilGroup.isSet()
+        && side.lineage().stored().equals(recorded)) {
       side.aof.adoptBase(file);
     }
   }
