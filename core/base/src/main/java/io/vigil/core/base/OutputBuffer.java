@@ -35,6 +35,7 @@ public final class OutputBuffer {
   private static final int UNPOOLED_LARGE_FROM_BYTES = 32 << 20;
 
   private static final int MIN_BLOCK_BYTES = 256;
+  private static final int COMPACT_BYTES = 128;
 
   /** The heap taken by a slice, and by the header of its array. */
   private static final int SLICE_BYTES = 64;
@@ -438,6 +439,18 @@ public final class OutputBuffer {
   /** Keeps bytes from being sent, from {@code position} (as {@link #writtenBytes} counts) on. */
   public void holdFrom(long position) {
     heldFrom = position;
+  }
+
+  /** Moves a few pending bytes out of their block, which can serve others while they wait. */
+  public void compact() {
+    Slice slice = head;
+    if (slice == null || slice != tail || !slice.fromPool || pendingBytes > COMPACT_BYTES / 2) {
+      return;
+    }
+    byte[] small = new byte[COMPACT_BYTES];
+    int length = peek(small, 0, small.length);
+    removeHead();
+    appendBlock(small).limit = length;
   }
 
   public void releaseHold() {

@@ -22,6 +22,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
   private long softLimitSinceMs = -1;
   private long sentBytes;
   private long sentMs;
+  private boolean skipsFlush;
 
   /** CLIENT REPLY. */
   public enum ReplyMode {
@@ -91,13 +92,25 @@ public final class ClientOutput implements OutputBuffer.Bound {
     }
   }
 
+  /** Skips the next flush, if output is held then. The caller must see to {@link #flushNow}. */
+  public void skipFlushWhileHeld() {
+    skipsFlush = true;
+  }
+
+  public void flushNow() {
+    skipsFlush = false;
+    flush();
+  }
+
   void flush() {
+    boolean skips = skipsFlush && connection.written().isHeld();
+    skipsFlush = false;
     if (session.isClosing()) {
       return;
     }
     if (connection.written().isOverflown()) {
       session.sessions.outputExceeded(session, true);
-    } else if (connection.written().pendingBytes() > 0) {
+    } else if (connection.written().pendingBytes() > 0 && !skips) {
       session.sessions.counters().writes += session.client == null ? 1 : 0;
       connection.flush();
     }

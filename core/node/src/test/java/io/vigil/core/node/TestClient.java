@@ -22,6 +22,7 @@ public final class TestClient implements Connection {
   private String closesBecause;
   private int keepAliveSeconds;
   private boolean writtenFirst;
+  private int flushes;
 
   TestClient(ManualEnv world, String address) {
     this.world = world;
@@ -178,7 +179,16 @@ public final class TestClient implements Connection {
   }
 
   @Override
-  public void flush() {}
+  public void flush() {
+    flushes++;
+  }
+
+  /** How often the node has asked for a socket write since the last call. */
+  public int takeFlushes() {
+    int count = flushes;
+    flushes = 0;
+    return count;
+  }
 
   @Override
   public void writeFirst() {

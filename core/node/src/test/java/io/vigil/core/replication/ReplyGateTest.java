@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A primary that answers a write once its replica, played by the test, has acknowledged it. */
@@ -60,6 +61,62 @@ class ReplyGateTest {
     tester.world().advanceMs(1);
     assertThat(client.isClosed()).isTrue();
     assertThat(client.takeText()).isEmpty();
+  }
+
+  private void holdOthersAfterACommitOf(long commitMs, int others) {
+    client.send("SET", "a", "1");
+    tester.world().advanceMs(commitMs);
+    heldUntilAcknowledged(client);
+    for (int i = 0; i < others; i++) {
+      tester.connect().send("SET", "other", "1");
+    }
+  }
+
+  private void sendReadAndWrite() {
+    client.takeFlushes();
+    client.sendRaw(TestClient.encode("GET", "a") + TestClient.encode("SET", "a", "2"));
+  }
+
+  @Test
+  void aBusyNodeSendsAPipelinesRepliesInOneWrite() {
+    holdOthersAfterACommitOf(1, 4);
+    sendReadAndWrite();
+    acknowledge(written());
+    assertThat(client.takeText()).isEqualTo("$1\r\n1\r\n+OK\r\n");
+    tester.world().advanceMs(10);
+    assertThat(client.takeFlushes()).isOne();
+  }
+
+  @Test
+  void earlierRepliesDoNotWaitForACommitThatStalls() {
+    holdOthersAfterACommitOf(1, 4);
+    client.stopReading();
+    sendReadAndWrite();
+    assertThat(client.takeFlushes()).isZero();
+    tester.world().advanceMs(5);
+    assertThat(client.takeFlushes()).isOne();
+    client.startReading();
+    assertThat(client.takeText()).isEqualTo("$1\r\n1\r\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 3", "6, 4"})
+  void earlierRepliesLeaveAtOnceWithFewWritersOrSlowCommits(long commitMs, int others) {
+    holdOthersAfterACommitOf(commitMs, others);
+    sendReadAndWrite();
+    assertThat(client.takeFlushes()).isOne();
+  }
+
+  @Test
+  void amongManyHeldRepliesAShortOneKeepsNoBlock() {
+    holdOthersAfterACommitOf(1, 64);
+    client.send("SET", "a", "2");
+    assertThat(client.written().heldBytes()).isLessThan(256);
+
+    String text = "x".repeat(500);
+    client.send("ECHO", text);
+    assertThat(heldUntilAcknowledged(client)).isEqualTo("+OK\r\n$500\r\n" + text + "\r\n");
+    assertThat(client.written().chargedBytes()).isZero();
   }
 
   private String heldUntilAcknowledged(TestClient receiver) {

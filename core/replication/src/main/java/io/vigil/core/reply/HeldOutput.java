@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * position of its oldest hold.
  */
 final class HeldOutput {
+  /** More connections may empty the pool of blocks, so that each "+OK" would allocate one. */
+  private static final int COMPACT_FROM_HOLDS = 64;
+
   private final ArrayDeque<Hold> unsynced = new ArrayDeque<>();
   private final ArrayDeque<Hold> uncommitted = new ArrayDeque<>();
   private final List<Hold> open = new ArrayList<>();
@@ -65,6 +68,9 @@ final class HeldOutput {
     Hold hold = new Hold(session, position);
     if (last == null) {
       session.connection().output().holdFrom(position);
+      if (size() >= COMPACT_FROM_HOLDS) {
+        session.connection().output().compact();
+      }
     } else {
       last.next = hold;
       hold.previous = last;

@@ -37,6 +37,7 @@ public final class ReplyGate {
   private final Policy policy;
   private final LongSupplier commandNanos;
   private final HeldOutput held = new HeldOutput();
+  private final ReplyCoalescing coalescing;
 
   // The scope between begin and end.
   private final List<Delivery> deliveries = new ArrayList<>();
@@ -119,6 +120,7 @@ public final class ReplyGate {
       Policy policy,
       LongSupplier commandNanos) {
     this.env = env;
+    this.coalescing = new ReplyCoalescing(env);
     this.propagation = propagation;
     this.stream = stream;
     this.policy = policy;
@@ -290,6 +292,7 @@ public final class ReplyGate {
       if (hasReplyToHold()) {
         extended = held.extend(client, offset, aofMark, write);
         if (!extended) {
+          coalescing.beforeHold(client, replyPosition, held.size(), nowMs);
           held.open(client, replyPosition);
         }
       }
@@ -367,6 +370,7 @@ public final class ReplyGate {
         hold.session.close("too few replicas acknowledged its writes");
       }
       held.removeOldest();
+      coalescing.released(hold.sinceMs);
     }
   }
 
