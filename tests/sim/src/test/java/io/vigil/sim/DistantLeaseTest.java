@@ -110,6 +110,7 @@ final class DistantLeaseTest {
     scenario.network.distance(toPrimary, 60_000); // The primary does not see the resets.
     scenario.run(300);
     scenario.network.reject(toPrimary);
+    scenario.network.distance(toPrimary, 0);
     if (votersRestart) {
       b.kill().start();
       c.kill().start();
