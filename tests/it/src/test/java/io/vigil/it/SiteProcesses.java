@@ -50,10 +50,8 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     tlsFiles = tls ? createCertificate() : "";
     network.delay(EAST, WEST, Duration.ofMillis(40));
     for (int port : ports) {
-      network.expose(
-          host(port),
-          port,
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), tls ? tlsPort(port) : port));
+      int listed = listedPort(port);
+      network.expose(host(port), listed, new InetSocketAddress("127.0.0.1", listed));
     }
   }
 
@@ -65,8 +63,13 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     return " --tls-ca-cert-file ../cert --tls-cert-file ../cert --tls-key-file ../key";
   }
 
-  private int tlsPort(int port) {
-    return port + ports.size();
+  /** The TLS port, if there is one. */
+  int listedPort(int port) {
+    return tlsFiles.isEmpty() ? port : port + ports.size();
+  }
+
+  private String site(int port) {
+    return east.contains(port) ? "east" : "west";
   }
 
   InetAddress host(int port) {
@@ -91,11 +94,10 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   }
 
   void start(int port) throws IOException {
-    String site = east.contains(port) ? "east" : "west";
     start(
         port,
         ServerProcess.script("vigil-server").toString(),
-        addresses(ports) + " --vigil-group-site " + site);
+        addresses(ports) + " --vigil-group-site " + site(port));
   }
 
   /** As a node of a group that has only the eastern nodes. */
@@ -107,15 +109,12 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     String options =
         "--vigil-group %s --vigil-group-timeout %s --vigil-group-durability %s --requirepass %s"
             .formatted(group, TestGroup.DOWN_AFTER_MS, durability, GroupProcesses.PASSWORD);
-    run(
-        port,
-        program,
-        options + (tlsFiles.isEmpty() ? "" : " --tls-replication yes --tls-port " + tlsPort(port)));
+    run(port, program, options + (tlsFiles.isEmpty() ? "" : " --tls-port " + listedPort(port)));
   }
 
   /** Starts a proxy in the west, and returns its port. */
   int startProxy() throws IOException {
-    int port = tlsPort(ports.getLast()) + 1;
+    int port = ports.getLast() + ports.size() + 1;
     run(port, ServerProcess.script("launch").toString(), "proxy --group " + addresses(ports));
     process(port).awaitOutput("Forwarding to the primary");
     return port;
@@ -131,7 +130,7 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
 
   private String addresses(List<Integer> nodes) {
     return nodes.stream()
-        .map(port -> host(port).getHostAddress() + ":" + port)
+        .map(port -> host(port).getHostAddress() + ":" + listedPort(port))
         .collect(Collectors.joining(" "));
   }
 
@@ -160,7 +159,7 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
 
   /** Repeats FORCE until the site no longer hears a primary, and returns the reply. */
   String force(int port) throws IOException {
-    String command = "CONSISTENCY SWITCH " + info(port).text("vigil_group_site") + " FORCE";
+    String command = "CONSISTENCY SWITCH " + site(port) + " FORCE";
     String[] reply = {""};
     Await.until(
         () -> "a forced switch, instead of " + reply[0],
@@ -204,7 +203,10 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   @Override
   public int namedPrimary() throws IOException {
     String address = info(ports.getLast()).text("vigil_group_primary");
-    return address.isEmpty() ? 0 : Integer.parseInt(address.substring(address.indexOf(':') + 1));
+    return ports.stream()
+        .filter(port -> address.endsWith(":" + listedPort(port)))
+        .findAny()
+        .orElse(0);
   }
 
   @Override

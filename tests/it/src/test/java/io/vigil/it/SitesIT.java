@@ -12,12 +12,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Planned and forced switches between two distant sites of real processes. */
 @Tag("slow")
@@ -26,9 +27,10 @@ class SitesIT {
   Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"always", "everysec", "memory"})
-  void anIsolatedSiteSavesItsWritesAndBecomesTheStandby(String level) throws Exception {
-    try (SiteProcesses sites = new SiteProcesses(folder, 3).at(level).start()) {
+  @CsvSource({"always, 3", "everysec, 1", "memory, 1"})
+  void anIsolatedSiteSavesItsWritesAndBecomesTheStandby(String level, int standbys)
+      throws Exception {
+    try (SiteProcesses sites = new SiteProcesses(folder, standbys).at(level).start()) {
       int west = sites.west.getLast();
       assertThat(sites.ask(west, "SET early 1")).isEqualTo("OK");
       assertThat(sites.ask(west, "CONSISTENCY SWITCH west FORCE")).contains("ERR", "primary");
@@ -43,11 +45,10 @@ class SitesIT {
 
       sites.heal();
       assertThat(sites.awaitWhole()).isIn(sites.west);
-      Path tail =
-          sites
-              .directory(old)
-              .resolve(Resp.field(sites.ask(old, "INFO everything"), "vigil_kept_tail"));
-      assertThat(Files.readString(tail, StandardCharsets.ISO_8859_1)).contains("given-up");
+      try (var tails = Files.newDirectoryStream(sites.directory(old), "vigil-tail-*")) {
+        Path tail = tails.iterator().next();
+        assertThat(Files.readString(tail, StandardCharsets.ISO_8859_1)).contains("given-up");
+      }
       countThroughSwitch(sites, old, PASSWORD);
       assertThat(sites.ask(old, "GET early") + sites.ask(old, "GET owner")).isEqualTo("1west");
       assertThat(
@@ -60,7 +61,7 @@ class SitesIT {
                       PASSWORD,
                       "--verify")
                   .expect(0))
-          .contains("5 identical, 0 different, 0 not compared");
+          .contains((2 + standbys) + " identical, 0 different, 0 not compared");
     }
   }
 
@@ -76,7 +77,7 @@ class SitesIT {
       sites.awaitWhole();
       Path cert = folder.resolve("cert");
       backup.start(
-          east,
+          sites.listedPort(east),
           "-h",
           sites.host(east).getHostAddress(),
           "--user",
@@ -106,7 +107,8 @@ class SitesIT {
           Await.PATIENCE,
           () -> restored(backup, backup.awaitNow()).equals(List.of(count, 0L, 1L)));
       assertThat(restored(backup, planned)).containsExactly(count, 0L, 0L);
-      assertThat(restored(backup, isolated)).containsExactly(count, 1L, 0L);
+      assertThat(restored(backup, isolated)).containsExactly(count, 0L, 0L);
+      assertThat(restored(backup, isolated, "--include-discarded")).containsExactly(count, 1L, 0L);
 
       for (int port : sites.east) {
         sites.process(port).process().destroyForcibly();
@@ -122,11 +124,12 @@ class SitesIT {
     }
   }
 
-  private static List<Long> restored(BackupTool backup, long ms) throws IOException {
+  private static List<Long> restored(BackupTool backup, long ms, Object... options)
+      throws IOException {
     try (VigilServer target = VigilServer.start()) {
-      backup
-          .call("restore", "--at", Instant.ofEpochMilli(ms), "-p", target.port(), "--yes")
-          .expect(0);
+      Stream<Object> usual =
+          Stream.of("--at", Instant.ofEpochMilli(ms), "-p", target.port(), "--yes");
+      backup.call("restore", Stream.concat(usual, Stream.of(options)).toArray()).expect(0);
       return Resp.ask(target.port(), "MGET", "count", "given-up", "promoted").elements().stream()
           .map(each -> each instanceof Reply.Bulk ? Long.parseLong(each.utf8()) : 0)
           .toList();

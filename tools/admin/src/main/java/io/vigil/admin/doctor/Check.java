@@ -90,8 +90,8 @@ enum Check {
       "Keep clients away from this node's side, and stop its nodes or restore their link to the new"
           + " primary."),
   NO_STANDBY(
-      "Give every node a vigil-group-site, with two names in all, and start the nodes of both"
-          + " sites."),
+      "Give every node a vigil-group-site, with exactly two names in all, and start both sites."
+          + " Voters in three sites need no such line."),
   STANDBY_DOWN("Start its nodes, or restore the link between the sites."),
   STANDBY_LAG(
       "Wait for a running sync. Otherwise compare the write rate with the link's bandwidth."),

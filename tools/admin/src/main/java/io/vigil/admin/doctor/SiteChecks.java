@@ -32,11 +32,9 @@ record SiteChecks(String group, List<Member> nodes, Report report) {
     }
   }
 
-  /** Voters in three sites need no standby. */
+  /** A missing or mistyped name leaves all nodes voting. */
   private void withoutStandby() {
-    long names =
-        nodes.stream().map(Member::site).filter(each -> !each.isEmpty()).distinct().count();
-    if (names == 1 || names == 2) {
+    if (nodes.stream().anyMatch(each -> !each.site().isEmpty())) {
       report.warning(
           Check.NO_STANDBY,
           group,

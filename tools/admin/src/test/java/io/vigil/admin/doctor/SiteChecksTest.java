@@ -66,10 +66,12 @@ class SiteChecksTest {
   }
 
   @Test
-  void onlyThreeSitesNeedNoStandby() {
-    Member first = node("vigil_group_site:a", "");
-    assertThat(findings(first, node("vigil_group_site:b", ""), node("vigil_group_site:c", "")))
-        .isEmpty();
-    assertThat(findings(first, node("", ""))).singleElement().asString().contains("has none");
+  void aMistypedSiteIsReported() {
+    assertThat(findings(node("", ""))).isEmpty();
+    String site = "vigil_group_site:";
+    assertThat(findings(node(site + "east", ""), node(site + "west", ""), node(site + "West", "")))
+        .singleElement()
+        .asString()
+        .contains("no standby site", "has West");
   }
 }
