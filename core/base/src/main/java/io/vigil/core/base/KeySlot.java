@@ -1,5 +1,9 @@
 package io.vigil.core.base;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * The hash slot of a key, by which a cluster shares its keys out among its nodes: CRC-16 of what
  * stands in the key's first braces, if anything does, else of the whole key.
@@ -12,6 +16,10 @@ package io.vigil.core.base;
 public final class KeySlot {
   /** Number of slots; they are numbered from 0. */
   public static final int COUNT = 1 << 14;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long EACH_BYTE = 0x0101010101010101L;
 
   private KeySlot() {}
 
@@ -40,6 +48,12 @@ public final class KeySlot {
   /** The first place of a byte, {@code end} if there is none. */
   private static int indexOf(byte[] key, char wanted, int from, int end) {
     int at = from;
+    for (; end - at >= Long.BYTES; at += Long.BYTES) {
+      long word = (long) LONG.get(key, at) ^ (EACH_BYTE * wanted);
+      if (((word - EACH_BYTE) & ~word & (EACH_BYTE << 7)) != 0) {
+        break; // One of these bytes matches.
+      }
+    }
     while (at < end && key[at] != wanted) {
       at++;
     }

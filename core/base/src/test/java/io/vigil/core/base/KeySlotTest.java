@@ -20,5 +20,10 @@ class KeySlotTest {
     assertThat(slot("{}foo")).isEqualTo(9500);
     assertThat(slot("{foo")).isEqualTo(13308);
     assertThat(slot("}{foo}")).isEqualTo(12182);
+    for (int before = 0; before < 20; before++) {
+      assertThat(slot("z".repeat(before) + "{foo}é|{and more}")).isEqualTo(12182);
+      String tag = "é|".repeat(before + 1);
+      assertThat(slot("{" + tag + "}:and more")).isEqualTo(slot(tag));
+    }
   }
 }

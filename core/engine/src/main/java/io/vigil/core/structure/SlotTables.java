@@ -40,8 +40,7 @@ final class SlotTables {
   /** Bytes of all tables outside the pages. */
   private long tableBytes;
 
-  // Where the last key was looked for.
-  private Table found;
+  /** Where the last key was looked for. A reference would cost each lookup a write barrier. */
   private int foundSlot;
 
   SlotTables(Allocator allocator, Table.Elements elements) {
@@ -49,7 +48,6 @@ final class SlotTables {
     this.elements = elements;
     this.blocks = new SegmentBlocks(allocator);
     this.empty = new Table(allocator, elements, blocks, plan);
-    this.found = empty;
   }
 
   static int slotOf(long hashOrCursor) {
@@ -92,13 +90,12 @@ final class SlotTables {
   /** As {@link #tableOf}; {@link #found} refers to it from now on. */
   Table lookIn(long hash) {
     foundSlot = slotOf(hash);
-    found = table(foundSlot);
-    return found;
+    return found();
   }
 
   /** The table in which the last key was looked for. */
   Table found() {
-    return found;
+    return table(foundSlot);
   }
 
   // ---- Change ----
@@ -114,7 +111,7 @@ final class SlotTables {
       tableBytes += TABLE_BYTES + tables[slot].directoryBytes();
     }
     foundSlot = slot;
-    found = tables[slot];
+    Table found = tables[slot];
     long before = found.directoryBytes();
     found.insert(hash, element);
     tableBytes += found.directoryBytes() - before;
@@ -122,6 +119,7 @@ final class SlotTables {
   }
 
   void removeFound() {
+    Table found = found();
     long before = found.directoryBytes();
     found.removeFound();
     counts.add(foundSlot, -1);
@@ -130,7 +128,6 @@ final class SlotTables {
     } else {
       tableBytes -= TABLE_BYTES + before;
       tables[foundSlot] = null;
-      found = empty;
       deadlines.clear(firstHashOf(foundSlot), SLOT_BITS);
     }
   }

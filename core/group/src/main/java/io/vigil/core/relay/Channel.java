@@ -218,6 +218,12 @@ public final class Channel implements Attachment {
     }
   }
 
+  void append(byte[] commands, int offset, int length, int writesLength) {
+    writesEnd = writesLength > 0 ? input.end() + writesLength : writesEnd;
+    input.append(commands, offset, length);
+    active = true;
+  }
+
   /** Suspends the client, and {@code command} if there is one. */
   void hold(Hold reason, Arguments command) {
     hold = reason;

@@ -214,6 +214,31 @@ public final class Relay implements CommandRunner {
     }
   }
 
+  /**
+   * Takes short commands for the primary without parsing them again; false if they must pass
+   * through {@code session}. None may be {@link Route#UNREPEATABLE}. Call {@link #endOffers} next.
+   *
+   * @param writesLength up to the end of the last {@link Route#WRITE}
+   */
+  public boolean offer(Session session, byte[] commands, int offset, int length, int writesLength) {
+    if (!(session.attachment() instanceof Channel channel)
+        || session.isBlocked()
+        || session.parser().pendingBytes() > 0
+        || session.needsAuthentication()
+        || channel.isWindowFull()
+        || budget().isUnderPressure()) {
+      return false;
+    }
+    channel.append(commands, offset, length, writesLength);
+    return true;
+  }
+
+  public void endOffers(Session session) {
+    session.input().noteInteraction();
+    endBurst(session);
+    sessions.noteMemory(session);
+  }
+
   public static boolean isSpool(Session session, Arguments request) {
     return request.length(0) == SPOOL.length()
         && request.count() == 2

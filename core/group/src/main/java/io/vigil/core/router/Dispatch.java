@@ -6,7 +6,6 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Relay;
-import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -138,11 +137,17 @@ final class Dispatch {
     }
   }
 
-  /** A lane has closed before it ran {@code request}. */
+  /** A lane has closed before it ran {@code request}, or the rest of a batch. */
   void returned(Request request, boolean moved) {
     long nowMs = router.nowMs();
-    if (request.stalledMs == 0 || nowMs - rewoundMs > SETTLED_MS) {
-      request.stalledMs = Math.max(1, nowMs);
+    Request behind = request.next;
+    if (request.commands > 1) {
+      client.batching.split(request);
+    }
+    for (Request each = request; each != behind; each = each.next) {
+      if (each.stalledMs == 0 || nowMs - rewoundMs > SETTLED_MS) {
+        each.stalledMs = Math.max(1, nowMs);
+      }
     }
     rewinds = true;
     retryAtMs = moved ? nowMs + RETRY_MS : 0;
@@ -150,6 +155,10 @@ final class Dispatch {
 
   /** False if it must wait. */
   private boolean place(Request request) {
+    if (request.commands > 1
+        && (request.version != router.version || !router.gate.admits(client, request))) {
+      client.batching.split(request);
+    }
     if (!router.gate.admits(client, request)) {
       if (router.gate.mayJoinSoon() && !isOverdue(request)) {
         return false;
@@ -311,10 +320,7 @@ final class Dispatch {
     if (lastLane != lane) {
       lastLane = lane;
     }
-    if (!lane.hasWritten
-        && request.command != null
-        && (request.command.spec().has(CommandFlag.WRITE)
-            || request.command.spec().has(CommandFlag.MAY_REPLICATE))) {
+    if (!lane.hasWritten && request.replicates) {
       lane.hasWritten = true;
       written.removeIf(each -> each == lane.backend || each.hasLeft);
       written.add(lane.backend);

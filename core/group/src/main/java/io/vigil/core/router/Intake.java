@@ -10,6 +10,7 @@ import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Routing.Effect;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.Locale;
 
@@ -54,6 +55,8 @@ final class Intake {
     Kind kind = command == null ? Kind.NODE : router.kindOf(command);
     if (!isSettled() && !Subscriber.isOwn(command, kind, words.count())) {
       suspend(words, false); // What it means depends on the subscriptions.
+    } else if (kind == Kind.KEYED && isPlain(command, words)) {
+      client.batching.add(command, words);
     } else if (kind.order != Kind.Order.SLOT
         && transaction == null
         && router.opensLink(kind, words)) {
@@ -63,6 +66,20 @@ final class Intake {
     } else if (words.totalBytes() <= MemoryBudget.SMALL_BYTES || admits(words)) {
       take(client.add(command, kind, words), words);
     }
+  }
+
+  /** Not for a client that expects pushes, which would wait for the end of a batch. */
+  private boolean isPlain(Command command, Arguments words) {
+    return transaction == null
+        && replyMode == ReplyMode.ON
+        && !chosen
+        && command.spec().hasOneKey()
+        && command.acceptsCount(words.count())
+        && command.effect() != Effect.UNRECORDED
+        && words.totalBytes() <= MemoryBudget.SMALL_BYTES
+        && !session.needsAuthentication()
+        && !session.isSubscribed()
+        && !client.lanes.tracks();
   }
 
   private boolean awaitsIdle(Arguments words) {

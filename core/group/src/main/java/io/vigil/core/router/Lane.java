@@ -61,6 +61,10 @@ final class Lane implements Connection, NotRun.Receiver {
   private Channel lastChannel;
   private ByteString resolved;
   private boolean paused;
+
+  /** Its channel has taken commands directly, and has yet to send them. */
+  private boolean offered;
+
   private long channels;
   private long patterns;
 
@@ -87,8 +91,20 @@ final class Lane implements Connection, NotRun.Receiver {
   }
 
   void send(Exchange exchange, byte[] command, int offset, int length) {
-    unsent.append(command, offset, length);
+    if (exchange instanceof Request request
+        && request.plain
+        && maySkipSession()
+        && backend.relay.offer(session, command, offset, length, request.writesLength)) {
+      offered = true;
+    } else {
+      unsent.append(command, offset, length);
+    }
     await(exchange);
+  }
+
+  /** A node's own shard may run a command locally, which only its session decides. */
+  private boolean maySkipSession() {
+    return unsent.isEmpty() && closeReason == null && !(client.router.isNode && backend.isHome());
   }
 
   void await(Exchange exchange) {
@@ -138,6 +154,11 @@ final class Lane implements Connection, NotRun.Receiver {
 
   /** Call outside every burst, and not while output is being released. */
   void feed() {
+    if (offered) {
+      offered = false;
+      burstEnded();
+      backend.relay.endOffers(session);
+    }
     if (canFeed()) {
       int length = unsent.size();
       session.received(unsent.array(), unsent.indexOf(unsent.start()), length);

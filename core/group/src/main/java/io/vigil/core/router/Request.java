@@ -2,9 +2,13 @@ package io.vigil.core.router;
 
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Routing.Kind;
 
-/** One command of a client, from when it is read until its reply has been passed on. */
+/**
+ * A client's command or {@linkplain Batching batch}, from when it is read until its reply has been
+ * passed on.
+ */
 final class Request extends Exchange {
   /** A {@link #slot} that stands for the first group. */
   static final int FIRST = -1;
@@ -18,7 +22,25 @@ final class Request extends Exchange {
   /** Where it is in the client's input. */
   final long start;
 
-  final int length;
+  int length;
+
+  /** Its commands have one key each, and the router only passes them and their replies on. */
+  boolean plain;
+
+  int commands = 1;
+
+  /** The replies that a batch has had before its last. */
+  int replies;
+
+  /** Of a plain request: its length up to the end of its last write. */
+  int writesLength;
+
+  /** Of a plain request: the {@link Router#version} in which its commands have one owner. */
+  long version;
+
+  /** WAIT concerns it. */
+  boolean replicates;
+
   Kind kind;
   int slot = NONE;
   Request next;
@@ -65,6 +87,11 @@ final class Request extends Exchange {
     this.kind = kind;
     this.start = start;
     this.length = length;
+    this.replicates = command != null && replicates(command);
+  }
+
+  static boolean replicates(Command command) {
+    return command.spec().has(CommandFlag.WRITE) || command.spec().has(CommandFlag.MAY_REPLICATE);
   }
 
   @Override

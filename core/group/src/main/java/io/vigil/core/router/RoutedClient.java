@@ -32,7 +32,7 @@ final class RoutedClient implements Attachment {
   static final String UNSERVED = "no shard has run a command that its next ones rely on";
 
   private static final int OWN_BYTES = 500;
-  private static final int REQUEST_BYTES = 110;
+  private static final int REQUEST_BYTES = 130;
 
   /** Larger than a channel's, since it is shared by all lanes. */
   private static final int WINDOW_BYTES = 1 << 20;
@@ -43,6 +43,7 @@ final class RoutedClient implements Attachment {
   final Subscriber subscriber;
   final Dispatch dispatch;
   final Intake intake;
+  final Batching batching;
   final FlowControl flow;
 
   /** The commands of the queue, and of the transactions that it belongs to. */
@@ -61,7 +62,9 @@ final class RoutedClient implements Attachment {
   boolean isDraining;
 
   boolean retries;
-  private Request tail;
+  Request tail;
+
+  /** Each command of a batch counts, since it may be split. */
   private int requests;
 
   /** Part of the reply of {@link #head} has been passed on. */
@@ -84,6 +87,7 @@ final class RoutedClient implements Attachment {
     subscriber = new Subscriber(this);
     dispatch = new Dispatch(this);
     intake = new Intake(this);
+    batching = new Batching(this);
   }
 
   // ---- requests
@@ -117,18 +121,33 @@ final class RoutedClient implements Attachment {
     return request;
   }
 
+  void extendTail(Arguments words) {
+    input.appendCommand(words, session.parser());
+    tail.length = (int) (input.end() - tail.start);
+    tail.commands++;
+    requests++;
+  }
+
   /** Views that are valid until the next request is added or passed on. */
   Arguments words(Request request) {
     return parse(input.array(), input.indexOf(request.start), request.length);
   }
 
   static Arguments parse(byte[] command, int offset, int length) {
+    Arguments words = new Arguments();
+    parserOf(command, offset, length).next(words);
+    return words;
+  }
+
+  RequestParser parserOf(Request request) {
+    return parserOf(input.array(), input.indexOf(request.start), request.length);
+  }
+
+  private static RequestParser parserOf(byte[] commands, int offset, int length) {
     RequestParser parser = new RequestParser();
     parser.maxBulkBytes(Long.MAX_VALUE);
-    parser.feed(command, offset, length);
-    Arguments words = new Arguments();
-    parser.next(words);
-    return words;
+    parser.feed(commands, offset, length);
+    return parser;
   }
 
   void sendCopy(Lane lane, Exchange exchange, Request request) {
@@ -146,6 +165,7 @@ final class RoutedClient implements Attachment {
 
   /** Sends what can be sent. Call outside every burst, and not while output is being released. */
   void step() {
+    batching.endBurst();
     if (session.attachment() != this || session.isClosing()) {
       return;
     }
@@ -258,7 +278,7 @@ final class RoutedClient implements Attachment {
       if (lane.scanner.isBetweenValues()) {
         lane.gathers = lane.listens || bytes[from] == '>' || isInspected(plain, bytes[from]);
       }
-      int length = lane.scanner.scan(bytes, from, end) - from;
+      int length = scan(lane, lane.gathers ? null : plain, bytes, from, end) - from;
       if (lane.gathers) {
         append(lane.gathered, bytes, from, length);
       } else {
@@ -274,6 +294,19 @@ final class RoutedClient implements Attachment {
       lane.session.drained();
     }
     return progress;
+  }
+
+  /** Finds the end of one value, or of as many of a batch's replies as follow each other. */
+  private static int scan(Lane lane, Request request, byte[] bytes, int from, int end) {
+    int at = lane.scanner.scan(bytes, from, end);
+    while (request != null
+        && request.replies + 1 < request.commands
+        && at < end
+        && bytes[at] != '>') {
+      request.replies++;
+      at = lane.scanner.scan(bytes, at, end);
+    }
+    return at;
   }
 
   private static boolean isInspected(Request request, byte type) {
@@ -322,6 +355,10 @@ final class RoutedClient implements Attachment {
         lane.answered = request;
       }
       lane.hasServed = true;
+      if (request.replies + 1 < request.commands) {
+        request.replies++;
+        return;
+      }
     }
     if (!(exchange instanceof Exchange.Part part)) {
       lane.awaited.remove();
@@ -469,7 +506,7 @@ final class RoutedClient implements Attachment {
   private void pass(Request request) {
     head = request.next;
     request.next = null;
-    requests--;
+    requests -= request.commands;
     if (dispatch.unsent == request) {
       dispatch.unsent = head;
     }
@@ -521,7 +558,7 @@ final class RoutedClient implements Attachment {
       resolved = null;
       if (!fatal) {
         Invariant.check(
-            !request.emitted && lane.scanner.isBetweenValues(),
+            (!request.emitted || request.replies > 0) && lane.scanner.isBetweenValues(),
             "a request is resent after its reply has begun");
         dispatch.returned(request, moved);
         if (exchange instanceof Exchange.Part part) {
