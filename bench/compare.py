@@ -26,7 +26,7 @@ from group_speed import forwarded_rows, idle_rows, level_rows
 from group_sync import group_stall_rows, group_sync_rows
 from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate, measure
 from servers import Server
-from shards import move_rows, other_shard_rows, own_shard_rows, shard_pipeline_rows
+from shards import far_move_rows, move_rows, other_shard_rows, own_shard_rows, shard_pipeline_rows
 
 PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.4.0", "428a2dec"
 CPU = "CPU per command, µs"
@@ -98,6 +98,7 @@ ROWS: dict[str, Callable[[argparse.Namespace], Iterator[Row]]] = {
     "shard-other": other_shard_rows,
     "shard-pipeline": shard_pipeline_rows,
     "shard-move": move_rows,
+    "shard-far": far_move_rows,
     "idle": idle_rows,
     "sync": partial(sync_rows, apart=False),
     "sync-apart": partial(sync_rows, apart=True),

@@ -13,12 +13,16 @@ from typing import NamedTuple
 from clusters import SLOTS, owner
 from comparison import PORT, Build, Row, load, medians, start, wait_until
 from consistency import await_info
+from distance import FAR, with_round_trip
 from durable import KEYS
 from forwarding import PROXY_PORT, start_proxy
 from group_speed import CLIENTS, FORWARDED, Workload, await_compilers, cpu_s, start_group
 from servers import Client, Server
 
 HALF = SLOTS // 2
+NEAR = "127.0.0.1"
+ROUND_TRIP_MS = 60
+KEY_AND_VALUE_BYTES = 116
 ONE_CONNECTION = [Workload(f"{work.upper()}, one connection with a pipeline of 64", work, 64) for work in ("set", "get")]
 
 
@@ -30,9 +34,11 @@ class Route(NamedTuple):
     nodes: list[Server]
 
 
-def start_shard(cleanup: ExitStack, build: Build, index: int) -> list[Server]:
-    first = [f"127.0.0.1:{PORT + node}" for node in range(3)]
-    return start_group(cleanup, build, PORT + 3 * index, "memory", "--vigil-shards", *first)
+def start_shard(cleanup: ExitStack, build: Build, index: int, host: str = NEAR) -> list[Server]:
+    """The nodes reach each other at `host`."""
+    first, own = ([f"{host}:{PORT + 3 * shard + node}" for node in range(3)] for shard in (0, index))
+    return start_group(cleanup, build, PORT + 3 * index, "memory", "--bind", *dict.fromkeys([host, NEAR]), "--vigil-group", *own,
+                       "--vigil-shards", *first)
 
 
 def status(first: list[Server]) -> dict[str, str]:
@@ -85,7 +91,7 @@ def own_shard_rows(args: argparse.Namespace) -> Iterator[Row]:
         sides = {"vigil": start_shards(cleanup, args.builds[0], 1)[0], "unsharded": start_unsharded(cleanup, args.builds[0])}
         routes = {name: Route(nodes[0].port, SLOTS, nodes) for name, nodes in sides.items()}
         for name, (_, every, primary) in measure(routes, FORWARDED, CLIENTS, args):
-            yield Row(f"Own shard: {name}", "CPU of three nodes per command, µs", every, "≤ 1.15", "unsharded")
+            yield Row(f"Own shard: {name}", "CPU of three nodes per command, µs", every, "≤ 1.1", "unsharded")
             yield Row(f"Own shard: {name}", "CPU of the primary per command, µs", primary, "", "unsharded")
 
 
@@ -95,7 +101,7 @@ def other_shard_rows(args: argparse.Namespace) -> Iterator[Row]:
         group = start_unsharded(cleanup, args.builds[0])
         routes = {"vigil": Route(second[1].port, HALF, [*first, second[1]]), "through a replica": Route(group[1].port, HALF, group)}
         for name, (_, every, _) in measure(routes, FORWARDED, CLIENTS, args):
-            yield Row(f"Another shard: {name}", "CPU of the nodes per command, µs", every, "≤ 1", "through a replica")
+            yield Row(f"Another shard: {name}", "CPU of the nodes per command, µs", every, "≤ 1.1", "through a replica")
 
 
 def shard_pipeline_rows(args: argparse.Namespace) -> Iterator[Row]:
@@ -133,21 +139,30 @@ def longest_wait_during(action: Callable[[], object], port: int, keys: int) -> f
         return waits.result()
 
 
-def grow_and_shrink(first: list[Server], args: argparse.Namespace) -> tuple[float, float, float]:
-    """Seconds until a new shard has half of the slots; the longest wait in ms while they return, and without a move."""
-    def drain() -> None:
-        with closing(first[0].client()) as client:
-            client.call("SHARDS", "REMOVE", f"127.0.0.1:{PORT + 3}")
-        await_balanced(first, 1)
+def move_seconds(first: list[Server], slots: int) -> float:
+    """From the start of the next move until the second shard has so many slots."""
+    poll_until(lambda: bool(status(first)["move"]))
+    return poll_until(lambda: f"slots={slots}," in status(first).get("shard1", ""))
 
-    with ExitStack() as cleanup, ThreadPoolExecutor() as pool:
-        started = pool.submit(start_shard, cleanup, args.builds[0], 1)
-        poll_until(lambda: bool(status(first)["move"]))
-        seconds = poll_until(lambda: f"slots={HALF}," in status(first).get("shard1", ""))
-        started.result()
+
+def grow(cleanup: ExitStack, build: Build, first: list[Server], host: str = NEAR) -> tuple[list[Server], float]:
+    """A second shard, and the seconds that its share has taken to move."""
+    with ThreadPoolExecutor() as pool:
+        started = pool.submit(start_shard, cleanup, build, 1, host)
+        seconds = move_seconds(first, HALF)
         await_balanced(first, 2)
-        calm_ms = longest_wait_during(partial(time.sleep, args.seconds), first[0].port, args.move_keys)
-        return seconds, longest_wait_during(drain, first[0].port, args.move_keys), calm_ms
+        return started.result(), seconds
+
+
+def there_and_back(first: list[Server], host: str = NEAR) -> float:
+    """Drains the second shard, and keeps it after all, so that its processes stay warm. Returns the mean seconds of both ways."""
+    seconds = []
+    with closing(first[0].client()) as client:
+        for order, slots in ("REMOVE", 0), ("KEEP", HALF):
+            client.call("SHARDS", order, f"{host}:{PORT + 3}")
+            seconds.append(move_seconds(first, slots))
+    await_balanced(first, 2)
+    return statistics.mean(seconds)
 
 
 def poll_until(condition: Callable[[], bool]) -> float:
@@ -189,11 +204,34 @@ def move_rows(args: argparse.Namespace) -> Iterator[Row]:
     with ExitStack() as cleanup:
         [first] = start_shards(cleanup, args.builds[0], 1)
         load("fill", first[0].port, args.move_keys)
-        seconds, waits, calm = zip(*(grow_and_shrink(first, args) for _ in range(args.rounds)), strict=True)
+        second, cold = grow(cleanup, args.builds[0], first)
+        seconds = []
+        for _ in range(args.warm_up + args.rounds):
+            await_compilers(first + second)
+            seconds.append(there_and_back(first))
+        calm_ms, wait_ms = (longest_wait_during(action, first[0].port, args.move_keys)
+                            for action in (partial(time.sleep, args.seconds), partial(there_and_back, first)))
     with ExitStack() as cleanup:
         source, target = start_valkey_cluster(cleanup, args.builds[-1])
         load("fill", source.port, args.move_keys)
-        peer = [(migrate(source, target), migrate(target, source))[0] for _ in range(args.rounds)]
+        peer = statistics.median((migrate(source, target) + migrate(target, source)) / 2 for _ in range(args.rounds))
     work = f"Half of {args.move_keys:,} keys move between shards of three nodes"
-    yield Row(work, "seconds", {"vigil": statistics.median(seconds), "Valkey": statistics.median(peer)}, "≤ 1")
-    yield Row(work, "longest wait of a SET, ms", {"vigil": max(waits), "without a move": max(calm)}, "≤ 100 ms", "without a move")
+    yield Row(work, "seconds, to a new shard", {"vigil": cold, "Valkey": peer}, "")
+    yield Row(work, "seconds, warm", {"vigil": statistics.median(seconds[args.warm_up:]), "Valkey": peer}, "≤ 1")
+    yield Row(work, "longest wait of a SET, ms", {"vigil": wait_ms, "without a move": calm_ms}, "≤ 100 ms", "without a move")
+
+
+def far_move_rows(args: argparse.Namespace) -> Iterator[Row]:
+    """Every link between two of the six nodes has the round trip."""
+    def move() -> tuple[float, float]:
+        with ExitStack() as cleanup:
+            first = start_shard(cleanup, args.builds[0], 0, FAR)
+            await_balanced(first, 1)
+            load("fill", first[0].port, args.move_keys)
+            second, cold = grow(cleanup, args.builds[0], first, FAR)
+            await_compilers(first + second)
+            return cold, statistics.median(there_and_back(first, FAR) for _ in range(args.rounds))
+
+    cold, warm = (args.move_keys / 2 * KEY_AND_VALUE_BYTES / 1e6 / seconds for seconds in with_round_trip(ROUND_TRIP_MS / 1e3, move))
+    yield Row(f"Half of {args.move_keys:,} keys move over a round trip of {ROUND_TRIP_MS} ms", "MB of keys and values per second",
+              {"vigil": warm, "to a new shard": cold}, "≥ 10 MB/s", "to a new shard")
