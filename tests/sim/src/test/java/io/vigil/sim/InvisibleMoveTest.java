@@ -56,6 +56,8 @@ class InvisibleMoveTest extends ShardFixture {
           "SET @ short; SETRANGE @ 0 S",
           "INCRBYFLOAT @ 3",
           "SET @ 12",
+          "SET @ short",
+          "SET @ " + "x".repeat(400),
           "HSET @ b 1 long % a 2; HDEL @ long",
           "HSET @ b 1 a 2; HEXPIRE @ 9000 FIELDS 1 b",
           "SADD @ x 3 1 2; SREM @ x",
@@ -103,11 +105,15 @@ class InvisibleMoveTest extends ShardFixture {
     moveAndCompare(policy);
   }
 
-  @Test
-  void encodingsAndOrderAreKept() {
-    start("allkeys-lfu");
-    HISTORIES.forEach(commands -> create(commands, 1));
-    moveAndCompare("allkeys-lfu");
+  @ParameterizedTest
+  @ValueSource(strings = {"allkeys-lfu", "allkeys-lru"})
+  void encodingsAndOrderAreKept(String policy) {
+    start(policy);
+    for (String commands : HISTORIES) {
+      create(commands, 1);
+      run("PERSIST @", create(commands, 1), 0); // Short strings then move in batches.
+    }
+    moveAndCompare(policy);
   }
 
   /** Such a node sends every large collection in parts. */
@@ -177,7 +183,8 @@ class InvisibleMoveTest extends ShardFixture {
     removeSecondShard();
 
     assertThat(subscriber.read(100)).isEmpty();
-    assertThat(groups.primary(0).call("INFO", "commandstats")).doesNotContain("restore", "_del");
+    assertThat(groups.primary(0).call("INFO", "commandstats"))
+        .doesNotContain("restore", "mset", "_del");
     for (SimMachine node : groups.shard(0)) {
       assertThat(node.call("DEBUG", "DIGEST")).isEqualTo(digest);
       clocks(node, lfu)

@@ -39,12 +39,12 @@ public interface Effects {
   default void evicted(int database, byte[] key, int offset, int length) {}
 
   /**
-   * A key has been deleted because its hash slot is another node's: propagate DEL, touch watched
+   * Keys have been deleted because their hash slot is another node's: propagate DEL, touch watched
    * keys, emit no event.
    *
-   * @param key a copy, the receiver's to keep
+   * @param keys copies, all of one slot, in a list that is valid during the call
    */
-  default void disowned(int database, byte[] key) {}
+  default void disowned(int database, List<byte[]> keys) {}
 
   /**
    * A key has come to be, where {@link KeyspaceSettings#tellsNewKeys} asks for it: emit the event

@@ -222,7 +222,34 @@ public final class SlotKeys {
    * @return how many; less than {@code most} when none is left
    */
   public int delete(int slot, int most) {
-    return delete(slot, most, key -> database.keyspace().effects().disowned(database.index(), key));
+    Disowned keys = new Disowned();
+    int deleted = delete(slot, most, keys::add);
+    keys.report();
+    return deleted;
+  }
+
+  /** Reports deleted keys in batches, each of which costs the replicas one command. */
+  private final class Disowned {
+    private static final int BATCH_BYTES = 16 * 1024;
+
+    private final List<byte[]> keys = new ArrayList<>();
+    private long bytes;
+
+    void add(byte[] key) {
+      keys.add(key);
+      bytes += key.length;
+      if (bytes >= BATCH_BYTES) {
+        report();
+      }
+    }
+
+    void report() {
+      if (!keys.isEmpty()) {
+        database.keyspace().effects().disowned(database.index(), keys);
+        keys.clear();
+        bytes = 0;
+      }
+    }
   }
 
   /** The same for keys that are deleted for another reason, each of which is {@code told}. */

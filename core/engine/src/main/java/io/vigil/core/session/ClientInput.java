@@ -21,6 +21,9 @@ public final class ClientInput {
   /** Commands run before others get their turn. */
   private static final int BURST_COMMANDS = 64;
 
+  /** The same for a slot import, where each burst costs a write and an ACK per replica. */
+  private static final int DIALOG_BURST_COMMANDS = 256;
+
   /** Bytes of replies after which a burst ends. */
   static final int BURST_OUTPUT_BYTES = 256 * 1024;
 
@@ -158,7 +161,7 @@ public final class ClientInput {
             ? THROTTLE_BYTES
             : output.pendingBytes() + Math.clamp(slack / 16, THROTTLE_BYTES, BURST_OUTPUT_BYTES);
     while (!session.isBlocked() && !session.isClosing() && !session.isClosingAfterReply()) {
-      if (commands == BURST_COMMANDS
+      if (commands >= (dialog == null ? BURST_COMMANDS : DIALOG_BURST_COMMANDS)
           || output.pendingBytes() >= enough
           || sessions.costlyNanos > endOfWork) {
         throttled = pressure && output.pendingBytes() >= enough && parser.pendingBytes() > 0;

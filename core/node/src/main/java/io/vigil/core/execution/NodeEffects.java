@@ -228,10 +228,15 @@ public final class NodeEffects implements EffectSink, Effects {
     gate.end();
   }
 
-  /** A key is gone with its slot: replicas are told, since they look after no slots themselves. */
+  /**
+   * Keys are gone with their slot: replicas are told, since they look after no slots themselves.
+   */
   @Override
-  public void disowned(int database, byte[] key) {
-    deleted(database, key, false);
+  public void disowned(int database, List<byte[]> keys) {
+    Arguments deletion = Arguments.of("DEL");
+    keys.forEach(key -> deletion.add(key, 0, key.length));
+    propagation.also(database, deletion);
+    keys.forEach(key -> invalidate(database, key));
     if (alone) {
       propagation.flushOutsideUnit();
     }
@@ -239,6 +244,10 @@ public final class NodeEffects implements EffectSink, Effects {
 
   private void deleted(int database, byte[] key, boolean lazily) {
     propagation.also(database, Propagation.deletion(lazily ? "UNLINK" : "DEL", key));
+    invalidate(database, key);
+  }
+
+  private void invalidate(int database, byte[] key) {
     changed(database, key, 0, key.length);
     if (!tracking.isIdle()) {
       tracking.removed(key, 0, key.length);

@@ -41,8 +41,8 @@ class SlotKeysTest {
           }
 
           @Override
-          public void disowned(int index, byte[] key) {
-            disowned.add(text(key));
+          public void disowned(int index, List<byte[]> keys) {
+            keys.forEach(key -> disowned.add(text(key)));
           }
         });
   }

@@ -7,6 +7,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.ReplyWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -106,10 +107,28 @@ public final class UsageReports {
     }
   }
 
-  /** The report of one key, whose {@code usage} is its LFU counter or else its idle seconds. */
-  public static byte[] of(boolean lfu, int database, byte[] key, int usage) {
-    return text(lfu, new ByteQueue().number(database).bytes(key).number(usage))
-        .getBytes(StandardCharsets.ISO_8859_1);
+  /** Reports the keys of a slot move. */
+  public static final class Builder {
+    private final boolean lfu;
+    private final ByteQueue entries = new ByteQueue();
+
+    public Builder(boolean lfu) {
+      this.lfu = lfu;
+    }
+
+    /** {@code usage} is the LFU counter, or else the idle seconds. */
+    public Builder add(int database, byte[] key, int usage) {
+      entries.number(database).bytes(key).number(usage);
+      return this;
+    }
+
+    /** Writes the report as a command, and starts the next. */
+    public void moveTo(ReplyWriter out) {
+      out.array(2);
+      out.bulk("PING");
+      out.bulk(text(lfu, entries).getBytes(StandardCharsets.ISO_8859_1));
+      entries.restartAt(0);
+    }
   }
 
   public static boolean isCarriedBy(Arguments words) {

@@ -1,26 +1,71 @@
 package io.vigil.core.cluster.migration;
 
-/** Keeps a move's writes close to the replicas, since clients' writes commit behind them. */
+import java.util.ArrayDeque;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits a move's uncommitted writes, since clients' writes commit behind them. The window grows
+ * while commits take little longer than the fastest one, and shrinks when they queue. It therefore
+ * fills a long link, and stays small on a narrow one or with busy replicas.
+ */
 final class Pace {
   private static final int STEP_BYTES = 32 << 10;
+  private static final int MIN_WINDOW_BYTES = 2 * STEP_BYTES;
+  private static final int MAX_WINDOW_BYTES = 4 << 20;
 
-  private final MigrationSite site;
-  private long markOffset;
+  /** A commit may queue for this long, or for half the time of the fastest one. */
+  private static final int QUEUE_MS = 5;
 
-  Pace(MigrationSite site) {
-    this.site = site;
+  private record Step(long endOffset, long writtenMs) {}
+
+  private final LongPredicate isUncommitted;
+  private final LongSupplier nowMs;
+  private final long maxWindowBytes;
+  private final ArrayDeque<Step> steps = new ArrayDeque<>();
+  private long windowBytes = MIN_WINDOW_BYTES;
+  private long fastestMs = Long.MAX_VALUE;
+  private long committedOffset;
+  private long steppedOffset = Long.MAX_VALUE;
+
+  /** {@code bufferBytes} is what may wait for a replica before it is disconnected. */
+  Pace(long bufferBytes, LongPredicate isUncommitted, LongSupplier nowMs) {
+    this.isUncommitted = isUncommitted;
+    this.nowMs = nowMs;
+    maxWindowBytes = Math.clamp(bufferBytes / 4, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
   }
 
-  /** True while the replicas lack more than a step. Ask before each write. */
-  boolean isAhead() {
-    long offset = site.server().offset();
-    if (offset >= markOffset && offset - markOffset < STEP_BYTES) {
-      return false;
+  Pace(MigrationSite site) {
+    this(site.server().mostUnsentBytes(), site.server()::delaysClients, site::nowMs);
+  }
+
+  /** True while the window is full. Ask after each write, and every millisecond while it is. */
+  boolean isAhead(long offset) {
+    if (offset < steppedOffset) { // The first call, or the stream has been rewound.
+      steps.clear();
+      committedOffset = offset;
+      steppedOffset = offset;
+    } else if (offset - steppedOffset >= STEP_BYTES) {
+      steps.add(new Step(offset, nowMs.getAsLong()));
+      steppedOffset = offset;
     }
-    if (site.server().delaysClients(Math.min(markOffset, offset))) {
-      return true;
+    long usedBytes = offset - committedOffset;
+    while (!steps.isEmpty() && !isUncommitted.test(steps.element().endOffset)) {
+      committed(steps.remove(), usedBytes);
     }
-    markOffset = offset;
-    return false;
+    return offset - committedOffset >= windowBytes;
+  }
+
+  /** Doubles or halves the window in one round trip. An unused one proves nothing, and stays. */
+  private void committed(Step step, long usedBytes) {
+    long bytes = step.endOffset - committedOffset;
+    long tookMs = nowMs.getAsLong() - step.writtenMs;
+    committedOffset = step.endOffset;
+    fastestMs = Math.min(fastestMs, tookMs);
+    if (tookMs - fastestMs > Math.max(QUEUE_MS, fastestMs / 2)) {
+      windowBytes = Math.max(windowBytes - bytes / 2, MIN_WINDOW_BYTES);
+    } else if (windowBytes < 2 * usedBytes) {
+      windowBytes = Math.min(windowBytes + bytes, maxWindowBytes);
+    }
   }
 }

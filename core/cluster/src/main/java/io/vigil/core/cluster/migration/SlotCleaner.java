@@ -8,14 +8,17 @@ import java.util.BitSet;
  * file, so that a restart goes on with them; a replica notes them too, in case it has to.
  */
 public final class SlotCleaner {
-  private static final int KEYS_PER_TURN = 100;
+  private static final int KEYS_PER_TURN = 256;
   private static final int WAIT_MS = 10;
 
   private final MigrationSite site;
   private final SlotMoves migrations;
   private final MigrationPolicy policy;
   private final BitSet slots;
-  private final Pace pace;
+
+  /** Null while nothing is being deleted. */
+  private Pace pace;
+
   private boolean scheduled;
 
   SlotCleaner(MigrationSite site, SlotMoves migrations, MigrationPolicy policy) {
@@ -23,7 +26,6 @@ public final class SlotCleaner {
     this.migrations = migrations;
     this.policy = policy;
     this.slots = site.unserved();
-    this.pace = new Pace(site);
   }
 
   public void add(int slot) {
@@ -41,12 +43,17 @@ public final class SlotCleaner {
   private void schedule() {
     if (!scheduled) {
       scheduled = true;
-      site.schedule(mayDelete() ? 0 : WAIT_MS, this::clean);
+      site.schedule(!mayDelete() ? WAIT_MS : isAhead() ? 1 : 0, this::clean);
     }
   }
 
   private boolean mayDelete() {
-    return !site.server().isPausedOrBusy() && policy.mayDeleteKeys() && !pace.isAhead();
+    return !site.server().isPausedOrBusy() && policy.mayDeleteKeys();
+  }
+
+  private boolean isAhead() {
+    pace = pace == null ? new Pace(site) : pace;
+    return pace.isAhead(site.server().offset());
   }
 
   /** The next slot to be cleaned; -1 for none. */
@@ -63,7 +70,7 @@ public final class SlotCleaner {
 
   private void clean() {
     scheduled = false;
-    int left = mayDelete() ? KEYS_PER_TURN : 0;
+    int left = mayDelete() && !isAhead() ? KEYS_PER_TURN : 0;
     for (int slot = next(); slot >= 0 && left > 0; slot = next()) {
       boolean foreign = !policy.trustsSlotMap() || site.isForeign(slot);
       int deleted = foreign ? site.server().deleteKeysIn(slot, left) : 0;
@@ -74,5 +81,8 @@ public final class SlotCleaner {
       left -= deleted;
     }
     resume();
+    if (!scheduled) {
+      pace = null;
+    }
   }
 }

@@ -61,6 +61,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
 
   private final OutputBuffer output = new OutputBuffer();
   private final CommandWriter commands = new CommandWriter(new ReplyWriter(output));
+  private final StringBatch strings;
 
   /** Reads the values that travel as commands from {@link #rewriterInput}, an RDB of its own. */
   private final CommandsTarget rewriter;
@@ -107,6 +108,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
     this.moveId = moveId;
     this.betweenShards = betweenShards;
     this.lfu = keyspace.settings().lfu;
+    this.strings = new StringBatch(output, lfu);
     this.hasLongElements = keyspace.memory().hasLongElements();
     // Each side makes several copies of a command's argument.
     this.maxElementBytes =
@@ -123,6 +125,19 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
   // ---- in jobs
 
   @Override
+  public boolean takeImage(ImageBuffer image) {
+    boolean batched = betweenShards && StringBatch.accepts(image);
+    if (batched) {
+      strings.add(image, usageOf(image));
+    }
+    return batched;
+  }
+
+  private int usageOf(ImageBuffer image) {
+    return lfu ? image.frequency() : (int) image.idleSeconds();
+  }
+
+  @Override
   public void beginValue(ImageBuffer image, int rdbType, int rdbVersion) throws IOException {
     int keyAt = image.keyOffset();
     if (image.keyLength() > maxElementBytes / 2) {
@@ -137,7 +152,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
             rdbVersion,
             image.encoding(),
             image.deadlineMs(),
-            lfu ? image.frequency() : (int) image.idleSeconds());
+            usageOf(image));
     commands.beginKey(entry.key);
     if (betweenShards || largeForm() == Form.PARTS) {
       form = Form.RESTORE;
@@ -293,16 +308,16 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
   /** Follows the key's last command, since each one counts as a use. */
   private void sendUsage() {
     if (betweenShards) {
-      ReplyWriter out = new ReplyWriter(output);
-      out.array(2);
-      out.bulk("PING");
-      out.bulk(UsageReports.of(lfu, entry.database, entry.key, entry.usage));
+      new UsageReports.Builder(lfu)
+          .add(entry.database, entry.key, entry.usage)
+          .moveTo(new ReplyWriter(output));
     }
   }
 
   @Override
   public void finish() throws IOException {
     rewrite();
+    strings.flush();
   }
 
   @Override

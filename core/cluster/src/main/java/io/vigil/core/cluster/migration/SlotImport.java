@@ -159,7 +159,7 @@ final class SlotImport implements Dialog {
     }
     if (!applied || shortage != null) {
       refuse(words, shortage);
-    } else if (pace.isAhead()) {
+    } else if (pace.isAhead(site.server().offset())) {
       session.input().suspend(null, true);
       site.schedule(1, this::resumeInTime);
     }
@@ -202,7 +202,7 @@ final class SlotImport implements Dialog {
     if (record.isOver()) {
       return;
     }
-    if (pace.isAhead()) {
+    if (pace.isAhead(site.server().offset())) {
       site.schedule(1, this::resumeInTime);
     } else {
       session.input().resume();

@@ -78,12 +78,12 @@ final class ImageEncoder {
   private void endValue() throws IOException {
     writer.flush();
     if (inValue) {
+      inValue = false;
       values.endValue();
     }
   }
 
   private int beginValue(ImageBuffer image, DataType type) throws IOException {
-    endValue();
     inValue = true;
     int version = type == null ? RdbFormat.WRITTEN_VERSION : type.losslessRdbVersion(image);
     int rdbType = type == null ? RdbFormat.TYPE_STRING : type.rdbType(image, version);
@@ -105,6 +105,12 @@ final class ImageEncoder {
   }
 
   private void begin(ImageBuffer image) throws IOException {
+    if (values != null) {
+      endValue();
+      if (values.takeImage(image)) {
+        return;
+      }
+    }
     DataType type = format.types().ofCode(image.typeCode());
     int rdbType = values == null ? beginEntry(image, type) : beginValue(image, type);
     RdbEncoder out = writer.entry();

@@ -8,6 +8,9 @@ import java.io.IOException;
  * serialized value without its key; it must ignore what it gets at other times.
  */
 public interface ValueTarget extends SnapshotTarget {
+  /** True if it has taken a whole value from the image, which is then not serialized. */
+  boolean takeImage(ImageBuffer image);
+
   /** The image has the key and its metadata, and is valid during the call. */
   void beginValue(ImageBuffer image, int rdbType, int rdbVersion) throws IOException;
 
