@@ -27,17 +27,17 @@ rule add pref 10 to {FAR} iif lo lookup 100
 Result = TypeVar("Result")
 
 
-def delay_packets(device: int, seconds: float, done: Event) -> None:
+def delay_packets(device: int, seconds: float, distant: Event, done: Event) -> None:
     packets: deque[tuple[float, bytes]] = deque()
     while not done.is_set():
         if select.select([device], [], [], max(0, packets[0][0] - time.monotonic()) if packets else 0.1)[0]:
-            packets.append((time.monotonic() + seconds, os.read(device, 65536)))
+            packets.append((time.monotonic() + (seconds if distant.is_set() else 0), os.read(device, 65536)))
         while packets and packets[0][0] <= time.monotonic():
             os.write(device, packets.popleft()[1])
 
 
-def with_round_trip(seconds: float, work: Callable[[], Result]) -> Result:
-    """Runs `work` in a thread with its own network namespace, where connections to FAR have that round trip."""
+def with_round_trip(seconds: float, work: Callable[[Event], Result]) -> Result:
+    """Runs `work` in a thread with its own network namespace, where connections to FAR have that round trip once it sets the event."""
     def isolated() -> Result:
         if ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET):
             raise SystemExit(f"cannot create a network namespace: {os.strerror(ctypes.get_errno())}")
@@ -46,10 +46,10 @@ def with_round_trip(seconds: float, work: Callable[[], Result]) -> Result:
             for name, value in {"far/route_localnet": 1, "far/accept_local": 1, "far/rp_filter": 0, "all/rp_filter": 0}.items():
                 Path("/proc/sys/net/ipv4/conf", name).write_text(str(value))
             subprocess.run(["ip", "-batch", "-"], input=f"address add {FAR}/32 dev far\n{ROUTES}", text=True, check=True)
-            done = Event()
-            link = pool.submit(delay_packets, device.fileno(), seconds / 2, done)
+            distant, done = Event(), Event()
+            link = pool.submit(delay_packets, device.fileno(), seconds / 2, distant, done)
             try:
-                return work()
+                return work(distant)
             finally:
                 done.set()
                 link.result()

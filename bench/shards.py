@@ -223,11 +223,12 @@ def move_rows(args: argparse.Namespace) -> Iterator[Row]:
 
 def far_move_rows(args: argparse.Namespace) -> Iterator[Row]:
     """Every link between two of the six nodes has the round trip."""
-    def move() -> tuple[float, float]:
+    def move(distant: Event) -> tuple[float, float]:
         with ExitStack() as cleanup:
             first = start_shard(cleanup, args.builds[0], 0, FAR)
             await_balanced(first, 1)
             load("fill", first[0].port, args.move_keys)
+            distant.set()
             second, cold = grow(cleanup, args.builds[0], first, FAR)
             await_compilers(first + second)
             return cold, statistics.median(there_and_back(first, FAR) for _ in range(args.rounds))
