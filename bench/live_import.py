@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The time of `vigil import` against a stock replica's full sync, the pause at its cut-over, and its memory.
 
-usage: live_import.py --valkey PROGRAM [--keys 2000000] [--nodes 3] [--durability always] [--cases strings:1,mixed:1,strings:12]
+usage: live_import.py --valkey PROGRAM [--keys 1000000] [--nodes 3] [--durability always] [--cases strings:12,strings:1,mixed:1]
 
 A case is a dataset and a number of source shards. `strings` have random values of 100 bytes; `mixed` has a third each of those,
 the same with a TTL, and hashes of five fields. The pause lasts from a client's last INCR on the source to its first on the target.
@@ -101,10 +101,10 @@ def measure(key: str) -> tuple[float, str]:
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("--valkey", required=True)
-    parser.add_argument("--keys", type=int, default=2_000_000)
+    parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--nodes", type=int, default=3)
     parser.add_argument("--durability", default="always")
-    parser.add_argument("--cases", default="strings:1,mixed:1,strings:12")
+    parser.add_argument("--cases", default="strings:12,strings:1,mixed:1")
     args = parser.parse_args()
     with ExitStack() as group:
         members = [f"127.0.0.1:{TARGET + i}" for i in range(args.nodes)]

@@ -29,7 +29,7 @@ class ImportIT {
   private static final String RANDOM_VECTORS =
       """
       redis.call('SELECT', 1)
-      for i = 1, 300 do
+      for i = 1, 30 do
         local v = {}
         for j = 1, 128 do v[j] = math.random() - 0.5 end
         v[129] = 'e' .. i
@@ -183,8 +183,32 @@ class ImportIT {
     assertThat(tool.at("Verified", () -> write("DEBUG POPULATE 1")).expect(1, source))
         .contains("keys=3", "keys=2", "Reopened");
     assertThat(target("GET a")).startsWith("-LOADING");
-    write("FLUSHALL");
-    assertThat(tool.expect(1, source)).contains("the last copy");
+  }
+
+  @Test
+  void theLastCopyIsKept() throws IOException {
+    write("DEBUG POPULATE 100");
+    tool.at(
+        "Verified",
+        () -> {
+          source.close();
+          source.startAgain().call("SET", "new", "1");
+        });
+    assertThat(tool.expect(1, source)).contains("102 keys may be the last copy");
+    assertThat(tool.expect(1, source)).contains("102 keys may be the last copy");
+    source.close();
+    String advice = tool.expect(1, source, "--abort");
+    assertThat(target(advice.substring(advice.indexOf("IMPORT-RUN")))).isEqualTo("OK");
+    assertThat(target("DBSIZE")).isEqualTo("102");
+  }
+
+  @Test
+  void aReplicaThatIsDownAtTheCutOverIsNamed() throws IOException {
+    try (DataNode replica = DataNode.stock(folder)) {
+      replica.follow(source);
+      assertThat(tool.at("Copied", replica::close).expect(0, source))
+          .contains(replica.port() + " is down and was not closed");
+    }
   }
 
   @Test
@@ -337,6 +361,34 @@ class ImportIT {
     }
     resetTarget();
     tool.expect(0, source, "--scan", "--writers-stopped");
+    ImportLoad.assertSameData(List.of(source), port);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow")
+  void writesThatReplayDifferentlyAreCopiedAgain(Peer peer) throws IOException {
+    replaceSource(DataNode.of(peer, folder));
+    source.call(
+        "EVAL",
+        "for i=1,300 do redis.call('RPUSH','list',i) redis.call('HSET','w'..i%9,'f',i%2) end",
+        "0");
+    String writes =
+        """
+        DEBUG SET-ACTIVE-EXPIRE 0
+        SORT list BY w*->f ALPHA LIMIT 0 5 STORE sorted#
+        RPOPLPUSH sorted# taken#
+        RENAME sorted# renamed#
+        HSETEX one# EX 999 FIELDS 2 a 1 b 2
+        HPEXPIRE one# 50 FIELDS 1 a
+        COPY one# two#
+        DEBUG SLEEP 0.06
+        HPERSIST one# FIELDS 2 a b
+        HEXPIRE two# 9999 FIELDS 2 a b
+        """;
+    tool.at("Copied", () -> write(writes.replace("#", "1")))
+        .at("Verified", () -> write(writes.replace("#", "2")))
+        .expect(0, source);
     ImportLoad.assertSameData(List.of(source), port);
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.backup.importer;
 
+import io.vigil.core.base.ByteString;
 import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Digest;
@@ -32,12 +33,9 @@ import java.util.stream.IntStream;
  * bucket for the source and subtracted for the target, so their shards need not match.
  */
 final class Comparison implements RdbVisitor {
-  /** Top-K draws random numbers, and reads change a t-digest, so replicas differ from a primary. */
-  static final Set<String> APPROXIMATE = Set.of("TopK-TYPE", "TDIS-TYPE");
-
   private static final int MOST_NAMED = 10;
 
-  private final boolean replayed;
+  private final Set<ByteString> inexact;
   private final Fingerprint fingerprint;
   private final ValueVisitor[] fingerprinters = new ValueVisitor[ValueType.CODES];
   private final long[] sums = new long[KeyPrint.BUCKETS];
@@ -60,11 +58,10 @@ final class Comparison implements RdbVisitor {
 
   /**
    * @param nowMs what has expired by then counts as absent
-   * @param replayed leaves out the values of {@link #APPROXIMATE} types, which are copied again
-   *     later
+   * @param inexact the names of the {@link InexactKeys}; null if no stream was replayed
    */
-  Comparison(long nowMs, boolean replayed) {
-    this.replayed = replayed;
+  Comparison(long nowMs, Set<ByteString> inexact) {
+    this.inexact = inexact;
     fingerprint = new Fingerprint(nowMs);
     for (DataType each : BuiltinTypes.ALL.all()) {
       fingerprinters[each.valueType().code()] = each.fingerprinter(fingerprint);
@@ -120,6 +117,9 @@ final class Comparison implements RdbVisitor {
     if (entry.deadlineMs() != RdbEntry.NONE && fingerprint.isExpired(entry.deadlineMs())) {
       return ValueVisitor.SKIP;
     }
+    if (inexact != null && !inexact.isEmpty() && inexact.contains(ByteString.wrap(entry.key()))) {
+      return ValueVisitor.SKIP;
+    }
     current = entry;
     fingerprint.integer(entry.database());
     fingerprint.element(entry.keyArray(), entry.keyOffset(), entry.keyLength());
@@ -147,8 +147,8 @@ final class Comparison implements RdbVisitor {
   /** Servers encode these differently, so each is loaded. */
   private ValueVisitor beginModule(DataType collection) {
     fingerprint.integer(type);
-    if (replayed && APPROXIMATE.contains(collection.valueType().redisName())) {
-      return ValueVisitor.SKIP;
+    if (inexact != null && collection.valueType().redisName().equals("TDIS-TYPE")) {
+      return ValueVisitor.SKIP; // Even a read changes how it is stored.
     }
     if (scratch == null) {
       scratch =
@@ -177,7 +177,7 @@ final class Comparison implements RdbVisitor {
       endModule();
     }
     if (fingerprint.isEmpty()) {
-      return; // The key has expired, or all its fields.
+      return; // The key was skipped, or all its fields have expired.
     }
     long value = fingerprint.take();
     fingerprint.integer(id);

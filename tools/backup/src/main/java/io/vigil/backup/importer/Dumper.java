@@ -35,7 +35,6 @@ final class Dumper {
   private final OutputStream out;
   private final RdbEncoder head = new RdbEncoder(false);
   private int version = RdbFormat.WRITTEN_VERSION;
-  private boolean onlySketches;
 
   private Dumper(RedisConnection connection, String node, OutputStream out) {
     this.connection = connection;
@@ -43,15 +42,15 @@ final class Dumper {
     this.out = out;
   }
 
-  /** {@code sketches} is null for all data; otherwise only the sketches of these names are read. */
-  static void dump(Side side, Image image, Set<ByteString> sketches, Report report)
+  /** {@code names} is null for all data; otherwise only these keys are read. */
+  static void dump(Side side, Image image, Set<ByteString> names, Report report)
       throws IOException {
     Address address = image.primary.address();
     RdbEncoder signature = new RdbEncoder(false);
     try (RedisConnection connection = side.connector.open(address);
         OutputStream out = image.output(report)) {
       Dumper dumper = new Dumper(connection, side.describe(address), out);
-      dumper.write(image.primary.slots(), sketches);
+      dumper.write(image.primary.slots(), names);
       signature.signature(dumper.version);
     }
     try (OutputStream out = image.output(report)) {
@@ -59,10 +58,9 @@ final class Dumper {
     }
   }
 
-  private void write(BitSet slots, Set<ByteString> sketches) throws IOException {
+  private void write(BitSet slots, Set<ByteString> names) throws IOException {
     out.write(new byte[RdbFormat.SIGNATURE_BYTES]); // The payloads tell the version.
-    onlySketches = sketches != null;
-    if (!onlySketches) {
+    if (names == null) {
       definitions();
     }
     Set<Integer> databases = new TreeSet<>(Set.of(0));
@@ -74,9 +72,9 @@ final class Dumper {
         call("SELECT", Integer.toString(database));
       }
       head.selectDatabase(database);
-      if (onlySketches) {
+      if (names != null) {
         List<byte[]> own =
-            sketches.stream()
+            names.stream()
                 .map(ByteString::array)
                 .filter(key -> slots.get(KeySlot.of(key, 0, key.length)))
                 .toList();
@@ -141,9 +139,7 @@ final class Dumper {
             payload[0] == RdbFormat.TYPE_MODULE_2
                 ? ModuleId.name(ByteBuffer.wrap(payload).getLong(2))
                 : "";
-        if (onlySketches && !Comparison.APPROXIMATE.contains(module)) {
-          continue;
-        }
+
         if (module.equals("TSDB-TYPE")) {
           series.add(key);
         }

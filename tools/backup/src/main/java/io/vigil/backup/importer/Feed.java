@@ -27,6 +27,9 @@ final class Feed implements Closeable {
   private static final int BUFFER_BYTES = 16 << 10;
   private static final long RETRY_MS = 100;
 
+  /** How long it may take to continue at a new primary. */
+  private static final long SWITCH_MS = 1000;
+
   final BitSet slots;
 
   /** The offset up to which commands have been taken, and the database that is selected there. */
@@ -70,6 +73,8 @@ final class Feed implements Closeable {
               + "\n"
               + "Allow PSYNC and REPLCONF. Or stop the writers, and pass --scan or exported RDB"
               + " files");
+    } catch (IOException e) {
+      throw side.at(address(), e);
     }
   }
 
@@ -81,7 +86,7 @@ final class Feed implements Closeable {
     }
     NodeView now = NodeView.of(checked(opened.call("INFO", "server", "replication")));
     if (!now.isPrimary() || isShuttingDown(now) || failure != null) {
-      throw new IOException(side.describe(node) + " is no longer a primary");
+      throw new IOException("it is no longer a primary");
     }
     SyncLink started = new SyncLink(opened);
     SyncLink.Start start =
@@ -184,20 +189,18 @@ final class Feed implements Closeable {
 
   /** Waits until the stream is known to lead to that state of the primary. */
   void await(String wantedHistory, long offset, long timeoutMs) throws IOException {
-    long deadlineMs = Report.nowMs() + timeoutMs;
-    while (!hasReached(wantedHistory, offset)) {
-      if (Report.nowMs() > deadlineMs) {
-        throw new IOException("the stream of " + side.describe(address()) + " has stalled");
+    for (long startMs = Report.nowMs(); ; Pause.forMs(2)) {
+      synchronized (this) {
+        boolean fits = history.equals(wantedHistory) && position <= offset;
+        if (received() >= offset && fits) {
+          return;
+        }
+        if (Report.nowMs() - startMs > (fits ? timeoutMs : SWITCH_MS)) {
+          throw new IOException(
+              side.describe(address) + (fits ? " has stalled" : " has failed over"));
+        }
       }
-      Pause.forMs(2);
     }
-  }
-
-  private synchronized boolean hasReached(String wantedHistory, long offset) throws IOException {
-    if (!history.equals(wantedHistory) || position > offset) {
-      throw new IOException("the source has failed over");
-    }
-    return received() >= offset;
   }
 
   void skipTo(long offset) throws IOException {

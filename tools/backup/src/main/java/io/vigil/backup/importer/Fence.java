@@ -35,6 +35,8 @@ import java.util.stream.Collectors;
 final class Fence implements AutoCloseable {
   private static final String REPLICAS = "min-replicas-to-write";
   private static final String LAG = "min-replicas-max-lag";
+  static final String HOW_TO_REOPEN =
+      "To reopen the source, run CONFIG SET " + REPLICAS + " 0 and CONFIG REWRITE on each node.";
   private static final String TWO_PRIMARIES = "the source is failing over, or has a second primary";
   private static final long BASE = 1_000_000_000;
   private static final int EARLIER_VALUES = 1000;
@@ -96,7 +98,8 @@ final class Fence implements AutoCloseable {
           throw new Refused(
               source.describe(node)
                   + " was closed by another import, whose target may have newer data. To copy it"
-                  + " anyway, pass --writers-stopped");
+                  + " anyway, pass --writers-stopped.\nIf that import was given up: "
+                  + HOW_TO_REOPEN);
         }
       }
     }
@@ -124,6 +127,7 @@ final class Fence implements AutoCloseable {
         }
       }
     }
+    source.formerNodes().forEach(each -> nodes.putIfAbsent(each, false));
     // Redis's Sentinels list tools such as this one as replicas without a port.
     nodes.keySet().removeIf(node -> node instanceof Address.Tcp tcp && tcp.port() == 0);
     return nodes;
@@ -155,22 +159,20 @@ final class Fence implements AutoCloseable {
                       + source.describe(node)
                       + " ("
                       + e.getMessage()
-                      + "). Make it reachable, remove it from the source, or run again with"
-                      + " --writers-stopped.");
+                      + "). Make it reachable, or remove it from the source and run again.");
             }
           }
         });
     if (missing.isEmpty() && !areOnlyPrimaries(source.primaries())) {
-      report.sayOnce("The cut-over waits: " + TWO_PRIMARIES + ".");
+      report.sayOnce(
+          "The cut-over waits: " + TWO_PRIMARIES + ". If you have detached a replica, run again.");
       return false;
     }
     return missing.isEmpty();
   }
 
   void raise(int tag) throws IOException {
-    Parallel.forEach(
-        connections.keySet(),
-        AT_ONCE,
+    onEach(
         node -> {
           Limits limits = read(node, connections.get(node));
           if (limits.isFence() && !limits.hasTag(tag)) {
@@ -191,9 +193,7 @@ final class Fence implements AutoCloseable {
   /** Throws unless all nodes are still closed, and no other than these has become a primary. */
   void confirm(int tag, List<Primary> primaries) throws IOException {
 
-    Parallel.forEach(
-        connections.keySet(),
-        AT_ONCE,
+    onEach(
         node -> {
           if (!read(node, connections.get(node)).hasTag(tag)) {
             throw new Refused("somebody has changed " + REPLICAS + " on " + source.describe(node));
@@ -206,9 +206,7 @@ final class Fence implements AutoCloseable {
 
   private boolean areOnlyPrimaries(List<Primary> primaries) throws IOException {
     Set<String> leaders = ConcurrentHashMap.newKeySet();
-    Parallel.forEach(
-        connections.keySet(),
-        AT_ONCE,
+    onEach(
         node -> {
           RedisConnection connection = connections.get(node);
           NodeView view =
@@ -221,13 +219,27 @@ final class Fence implements AutoCloseable {
         primaries.stream().map(each -> each.sample().runId()).collect(Collectors.toSet()));
   }
 
+  private void onEach(Parallel.Task<Address> task) throws IOException {
+    Parallel.forEach(
+        connections.keySet(),
+        AT_ONCE,
+        node -> {
+          try {
+            task.run(node);
+          } catch (IOException e) {
+            throw source.at(node, e);
+          }
+        });
+  }
+
   private static boolean hasSlots(Address node, RedisConnection connection) throws IOException {
     return NodeLine.members(checked(connection.call("CLUSTER", "NODES")).utf8(), node).stream()
         .anyMatch(line -> line.isMyself() && !line.slots().isEmpty());
   }
 
-  /** Call only once the target has confirmed that it is closed. */
-  void lift(int tag) throws IOException {
+  /** Call only once the target has confirmed that it is closed. False if a node is missed. */
+  boolean lift(int tag) throws IOException {
+    Map<Address, Boolean> reopened = new ConcurrentHashMap<>();
     Set<Address> nodes = new LinkedHashSet<>(nodes().keySet());
     nodes.addAll(closed.keySet());
     Parallel.forEach(
@@ -238,6 +250,7 @@ final class Fence implements AutoCloseable {
             Limits limits = read(node, connection);
             if (limits.hasTag(tag)) {
               Reply saved = write(node, connection, limits.earlier());
+              reopened.put(node, true);
               report.say(
                   "Reopened "
                       + source.describe(node)
@@ -246,6 +259,7 @@ final class Fence implements AutoCloseable {
                           : ", but CONFIG REWRITE has failed: " + saved.asText()));
             }
           } catch (IOException e) {
+            reopened.put(node, false);
             report.say(
                 "Warning: "
                     + source.describe(node)
@@ -257,6 +271,10 @@ final class Fence implements AutoCloseable {
           }
         });
     closed.clear();
+    if (reopened.isEmpty() && connections.isEmpty()) {
+      report.say("No node of this source was closed. If another was: " + HOW_TO_REOPEN);
+    }
+    return !reopened.containsValue(false);
   }
 
   boolean isRaised() {

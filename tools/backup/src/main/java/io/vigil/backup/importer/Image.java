@@ -67,7 +67,7 @@ final class Image implements Closeable {
     } catch (Connector.Refusal e) {
       throw Refused.unlessPassing(node + " refuses PSYNC", e.getMessage());
     } catch (IOException e) {
-      throw e instanceof Refused ? e : new IOException(node + ": " + e.getMessage(), e);
+      throw side.at(primary.address(), e);
     }
     if (start.offset() < primary.sample().offset()) {
       throw new IOException(node + " has sent an older snapshot");

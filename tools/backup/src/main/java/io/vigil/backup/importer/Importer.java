@@ -59,6 +59,7 @@ public final class Importer implements AutoCloseable {
 
   private Signal signal;
   private boolean fences;
+  private boolean missedNodes;
   private int attempts;
   private long stoppedMs;
   private String users = "";
@@ -129,18 +130,19 @@ public final class Importer implements AutoCloseable {
   }
 
   private String outcome() {
-    if (target.isIn(Phase.CUTOVER) || isDone()) {
-      return "The cut-over was interrupted, and both sides may refuse writes. Run the import again,"
-          + " or with --abort: either tells whether the target has opened, and otherwise"
-          + " reopens the source.";
-    }
-    if (fence != null && fence.isRaised()) {
+    boolean isRaised = fence != null && fence.isRaised();
+    if (isRaised) {
       fence.explain();
-      return "The source was not reopened, since the target may have taken writes.";
+    }
+    if (isRaised || target.isIn(Phase.CUTOVER) || isDone()) {
+      return "The cut-over was interrupted, and both sides may refuse writes. Run the import again,"
+                 + " or with --abort: either tells whether the target has opened. Reopen the source"
+                 + " yourself only if the target is lost.";
     }
     return target.isClosed()
-        ? "The source's data were not changed. The target stays closed: run the import again, or"
-            + " with --abort."
+        ? "The target stays closed. Run the import again, or with --abort; either deletes its"
+              + " copy.\n"
+            + target.howToKeepCopy()
         : "The source's data were not changed.";
   }
 
@@ -157,10 +159,11 @@ public final class Importer implements AutoCloseable {
         } else if (target.isIn(Phase.CUTOVER)) {
           if (fence == null) {
             throw new Refused(
-                "an interrupted cut-over may have closed the source. Name it with --from URI");
+                "an interrupted cut-over may have closed the source. Name it with --from URI.\n"
+                    + target.howToKeepCopy());
           }
           target.enter(Phase.CUTOVER); // No earlier attempt can open the target after this.
-          fence.lift(target.state.fence());
+          missedNodes |= !fence.lift(target.state.fence());
           target.enter(Phase.COPYING);
         }
         return;
@@ -227,11 +230,7 @@ public final class Importer implements AutoCloseable {
       report.begin("Checking the data", images.size());
       Inventory inventory = new Inventory(images, report);
       target.check(inventory);
-      if (inventory.keys == 0 && "keys".equals(target.contents())) {
-        throw new Refused(
-            "the source is empty now, so the target may have the last copy of its keys. vigil-cli"
-                + " --rdb or vigil backup can save them");
-      }
+      target.requireNoLastCopy(images, inventory.keys);
       if (side == null && inventory.gap() != null) {
         report.sayOnce(
             "Warning: no key is in the slots " + inventory.gap() + ". Is a shard's file missing?");
@@ -288,10 +287,7 @@ public final class Importer implements AutoCloseable {
       String lag = request.isLive() ? "At most " + Report.seconds(lagMs) + " behind. " : "";
       if (lagMs > CAUGHT_UP_MS) {
         report.status(lag + "Catching up.");
-        Pause.forMs(1);
-        continue;
-      }
-      if (given && Report.nowMs() >= nextTryMs) {
+      } else if (given && Report.nowMs() >= nextTryMs) {
         if (!fences || fence.prepare()) {
           return;
         }
@@ -337,19 +333,32 @@ public final class Importer implements AutoCloseable {
     recover();
     if (target.isIn(Phase.DONE)) {
       throw new Refused(
-          "the import has been cut over: the target is open, and may have newer data than the"
-              + " source. Nothing was changed");
+          "the import has been cut over: the target is open. Nothing was changed.\n"
+              + Fence.HOW_TO_REOPEN);
     }
     if (!target.isClosed()) {
       report.say("The target has no unfinished import. Nothing was changed.");
       return;
     }
     if (target.holdsCopy()) {
+      try {
+        if (side != null) {
+          side.primaries();
+        }
+      } catch (Refused e) {
+        throw new Refused(
+            e.getMessage()
+                + "\nTo delete what may be the last copy, leave out --from. "
+                + target.howToKeepCopy());
+      }
       target.enter(Phase.COPYING);
       target.clear();
     }
     target.enter(null);
     report.say("Aborted: the copy is deleted, and the target is open.");
+    if (missedNodes) {
+      throw new Refused("a node of the source may still refuse writes: see the warning");
+    }
   }
 
   @Override

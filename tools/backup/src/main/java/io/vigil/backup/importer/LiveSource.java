@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.NodeView;
 import io.vigil.admin.discovery.Primary;
+import io.vigil.backup.archive.Units;
 import io.vigil.backup.capture.Spool;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
@@ -16,11 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -28,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LiveSource implements Source {
   private static final String MOVED = "a slot of the source has moved";
   private static final int FEEDS_AT_ONCE = 16;
+  private static final int MANY_KEYS = 10_000;
 
   /** The source takes no writes meanwhile. */
   private static final long FINAL_TIMEOUT_MS = 5000;
@@ -41,10 +43,7 @@ final class LiveSource implements Source {
   private final Path spool;
   private final Report report;
   private final Map<BitSet, Feed> feeds = new LinkedHashMap<>();
-
-  /** Keys, of any database, with writes that replay differently: see {@link Comparison}. */
-  private final Set<ByteString> approximate = new LinkedHashSet<>();
-
+  private final InexactKeys inexact;
   private Definitions definitions;
   private long currentMs = Report.nowMs();
 
@@ -54,6 +53,9 @@ final class LiveSource implements Source {
     this.target = target;
     this.spool = spool;
     this.report = report;
+    inexact =
+        new InexactKeys(
+            layout.stream().anyMatch(each -> each.sample().info().has("valkey_version")));
   }
 
   @Override
@@ -117,7 +119,7 @@ final class LiveSource implements Source {
     for (Image image : images.all) {
       apply(feedOf(image.primary), image.start.offset());
     }
-    return new Comparison(0, true);
+    return new Comparison(0, inexact.names());
   }
 
   @Override
@@ -131,6 +133,12 @@ final class LiveSource implements Source {
     }
     target.writer.sync();
     currentMs = Math.max(currentMs, reachedMs);
+    if (inexact.names().size() > MANY_KEYS) {
+      report.sayOnce(
+          "Warning: over "
+              + Units.count(MANY_KEYS, "key")
+              + " must be copied again during the cut-over, which prolongs it.");
+    }
     return Report.nowMs() - currentMs;
   }
 
@@ -143,6 +151,7 @@ final class LiveSource implements Source {
   /** Transactions are dropped, since nobody reads the target yet. */
   private void apply(Feed feed, List<byte[]> command) throws IOException {
     String name = text(command.getFirst()).toUpperCase(Locale.ROOT);
+    inexact.note(name, command, feed.database);
     switch (name) {
       case "MULTI", "EXEC", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT" -> {}
       case "PING" ->
@@ -172,12 +181,6 @@ final class LiveSource implements Source {
       }
       default -> {
         startOverIf(name.startsWith("FT.") || name.startsWith("_FT."), name);
-        if (name.startsWith("TOPK.") || name.startsWith("TDIGEST.")) {
-          approximate.add(ByteString.wrap(command.get(1)));
-        } else if ((name.startsWith("RENAME") || name.equals("COPY"))
-            && approximate.contains(ByteString.wrap(command.get(1)))) {
-          approximate.add(ByteString.wrap(command.get(2)));
-        }
         target.writer.send(feed.database, command);
       }
     }
@@ -210,18 +213,33 @@ final class LiveSource implements Source {
       apply(feedOf(primary), node.offset());
       Target.addCounts(node.info(), counts);
     }
-    if (!approximate.isEmpty()) {
-      try (Images images = new Images()) {
-        images.take(primaries, spool, image -> Dumper.dump(side, image, approximate, report));
-        for (Image image : images.all) {
-          Copier.copy(image, target.writer, report);
-        }
-      }
-    }
     Map<String, Long> copied = target.settle();
     if (!copied.equals(counts)) {
       throw new Refused("the source has " + counts + ", but the target " + copied);
     }
+    if (!inexact.names().isEmpty()) {
+      copyInexact(
+          primaries,
+          counts.keySet().stream()
+              .map(each -> (int) Numbers.leadingLong(each.substring(2)))
+              .distinct()
+              .toList());
+    }
+  }
+
+  private void copyInexact(List<Primary> primaries, List<Integer> databases) throws IOException {
+    for (int database : databases) {
+      for (ByteString key : inexact.names()) {
+        target.writer.send(database, List.of(Ascii.bytes("DEL"), key.array()));
+      }
+    }
+    try (Images images = new Images()) {
+      images.take(primaries, spool, image -> Dumper.dump(side, image, inexact.names(), report));
+      for (Image image : images.all) {
+        Copier.copy(image, target.writer, report);
+      }
+    }
+    target.settle();
   }
 
   @Override

@@ -22,7 +22,7 @@ record ScannedSource(
     for (Primary primary : primaries) {
       nowMs = Math.max(nowMs, SourceChecks.timeMs(side, primary.address()));
     }
-    return new Comparison(nowMs, false);
+    return new Comparison(nowMs, null);
   }
 
   @Override

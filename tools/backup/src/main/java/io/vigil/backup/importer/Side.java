@@ -26,6 +26,7 @@ final class Side implements AutoCloseable {
   final Connector connector;
   private final String name;
   private final Monitor monitor;
+  private final Set<Address> seen = new LinkedHashSet<>();
   private Thread poller;
   private volatile boolean closed;
 
@@ -68,7 +69,13 @@ final class Side implements AutoCloseable {
         monitor.awaitPrimaries(TIMEOUT_MS);
         poller = Thread.ofPlatform().daemon().start(this::watch);
       }
-      return monitor.poll().stream().filter(Primary::required).toList();
+      List<Primary> primaries = monitor.poll().stream().filter(Primary::required).toList();
+      primaries.stream()
+          .limit(1)
+          .flatMap(each -> each.members().stream())
+          .filter(each -> each.clusterNodes().isEmpty())
+          .forEach(each -> seen.add(each.address()));
+      return primaries;
     } catch (IOException e) {
       String side = name.endsWith("source") ? "from" : "to";
       String hint =
@@ -90,6 +97,11 @@ final class Side implements AutoCloseable {
     }
   }
 
+  /** Without a cluster or Sentinels, nobody else remembers a node that is down or cut off. */
+  synchronized List<Address> formerNodes() {
+    return monitor.sentinels().isEmpty() ? List.copyOf(seen) : List.of();
+  }
+
   /** The latest replies of its data nodes and Sentinels. */
   synchronized List<Sample> samples() throws IOException {
     Set<Sample> samples = new LinkedHashSet<>();
@@ -105,7 +117,7 @@ final class Side implements AutoCloseable {
     try (RedisConnection connection = connector.open(node)) {
       return connection.call(command);
     } catch (IOException e) {
-      throw new IOException(describe(node) + ": " + e.getMessage(), e);
+      throw at(node, e);
     }
   }
 
@@ -115,6 +127,11 @@ final class Side implements AutoCloseable {
 
   InfoFields info(Address node, String section) throws IOException {
     return InfoFields.parse(require(node, "INFO", section).utf8());
+  }
+
+  /** Names the node in a failure of its connection. */
+  IOException at(Address node, IOException e) {
+    return e instanceof Refused ? e : new IOException(describe(node) + ": " + e.getMessage(), e);
   }
 
   String describe(Address node) {

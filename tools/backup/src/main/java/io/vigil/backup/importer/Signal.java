@@ -18,6 +18,9 @@ final class Signal {
   Signal(Path file, InputStream in, Report report) {
     this.file = file;
     given = file == null && in == null;
+    if (file != null && Files.exists(file)) {
+      report.say("Warning: " + file + " exists, so the cut-over follows the verification at once.");
+    }
     if (file == null && in != null) {
       Thread.ofPlatform().daemon().start(() -> read(in, report));
     }

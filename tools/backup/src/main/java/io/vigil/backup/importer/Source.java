@@ -41,7 +41,7 @@ interface Source extends Closeable {
 
     @Override
     public Comparison advanceTo(Images images) {
-      return new Comparison(0, false);
+      return new Comparison(0, null);
     }
   }
 }

@@ -6,6 +6,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Units;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.shared.ImportState;
@@ -24,10 +25,11 @@ final class Target implements AutoCloseable {
   final Side side;
   private final Report report;
 
-  /** Begins the id of each attempt of this process. */
+  /** Begins the id of each attempt of this process, and tells a later one when it started. */
   private final String idPrefix =
-      UUID.randomUUID().toString().replace("-", "").substring(0, 16) + "-";
+      System.currentTimeMillis() / 1000 + "-" + UUID.randomUUID().toString().substring(24) + "-";
 
+  private long copiedSinceSeconds;
   private int connections;
   private boolean hasClaimed;
   private boolean isSharded;
@@ -66,6 +68,9 @@ final class Target implements AutoCloseable {
     if (hasClaimed && !isOwn()) {
       throw new Refused(
           "another vigil import has taken over or aborted, or the target has lost its files");
+    }
+    if (!hasClaimed && state != null) {
+      copiedSinceSeconds = Numbers.leadingLong(state.id());
     }
     if (writer != null) {
       writer.close();
@@ -154,7 +159,7 @@ final class Target implements AutoCloseable {
   }
 
   /** What it holds, in words; null if nothing. */
-  String contents() throws IOException {
+  private String contents() throws IOException {
     for (Primary primary : primaries()) {
       InfoFields info = side.info(primary.address(), "everything");
       Map<String, Long> counts = new TreeMap<>();
@@ -177,7 +182,8 @@ final class Target implements AutoCloseable {
     if (contents != null) {
       throw new Refused(
           isIn(Phase.DONE)
-              ? "an earlier import has been cut over: the target is open, and has data"
+              ? "an earlier import has been cut over: the target is open, and has data.\n"
+                  + Fence.HOW_TO_REOPEN
               : "the target has " + contents + ". Import into a new group");
     }
   }
@@ -213,6 +219,35 @@ final class Target implements AutoCloseable {
     }
   }
 
+  /** A source that has restarted without its data must not erase the copy of them. */
+  void requireNoLastCopy(Images source, long sourceKeys) throws IOException {
+    long keys = 0;
+    for (Primary primary : holdsCopy() ? primaries() : List.<Primary>of()) {
+      InfoFields keyspace = side.info(primary.address(), "keyspace");
+      keys +=
+          keyspace.all().keySet().stream().mapToLong(db -> keyspace.parts(db).number("keys")).sum();
+    }
+    long age = System.currentTimeMillis() / 1000 - copiedSinceSeconds;
+    boolean restarted =
+        source.all.stream()
+            .anyMatch(
+                each ->
+                    each.primary != null
+                        && each.primary.sample().info().number("uptime_in_seconds") <= age);
+    long halfShard = keys / (2L * source.all.size());
+    if ((restarted || sourceKeys == 0) && keys - sourceKeys > halfShard) {
+      throw new Refused(
+          "the source has only %s now, so the target's %s may be the last copy"
+              .formatted(Units.count(sourceKeys, "key"), Units.count(keys, "key")));
+    }
+  }
+
+  String howToKeepCopy() {
+    return "If the source is lost, this opens the target as it is, perhaps incomplete: IMPORT-RUN "
+        + ImportState.text(state)
+        + " none";
+  }
+
   /** Closes it to other clients, and deletes what an earlier attempt has left. */
   void claim() throws IOException {
     if (!holdsCopy()) {
@@ -221,6 +256,7 @@ final class Target implements AutoCloseable {
     }
     enter(Phase.COPYING);
     lossEpochs = lossEpochs();
+    copiedSinceSeconds = System.currentTimeMillis() / 1000;
     clear();
   }
 

@@ -1,0 +1,87 @@
+package io.vigil.backup.importer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.vigil.core.base.ByteString;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The keys whose writes may replay differently, and those computed from them. They are left out of
+ * the comparison, and copied again once the source's writes have stopped.
+ */
+final class InexactKeys {
+  private static final int SEVERAL = -1;
+
+  /** The database of each, which a deletion must match. */
+  private final Map<ByteString, Integer> keys = new LinkedHashMap<>();
+
+  private final boolean fromValkey;
+
+  InexactKeys(boolean fromValkey) {
+    this.fromValkey = fromValkey;
+  }
+
+  /** They count in every database. */
+  Set<ByteString> names() {
+    return keys.keySet();
+  }
+
+  /** Takes each command of the stream; {@code name} is in upper case. */
+  void note(String name, List<byte[]> command, int database) {
+    switch (name) {
+      // Ties, the locale, ANY and rounding are up to the server.
+      case "SORT", "GEORADIUS", "GEORADIUSBYMEMBER" -> {
+        for (int i = 2; i + 1 < command.size(); i++) {
+          if (new String(command.get(i), ISO_8859_1).matches("(?i)STORE(DIST)?")) {
+            add(command.get(i + 1), database);
+          }
+        }
+      }
+      case "GEOSEARCHSTORE", "ZUNIONSTORE", "ZINTERSTORE" -> add(command.get(1), database);
+      // Along with a field that has changed, these may name one that had expired, and revive it.
+      case "HPERSIST", "HPEXPIREAT" -> {
+        if (name.equals("HPERSIST") ? command.size() > 5 : fromValkey && command.size() > 6) {
+          add(command.get(1), database);
+        }
+      }
+      default -> {
+        // Top-K draws random numbers, and reads change a t-digest without being replicated.
+        if (name.startsWith("TOPK.") || name.startsWith("TDIGEST.")) {
+          add(command.get(1), database);
+        } else if (!keys.isEmpty()) {
+          spread(name, command.subList(1, command.size()), database);
+        }
+      }
+    }
+  }
+
+  private void spread(String name, List<byte[]> arguments, int database) {
+    switch (name) {
+      case "DEL", "UNLINK" -> arguments.forEach(key -> keys.remove(ByteString.wrap(key), database));
+      case "SWAPDB" -> keys.replaceAll((key, any) -> SEVERAL);
+      case "MOVE" -> keys.replace(ByteString.wrap(arguments.getFirst()), SEVERAL);
+      case "COPY", "RENAME", "RENAMENX", "LMOVE", "RPOPLPUSH", "SMOVE" -> {
+        if (hasAny(arguments.subList(0, 2))) {
+          add(arguments.get(0), database);
+          add(arguments.get(1), name.equals("COPY") ? SEVERAL : database);
+        }
+      }
+      default -> {
+        if (name.endsWith("STORE") && hasAny(arguments)) {
+          add(arguments.getFirst(), database);
+        }
+      }
+    }
+  }
+
+  private boolean hasAny(List<byte[]> names) {
+    return names.stream().map(ByteString::wrap).anyMatch(keys::containsKey);
+  }
+
+  private void add(byte[] key, int database) {
+    keys.merge(ByteString.wrap(key), database, (one, other) -> one.equals(other) ? one : SEVERAL);
+  }
+}
