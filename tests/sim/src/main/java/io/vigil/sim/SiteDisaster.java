@@ -25,7 +25,10 @@ import java.util.regex.Pattern;
  */
 final class SiteDisaster {
   private static final Pattern AGE = Pattern.compile("\\(([\\d.]+) s ago\\)");
-  private static final long ROUNDING_MS = 60;
+
+  /** The reply is rounded, and a restart shifts a node's wall clock. */
+  private static final long TOLERANCE_MS = 160;
+
   private static final String GIVEN_UP = "given up";
 
   private final TwoSites sites;
@@ -54,7 +57,7 @@ final class SiteDisaster {
           Matcher age = AGE.matcher(line);
           if (line.startsWith("The site west is active") && age.find()) {
             reportedMs =
-                scenario.nowMs() - (long) (1000 * Double.parseDouble(age.group(1))) - ROUNDING_MS;
+                scenario.nowMs() - (long) (1000 * Double.parseDouble(age.group(1))) - TOLERANCE_MS;
           }
         });
   }

@@ -49,6 +49,7 @@ final class SiteWorld {
   private final Rng rng;
   private final Counts counts = new Counts();
   private final Durability level;
+  private final int eastSize;
   private final int westSize;
   private final long oneWayMs;
 
@@ -57,9 +58,11 @@ final class SiteWorld {
     scenario.synchronizesClocks = true;
     rng = scenario.rng("site world");
     level = rng.nextInt(4) == 0 ? Durability.ALWAYS : Deployment.oneOf(rng, Durability.values());
-    westSize = rng.nextInt(3) == 0 ? 1 : 3;
+    eastSize = rng.nextInt(3) == 0 ? 1 : 3;
+    westSize = eastSize == 3 && rng.nextInt(2) == 0 ? 3 : 1;
     oneWayMs = List.of(0, 5, 40).get(rng.nextInt(3));
-    scenario.print("plan", level + ", 3 + " + westSize + " nodes, " + oneWayMs + " ms apart");
+    scenario.print(
+        "plan", level + ", " + eastSize + " + " + westSize + " nodes, " + oneWayMs + " ms apart");
   }
 
   static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {
@@ -89,7 +92,7 @@ final class SiteWorld {
     StrongPlan plan =
         new StrongPlan(
             Topology.GROUP,
-            3 + westSize,
+            eastSize + westSize,
             Storage.AOF_ALWAYS,
             StrongPlan.Mode.STRONG,
             TIMEOUT_MS,
@@ -99,7 +102,7 @@ final class SiteWorld {
             scenario,
             level == Durability.ALWAYS ? plan : plan.at(level),
             false,
-            i -> TwoSites.line(i < 3 ? EAST : WEST));
+            i -> TwoSites.line(i < eastSize ? EAST : WEST));
     TwoSites sites = new TwoSites(scenario, group.servers());
     settleApart(sites);
     SiteFaults faults = new SiteFaults(sites, counts);
@@ -142,7 +145,7 @@ final class SiteWorld {
 
   private TwoSites start(Durability at) {
     SingleGroupCheck.watch(scenario);
-    TwoSites sites = TwoSites.start(scenario, 0, 3, westSize, config(at));
+    TwoSites sites = TwoSites.start(scenario, 0, eastSize, westSize, config(at));
     Violation.check(settleApart(sites).equals(EAST), "The wrong site is active");
     return sites;
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Address;
 import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -203,6 +204,46 @@ class StandbySiteTest {
   }
 
   @Test
+  void restartsDoNotHideTheLag() {
+    start(1, 1);
+    sites.cutLink();
+    scenario.run(25_000);
+    sites.nodes().forEach(each -> each.powerOff().start());
+    scenario.run(3_000);
+    assertThat(lag()).isBetween(27.0, 30.0);
+    assertThat(Double.parseDouble(west(0).info("vigil_group_standby_lag_seconds")))
+        .isBetween(27.0, 30.0);
+    assertThat(force(west(0))).contains("(28.");
+  }
+
+  @Test
+  @Tag("slow")
+  void aStandbySiteWithoutRoomForTwoCopiesKeepsOne() {
+    scenario.dataLimitBytes = 24 << 20;
+    sites = TwoSites.start(scenario, 0, 1, 3, "vigil-group-durability memory", "rdbcompression no");
+    sites.awaitSettled();
+    Runnable fill =
+        () ->
+            IntStream.range(0, 140)
+                .forEach(i -> sites.primary().require("SET", "key" + i, "x".repeat(100_000)));
+    fill.run();
+    sites.awaitEqualData();
+    scenario.network.reject(sites.link());
+    fill.run();
+    fill.run();
+    scenario.network.heal();
+    long offset = sites.primary().node().stream().offset();
+    scenario.await(
+        "all full syncs",
+        40_000,
+        () -> {
+          assertThat(sites.in(WEST)).anyMatch(each -> each.node().replica().lineage().isSynced());
+          return sites.in(WEST).stream().allMatch(each -> each.node().stream().offset() >= offset);
+        });
+    assertThat(west(0).log()).anyMatch(line -> line.contains("drops the old data first"));
+  }
+
+  @Test
   void bothSitesMayChangeThePasswordWhileApart() {
     SimClient old = start(3, 3, "requirepass first").connect();
     scenario.run(2_000);
@@ -247,6 +288,7 @@ class StandbySiteTest {
   }
 
   @Test
+  @Tag("slow")
   void aSlowLinkNeitherSlowsNorFillsTheActiveSite() {
     sites =
         TwoSites.start(
@@ -291,6 +333,7 @@ class StandbySiteTest {
   }
 
   @Test
+  @Tag("slow")
   void oneCommandSwitchesAllShards() {
     String line = "vigil-shards " + TwoSites.addresses(0, 6);
     start(3, 3, line).require("MSET", "a", "1", "b", "2");
@@ -312,7 +355,7 @@ class StandbySiteTest {
     scenario.run(2_000);
     assertThat(entry.call("CONSISTENCY", "SWITCH", EAST, "FORCE"))
         .startsWith("OK")
-        .contains("age of its data is unknown");
+        .contains("10.1.2.1");
     assertThat(entry.call("MGET", "a", "b")).isEqualTo("[1, 2]");
   }
 

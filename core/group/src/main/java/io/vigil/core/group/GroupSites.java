@@ -15,12 +15,18 @@ public final class GroupSites {
 
   final LogTimeline timeline = new LogTimeline();
   private final Group group;
-  private final long startedMs;
+  private final LagFile file;
+  private boolean restored;
+
+  /** The lag of a node whose position is unknown, or older than all samples, counts from here. */
+  private long unknownMs;
+
   private String logged = "";
 
   GroupSites(Group group) {
     this.group = group;
-    this.startedMs = group.nowMs();
+    this.file = new LagFile(group);
+    this.unknownMs = group.nowMs();
   }
 
   /** This node's site; empty without {@code vigil-group-site}. */
@@ -75,7 +81,7 @@ public final class GroupSites {
     if (id.equals(group.controls().id())) {
       return group.consensus().isServing() ? 0 : nowMs - completeMs(group.controls().status());
     }
-    long lagMs = nowMs - startedMs;
+    long lagMs = nowMs - unknownMs;
     for (Peer peer : group.roster.peers()) {
       if (!id.isEmpty() && peer.id().equals(id)) {
         long repliedMs = (peer.contact().askedMs() + peer.contact().heardMs()) / 2;
@@ -88,7 +94,7 @@ public final class GroupSites {
 
   private long completeMs(Status status) {
     return timeline.passedMs(
-        status.has(Status.COMPLETE) ? status.position() : LogPosition.START, startedMs);
+        status.has(Status.COMPLETE) ? status.position() : LogPosition.START, unknownMs);
   }
 
   /** True for a node of the other site, except while the votes move. */
@@ -104,6 +110,7 @@ public final class GroupSites {
     if (own().isEmpty()) {
       return;
     }
+    keepAcrossRestarts();
     if (group.consensus().isServing()) {
       timeline.add(new LogPosition(view().epoch(), group.offset()), group.nowMs());
     }
@@ -123,6 +130,23 @@ public final class GroupSites {
     if (!state.equals(logged)) {
       logged = state;
       group.log().notice(state.isEmpty() ? "The group no longer has a standby site." : state);
+    }
+  }
+
+  private void keepAcrossRestarts() {
+    LagFile.Content saved = restored ? null : file.read();
+    restored = true;
+    if (saved != null) {
+      timeline.add(saved.own().position(), saved.own().atMs());
+      unknownMs = Math.min(saved.standbyMs(), saved.own().atMs());
+    }
+    if (file.isDue() && stored().exist()) {
+      Status own = group.controls().status();
+      LogTimeline.Sample sample =
+          own.has(Status.COMPLETE) ? timeline.latestWithin(own.position()) : null;
+      if (sample != null) {
+        file.save(new LagFile.Content(sample, group.nowMs() - standbyLagMs()));
+      }
     }
   }
 

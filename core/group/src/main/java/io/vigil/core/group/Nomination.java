@@ -91,6 +91,9 @@ final class Nomination {
     if (controls.hasMajority(this::wouldVote) || group.env.hasBug(PlantedBug.PRE_VOTE_SKIPPED)) {
       return group.clocks.objection();
     }
+    if (group.consensus().view().isStandby(controls.id()) && !controls.hasMajority(this::replies)) {
+      return "this standby reaches no majority of the active site, " + group.sites.active();
+    }
     return controls.hasMajority(this::replies)
         ? "other voters still hear a primary that this node cannot reach"
         : controls.describeMissing(this::replies);

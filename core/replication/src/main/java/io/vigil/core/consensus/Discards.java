@@ -78,6 +78,16 @@ public final class Discards {
    * primary's goes last, so that a crash of the primary meanwhile loses nothing.
    */
   public boolean mayDropEarly() {
+    if (node.view().isStandby(node.id())) {
+      if (sitePeers().isEmpty()) {
+        node.env
+            .log()
+            .warning(
+                "This standby has no memory for two copies, so its site has none until this full"
+                    + " sync ends.");
+      }
+      return !keepsLastCopyOfSite();
+    }
     if (source == null || !source.has(Status.LEADING)) {
       return true;
     }
@@ -87,13 +97,26 @@ public final class Discards {
       waitsSinceMs = node.nowMs();
     }
     List<Status> others =
-        node.recovery.others().stream()
-            .filter(each -> !each.id().equals(source.id()))
-            .filter(each -> !node.handshakes().remoteness(each).getAsBoolean())
-            .toList();
+        sitePeers().stream().filter(each -> !each.id().equals(source.id())).toList();
     return others.isEmpty()
         || others.stream().anyMatch(each -> outlasts(each, own))
         || node.nowMs() - waitsSinceMs >= TURN_MS;
+  }
+
+  /** True on the standby with its site's best copy, until another one there has synchronized. */
+  public boolean keepsLastCopyOfSite() {
+    if (!node.view().isStandby(node.id()) || node.isCatchingUp()) {
+      return false;
+    }
+    Status own = node.status();
+    List<Status> others = sitePeers();
+    return !others.isEmpty() && others.stream().noneMatch(each -> outlasts(each, own));
+  }
+
+  private List<Status> sitePeers() {
+    return node.recovery.others().stream()
+        .filter(each -> !node.handshakes().remoteness(each).getAsBoolean())
+        .toList();
   }
 
   private static boolean outlasts(Status peer, Status own) {

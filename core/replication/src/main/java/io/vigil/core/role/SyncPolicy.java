@@ -94,6 +94,11 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public boolean keepsLastCopyOfSite() {
+    return consensus().discards.keepsLastCopyOfSite();
+  }
+
+  @Override
   public void discarding() {
     consensus().discards.check();
   }

@@ -60,4 +60,7 @@ public interface ReplicaGroup {
 
   /** Once a second. */
   void tick();
+
+  /** True while the old data are all that a standby site could be promoted with. */
+  boolean keepsLastCopyOfSite();
 }

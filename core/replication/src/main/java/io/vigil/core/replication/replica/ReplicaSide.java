@@ -611,7 +611,7 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private void connect() {
-    if (rewind.isRunning() || space.awaitsSave()) {
+    if (rewind.isRunning() || space.awaitsSave() || space.awaitsOtherStandby()) {
       return;
     }
     Invariant.check(role.isReplica() && holds.isEmpty(), "a primary or a fenced node replicates");

@@ -68,6 +68,11 @@ final class SyncSpace {
     return diverged.isSaving() && avoidsDisk();
   }
 
+  /** Attempts that {@link #prepare} refuses would only burden the link between the sites. */
+  boolean awaitsOtherStandby() {
+    return crowded && avoidsDisk() && !side.dataSet.isEmpty() && side.group.keepsLastCopyOfSite();
+  }
+
   /** A payload begins; false if it cannot be received now. */
   boolean prepare() {
     boolean drops = crowded && avoidsDisk() && !side.dataSet.isEmpty();
