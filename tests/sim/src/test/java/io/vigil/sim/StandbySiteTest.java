@@ -129,6 +129,35 @@ class StandbySiteTest {
     group.awaitWhole().node(2).kill().wipe().start();
     scenario.run(2_000);
     assertThat(group.awaitWhole().primary().info("vigil_group_active_site")).isEmpty();
+    assertThat(group.node(0).log()).anyMatch(line -> line.contains("more than two names"));
+  }
+
+  @Test
+  void slotsStayWhereTheyHaveAStandby() {
+    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    SimMachine primary = start(1, 1, line);
+    TwoSites.start(scenario, 1, 2, 0, line);
+    scenario.run(5_000);
+    assertThat(primary.info("vigil_shard_slots")).isEqualTo("16384");
+    assertThat(primary.call("SHARDS", "STATUS")).contains("would lose their standby");
+  }
+
+  @Test
+  void forcingTheOldSiteBackSaysWhatItGivesUp() {
+    SimMachine old = start(1, 1, "vigil-group-durability memory");
+    scenario.network.reject(sites.link());
+    scenario.run(2_000);
+    assertThat(force(west(0))).startsWith("OK").doesNotContain("gives up");
+    west(0).require("SET", "key", "1");
+    scenario.network.heal();
+    scenario.awaitLog("The site west has been promoted", 5_000);
+    scenario.network.reject(sites.link());
+    scenario.run(2_000);
+    assertThat(old.call("CONSISTENCY", "SWITCH", EAST, "FORCE"))
+        .contains("gives up the writes of west");
+    sites.repair();
+    assertThat(sites.awaitSettled()).isEqualTo(EAST);
+    assertThat(west(0).info("vigil_kept_tail")).endsWith(".rdb");
   }
 
   @Test
@@ -220,7 +249,7 @@ class StandbySiteTest {
   @Tag("slow")
   void aStandbySiteWithoutRoomForTwoCopiesKeepsOne() {
     scenario.dataLimitBytes = 24 << 20;
-    sites = TwoSites.start(scenario, 0, 1, 3, "vigil-group-durability memory", "rdbcompression no");
+    sites = TwoSites.start(scenario, 0, 3, 3, "vigil-group-durability memory", "rdbcompression no");
     sites.awaitSettled();
     Runnable fill =
         () ->

@@ -8,6 +8,7 @@ import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Refusal;
@@ -121,12 +122,19 @@ final class GroupManager implements Manager {
     if (group.primary() != null && group.self() != null) {
       return consensus.handshakes().isVoting()
           ? ""
-          : "synchronizing with " + group.primary() + group.sites.hint();
+          : "synchronizing with " + group.primary() + syncHint();
     }
     String reason = group.self() == null ? group.founding.obstacle() : group.founding.conflict();
     reason = reason == null ? group.nomination.objection() : reason;
     reason = reason == null ? group.nomination.abstention() : reason;
     return reason == null ? "waiting for an election" : reason;
+  }
+
+  private String syncHint() {
+    return group.replication.replica.refusedSync() == RefusedSync.OTHER_GROUP
+        ? ", which has started over without this node's data. To give them up, restart this node"
+              + " with an empty data directory"
+        : group.sites.hint();
   }
 
   private void logWaiting(long nowMs) {

@@ -7,6 +7,8 @@ import io.vigil.core.consensus.View;
 import io.vigil.core.replication.InfoLines;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What this node knows of its group's active and standby sites (ADR 34). */
 public final class GroupSites {
@@ -17,6 +19,7 @@ public final class GroupSites {
   private final Group group;
   private final LagFile file;
   private boolean restored;
+  private boolean warned;
 
   /** The lag of a node whose position is unknown, or older than all samples, counts from here. */
   private long unknownMs;
@@ -111,6 +114,7 @@ public final class GroupSites {
       return;
     }
     keepAcrossRestarts();
+    warnOfThirdName();
     if (group.consensus().isServing()) {
       timeline.add(new LogPosition(view().epoch(), group.offset()), group.nowMs());
     }
@@ -131,6 +135,32 @@ public final class GroupSites {
       logged = state;
       group.log().notice(state.isEmpty() ? "The group no longer has a standby site." : state);
     }
+  }
+
+  private void warnOfThirdName() {
+    if (warned || stored().exist()) {
+      return;
+    }
+    Set<String> names = new TreeSet<>(sitesOfPeers());
+    names.add(own());
+    names.remove("");
+    warned = names.size() > 2;
+    if (warned) {
+      group
+          .log()
+          .warning(
+              "This group has no standby site, because vigil-group-site has more than two names: "
+                  + names
+                  + ". Correct them, or remove the line if all sites should vote.");
+    }
+  }
+
+  private List<String> sitesOfPeers() {
+    return group.roster.peers().stream()
+        .filter(Peer::isMember)
+        .map(peer -> peer.heartbeat().site())
+        .distinct()
+        .toList();
   }
 
   private void keepAcrossRestarts() {
@@ -168,12 +198,7 @@ public final class GroupSites {
 
   /** For a node that has no view yet, and so cannot tell why the primary refuses it. */
   String hint() {
-    List<String> others =
-        group.roster.peers().stream()
-            .filter(Peer::isMember)
-            .map(peer -> peer.heartbeat().site())
-            .distinct()
-            .toList();
+    List<String> others = sitesOfPeers();
     return view().isActive() || others.contains(own()) || (!own().isEmpty() && others.size() < 2)
         ? ""
         : ". Check vigil-group-site, which on the other nodes is " + String.join(" or ", others);

@@ -87,9 +87,20 @@ public final class SiteSwitch {
                   + " takes over. Writes that it lacks are lost.");
     }
     long number = sites().switches() + (!force && sites().wanted().equals(site) ? 0 : 1);
-    orders.add(
-        new Order(site, force, number, group.nowMs() + TIMEOUT_MS, wrongClock(site), outcome));
+    orders.add(new Order(site, force, number, group.nowMs() + TIMEOUT_MS, warnings(site), outcome));
     group.consensus().stepSoon();
+  }
+
+  /** What a forced switch adds to its report. */
+  private String warnings(String site) {
+    String clock = wrongClock(site);
+    String overruled =
+        group.consensus().promotion.overrulesOtherSite()
+            ? ", except that it gives up the writes of "
+                + sites().otherThan(site)
+                + " since that site was promoted"
+            : "";
+    return overruled + (clock.isEmpty() ? "" : ". " + clock);
   }
 
   private void finish(Consumer<String> outcome, String text) {
@@ -107,7 +118,7 @@ public final class SiteSwitch {
   private String objection(String site, boolean force) {
     if (!sites().exist()) {
       return "ERR This node knows of no standby site. That needs vigil-group-site on every node,"
-                 + " with two names in all";
+          + " with two names in all";
     }
     if (!sites().has(site)) {
       return "ERR No such site. The group has "
@@ -130,8 +141,8 @@ public final class SiteSwitch {
 
   private String objectionToPlanned(String site) {
     if (group.primary() == null) {
-      return "TRYAGAIN This node hears no primary. If the active site is lost, add FORCE on a node"
-                 + " of the other one";
+      return "TRYAGAIN This node hears no primary. If a site is lost, send SWITCH with FORCE to a"
+                 + " node of the one that is left";
     }
     List<Member> inSync =
         group.members().stream()
@@ -227,18 +238,14 @@ public final class SiteSwitch {
     }
     return begun
         ? "TRYAGAIN The switch has not finished yet. It goes on until it does, or until you switch"
-              + " back"
+            + " back"
         : "TRYAGAIN No primary has confirmed the switch";
   }
 
   private String outcomeOfForced(Order order) {
     Consensus consensus = group.consensus();
     if (consensus.isServing() && sites().switches() >= order.number && isActive(order.site)) {
-      String report =
-          order.site
-              + " is active"
-              + recency()
-              + (order.warning.isEmpty() ? "" : ". " + order.warning);
+      String report = order.site + " is active" + recency() + order.warning;
       group.log().warning("The site " + report + ".");
       return "OK " + report;
     }
@@ -257,7 +264,7 @@ public final class SiteSwitch {
     LogTimeline.Sample sample = group.sites.timeline.latestWithin(inherited);
     if (sample == null || sample.position().epoch() != inherited.epoch()) {
       return "; the age of its data is unknown, because this process was never in sync with the"
-                 + " last primary";
+          + " last primary";
     }
     long ageMs = group.nowMs() - sample.atMs();
     return String.format(

@@ -9,8 +9,9 @@ import java.util.List;
  *
  * @param bytes what the slots take of the source's data limit; 0 if it does not say
  * @param observed true if a backup follows the source
+ * @param sites the names of the source's two sites, or empty
  */
-record MoveFacts(long bytes, boolean observed) {
+record MoveFacts(long bytes, boolean observed, String sites) {
   private static final String WORD = "FACTS";
 
   /** Beyond any memory, and far from an overflow. */
@@ -19,10 +20,18 @@ record MoveFacts(long bytes, boolean observed) {
   static MoveFacts parse(String word, String text) {
     InfoFields fields = InfoFields.pairs(word.equals(WORD) ? text : "", ",");
     return new MoveFacts(
-        Math.clamp(fields.number("bytes"), 0, MOST_BYTES), fields.is("observed", "1"));
+        Math.clamp(fields.number("bytes"), 0, MOST_BYTES),
+        fields.is("observed", "1"),
+        fields.all().getOrDefault("sites", ""));
   }
 
   List<String> words() {
-    return List.of(WORD, "bytes=" + bytes + ",observed=" + (observed ? 1 : 0));
+    return List.of(
+        WORD,
+        "bytes="
+            + bytes
+            + ",observed="
+            + (observed ? 1 : 0)
+            + (sites.isEmpty() ? "" : ",sites=" + sites));
   }
 }

@@ -277,7 +277,12 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
                 move.slots(),
                 (slot, bytes, largest) -> sum[0] += bytes + node.host.tableBytes(slot));
     boolean observed = node.replication.primary.hasObserver();
-    finish(walk, move, () -> then.accept(new MoveFacts(sum[0], observed).words()));
+    finish(
+        walk,
+        move,
+        () ->
+            then.accept(
+                new MoveFacts(sum[0], observed, consensus().view().sites().names()).words()));
   }
 
   /** A backup can restore a new shard's first slots only from a snapshot that precedes them. */

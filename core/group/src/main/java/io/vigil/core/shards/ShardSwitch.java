@@ -134,7 +134,15 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     }
 
     void start() {
-      timer = node.env.timers().schedule(FIND_MS, () -> end("ERR No node of that site replies"));
+      timer =
+          node.env
+              .timers()
+              .schedule(
+                  FIND_MS,
+                  () ->
+                      end(
+                          "ERR No node of that site replies. If it has none left, use SHARDS"
+                              + " ACCEPT-LOSS"));
       shard.nodes().forEach(address -> links.add(new Probe(address).link));
     }
 

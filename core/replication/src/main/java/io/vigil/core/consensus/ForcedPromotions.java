@@ -53,11 +53,8 @@ final class ForcedPromotions {
         Math.max(
             generation(node.highestKnownEpoch()) + 1,
             Math.clamp(seconds, FIRST_GENERATION, MAX_SECONDS));
-    Sites sites = node.view().sites();
-    if (sites.exist()) {
-      // Odd for one site and even for the other, so that they never share a generation.
-      String own = node.manager.site();
-      next += (next + (own.compareTo(sites.otherThan(own)) < 0 ? 0 : 1)) % 2;
+    if (node.view().sites().exist() && !siteOf(next).equals(node.manager.site())) {
+      next++;
     }
     return node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID)
         ? distantEpoch()
@@ -85,12 +82,12 @@ final class ForcedPromotions {
     boolean belongs =
         peer.group().isEmpty() ? peer.has(Status.FORMED) : peer.group().equals(view.group());
     if (belongs && node.isMember()) {
-      node.env
-          .log()
-          .warning(explanation() + ". Until then it neither serves nor elects a primary.");
       node.stepDown("the operator has promoted another node");
       // If the save fails, the promise still holds in this run and the save is retried.
       node.ballot.promise(generation(peer.promised()) << LOW_BITS, "");
+      node.env
+          .log()
+          .warning(explanation() + ". Until then it neither serves nor elects a primary.");
       node.refresh();
       node.stepSoon();
     }
@@ -99,8 +96,22 @@ final class ForcedPromotions {
   /** What a node says while its view is overruled. */
   String explanation() {
     return node.view().sites().exist()
-        ? "A site has been promoted by force, and this node has yet to synchronize with its"
-              + " primary. If it has none, repeat CONSISTENCY SWITCH with FORCE"
+        ? "The site "
+            + promotedSite()
+            + " has been promoted by force, and this node has yet to synchronize with its primary."
+            + " If that site has none, repeat the command there"
         : OVERRULED;
+  }
+
+  /** The site that has overruled this node's view. */
+  String promotedSite() {
+    return siteOf(generation(node.voter.promised()));
+  }
+
+  /** Even for one site and odd for the other, so that they never share a generation. */
+  private String siteOf(long generation) {
+    String own = node.manager.site();
+    String other = node.view().sites().otherThan(own);
+    return (own.compareTo(other) < 0) == (generation % 2 == 0) ? own : other;
   }
 }

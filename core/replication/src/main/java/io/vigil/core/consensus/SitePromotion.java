@@ -32,6 +32,12 @@ public final class SitePromotion {
     ordered = false;
   }
 
+  /** True if the other site has been promoted, and this node lacks all its writes since. */
+  public boolean overrulesOtherSite() {
+    return node.forced.overrule(node.view())
+        && !node.forced.promotedSite().equals(node.manager.site());
+  }
+
   /** The error reply if this node must not promote its site now; otherwise null. */
   public String objection() {
     return objection(withOwn(node.recovery.others()));
@@ -52,16 +58,16 @@ public final class SitePromotion {
     List<String> present = participants(all);
     if (node.manager.isApart() || !present.contains(node.id())) {
       return "ERR This node is not a member of its site. Run the command on another one, or use"
-                 + " CONSISTENCY ACCEPT-LOSS";
+          + " CONSISTENCY ACCEPT-LOSS";
     }
     if (!view.sites().hasMajority(node.manager.site(), present::contains)) {
       return "ERR No majority of this site's nodes replies. If they are gone for good, run"
-                 + " CONSISTENCY ACCEPT-LOSS on the node with the newest data";
+          + " CONSISTENCY ACCEPT-LOSS on the node with the newest data";
     }
     return all.stream().anyMatch(each -> each.has(Status.ACTIVE) && each.has(Status.COMPLETE))
         ? null
         : "ERR No node that replies has the data. Restore a backup, or run CONSISTENCY ACCEPT-LOSS"
-              + " to go on without them";
+            + " to go on without them";
   }
 
   /** Null while there is an {@link #objection}. */

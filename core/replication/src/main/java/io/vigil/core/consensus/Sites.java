@@ -50,6 +50,11 @@ public record Sites(String active, String wanted, long switches, List<Member> me
     return !members.isEmpty();
   }
 
+  /** Both names, whichever site is active; empty without sites. */
+  public String names() {
+    return members.stream().map(Member::site).distinct().sorted().collect(Collectors.joining("/"));
+  }
+
   public boolean has(String site) {
     return members.stream().anyMatch(each -> each.site.equals(site));
   }

@@ -240,6 +240,12 @@ public final class LostTail {
     }
   }
 
+  /** The whole dataset has been saved in place of a tail. */
+  public void keptIn(String path, long bytes) {
+    lastFile = path;
+    lastBytes = bytes;
+  }
+
   /** Name of the last file written since the start, or nothing. */
   public String lastFile() {
     return lastFile;

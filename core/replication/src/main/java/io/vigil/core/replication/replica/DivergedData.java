@@ -1,5 +1,6 @@
 package io.vigil.core.replication.replica;
 
+import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.replication.backlog.LostTail;
 import java.io.IOException;
@@ -88,11 +89,20 @@ final class DivergedData {
       side.log().warning(subject + "could not be saved to " + path + ": " + reason);
     } else {
       side.log().warning(subject + "are saved in " + path + ".");
+      report(path);
       deleteOldFiles();
     }
     List<Runnable> actions = List.copyOf(waiting);
     waiting.clear();
     actions.forEach(Runnable::run);
+  }
+
+  private void report(String path) {
+    try (DiskFile file = side.env.disk().open(path)) {
+      side.tail().keptIn(path, file.size());
+    } catch (IOException e) {
+      side.log().warning("Cannot open " + path + ": " + e.getMessage());
+    }
   }
 
   private void deleteOldFiles() {
