@@ -16,10 +16,6 @@ public final class UncommittedKeys {
   private static final int BUCKETS = 1 << 14;
 
   private final long[] writtenAt = new long[BUCKETS];
-
-  /** Spares most reads a cache miss in {@link #writtenAt}. A clear bit means a clean bucket. */
-  private final long[] maybeWritten = new long[BUCKETS / Long.SIZE];
-
   private final KeyHash hash = new KeyHash(0);
   private final KeyPositions keys = new KeyPositions();
   private final ReplicatedLog log;
@@ -35,9 +31,7 @@ public final class UncommittedKeys {
   /** Databases share buckets, which covers MOVE and COPY. */
   public void add(byte[] key, int offset, int length) {
     anyWrittenAt = log.offset();
-    int bucket = bucket(key, offset, length);
-    writtenAt[bucket] = anyWrittenAt;
-    maybeWritten[bucket / Long.SIZE] |= 1L << bucket;
+    writtenAt[bucket(key, offset, length)] = anyWrittenAt;
   }
 
   /** Adds the keys of a write command, or all keys if it names none. */
@@ -81,21 +75,12 @@ public final class UncommittedKeys {
     command.findJudgedKeys(arguments, 0, keys);
     boolean affected = containsAll() || keys.count() == 0;
     for (int i = 0; i < keys.count() && !affected; i++) {
-      affected = contains(arguments, keys.position(i));
+      int key = keys.position(i);
+      affected =
+          writtenAt[bucket(arguments.array(key), arguments.offset(key), arguments.length(key))]
+              >= cleanBefore;
     }
     return affected;
-  }
-
-  private boolean contains(Arguments arguments, int index) {
-    int bucket = bucket(arguments.array(index), arguments.offset(index), arguments.length(index));
-    if ((maybeWritten[bucket / Long.SIZE] & 1L << bucket) == 0) {
-      return false;
-    }
-    if (writtenAt[bucket] >= cleanBefore) {
-      return true;
-    }
-    maybeWritten[bucket / Long.SIZE] &= ~(1L << bucket);
-    return false;
   }
 
   private int bucket(byte[] key, int offset, int length) {
