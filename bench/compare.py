@@ -22,6 +22,7 @@ from pathlib import Path
 from background import sync_rows, tail_rows
 from comparison import PORT, ROOT, Build, Row, medians, start, start_all
 from durable import durable_rows
+from group_distance import distant_read_rows
 from group_speed import forwarded_rows, idle_rows, level_rows
 from group_sync import group_stall_rows, group_sync_rows
 from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate, measure
@@ -99,6 +100,7 @@ ROWS: dict[str, Callable[[argparse.Namespace], Iterator[Row]]] = {
     "shard-pipeline": shard_pipeline_rows,
     "shard-move": move_rows,
     "shard-far": far_move_rows,
+    "distant-reads": distant_read_rows,
     "idle": idle_rows,
     "sync": partial(sync_rows, apart=False),
     "sync-apart": partial(sync_rows, apart=True),
