@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.within;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -390,6 +393,63 @@ class ImportIT {
         .at("Verified", () -> write(writes.replace("#", "2")))
         .expect(0, source);
     ImportLoad.assertSameData(List.of(source), port);
+  }
+
+  @Test
+  void aHyperLogLogMayBeEncodedDifferently() throws IOException {
+    write("CONFIG SET hll-sparse-max-bytes 0");
+    tool.at("Copied", () -> write("PFADD visitors a b c")).expect(0, source);
+    assertThat(target("PFCOUNT visitors")).isEqualTo("3");
+  }
+
+  @Test
+  @Tag("slow")
+  void eachSideHasItsOwnLoginAndTls() throws IOException {
+    List<String> options = new ArrayList<>();
+    Map<String, String> tls = new TreeMap<>();
+    for (String side : List.of("from", "to")) {
+      String files = folder.resolve(side).toString();
+      String request =
+          "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=node"
+              + " -addext subjectAltName=IP:127.0.0.1 -keyout @.key -out @.crt";
+      Tool.run(folder, (Object[]) request.replace("@", files).split(" ")).expect(0);
+      options.addAll(
+          List.of(
+              "--#-cacert @.crt --#-cert @.crt --#-key @.key"
+                  .replace("#", side)
+                  .replace("@", files)
+                  .split(" ")));
+      int tlsPort = Ports.block(1);
+      options.addAll(List.of("--" + side, "rediss://127.0.0.1:" + tlsPort));
+      tls.put(
+          side,
+          "--tls-cert-file @.crt --tls-key-file @.key --tls-ca-cert-file @.crt --tls-replication yes --tls-port "
+                  .replace("@", files)
+              + tlsPort
+              + (side.equals("to") ? " --vigil-group 127.0.0.1:" + tlsPort : ""));
+    }
+    replaceSource(DataNode.stock(folder, tls.get("from").split(" ")));
+    write("SET a 1\nCONFIG SET requirepass old");
+    try (DataNode node = DataNode.ours(folder, tls.get("to").split(" "))) {
+      Await.until(
+          "a group",
+          Await.PATIENCE,
+          () -> node.call("CONFIG", "SET", "requirepass", "new").equals("OK"));
+      Path password = Files.writeString(folder.resolve("password"), "new\n");
+      options.addAll(
+          0,
+          List.of(
+              Programs.root().resolve("vigil").toString(),
+              "import",
+              "--cutover-when",
+              password.toString()));
+      try (ServerProcess run =
+          ServerProcess.run(
+              folder, List.of("VIGIL_FROM_AUTH=old", "VIGIL_TO_AUTH_FILE=" + password), options)) {
+        assertThat(run.awaitExit()).as(run.output()).isZero();
+      }
+      assertThat(Resp.askWith("new", node.port(), "GET", "a").utf8()).isEqualTo("1");
+    }
   }
 
   private static double[] vector(int node, String key) throws IOException {

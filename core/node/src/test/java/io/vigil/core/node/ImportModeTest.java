@@ -113,7 +113,9 @@ class ImportModeTest {
         List.of(
             "HSETEX h PXAT 1 FIELDS 1 f v",
             "HGETEX h PXAT 1 FIELDS 1 f",
-            "HPEXPIREAT h 1 FIELDS 1 f")) {
+            "HPEXPIREAT h 1 FIELDS 1 f",
+            "HPEXPIREAT h 0 FIELDS 1 f",
+            "HSETEX h PXAT 0 FIELDS 1 f v")) {
       node.run(command.split(" "));
       assertThat(node.text("HPERSIST", "h", "FIELDS", "1", "f"))
           .as(command)

@@ -128,7 +128,7 @@ final class Comparison implements RdbVisitor {
     if (entry.value() instanceof RdbValue.Text text) {
       byte[] registers = HyperLogLog.withoutCount(text.array(), text.offset(), text.length());
       if (registers != null) {
-        fingerprint.element(registers);
+        fingerprint.element(inAnyEncoding(registers));
       } else {
         fingerprint.element(text.array(), text.offset(), text.length());
       }
@@ -142,6 +142,15 @@ final class Comparison implements RdbVisitor {
     DataType collection = BuiltinTypes.ALL.of(entry.type(), entry.value());
     type = collection.valueType().code();
     return collection instanceof ModuleType ? beginModule(collection) : fingerprinters[type];
+  }
+
+  /** When a HyperLogLog becomes dense depends on a setting. */
+  private static byte[] inAnyEncoding(byte[] hyperLogLog) {
+    try {
+      return HyperLogLog.of(hyperLogLog).values();
+    } catch (HyperLogLog.Corrupted onlyLooksLikeOne) {
+      return hyperLogLog;
+    }
   }
 
   /** Servers encode these differently, so each is loaded. */

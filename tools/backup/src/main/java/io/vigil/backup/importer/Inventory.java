@@ -20,10 +20,8 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   /** A record's header and its place in the table. */
   private static final int KEY_BYTES = 16;
 
-  /** With this many slots in use, chance leaves no run of {@link #GAP_SLOTS} empty. */
-  private static final int MANY_SLOTS = 2000;
-
-  private static final int GAP_SLOTS = 250;
+  /** Chance leaves no run of empty slots that is this many times the mean distance. */
+  private static final int GAP_FACTOR = 20;
 
   final Definitions definitions = new Definitions();
   long keys;
@@ -124,10 +122,10 @@ final class Inventory implements RdbVisitor, ValueVisitor {
 
   /** A range of slots whose emptiness suggests that a shard's file is missing, or null. */
   String gap() {
-    int from = usedSlots.cardinality() < MANY_SLOTS ? KeySlot.COUNT : 0;
+    int from = 0;
     while (from < KeySlot.COUNT) {
       int next = usedSlots.nextSetBit(from) < 0 ? KeySlot.COUNT : usedSlots.nextSetBit(from);
-      if (next - from >= GAP_SLOTS) {
+      if ((next - from) * usedSlots.cardinality() >= GAP_FACTOR * KeySlot.COUNT) {
         return from + "-" + (next - 1);
       }
       from = next + 1;

@@ -131,6 +131,6 @@ record FieldArguments(int first, int count, int step) {
     if (value > LATEST_MS / unitMs || value * unitMs > LATEST_MS - baseMs) {
       throw new CommandError("ERR invalid expire time in '" + call.spec().name() + "' command");
     }
-    return value * unitMs + baseMs;
+    return Math.max(1, value * unitMs + baseMs); // A hash stores 0 for no TTL.
   }
 }
