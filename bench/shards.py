@@ -5,8 +5,9 @@ import statistics
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from functools import partial
+from pathlib import Path
 from threading import Event
 from typing import NamedTuple
 
@@ -16,7 +17,7 @@ from consistency import await_info
 from distance import FAR, with_round_trip
 from durable import KEYS
 from forwarding import PROXY_PORT, start_proxy
-from group_speed import CLIENTS, FORWARDED, Workload, await_compilers, cpu_s, start_group
+from group_speed import CLIENTS, FORWARDED, Workload, await_compilers, start_group
 from servers import Client, Server
 
 HALF = SLOTS // 2
@@ -63,6 +64,16 @@ def start_unsharded(cleanup: ExitStack, build: Build) -> list[Server]:
     nodes = start_group(cleanup, build, PORT + 12, "memory")
     load("fill", nodes[0].port, KEYS)
     return nodes
+
+
+def cpu_s(nodes: list[Server]) -> float:
+    """Without the JIT compilers, which take minutes to finish when up to nine JVMs share the cores."""
+    nanos = 0
+    for node in nodes:
+        for thread in Path(f"/proc/{node.proc.pid}/task").iterdir():
+            with suppress(FileNotFoundError, ProcessLookupError):  # Compiler threads end when they are idle.
+                nanos += 0 if "Compiler" in (thread / "comm").read_text() else int((thread / "schedstat").read_text().split()[0])
+    return nanos / 1e9
 
 
 def run(workload: Workload, clients: int, seconds: float, route: Route) -> tuple[float, float, float]:
