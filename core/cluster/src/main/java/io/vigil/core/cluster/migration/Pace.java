@@ -28,6 +28,9 @@ final class Pace {
   private long committedOffset;
   private long steppedOffset = Long.MAX_VALUE;
 
+/** The move may write one step from here, and the next once this has committed. */
+private long grantedOffset;
+
   /** {@code bufferBytes} is what may wait for a replica before it is disconnected. */
   Pace(long bufferBytes, LongPredicate isUncommitted, LongSupplier nowMs) {
     this.isUncommitted = isUncommitted;
@@ -39,10 +42,11 @@ final class Pace {
     this(site.server().mostUnsentBytes(), site.server()::delaysClients, site::nowMs);
   }
 
-  /** True while the window is full. Ask after each write, and every millisecond while it is. */
+  /** True while the move must wait. Ask after each write, and every millisecond while it waits. */
   boolean isAhead(long offset) {
     if (offset < steppedOffset) { // The first call, or the stream has been rewound.
       steps.clear();
+grantedOffset = offset;
       committedOffset = offset;
       steppedOffset = offset;
     } else if (offset - steppedOffset >= STEP_BYTES) {
@@ -53,7 +57,9 @@ final class Pace {
     while (!steps.isEmpty() && !isUncommitted.test(steps.element().endOffset)) {
       committed(steps.remove(), usedBytes);
     }
-    return offset - committedOffset >= windowBytes;
+    // Clients' writes alone can keep the window full, and must not starve the move.
+if (offset - grantedOffset >= STEP_BYTES && !isUncommitted.test(grantedOffset)) { grantedOffset = offset; }
+return offset - grantedOffset >= STEP_BYTES && offset - committedOffset >= windowBytes;
   }
 
   /** Doubles or halves the window in one round trip. An unused one proves nothing, and stays. */
