@@ -28,8 +28,8 @@ final class Pace {
   private long committedOffset;
   private long steppedOffset = Long.MAX_VALUE;
 
-/** The move may write one step from here, and the next once this has committed. */
-private long grantedOffset;
+  /** The move may write one step from here, and the next once this has committed. */
+  private long grantedOffset;
 
   /** {@code bufferBytes} is what may wait for a replica before it is disconnected. */
   Pace(long bufferBytes, LongPredicate isUncommitted, LongSupplier nowMs) {
@@ -46,7 +46,7 @@ private long grantedOffset;
   boolean isAhead(long offset) {
     if (offset < steppedOffset) { // The first call, or the stream has been rewound.
       steps.clear();
-grantedOffset = offset;
+      grantedOffset = offset;
       committedOffset = offset;
       steppedOffset = offset;
     } else if (offset - steppedOffset >= STEP_BYTES) {
@@ -58,8 +58,10 @@ grantedOffset = offset;
       committed(steps.remove(), usedBytes);
     }
     // Clients' writes alone can keep the window full, and must not starve the move.
-if (offset - grantedOffset >= STEP_BYTES && !isUncommitted.test(grantedOffset)) { grantedOffset = offset; }
-return offset - grantedOffset >= STEP_BYTES && offset - committedOffset >= windowBytes;
+    if (offset - grantedOffset >= STEP_BYTES && !isUncommitted.test(grantedOffset)) {
+      grantedOffset = offset;
+    }
+    return offset - grantedOffset >= STEP_BYTES && offset - committedOffset >= windowBytes;
   }
 
   /** Doubles or halves the window in one round trip. An unused one proves nothing, and stays. */

@@ -14,8 +14,8 @@ class PaceTest {
   private long nowMs;
   private long written;
   private long sent;
-private long moved;
-private long clientsUncommitted;
+  private long moved;
+  private long clientsUncommitted;
   private long committed;
   private final ArrayDeque<Long> acks = new ArrayDeque<>();
   private final Pace pace = new Pace(BUFFER_BYTES, offset -> offset > committed, () -> nowMs);
@@ -32,10 +32,10 @@ private long clientsUncommitted;
     long uncommitted = 0;
     for (long endMs = nowMs + 1_000; nowMs < endMs; nowMs++) {
       committed = acks.remove();
-written = Math.max(written, committed + clientsUncommitted);
+      written = Math.max(written, committed + clientsUncommitted);
       while (!pace.isAhead(written)) {
         written += WRITE_BYTES;
-moved += WRITE_BYTES;
+        moved += WRITE_BYTES;
       }
       sent = Math.min(written, sent + bytesPerMs);
       acks.add(sent);
@@ -55,17 +55,17 @@ moved += WRITE_BYTES;
   }
 
   @Test
-void goesOnWhileClientsFillTheWindow() {
-roundTrip(1);
-runSecond(10_000);
-clientsUncommitted = 160_000;
-runSecond(10_000);
-moved = 0;
-runSecond(10_000);
-assertThat(moved).isGreaterThan(1_000_000);
-}
+  void goesOnWhileClientsFillTheWindow() {
+    roundTrip(1);
+    runSecond(10_000);
+    clientsUncommitted = 160_000;
+    runSecond(10_000);
+    moved = 0;
+    runSecond(10_000);
+    assertThat(moved).isGreaterThan(1_000_000);
+  }
 
-@Test
+  @Test
   void staysSmallOnANarrowLink() {
     roundTrip(1);
     for (int i = 0; i < 10; i++) {
