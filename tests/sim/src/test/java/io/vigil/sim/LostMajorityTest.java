@@ -4,6 +4,7 @@ import static io.vigil.sim.OneLineGroup.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -304,6 +305,8 @@ class LostMajorityTest {
   @Test
   void theLaterOfTwoForcedPromotionsHolds() {
     start("always");
+    // Generations count the seconds since 2025, and simulated time starts in 2023.
+    group.nodes().forEach(node -> node.jumpClock(Duration.ofDays(730).toMillis()));
     group.nodes().forEach(this::isolate);
     force(first, "one");
     force(second, "two");
