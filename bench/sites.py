@@ -104,7 +104,7 @@ def measure_lag(results: dict[str, list[float]]) -> None:
         for reader in readers:
             reader.call("READONLY")
         time.sleep(2)
-        for _ in range(100):
+        for _ in range(50):
             mark, began = b"%d" % writer.call("INCR", "mark"), time.monotonic()
             while sum(reader.call("GET", "mark") == mark for reader in readers) < 2:
                 time.sleep(0.005)
@@ -160,21 +160,30 @@ def measure_forced(link: Link, results: dict[str, list[float]]) -> None:
     link.round_trip_ms.value = usual
 
 
-def measure(options: argparse.Namespace, link: Link) -> dict[str, list[float]]:
+def report(results: dict[str, list[float]]) -> None:
+    for name, values in results.items():
+        print(f"{name:38} median {statistics.median(values):8.2f} ms, range {min(values):.2f} to {max(values):.2f}", flush=True)
+    results.clear()
+
+
+def measure(options: argparse.Namespace, link: Link) -> None:
     results: dict[str, list[float]] = defaultdict(list)
     primary, _ = await_whole()
-    median_write_ms(primary, 6000)  # Warms the nodes up.
+    median_write_ms(primary, 3000)  # Warms the nodes up.
     for _ in range(options.rounds):
         for name, delay in {"undelayed": 0, "delayed": options.round_trip_ms}.items():
             link.round_trip_ms.value = delay
             time.sleep(0.2)
-            results[f"median write, standby {name}"].append(median_write_ms(primary, 1000))
+            results[f"median write, standby {name}"].append(median_write_ms(primary, 500))
+    report(results)
     measure_lag(results)
+    report(results)
     for _ in range(options.rounds):
         measure_planned(results)
+    report(results)
     for _ in range(options.rounds):
         measure_forced(link, results)
-    return results
+    report(results)
 
 
 def main() -> None:
@@ -199,8 +208,7 @@ def main() -> None:
                 stack.callback(node.kill)
                 if options.logs:
                     stack.callback(shutil.copy, node.log.name, Path(options.logs, f"{port}.log"))
-        for name, values in measure(options, link).items():
-            print(f"{name:38} median {statistics.median(values):8.2f} ms, range {min(values):.2f} to {max(values):.2f}")
+        measure(options, link)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Takes applications through kills, freezes and planned failovers of their primary. */
 final class FaultDrill {
@@ -130,14 +131,28 @@ final class FaultDrill {
     return named != 0 && named != old && ask(named, "INCR", "probe") instanceof Reply.Int;
   }
 
+  /** A worker that is far from the primary falls behind, so this waits while backlogs shrink. */
+  private static void awaitDeliveries(Map<Tally, Long> lasts) {
+    LongSupplier missing =
+        () -> lasts.keySet().stream().mapToLong(each -> each.lostUpTo(lasts.get(each))).sum();
+    long before;
+    do {
+      before = missing.getAsLong();
+      awaitUnlessStuck(
+          System.nanoTime(),
+          () -> lasts.keySet().stream().noneMatch(each -> each.hasPendingUpTo(lasts.get(each))));
+    } while (missing.getAsLong() < before);
+  }
+
   private List<Row> rows() {
-    long ended = System.nanoTime();
+    Map<Tally, Long> lasts = new LinkedHashMap<>();
+    waitsMs.keySet().forEach(tally -> lasts.put(tally, tally.last()));
+    awaitDeliveries(lasts);
     List<Row> rows = new ArrayList<>();
     for (Applications entry : entries) {
       entry.tallies.forEach(
           (library, tally) -> {
-            long last = tally.last();
-            awaitUnlessStuck(ended, () -> !tally.hasPendingUpTo(last));
+            long last = lasts.get(tally);
             rows.add(
                 new Row(
                     entry.label,
