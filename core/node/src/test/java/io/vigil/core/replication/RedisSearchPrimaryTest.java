@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.rdb.ModuleRecords;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.index.Catalog;
-import io.vigil.core.search.schema.RedisDefinitionsTest;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,7 +24,7 @@ class RedisSearchPrimaryTest extends PlayedPrimary {
   @BeforeEach
   void synchronize() {
     byte[] definitions =
-        RedisDefinitionsTest.record(
+        ModuleRecords.record(
             26,
             "1 idx! 83 2 t! 0 8 0 -1 2 , v! 0 16 0 -1 4 2 1 1024 0 1 0 0 16 200 10 0.01 HASH! 1 ! 0"
                 + " 0 0 0 1.0 0 0 0 1 alias!");

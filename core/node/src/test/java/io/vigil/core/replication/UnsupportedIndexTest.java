@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.rdb.ModuleRecords;
 import io.vigil.core.resp.Reply;
-import io.vigil.core.search.schema.RedisDefinitionsTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,7 +43,7 @@ class UnsupportedIndexTest extends PlayedPrimary {
 
   @Test
   void theErrorOfAFullSyncNamesTheSetting() {
-    synchronize("", RedisDefinitionsTest.record(26, "2" + FILTERED + PLAIN));
+    synchronize("", ModuleRecords.record(26, "2" + FILTERED + PLAIN));
     assertThat(tester.text("INFO", "replication")).contains("master_link_status:down");
     assertThat(log()).contains("\"odd\": FILTER is not supported", SETTING);
   }
@@ -52,8 +52,8 @@ class UnsupportedIndexTest extends PlayedPrimary {
   void withTheSettingTheKeysAndTheOtherIndexesLoad() {
     synchronize(
         SETTING + " yes",
-        RedisDefinitionsTest.record(26, "2" + FILTERED + PLAIN),
-        RedisDefinitionsTest.record("scdtype00", 1, "1 words! 1 word! 1.0"));
+        ModuleRecords.record(26, "2" + FILTERED + PLAIN),
+        ModuleRecords.record("scdtype00", 1, "1 words! 1 word! 1.0"));
     assertThat(tester.text("FT.SEARCH", "plain", "@t:{x}", "NOCONTENT")).endsWith(bulk("a"));
     assertThat(log()).contains("\"odd\": FILTER is not supported", "dictionaries");
     assertThat(tester.text("INFO", "search")).contains("vigil_skipped_indexes:2");
@@ -73,7 +73,7 @@ class UnsupportedIndexTest extends PlayedPrimary {
     "FT.DICTADD words word, spelling, 1"
   })
   void aChangeTakesTheLinkDownUnlessItIsSkipped(String change, String feature, int indexesLeft) {
-    byte[] plain = RedisDefinitionsTest.record(26, "1" + PLAIN);
+    byte[] plain = ModuleRecords.record(26, "1" + PLAIN);
     synchronize("", plain);
     send(change);
     assertThat(tester.text("INFO", "replication")).contains("master_link_status:down");

@@ -1,12 +1,9 @@
 package io.vigil.core.search.schema;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static io.vigil.core.rdb.ModuleRecords.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.core.rdb.ModuleId;
-import io.vigil.core.rdb.ModuleValue;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,32 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-public class RedisDefinitionsTest {
-  private static final byte LENGTH_64 = (byte) 0x81;
-
-  /** Encodes integers, doubles and strings. In a string, {@code !} stands for NUL. */
-  public static byte[] record(int version, String values) {
-    return record("ft_index0", version, values);
-  }
-
+class RedisDefinitionsTest {
   private static List<RedisDefinitions.Definition> parse(byte[] record) {
     return RedisDefinitions.parse(record, Analysis.DEFAULT, Omission::refuse);
-  }
-
-  public static byte[] record(String module, int version, String values) {
-    ByteBuffer out = ByteBuffer.allocate(4096).put(LENGTH_64).putLong(ModuleId.of(module, version));
-    for (String value : ("1 " + values).split(" +")) {
-      if (value.matches("-?\\d+")) {
-        out.put((byte) ModuleValue.INTEGER).put(LENGTH_64).putLong(Long.parseLong(value));
-      } else if (value.matches("\\d\\.\\d+")) {
-        long bits = Double.doubleToLongBits(Double.parseDouble(value));
-        out.put((byte) ModuleValue.DOUBLE).putLong(Long.reverseBytes(bits));
-      } else {
-        out.put((byte) ModuleValue.STRING).put((byte) value.length());
-        out.put(value.replace('!', '\0').getBytes(ISO_8859_1));
-      }
-    }
-    return Arrays.copyOf(out.put((byte) ModuleValue.END).array(), out.position());
   }
 
   @ParameterizedTest
