@@ -2,9 +2,9 @@ package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
-import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.command.data.Recipients;
 import io.vigil.core.env.Clock;
 import io.vigil.core.resp.ReplyWriter;
@@ -86,7 +86,7 @@ final class ScriptRun implements LongCommands.Work {
     // gone.
     this.commandWords = caller.cacheMode() == null ? null : invocation.arguments().retain();
     this.replicatesOneCommand =
-        caller.isPrimary() && NewerCommand.isWrapper(invocation.arguments());
+        caller.isPrimary() && ScriptWrapper.isWrapper(invocation.arguments());
     this.origin = invocation.origin().mustObey() ? invocation.origin() : Origin.SCRIPT;
     this.outOfMemory = outOfMemory;
     this.slots = slots;

@@ -133,7 +133,7 @@ final class GroupManager implements Manager {
   private String syncHint() {
     return group.replication.replica.refusedSync() == RefusedSync.OTHER_GROUP
         ? ", which has started over without this node's data. To give them up, restart this node"
-              + " with an empty data directory"
+            + " with an empty data directory"
         : group.sites.hint();
   }
 

@@ -142,7 +142,7 @@ public final class SiteSwitch {
   private String objectionToPlanned(String site) {
     if (group.primary() == null) {
       return "TRYAGAIN This node hears no primary. If a site is lost, send SWITCH with FORCE to a"
-                 + " node of the one that is left";
+          + " node of the one that is left";
     }
     List<Member> inSync =
         group.members().stream()

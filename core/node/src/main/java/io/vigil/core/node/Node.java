@@ -195,16 +195,7 @@ public final class Node {
     eviction =
         new Eviction(services, observed, keyspace, memory, loading, replication, throttle, effects);
     outOfMemoryScore = new OutOfMemoryScore(env.host(), env.log(), settings, role()::isReplica);
-    roleEffects =
-        new RoleEffects(
-            settings,
-            sessions,
-            role(),
-            replication.service,
-            core,
-            effects,
-            migrate,
-            outOfMemoryScore);
+    roleEffects = newRoleEffects();
     NodeSettings.bind(this);
     housekeeper = newHousekeeper(registerInfo());
     lifecycle = newLifecycle();
@@ -275,6 +266,11 @@ public final class Node {
                 functions));
     data.share(state);
     return state;
+  }
+
+  private RoleEffects newRoleEffects() {
+    return new RoleEffects(
+        settings, sessions, role(), replication.service, core, effects, migrate, outOfMemoryScore);
   }
 
   private MigrateCommand newMigrate() {

@@ -3,9 +3,9 @@ package io.vigil.core.node;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.cluster.migration.SlotCopy;
-import io.vigil.core.command.data.NewerCommand;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
@@ -81,7 +81,7 @@ class SlotTransfer implements SlotData {
     propagation.listener(
         listener == null
             ? null
-            : (index, words) -> tell(listener, index, NewerCommand.unwrap(words)));
+            : (index, words) -> tell(listener, index, ScriptWrapper.unwrap(words)));
   }
 
   private void tell(Changes listener, int index, Arguments words) {

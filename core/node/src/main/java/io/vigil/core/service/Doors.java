@@ -47,9 +47,9 @@ public final class Doors {
     this.served = served;
     listeners = new Listeners(network, log, served.acceptor());
     tlsListeners = new Listeners(network, log, served.acceptor(), () -> Encryption.TLS);
-    if (settings.vigilGroup.isSet()) {
-      for (NumberDirective port :
-          List.of(settings.vigilShardsClusterPort, settings.vigilGroupReadPort)) {
+    for (NumberDirective port :
+        List.of(settings.vigilShardsClusterPort, settings.vigilGroupReadPort)) {
+      if (port.get() != 0) {
         groupListeners.put(
             port, new Listeners(network, log, served.acceptor(), this::groupEncryption));
       }

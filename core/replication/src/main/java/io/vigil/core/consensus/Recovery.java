@@ -140,7 +140,7 @@ final class Recovery {
   String obstacle() {
     if (waiting && awaitsOtherSite()) {
       return "a majority has lost its state, and the other site may have a better copy. The group"
-                 + " waits for it, or for CONSISTENCY ACCEPT-LOSS";
+          + " waits for it, or for CONSISTENCY ACCEPT-LOSS";
     }
     if (waiting) {
       String names = awaited().stream().map(Address::toString).collect(Collectors.joining(" or "));

@@ -1,22 +1,14 @@
 package io.vigil.backup.importer;
 
 import io.vigil.core.base.ByteString;
-import io.vigil.core.config.Settings;
-import io.vigil.core.keyspace.Database;
-import io.vigil.core.keyspace.Digest;
-import io.vigil.core.keyspace.Keyspace;
-import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.replication.verify.KeyPrint;
-import io.vigil.core.structure.HyperLogLog;
-import io.vigil.core.type.CollectionBuilder;
-import io.vigil.core.type.DataType;
+import io.vigil.core.replication.verify.ValueFingerprinter;
 import io.vigil.core.type.Fingerprint;
-import io.vigil.core.type.ModuleType;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.transport.GuestHost;
 import java.io.IOException;
@@ -37,7 +29,7 @@ final class Comparison implements RdbVisitor {
 
   private final Set<ByteString> inexact;
   private final Fingerprint fingerprint;
-  private final ValueVisitor[] fingerprinters = new ValueVisitor[ValueType.CODES];
+  private final ValueFingerprinter values;
   private final long[] sums = new long[KeyPrint.BUCKETS];
 
   /** For the second pass: the buckets whose keys are listed, and the sum for each key. */
@@ -47,14 +39,9 @@ final class Comparison implements RdbVisitor {
   private Definitions definitions;
   private int sign;
 
-  /** Holds one module value at a time; null before the first. */
-  private Keyspace scratch;
-
   // The key being read.
   private RdbEntry current;
   private long id;
-  private int type;
-  private CollectionBuilder module;
 
   /**
    * @param nowMs what has expired by then counts as absent
@@ -63,9 +50,9 @@ final class Comparison implements RdbVisitor {
   Comparison(long nowMs, Set<ByteString> inexact) {
     this.inexact = inexact;
     fingerprint = new Fingerprint(nowMs);
-    for (DataType each : BuiltinTypes.ALL.all()) {
-      fingerprinters[each.valueType().code()] = each.fingerprinter(fingerprint);
-    }
+    values =
+        new ValueFingerprinter(
+            BuiltinTypes.ALL, new GuestHost(status -> {}), fingerprint, inexact != null);
   }
 
   /** Names some of the differences; empty if there are none. */
@@ -124,67 +111,16 @@ final class Comparison implements RdbVisitor {
     fingerprint.integer(entry.database());
     fingerprint.element(entry.keyArray(), entry.keyOffset(), entry.keyLength());
     id = fingerprint.take();
-    type = ValueType.STRING.code();
-    if (entry.value() instanceof RdbValue.Text text) {
-      byte[] registers = HyperLogLog.withoutCount(text.array(), text.offset(), text.length());
-      if (registers != null) {
-        fingerprint.element(inAnyEncoding(registers));
-      } else {
-        fingerprint.element(text.array(), text.offset(), text.length());
-      }
+    ValueVisitor elements = values.begin(entry);
+    if (entry.value() instanceof RdbValue.Text) {
       elementsEnd();
-      return ValueVisitor.SKIP;
     }
-    if (entry.value() instanceof RdbValue.LongText text) {
-      fingerprint.beginString(text.remainingBytes());
-      return fingerprint;
-    }
-    DataType collection = BuiltinTypes.ALL.of(entry.type(), entry.value());
-    type = collection.valueType().code();
-    return collection instanceof ModuleType ? beginModule(collection) : fingerprinters[type];
-  }
-
-  /** When a HyperLogLog becomes dense depends on a setting. */
-  private static byte[] inAnyEncoding(byte[] hyperLogLog) {
-    try {
-      return HyperLogLog.of(hyperLogLog).values();
-    } catch (HyperLogLog.Corrupted onlyLooksLikeOne) {
-      return hyperLogLog;
-    }
-  }
-
-  /** Servers encode these differently, so each is loaded. */
-  private ValueVisitor beginModule(DataType collection) {
-    fingerprint.integer(type);
-    if (inexact != null && collection.valueType().redisName().equals("TDIS-TYPE")) {
-      return ValueVisitor.SKIP; // Even a read changes how it is stored.
-    }
-    if (scratch == null) {
-      scratch =
-          new Keyspace(
-              new Settings(new GuestHost(status -> {})),
-              BuiltinTypes.ALL.valueTypes(),
-              new Keyspace.Options(1, 0, Long.MAX_VALUE, false));
-    }
-    module = collection.builder(scratch.database(0));
-    return module;
-  }
-
-  private void endModule() {
-    byte[] key = current.key();
-    Database database = scratch.database(0);
-    module.attach(key, 0, key.length, Database.NO_DEADLINE);
-    module = null;
-    fingerprint.element(Digest.ofContent(database, database.peekStored(key, 0, key.length)));
-    database.delete(key, 0, key.length);
-    scratch.reclaimStep(Long.MAX_VALUE);
+    return elements;
   }
 
   @Override
   public void elementsEnd() {
-    if (module != null) {
-      endModule();
-    }
+    int type = values.end(current);
     if (fingerprint.isEmpty()) {
       return; // The key was skipped, or all its fields have expired.
     }

@@ -136,12 +136,12 @@ public final class Importer implements AutoCloseable {
     }
     if (isRaised || target.isIn(Phase.CUTOVER) || isDone()) {
       return "The cut-over was interrupted, and both sides may refuse writes. Run the import again,"
-                 + " or with --abort: either tells whether the target has opened. Reopen the source"
-                 + " yourself only if the target is lost.";
+          + " or with --abort: either tells whether the target has opened. Reopen the source"
+          + " yourself only if the target is lost.";
     }
     return target.isClosed()
         ? "The target stays closed. Run the import again, or with --abort; either deletes its"
-              + " copy.\n"
+            + " copy.\n"
             + target.howToKeepCopy()
         : "The source's data were not changed.";
   }

@@ -12,7 +12,7 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.Numbers;
-import io.vigil.core.command.data.NewerCommand;
+import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -175,7 +175,7 @@ final class LiveSource implements Source {
       }
       case "EVAL" -> {
         // Vigil's wrapper for a newer command would hide that command's error.
-        int inner = NewerCommand.unwrap(Arguments.of(command.toArray(byte[][]::new))).count();
+        int inner = ScriptWrapper.unwrap(Arguments.of(command.toArray(byte[][]::new))).count();
         startOverIf(inner == command.size(), name);
         apply(feed, command.subList(command.size() - inner, command.size()));
       }
