@@ -146,8 +146,11 @@ public final class Database {
   /** The record of a key for reading, or 0. Counts a hit or a miss and marks the key as used. */
   public long lookupRead(byte[] key, int offset, int length) {
     long record = lookupReadNoTouch(key, offset, length);
-    if (record != 0) {
-      touchForRead(record);
+    // As touchForRead, without a further call on the path of every GET.
+    if (record != 0 && keyspace.readLog != null) {
+      usage.logRead(record, keyspace.readLog);
+    } else if (record != 0 && keyspace.settings().evictionPolicy.countsReads()) {
+      touch(record);
     }
     return record;
   }

@@ -13,8 +13,10 @@ import java.lang.classfile.MethodModel;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.net.URL;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Loads its own copy of core, in which every method counts its calls. Unlike a time, that count is
@@ -25,9 +27,11 @@ public final class CallCounter extends ClassLoader {
   private static final MethodTypeDesc ENTERED = MethodTypeDesc.of(CD_void, CD_String);
   private static final ThreadLocal<Map<String, Integer>> CALLS = new ThreadLocal<>();
 
-  /** Where the product's classes are, as opposed to the tests'. */
-  private final String product =
-      Node.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+  /** Where the tests' classes are, as opposed to the product's. */
+  private final List<String> tests =
+      Stream.of(CallCounter.class, ManualEnv.class)
+          .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
+          .toList();
 
   CallCounter() {
     super(CallCounter.class.getClassLoader());
@@ -70,7 +74,8 @@ public final class CallCounter extends ClassLoader {
     }
     try (InputStream in = file.openStream()) {
       byte[] bytes = in.readAllBytes();
-      byte[] code = file.getPath().contains(product) ? instrument(bytes, name) : bytes;
+      boolean isTest = tests.stream().anyMatch(file.getPath()::contains);
+      byte[] code = isTest ? bytes : instrument(bytes, name);
       return defineClass(name, code, 0, code.length);
     } catch (IOException e) {
       throw new ClassNotFoundException(name, e);
