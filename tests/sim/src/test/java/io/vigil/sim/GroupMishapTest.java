@@ -30,7 +30,8 @@ final class GroupMishapTest {
 
   @Test
   void aNodeWhoseDiskWasFullAfterItsSyncVotesSoonAfterwards() {
-    OneLineGroup formed = OneLineGroup.start(scenario, 3);
+    // Without a received file to keep as its base, the AOF has to be rewritten.
+    OneLineGroup formed = OneLineGroup.start(scenario, 3, "repl-diskless-load swapdb");
     SimMachine empty = formed.node(2).kill().wipe().start();
     scenario.awaitLog("MASTER <-> REPLICA sync: Finished", 2_000);
     empty.disk().full(true);
