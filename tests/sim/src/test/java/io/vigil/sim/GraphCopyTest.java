@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** A chain of replicas that have built their own HNSW graphs, as those of a Redis do. */
 @Tag("extended")
 final class GraphCopyTest {
-  private static final int KEYS = 2000;
+  private static final int KEYS = 3000;
 
   private final Scenario scenario = new Scenario(1, PlantedBug.INDEX_ORDER_NOT_SENT, false);
   private final Rng rng = scenario.rng("vectors");
