@@ -117,7 +117,6 @@ final class SilentLinkTest {
     SimMachine primary = group.server(0);
     scenario.network.backOffRetransmissions();
     scenario.partition(List.of(primary), group.servers().subList(1, 3), 7_000);
-    group.server(2).kill(); // It could return after the commit, when the backlog has shrunk.
     for (int i = 0; i < 20; i++) {
       primary.require("SET", "key" + i, "x".repeat(20_000));
     }
