@@ -57,34 +57,24 @@ class GroupElectionTest {
   void aSplitVoteIsSettledInTheNextEpoch() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     long splits = 0;
-    long repeatedSplits = 0;
     for (int round = 0; round < 20; round++) {
       SimMachine old = group.primary();
       long before = epoch(old);
       old.kill();
       group.others(old).forEach(node -> OneLineGroup.consensus(node).nominate());
-      long killedMs = scenario.nowMs();
       scenario.await(
           "a winner",
-          500,
+          170,
           () ->
               group.others(old).stream()
                   .anyMatch(node -> OneLineGroup.consensus(node).leadership() != null));
-      long tookMs = scenario.nowMs() - killedMs;
       long attempts = epoch(group.awaitSuccessor(old, 400)) - before;
-      assertThat(attempts).isBetween(1L, 3L);
-      if (attempts == 3) {
-        repeatedSplits++;
-      } else {
-        assertThat(tookMs).isLessThanOrEqualTo(170);
-      }
+      assertThat(attempts).isBetween(1L, 2L);
       splits += attempts - 1;
       old.start();
       group.awaitWhole();
     }
     assertThat(splits).isPositive();
-    // A rival that has already withdrawn is not ranked, so only the jitter parts the two.
-    assertThat(repeatedSplits).isLessThanOrEqualTo(1);
   }
 
   @Test

@@ -449,6 +449,7 @@ final class Candidate implements State {
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
       node.elected(node.manager.relocated(wonView()).inEpoch(epoch), leaseEndsMs);
     } else if (isSplit()) {
+      rankUnseenRival();
       withdraw(node.manager.nominatesItself());
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
       catchUp(furthestAhead());
@@ -501,12 +502,23 @@ final class Candidate implements State {
 
   /** True if the voters that reply have no majority left to give in this epoch. */
   private boolean isSplit() {
-    Predicate<String> refuses =
-        id ->
-            !votes.containsKey(id)
-                && node.peers.any(peer -> peer.id().equals(id) && peer.promised() == epoch);
+    Predicate<String> refuses = this::refuses;
     return electorate().count(refuses) > 0
         && !electorate().hasMajority(refuses.negate().and(node::replies));
+  }
+
+  private boolean refuses(String id) {
+    return !votes.containsKey(id)
+        && node.peers.any(peer -> peer.id().equals(id) && peer.promised() == epoch);
+  }
+
+  /** The rival may have withdrawn before it replied, but it is among the voters that refuse. */
+  private void rankUnseenRival() {
+    List<String> refusing =
+        electorate().voters().stream().map(View.Voter::id).filter(this::refuses).toList();
+    if (rivalsAhead.isEmpty() && refusing.stream().allMatch(id -> id.compareTo(node.id()) < 0)) {
+      rivalsAhead.add(refusing.getFirst());
+    }
   }
 
   private boolean hasWon(Status own) {
