@@ -389,6 +389,37 @@ class StandbySiteTest {
   }
 
   @Test
+  void aRemovedSiteThatCannotLogInWarnsOfItsWrites() {
+    start(1, 1, "requirepass first");
+    scenario.run(2_000);
+    loseEast();
+    SimClient operator = west(0).connect();
+    operator.call("AUTH", "first");
+    assertThat(operator.call("CONSISTENCY", "SWITCH", WEST, "FORCE")).startsWith("OK");
+    assertThat(operator.call("CONSISTENCY", "REMOVE", TwoSites.addresses(0, 1))).isEqualTo("OK");
+    assertThat(operator.call("CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
+    scenario.run(3_000);
+
+    sites.repair();
+
+    scenario.awaitLog("every write here will be lost", 10_000);
+  }
+
+  @Test
+  void aNewShardFollowsTheActiveSite() {
+    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    start(1, 1, line).require("CONSISTENCY", "SWITCH", WEST);
+    sites.primary().require("MSET", "a", "1", "b", "2");
+
+    TwoSites second = TwoSites.start(scenario, 1, 3, 1, line).apart(40);
+
+    SimMachine western = second.nodes().getLast();
+    scenario.await("a moved key", 60_000, () -> western.node().keyspace().size() > 0);
+    assertThat(second.primary()).isSameAs(western);
+    assertThat(western.call("MGET", "a", "b")).isEqualTo("[1, 2]");
+  }
+
+  @Test
   void aFailoverReachesADistantVoter() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     SimMachine primary = group.primary();

@@ -1,5 +1,6 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.Status;
@@ -15,11 +16,14 @@ public final class GroupSites {
   /** A node that lags by more is fit neither to take over nor to be copied. */
   static final long IN_SYNC_MS = 2_000;
 
+  private static final long WARN_EVERY_MS = 60_000;
+
   final LogTimeline timeline = new LogTimeline();
   private final Group group;
   private final LagFile file;
   private boolean restored;
   private boolean warned;
+  private long nextRefusalWarningMs = Long.MIN_VALUE;
 
   /** The lag of a node whose position is unknown, or older than all samples, counts from here. */
   private long unknownMs;
@@ -115,6 +119,7 @@ public final class GroupSites {
     }
     keepAcrossRestarts();
     warnOfThirdName();
+    warnOfRefusal();
     if (group.consensus().isServing()) {
       timeline.add(new LogPosition(view().epoch(), group.offset()), group.nowMs());
     }
@@ -153,6 +158,28 @@ public final class GroupSites {
                   + names
                   + ". Correct them, or remove the line if all sites should vote.");
     }
+  }
+
+  /** A refusal proves nothing about its sender, so it must not stop this site. */
+  private void warnOfRefusal() {
+    if (group.nowMs() >= nextRefusalWarningMs
+        && group.consensus().isServing()
+        && stored().hasMajority(standby(), this::refusesLogin)) {
+      nextRefusalWarningMs = group.nowMs() + WARN_EVERY_MS;
+      group
+          .log()
+          .warning(
+              "The site "
+                  + standby()
+                  + " refuses this node's login. If it was promoted and has removed this site,"
+                  + " every write here will be lost: stop this site's nodes.");
+    }
+  }
+
+  private boolean refusesLogin(String id) {
+    Address address = view().addressOf(id);
+    return group.roster.any(
+        peer -> peer.address().equals(address) && peer.contact().failure().contains("WRONGPASS"));
   }
 
   private List<String> sitesOfPeers() {

@@ -10,8 +10,9 @@ import java.util.List;
  * @param bytes what the slots take of the source's data limit; 0 if it does not say
  * @param observed true if a backup follows the source
  * @param sites the names of the source's two sites, or empty
+ * @param activeSite one of them, or empty
  */
-record MoveFacts(long bytes, boolean observed, String sites) {
+record MoveFacts(long bytes, boolean observed, String sites, String activeSite) {
   private static final String WORD = "FACTS";
 
   /** Beyond any memory, and far from an overflow. */
@@ -22,7 +23,8 @@ record MoveFacts(long bytes, boolean observed, String sites) {
     return new MoveFacts(
         Math.clamp(fields.number("bytes"), 0, MOST_BYTES),
         fields.is("observed", "1"),
-        fields.all().getOrDefault("sites", ""));
+        fields.all().getOrDefault("sites", ""),
+        fields.all().getOrDefault("active", ""));
   }
 
   List<String> words() {
@@ -32,6 +34,6 @@ record MoveFacts(long bytes, boolean observed, String sites) {
             + bytes
             + ",observed="
             + (observed ? 1 : 0)
-            + (sites.isEmpty() ? "" : ",sites=" + sites));
+            + (sites.isEmpty() ? "" : ",sites=" + sites + ",active=" + activeSite));
   }
 }

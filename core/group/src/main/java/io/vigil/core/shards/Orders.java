@@ -264,12 +264,7 @@ final class Orders {
         || slots.intersects(node.own.ledger().owned())) {
       throw new CommandError("ERR This shard cannot take these slots now");
     }
-    if (!facts.sites().isEmpty()
-        && !facts.sites().equals(node.own.consensus().view().sites().names())) {
-      throw new CommandError(
-          "ERR The keys would lose their standby. Give this shard nodes in the sites "
-              + facts.sites());
-    }
+    node.siteSwitch.requireSitesOf(facts);
     in.session().database(node.slots.database());
     node.own.awaitBackup(facts.observed());
     node.own.moves.take(

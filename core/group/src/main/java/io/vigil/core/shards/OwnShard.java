@@ -13,6 +13,7 @@ import io.vigil.core.cluster.strong.SlotTransfers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.ReplicatedLog;
+import io.vigil.core.consensus.Sites;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.link.Credentials;
@@ -277,12 +278,11 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
                 move.slots(),
                 (slot, bytes, largest) -> sum[0] += bytes + node.host.tableBytes(slot));
     boolean observed = node.replication.primary.hasObserver();
+    Sites sites = consensus().view().sites();
     finish(
         walk,
         move,
-        () ->
-            then.accept(
-                new MoveFacts(sum[0], observed, consensus().view().sites().names()).words()));
+        () -> then.accept(new MoveFacts(sum[0], observed, sites.names(), sites.wanted()).words()));
   }
 
   /** A backup can restore a new shard's first slots only from a snapshot that precedes them. */

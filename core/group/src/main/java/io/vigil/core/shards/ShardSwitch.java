@@ -2,6 +2,7 @@ package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.consensus.Sites;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.SiteSwitch;
 import io.vigil.core.link.LinkPolicy;
@@ -60,6 +61,27 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
         : node.directory.shards().stream()
             .filter(each -> each.isLocated() && !each.id().equals(node.own.groupId()))
             .toList();
+  }
+
+  /** Before a move to this shard. A new shard first switches to the source's active site. */
+  void requireSitesOf(MoveFacts source) {
+    if (source.sites().isEmpty()) {
+      return;
+    }
+    Sites sites = node.own.consensus().view().sites();
+    if (!source.sites().equals(sites.names())) {
+      throw new CommandError(
+          "ERR The keys would lose their standby. Give this shard nodes in the sites "
+              + source.sites());
+    }
+    String site = source.activeSite();
+    if (node.own.ledger().owned().isEmpty()
+        && sites.switches() == 0
+        && !sites.wanted().equals(site)) {
+      String step = "This new shard first switches to the site " + site;
+      runHere(site, false, outcome -> node.env.log().notice(step + ": " + outcome));
+      throw new CommandError("ERR " + step);
+    }
   }
 
   /** False if the message is another of the {@link Orders}. */
