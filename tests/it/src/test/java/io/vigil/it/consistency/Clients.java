@@ -78,7 +78,7 @@ final class Clients implements AutoCloseable {
     }
   }
 
-  private static void pause(int durationMs) {
+  static void pause(long durationMs) {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(durationMs));
   }
 

@@ -41,19 +41,28 @@ public final class ConsistencyCheck {
       return;
     }
     Path directory = Files.createTempDirectory("vigil-consistency-");
+    Path programs = Path.of("bin").toAbsolutePath();
+    Soak soak = options.soakMinutes() > 0 ? new Soak(options, programs, directory) : null;
     String failure =
-        new ConsistencyCheck(options, Path.of("bin").toAbsolutePath(), directory).run();
+        soak != null ? soak.run() : new ConsistencyCheck(options, programs, directory).run();
     if (failure != null) {
       System.out.println("FAILED. " + failure + "\nThe history and the logs are in " + directory);
       System.exit(1);
     }
+    deleteTree(directory);
+    System.out.println(
+        "PASSED. "
+            + (soak != null
+                ? soak.summary()
+                : "The history of " + options.failovers() + " failovers is linearizable."));
+  }
+
+  static void deleteTree(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }
     }
-    System.out.println(
-        "PASSED. The history of " + options.failovers() + " failovers is linearizable.");
   }
 
   /** Returns what went wrong, or null. */

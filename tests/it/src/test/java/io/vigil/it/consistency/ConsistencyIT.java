@@ -61,7 +61,19 @@ class ConsistencyIT {
   }
 
   @Test
+  @Tag("slow")
+  void aShortSoakPassesWithoutJudgingResources() throws IOException {
+    Path programs = ServerProcess.script("vigil-server").getParent();
+    Soak soak = new Soak(Options.parse("--soak", "1", "--sites"), programs, directory);
+    assertThat(soak.run()).isNull();
+    assertThat(soak.summary()).contains("too short");
+  }
+
+  @Test
   void badOptionsAreNamed() {
+    assertThatThrownBy(() -> Options.parse("--sites")).hasMessage("--sites requires --soak");
+    assertThatThrownBy(() -> Options.parse("--soak", "5", "--async"))
+        .hasMessageContaining("only with");
     assertThatThrownBy(() -> Options.parse("--nodes", "2"))
         .hasMessage("--nodes requires a number from 3 to 9, not '2'");
     assertThatThrownBy(() -> Options.parse("--failovers"))

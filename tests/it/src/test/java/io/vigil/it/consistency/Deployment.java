@@ -90,7 +90,10 @@ final class Deployment implements AutoCloseable {
 
   private Member newMember(String program) throws IOException {
     InetAddress host = InetAddress.ofLiteral(canPartition ? subnet + ++lastHost : "127.0.0.1");
-    return new Member(programs.resolve(program), directory, host, freePort(host), network);
+    int ownPort = freePort(host);
+    int port = network.expose(host, ownPort);
+    Path home = directory.resolve(host.getHostAddress() + "-" + port);
+    return new Member(programs.resolve(program), home, host, ownPort, port);
   }
 
   private int freePort(InetAddress host) throws IOException {
@@ -102,7 +105,7 @@ final class Deployment implements AutoCloseable {
     return nextPort;
   }
 
-  private static boolean canListen(InetAddress host, int port) {
+  static boolean canListen(InetAddress host, int port) {
     try (ServerSocket _ = new ServerSocket(port, 1, host)) {
       return true;
     } catch (IOException e) {

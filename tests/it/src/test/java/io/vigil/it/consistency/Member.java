@@ -9,10 +9,11 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A restartable server or Sentinel process behind a {@link ProxyNetwork}. */
+/** A restartable process with its own directory and log. */
 final class Member {
   private static final int TIMEOUT_MS = 2_000;
 
@@ -23,18 +24,19 @@ final class Member {
   /** The port that peers and clients use. */
   final int port;
 
-  private final int ownPort;
+  /** The port for the check itself, without a {@link ProxyNetwork} or TLS. */
+  final int ownPort;
+
   private final Path program;
   private Process process;
 
-  Member(Path program, Path parent, InetAddress host, int ownPort, ProxyNetwork network)
-      throws IOException {
+  Member(Path program, Path directory, InetAddress host, int ownPort, int port) throws IOException {
     this.program = program;
     this.host = host;
     this.ip = host.getHostAddress();
     this.ownPort = ownPort;
-    this.port = network.expose(host, ownPort);
-    this.directory = Files.createDirectories(parent.resolve(ip + "-" + port));
+    this.port = port;
+    this.directory = Files.createDirectories(directory);
   }
 
   String address() {
@@ -54,14 +56,28 @@ final class Member {
   }
 
   void start() throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(program.toString(), "vigil.conf");
+    start(Map.of("VIGIL_HEAP", "256"), "vigil.conf");
+  }
+
+  void start(Map<String, String> environment, String... arguments) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(program.toString());
+    builder.command().addAll(List.of(arguments));
     builder.directory(directory.toFile()).redirectErrorStream(true);
-    builder.redirectOutput(Redirect.appendTo(directory.resolve("log").toFile()));
+    builder.redirectOutput(Redirect.appendTo(log().toFile()));
     builder.environment().put("VIGIL_EXIT_WHEN_STDIN_CLOSES", "1");
-    builder.environment().put("VIGIL_HEAP", "256");
-    // These processes are too short-lived to pay for the optimizing compiler.
+    builder.environment().remove("REDISCLI_AUTH");
+    builder.environment().putAll(environment);
+    // The optimizing compiler would not pay off, and its slow warm-up would look like a leak.
     builder.environment().putIfAbsent("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
     process = builder.start();
+  }
+
+  Path log() {
+    return directory.resolve("log");
+  }
+
+  Process process() {
+    return process;
   }
 
   boolean isAlive() {

@@ -12,7 +12,9 @@ record Options(
     int failovers,
     int downAfterMs,
     boolean strong,
-    long seed) {
+    long seed,
+    int soakMinutes,
+    boolean sites) {
   static final String USAGE =
       """
       Usage: ./vigil check-consistency [OPTIONS]
@@ -24,9 +26,23 @@ record Options(
         --group           use a self-managed group (vigil-group) instead of Sentinels
         --shards          grow one group to three shards and shrink them to two, and kill a primary in each step
         --nodes N         data nodes of the group, or of the tested shard (3 to 9, default 3)
-        --down-after MS   down-after-milliseconds, cluster-node-timeout or vigil-group-timeout (default 500)
+        --down-after MS   down-after-milliseconds, cluster-node-timeout or vigil-group-timeout (default 500; 2000 with --soak)
         --async           run without strong consistency, to see the check fail
         --seed N          seed for the order of faults
+        --soak MINUTES    run the soak test instead, and finish the round that is running after that time
+        --sites           with --soak: give each shard a standby in a second site, and switch sites in each round
+
+      The soak test needs Linux, openssl and 3 GB of memory. Two shards, a proxy and a backup, all with TLS, carry
+      queues, locks, Pub/Sub and a cache with TTLs, while clients come and go. In each round of a few minutes,
+      nodes are killed, frozen, wiped and restarted, a shard joins and leaves, and the password changes. It checks that:
+        - the history is linearizable, jobs and messages arrive once and in order, and keys expire on time;
+        - the replicas are equal after each round, and at the end the backup restores the same data;
+        - heap after collection, resident memory, descriptors, threads, disk use and log volume per round level off
+          in the proxy, the backup and the nodes that are never ended. After a warm-up, the run has three equal parts.
+          A resource fails if its minimum rises from each part to the next by more than the printed tolerance, or
+          ends above twice the peak from before the second part.
+          Under 15 minutes is too short to judge this; longer runs have at least 4 rounds.
+      Run ./vigil build first, so that nodes start cheaply, and edit nothing meanwhile: a node that restarts would rebuild.
 
       Exit status: 0 if the check passes, 1 if it fails, 2 for bad options. A failed run keeps its logs.
       """;
@@ -38,7 +54,9 @@ record Options(
     boolean strong = true;
     int nodes = 3;
     int failovers = 0;
-    int downAfterMs = 500;
+    int downAfterMs = 0;
+    int soakMinutes = 0;
+    boolean sites = false;
     long seed = System.currentTimeMillis() % 1_000_000;
     for (Iterator<String> rest = List.of(arguments).iterator(); rest.hasNext(); ) {
       String name = rest.next();
@@ -46,6 +64,8 @@ record Options(
         case "--cluster" -> cluster = true;
         case "--group" -> group = true;
         case "--shards" -> shards = true;
+        case "--soak" -> soakMinutes = number(name, rest, 1, 1_440);
+        case "--sites" -> sites = true;
         case "--async" -> strong = false;
         case "--nodes" -> nodes = number(name, rest, 3, 9);
         case "--failovers" -> failovers = number(name, rest, 1, 10_000);
@@ -53,6 +73,16 @@ record Options(
         case "--seed" -> seed = number(name, rest, 0, 999_999_999);
         default -> throw new IllegalArgumentException("unknown option '" + name + "'; see --help");
       }
+    }
+    if (sites && soakMinutes == 0) {
+      throw new IllegalArgumentException("--sites requires --soak");
+    }
+    if (soakMinutes > 0 && (cluster || group || shards || !strong || failovers != 0)) {
+      throw new IllegalArgumentException(
+          "--soak goes only with --sites, --nodes, --down-after and --seed");
+    }
+    if (downAfterMs == 0) {
+      downAfterMs = soakMinutes > 0 ? 2_000 : 500;
     }
     if ((group || shards) && (cluster || !strong)) {
       throw new IllegalArgumentException(
@@ -65,7 +95,16 @@ record Options(
       failovers = shards ? Resharding.FAILOVERS : 10;
     }
     return new Options(
-        cluster, group || shards, shards, nodes, failovers, downAfterMs, strong, seed);
+        cluster,
+        group || shards,
+        shards,
+        nodes,
+        failovers,
+        downAfterMs,
+        strong,
+        seed,
+        soakMinutes,
+        sites);
   }
 
   private static int number(String name, Iterator<String> rest, int min, int max) {

@@ -17,9 +17,19 @@ final class Poll {
   }
 
   static <T> T value(String what, Attempt<T> attempt) throws IOException {
+    return value(what, LIMIT, INTERVAL, attempt);
+  }
+
+  /** For long runs, which must be cheap and outlast a busy machine. */
+  static <T> T patiently(String what, Attempt<T> attempt) throws IOException {
+    return value(what, Duration.ofMinutes(5), Duration.ofMillis(300), attempt);
+  }
+
+  private static <T> T value(String what, Duration limit, Duration interval, Attempt<T> attempt)
+      throws IOException {
     long startNanos = System.nanoTime();
     String reason = "";
-    while (System.nanoTime() - startNanos < LIMIT.toNanos()) {
+    while (System.nanoTime() - startNanos < limit.toNanos()) {
       try {
         T result = attempt.get();
         if (result != null) {
@@ -28,7 +38,7 @@ final class Poll {
       } catch (IOException e) {
         reason = ": " + e.getMessage();
       }
-      LockSupport.parkNanos(INTERVAL.toNanos());
+      LockSupport.parkNanos(interval.toNanos());
     }
     throw new IOException("Timed out waiting for " + what + reason);
   }

@@ -1,0 +1,269 @@
+package io.vigil.it.consistency;
+
+import io.vigil.core.base.Rng;
+import io.vigil.sim.history.History;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** Repeats a round of faults and changes under light load; see {@link Options#USAGE}. */
+final class Soak {
+  /** The backlog, the AOF and the archive need a quarter of this to reach their sizes. */
+  private static final int MIN_JUDGED_MINUTES = 15;
+
+  private static final int MAX_REST_MS = 12_000;
+  private static final int TAGS_PER_WINDOW = 4;
+
+  private enum Fault {
+    KILL,
+    FREEZE,
+    WIPE,
+    RESTART
+  }
+
+  private final Options options;
+  private final Path directory;
+  private final SoakDeployment deployment;
+  private final SoakData data;
+  private final Random random;
+  private final long startNanos = System.nanoTime();
+
+  /**
+   * Each round has its own keys and history, which are checked again after the next, and dropped.
+   */
+  private final Deque<History> windows = new ArrayDeque<>();
+
+  private List<Usage> usages;
+  private SoakClients clients;
+  private int rounds;
+
+  Soak(Options options, Path programs, Path directory) {
+    this.options = options;
+    this.directory = directory;
+    deployment = new SoakDeployment(options, programs, directory);
+    data = new SoakData(deployment, directory);
+    random = new Random(options.seed());
+  }
+
+  /** Returns what went wrong, or null. */
+  String run() throws IOException {
+    if (!Files.exists(Path.of("/proc/self/status"))) {
+      return "The soak test needs Linux.";
+    }
+    report("Seed " + options.seed() + ", files in " + directory);
+    Runtime.getRuntime().addShutdownHook(new Thread(deployment::close));
+    try (deployment) {
+      deployment.start();
+      usages = deployment.survivors().stream().map(Usage::new).toList();
+      runRounds();
+      List<String> growing = isLongEnough() ? growingResources() : List.of();
+      report("the backup restores all " + data.checkRestore() + " compared keys");
+      data.checkLogs();
+      return growing.isEmpty() ? null : "These do not level off: " + growing;
+    } catch (IOException | IllegalStateException e) {
+      Files.write(
+          directory.resolve("history.txt"),
+          windows.stream().flatMap(window -> window.lines().stream()).toList());
+      return Objects.requireNonNullElse(e.getMessage(), e.toString());
+    }
+  }
+
+  /** What a run that has passed shows. */
+  String summary() {
+    return "The history is linearizable, the replicas are equal, and the backup restores. "
+        + (isLongEnough()
+            ? "Resources level off."
+            : "The run was too short to judge resources, which takes %d minutes."
+                .formatted(MIN_JUDGED_MINUTES));
+  }
+
+  private boolean isLongEnough() {
+    return options.soakMinutes() >= MIN_JUDGED_MINUTES;
+  }
+
+  private void runRounds() throws IOException {
+    Map<String, String> lasting = data.fill();
+    try (SoakClients started = new SoakClients(deployment, newWindow(), this::report)) {
+      clients = started;
+      recover();
+      do {
+        runRound();
+        rounds++;
+        SoakData.requireEqual("the shards", lasting, data.read("lasting:*"));
+        checkRound();
+      } while (elapsedMs() < options.soakMinutes() * 60_000L
+          || (isLongEnough() && rounds < Resource.MIN_ROUNDS));
+    }
+    data.checkHistory(windows.getLast());
+  }
+
+  private History newWindow() {
+    List<String> tags =
+        IntStream.range(0, TAGS_PER_WINDOW).mapToObj(i -> rounds + "." + i).toList();
+    windows.add(new History(new Rng(random.nextLong()), tags, this::elapsedMs));
+    return windows.getLast();
+  }
+
+  /** Takes {@link Resource#SAMPLES_PER_ROUND} samples, always with two whole shards. */
+  private void runRound() throws IOException {
+    strikeVoter(Fault.KILL);
+    strikeVoter(Fault.FREEZE);
+    sample();
+    strikeVoter(Fault.WIPE);
+    strikeVoter(Fault.RESTART);
+    if (options.sites()) {
+      List<Member> shard = deployment.shards.get(1);
+      strike(Fault.values()[rounds % Fault.values().length], shard, shard.getLast(), "standby");
+      switchSites();
+    }
+    sample();
+    report("a shard joins");
+    deployment.addShard();
+    recover();
+    report("the password changes");
+    deployment.changePassword();
+    recover();
+    report("the shard leaves");
+    deployment.removeShard();
+    recover();
+    sample();
+  }
+
+  private void strikeVoter(Fault fault) throws IOException {
+    List<Member> shard = deployment.shards.get((rounds + fault.ordinal()) % 2);
+    // The first node is a survivor, so it may only be frozen.
+    Member victim = shard.get(random.nextInt(fault == Fault.FREEZE ? 0 : 1, options.nodes()));
+    boolean primary = victim == shard.getFirst() || random.nextInt(4) != 0;
+    if (primary) {
+      deployment.makePrimary(shard, victim);
+      clients.awaitProgress(true);
+    }
+    strike(fault, shard, victim, primary ? "primary" : "replica");
+  }
+
+  private void strike(Fault fault, List<Member> shard, Member victim, String role)
+      throws IOException {
+    report(fault + " of the " + role + " " + victim.directory.getFileName());
+    switch (fault) {
+      case KILL -> deployment.kill(victim);
+      case FREEZE -> victim.signal("STOP");
+      case WIPE -> deployment.wipe(victim);
+      case RESTART -> deployment.shutDown(victim);
+    }
+    Poll.patiently("a primary", () -> deployment.primaryAmong(Deployment.except(shard, victim)));
+    clients.awaitProgress(false);
+    if (fault == Fault.FREEZE) {
+      victim.signal("CONT");
+    } else {
+      deployment.startNode(shard, victim);
+    }
+    recover();
+  }
+
+  private void switchSites() throws IOException {
+    report("switch to the west");
+    deployment.order("CONSISTENCY", "SWITCH", "west");
+    for (List<Member> shard : deployment.shards) {
+      Poll.patiently(
+          "a primary in the west", () -> deployment.primaryAmong(List.of(shard.getLast())));
+    }
+    rest();
+    report("switch to the east");
+    deployment.order("CONSISTENCY", "SWITCH", "east");
+    recover();
+  }
+
+  /** Makes the survivors primaries again: they do most of the work, and are sampled in one role. */
+  private void recover() throws IOException {
+    for (List<Member> shard : deployment.shards) {
+      deployment.awaitWhole(shard);
+      deployment.makePrimary(shard, shard.getFirst());
+    }
+    rest();
+  }
+
+  /** Starting nodes costs the most CPU, so a run that has time for enough rounds rests longer. */
+  private void rest() throws IOException {
+    Clients.pause(Math.min(MAX_REST_MS, 250 * options.soakMinutes()));
+    clients.awaitProgress(true);
+  }
+
+  private void checkRound() throws IOException {
+    List<History> finished = List.copyOf(windows);
+    clients.history = newWindow();
+    clients.awaitProgress(true);
+    for (History window : finished) {
+      data.checkHistory(window);
+    }
+    if (finished.size() > 1) {
+      data.delete(windows.removeFirst());
+    }
+    data.checkReplicas();
+    data.awaitBackup()
+        .lines()
+        .filter(line -> line.startsWith("gap"))
+        .forEach(gap -> report("note: the backup has a " + gap));
+    History.Counts counts = finished.getLast().counts();
+    report(
+        "round %d is linearizable (%d requests completed, %d refused, %d unknown); replicas are equal"
+            .formatted(rounds, counts.succeeded(), counts.refused(), counts.unknown()));
+  }
+
+  private void sample() throws IOException {
+    Path histograms = Files.createDirectories(directory.resolve("histograms"));
+    for (Usage usage : usages) {
+      report(usage.sample(deployment, histograms.resolve(usage.name + "-round" + (rounds + 1))));
+    }
+  }
+
+  private List<String> growingResources() {
+    List<String> growing = new ArrayList<>();
+    for (Usage usage : usages) {
+      usage.samples.forEach(
+          (resource, samples) -> {
+            Resource.Trend trend = resource.trend(samples);
+            report(
+                "%-8s %-13s %s: minima %s, tolerance %d"
+                    .formatted(
+                        usage.name,
+                        resource.label,
+                        trend.grows() ? "GROWS" : "levels off",
+                        trend.minima(),
+                        resource.tolerance));
+            if (trend.grows()) {
+              growing.add(usage.name + " " + resource.label);
+            }
+          });
+    }
+    return growing;
+  }
+
+  /** The time of day matches the servers' logs, and the elapsed time the history. */
+  private synchronized void report(String text) {
+    String line = "%tT %5d s  %s%n".formatted(System.currentTimeMillis(), elapsedMs() / 1000, text);
+    System.out.print(line);
+    try {
+      Files.writeString(
+          directory.resolve("progress.txt"),
+          line,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private long elapsedMs() {
+    return (System.nanoTime() - startNanos) / 1_000_000;
+  }
+}
