@@ -241,6 +241,24 @@ class ShardsTest {
   }
 
   @Test
+  @Tag("slow")
+  void aShardJoinsAndLeavesAfterEachPasswordChange() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2);
+    try (SimClient admin = groups.primary(0).connect()) {
+      for (int shard = 3; shard <= 4; shard++) {
+        assertThat(admin.call("CONFIG", "SET", "requirepass", "word" + shard)).contains("OK");
+        groups.add(
+            "vigil-shards 10.1.1.1:6379 10.1.1.2:6379 10.1.1.3:6379\nrequirepass word" + shard);
+        scenario.run(10_000);
+        assertThat(admin.call("SHARDS", "STATUS")).contains("state:balanced", "shards:3");
+        assertThat(admin.call("SHARDS", "REMOVE", "10.1." + shard + ".1:6379")).contains("OK");
+        scenario.run(10_000);
+        assertThat(admin.call("SHARDS", "STATUS")).contains("state:balanced", "shards:2");
+      }
+    }
+  }
+
+  @Test
   void shardsStayConnectedThroughAPasswordChange() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2);
     try (SimClient admin = groups.primary(0).connect()) {
