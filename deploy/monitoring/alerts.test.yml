@@ -188,7 +188,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "A majority of the group of bad lost its state within the last hour, and answered writes may be gone."}
+            exp_annotations: {summary: "The group of bad recovered from a lost majority or site within the last hour, and answered writes may be gone."}
       - alertname: VigilGroupLostWrites
         eval_time: 80m
 

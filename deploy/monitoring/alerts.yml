@@ -108,7 +108,7 @@ groups:
         expr: vigil_group_last_loss_timestamp_seconds > 0 and time() - vigil_group_last_loss_timestamp_seconds < 3600
         labels: {severity: warning}
         annotations:
-          summary: "A majority of the group of {{ $labels.instance }} lost its state within the last hour, and answered writes may be gone."
+          summary: "The group of {{ $labels.instance }} recovered from a lost majority or site within the last hour, and answered writes may be gone."
 
       - alert: VigilStandbyBehind
         expr: vigil_group_standby_lag_seconds * on (job, instance) group_left (site) vigil_group_active_site > 10

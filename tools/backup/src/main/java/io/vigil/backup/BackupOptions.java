@@ -38,7 +38,7 @@ final class BackupOptions extends Options {
         --recipient KEY           encrypt to this public age key; can be repeated
         --recipients-file FILE    the same for the keys in a file, which is reloaded when it changes
         --spool-size SIZE         the most that may wait on disk, such as 4gb (half of the free space)
-        --metrics [HOST:]PORT     serve /metrics, /health and /live; HOST is 127.0.0.1 by default
+        --metrics [HOST:]PORT     serve /metrics, /health, /ready and /live; default HOST: 127.0.0.1
 
       restore: replace the data of NODE's group or cluster, or write an RDB file
         --at TIME                 ISO 8601, such as 2026-03-01T14:30:00Z, or "latest"

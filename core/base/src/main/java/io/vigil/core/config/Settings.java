@@ -571,7 +571,7 @@ public final class Settings {
 
   /**
    * Milliseconds for which the clients of a group's node wait while it has no primary. They then
-   * get MASTERDOWN and are disconnected.
+   * get MASTERDOWN, and without shards are disconnected.
    */
   public final NumberDirective vigilGroupClientTimeoutMs =
       number("vigil-group-client-timeout", 100, 3_600_000, 5000);
@@ -623,8 +623,9 @@ public final class Settings {
   public final FlagDirective vigilAlwaysSyncFieldTtls = flag("vigil-always-sync-field-ttls", false);
 
   /**
-   * Whether Redis and Valkey replicas are served while the dataset has JSON, probabilistic or time
-   * series keys. Set it if they have the modules; one that does not would exit.
+   * Whether Redis and Valkey replicas are served while the dataset has JSON, probabilistic types,
+   * time series, vector sets or indexes. Set it if they have the modules; one that does not would
+   * exit.
    */
   public final FlagDirective vigilAlwaysSyncModuleTypes =
       flag("vigil-always-sync-module-types", false);
