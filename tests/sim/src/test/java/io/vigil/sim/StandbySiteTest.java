@@ -402,7 +402,7 @@ class StandbySiteTest {
 
     sites.repair();
 
-    scenario.awaitLog("every write here will be lost", 10_000);
+    scenario.awaitLog("The site west refuses this node's login", 10_000);
   }
 
   @Test
