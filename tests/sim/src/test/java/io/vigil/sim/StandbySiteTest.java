@@ -420,6 +420,25 @@ class StandbySiteTest {
   }
 
   @Test
+  void forceReachesAShardWhoseJoinTheFirstStandbyMissed() {
+    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    SimMachine first = start(1, 1, line);
+    first.require("MSET", "a", "1", "b", "2");
+    TwoSites second = TwoSites.start(scenario, 1, 1, 1, line);
+    scenario.await("a moved key", 60_000, () -> first.node().keyspace().size() == 1);
+    scenario.run(3_000);
+    sites.cutLink();
+    TwoSites third = TwoSites.start(scenario, 2, 1, 1, line);
+    scenario.await("the join", 60_000, () -> first.info("vigil_shards_count").equals("3"));
+    scenario.run(1_000);
+    List.of(second, third).forEach(shard -> shard.in(EAST).forEach(SimMachine::powerOff));
+    loseEast();
+
+    assertThat(force(west(0))).startsWith("OK").contains(TwoSites.addresses(2, 2));
+    assertThat(west(0).call("MGET", "a", "b")).isEqualTo("[1, 2]");
+  }
+
+  @Test
   void aFailoverReachesADistantVoter() {
     OneLineGroup group = OneLineGroup.start(scenario, 3);
     SimMachine primary = group.primary();

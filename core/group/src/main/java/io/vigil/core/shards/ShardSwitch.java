@@ -8,12 +8,16 @@ import io.vigil.core.group.SiteSwitch;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
-import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.Shard;
+import io.vigil.core.router.ShardMap;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -30,7 +34,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
 
   @Override
   public void run(String site, boolean force, Consumer<String> outcome) {
-    if (others().isEmpty()) {
+    if (!hasOthers()) {
       node.group.siteSwitch().run(site, force, outcome);
       return;
     }
@@ -55,12 +59,21 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     }
   }
 
-  private List<KnownShard> others() {
-    return node.map() == null || node.isDisplaced() || node.joining.hasLeft()
-        ? List.of()
-        : node.directory.shards().stream()
-            .filter(each -> each.isLocated() && !each.id().equals(node.own.groupId()))
-            .toList();
+  private boolean hasOthers() {
+    return node.map() != null
+        && !node.isDisplaced()
+        && !node.joining.hasLeft()
+        && !othersIn(knownMap()).isEmpty();
+  }
+
+  private ShardMap knownMap() {
+    return Objects.requireNonNullElse(node.directory.map(), node.map());
+  }
+
+  private List<Shard> othersIn(ShardMap map) {
+    return map.shards().stream()
+        .filter(each -> each.located() && !each.id().equals(node.own.groupId()))
+        .toList();
   }
 
   /** Before a move to this shard. A new shard first switches to the source's active site. */
@@ -88,7 +101,8 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
   boolean receive(Invocation in) {
     String[] words = in.arguments().text(2, Byte.MAX_VALUE).split(" ", -1);
     if (in.is(2, "SITE")) {
-      in.reply().bulk(node.own.groupId() + " " + node.group.sites().own());
+      String map = node.map() == null ? "-" : node.map().encode();
+      in.reply().bulk(node.own.groupId() + " " + node.group.sites().own() + " " + map);
       return true;
     }
     if (words.length != 4 || !words[0].equals("SWITCH")) {
@@ -109,8 +123,10 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     private final String site;
     private final boolean force;
     private final Consumer<String> outcome;
-    private final List<KnownShard> shards = others();
+    private final Set<String> called = new HashSet<>();
     private final Map<String, String> results = new LinkedHashMap<>();
+    private long mapVersion;
+    private int pending = 1;
 
     Round(String site, boolean force, Consumer<String> outcome) {
       this.site = site;
@@ -119,13 +135,30 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     }
 
     void start(String own) {
+      if (hasOthers()) {
+        include(knownMap());
+        include(node.map());
+      }
       ended("this shard", own);
-      shards.forEach(shard -> new Call(this, shard).start());
+    }
+
+    /** Another standby may know a shard that joined after this one's last contact. */
+    void include(ShardMap map) {
+      if (map == null || map.version() <= mapVersion) {
+        return;
+      }
+      mapVersion = map.version();
+      for (Shard shard : othersIn(map)) {
+        if (called.add(shard.id())) {
+          pending++;
+          new Call(this, shard).start();
+        }
+      }
     }
 
     void ended(String shard, String result) {
       results.put(shard, result);
-      if (results.size() <= shards.size()) {
+      if (--pending > 0) {
         return;
       }
       String each =
@@ -145,12 +178,12 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
    */
   private final class Call {
     private final Round round;
-    private final KnownShard shard;
+    private final Shard shard;
     private final List<RespLink> links = new ArrayList<>();
     private RespLink chosen;
     private Timer timer;
 
-    Call(Round round, KnownShard shard) {
+    Call(Round round, Shard shard) {
       this.round = round;
       this.shard = shard;
     }
@@ -197,10 +230,12 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
       }
 
       private void replied(Reply reply) {
-        if (chosen == null
-            && reply instanceof Reply.Bulk bulk
-            && bulk.text().equals(shard.id() + " " + round.site)) {
-          order(link);
+        String expected = shard.id() + " " + round.site + " ";
+        if (reply instanceof Reply.Bulk bulk && bulk.text().startsWith(expected)) {
+          round.include(ShardMap.parse(bulk.text().substring(expected.length())));
+          if (chosen == null) {
+            order(link);
+          }
         }
       }
 
