@@ -4,8 +4,8 @@
 usage: container.py [LIMIT_MIB...]
 
 Starts Vigil with the heap that the launcher picks for each limit, fills it as an allkeys-lru cache,
-then runs each load on the full cache. No cgroup is created: the kernel's peak RSS (VmHWM) is compared
-with the limit. Exits with 1 if it is higher. Needs redis-benchmark.
+then runs each load on the full cache. No cgroup is created: the kernel's peak RSS (VmHWM), less the
+file pages that it can reclaim, is compared with the limit. Exits with 1 if it is higher. Needs redis-benchmark.
 """
 import argparse
 import re
@@ -94,7 +94,9 @@ def measure(limit_mib: int) -> bool:
             for load in overload(server, client):
                 client.call("PING")
                 print(f"  peak RSS {server.peak_rss_bytes() >> 20} MiB after {load}", flush=True)
-        return bool(server.peak_rss_bytes() < limit_mib << 20)
+        file_kib = int(re.findall(r"RssFile:\s+(\d+)", Path(f"/proc/{server.pid}/status").read_text())[0])
+        print(f"  {file_kib >> 10} MiB of it are file pages")
+        return bool(server.peak_rss_bytes() - (file_kib << 10) < limit_mib << 20)
     except (OSError, RuntimeError, subprocess.CalledProcessError):
         print(Path(server.log.name).read_text()[-3000:], file=sys.stderr)
         raise
