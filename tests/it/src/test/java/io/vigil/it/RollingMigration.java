@@ -10,17 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The procedures of docs/migration.md: to Vigil and back, node by node, under writes. */
-@Tag("slow")
-@Tag("peer")
-class MigrationIT {
-  private static final String SERVER = "repl-diskless-sync-delay 0\n";
-  private static final String STRONG =
+/**
+ * The procedures of docs/migration.md: to Vigil and back, node by node, under writes. Each subclass
+ * is one job, since all cases together exceed a job's time limit.
+ */
+abstract class RollingMigration {
+  static final String SERVER = "repl-diskless-sync-delay 0\n";
+  static final String STRONG =
       SERVER + "vigil-consistency strong\nappendonly yes\nappendfsync always\n";
 
   @TempDir Path directory;
@@ -36,27 +34,7 @@ class MigrationIT {
     servers.forEach(ReplaceableNode::close);
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "REDIS_8",
-        "VALKEY_9",
-        "RELEASE_0_1_0",
-        "RELEASE_0_2_0",
-        "RELEASE_0_3_0",
-        "RELEASE_0_4_0"
-      })
-  void sentinelGroup(String origin) throws IOException {
-    migrateGroup(program(origin), SERVER);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0"})
-  void strongSentinelGroup(String origin) throws IOException {
-    migrateGroup(program(origin), STRONG);
-  }
-
-  private void migrateGroup(String program, String directives) throws IOException {
+  void migrateGroup(String program, String directives) throws IOException {
     int port = start(servers, program, directives).port;
     start(servers, program, directives + "replicaof 127.0.0.1 " + port);
     start(servers, program, directives + "appendonly yes\nreplicaof 127.0.0.1 " + port);
@@ -76,27 +54,7 @@ class MigrationIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "REDIS_8",
-        "VALKEY_9",
-        "RELEASE_0_1_0",
-        "RELEASE_0_2_0",
-        "RELEASE_0_3_0",
-        "RELEASE_0_4_0"
-      })
-  void cluster(String origin) throws IOException {
-    migrateCluster(program(origin), SERVER, 1);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0"})
-  void strongCluster(String origin) throws IOException {
-    migrateCluster(program(origin), STRONG, 2);
-  }
-
-  private void migrateCluster(String program, String common, int replicas) throws IOException {
+  void migrateCluster(String program, String common, int replicas) throws IOException {
     String directives = common + "cluster-enabled yes\n";
     for (int i = 0; i < 3; i++) {
       ReplaceableNode primary = start(servers, program, directives);
@@ -127,7 +85,7 @@ class MigrationIT {
     }
   }
 
-  private static String program(String origin) throws IOException {
+  static String program(String origin) throws IOException {
     return origin.startsWith("RELEASE")
         ? PreviousRelease.valueOf(origin).server()
         : Peer.valueOf(origin).server();
