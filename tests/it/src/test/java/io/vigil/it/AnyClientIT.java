@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Unchanged clients through failovers. The output has the table of bench/RESULTS.md;
- * VIGIL_FAULT_ROUNDS sets how often each fault occurs.
+ * Unchanged clients through failovers. The output has a row for each library; VIGIL_FAULT_ROUNDS
+ * sets how often each fault occurs.
  */
 @Tag("slow")
 @Tag("peer")
