@@ -36,7 +36,8 @@ record Options(
       queues, locks, Pub/Sub and a cache with TTLs, while clients come and go. In each round of a few minutes,
       nodes are killed, frozen, wiped and restarted, a shard joins and leaves, and the password changes. It checks that:
         - the history is linearizable, jobs and messages arrive once and in order, and keys expire on time;
-        - the replicas are equal after each round, and at the end the backup restores the same data;
+        - the proxy's clients get no error, except that one with an old password may be closed while shards change;
+        - the replicas are equal, and the backup restores the same data, several times in each round;
         - heap after collection, resident memory, descriptors, threads, disk use and log volume per round level off
           in the proxy, the backup and the nodes that are never ended. After a warm-up, the run has three equal parts.
           A resource fails if its minimum rises from each part to the next by more than the printed tolerance, or

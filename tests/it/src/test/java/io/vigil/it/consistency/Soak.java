@@ -21,6 +21,7 @@ final class Soak {
   /** The backlog, the AOF and the archive need a quarter of this to reach their sizes. */
   private static final int MIN_JUDGED_MINUTES = 15;
 
+  private static final String INTERRUPTED = "The run was interrupted";
   private static final int MAX_REST_MS = 12_000;
   private static final int TAGS_PER_WINDOW = 4;
 
@@ -46,6 +47,8 @@ final class Soak {
   private List<Usage> usages;
   private SoakClients clients;
   private int rounds;
+  private boolean backupHadGap;
+  private volatile boolean interrupted;
 
   Soak(Options options, Path programs, Path directory) {
     this.options = options;
@@ -61,28 +64,38 @@ final class Soak {
       return "The soak test needs Linux.";
     }
     report("Seed " + options.seed() + ", files in " + directory);
-    Runtime.getRuntime().addShutdownHook(new Thread(deployment::close));
+    Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt));
     try (deployment) {
       deployment.start();
       usages = deployment.survivors().stream().map(Usage::new).toList();
       runRounds();
       List<String> growing = isLongEnough() ? growingResources() : List.of();
-      report("the backup restores all " + data.checkRestore() + " compared keys");
+      report("the backup restores all " + data.checkRestore("*") + " compared keys");
+      deployment.shutDown(deployment.backup);
       data.checkLogs();
       return growing.isEmpty() ? null : "These do not level off: " + growing;
     } catch (IOException | IllegalStateException e) {
       Files.write(
           directory.resolve("history.txt"),
           windows.stream().flatMap(window -> window.lines().stream()).toList());
-      return Objects.requireNonNullElse(e.getMessage(), e.toString());
+      return interrupted ? INTERRUPTED : Objects.requireNonNullElse(e.getMessage(), e.toString());
+    }
+  }
+
+  private void interrupt() {
+    if (!deployment.isClosed()) {
+      interrupted = true;
+      deployment.close();
+      report(INTERRUPTED + "; its files stay in " + directory);
     }
   }
 
   /** What a run that has passed shows. */
   String summary() {
-    return "The history is linearizable, the replicas are equal, and the backup restores. "
+    return "The history is linearizable, the replicas are equal, and the backup restores"
+        + (backupHadGap ? ", except in the gaps noted above. " : ". ")
         + (isLongEnough()
-            ? "Resources level off."
+            ? "Resources level off within the printed tolerances, over %d rounds.".formatted(rounds)
             : "The run was too short to judge resources, which takes %d minutes."
                 .formatted(MIN_JUDGED_MINUTES));
   }
@@ -118,6 +131,7 @@ final class Soak {
   private void runRound() throws IOException {
     strikeVoter(Fault.KILL);
     strikeVoter(Fault.FREEZE);
+    checkRestore();
     sample();
     strikeVoter(Fault.WIPE);
     strikeVoter(Fault.RESTART);
@@ -126,17 +140,36 @@ final class Soak {
       strike(Fault.values()[rounds % Fault.values().length], shard, shard.getLast(), "standby");
       switchSites();
     }
+    checkRestore();
     sample();
     report("a shard joins");
+    clients.resharding = true;
     deployment.addShard();
     recover();
+    data.checkReplicas();
     report("the password changes");
     deployment.changePassword();
     recover();
     report("the shard leaves");
     deployment.removeShard();
     recover();
+    clients.resharding = false;
+    checkRestore();
     sample();
+  }
+
+  /** The archive keeps only the last minutes, so it is checked soon after the faults. */
+  private void checkRestore() throws IOException {
+    clients.requests.writeLock().lock();
+    try {
+      report("the backup restores the history's " + data.checkRestore("*{*") + " compared keys");
+    } finally {
+      clients.requests.writeLock().unlock();
+    }
+    for (String gap : data.awaitBackup().lines().filter(line -> line.startsWith("gap")).toList()) {
+      backupHadGap = true;
+      report("note: the backup has a " + gap);
+    }
   }
 
   private void strikeVoter(Fault fault) throws IOException {
@@ -209,10 +242,6 @@ final class Soak {
       data.delete(windows.removeFirst());
     }
     data.checkReplicas();
-    data.awaitBackup()
-        .lines()
-        .filter(line -> line.startsWith("gap"))
-        .forEach(gap -> report("note: the backup has a " + gap));
     History.Counts counts = finished.getLast().counts();
     report(
         "round %d is linearizable (%d requests completed, %d refused, %d unknown); replicas are equal"

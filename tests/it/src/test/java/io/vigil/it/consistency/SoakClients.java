@@ -14,11 +14,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 
 /**
  * The paced workload of a {@link Soak}, whose data do not grow. Residents keep their connection to
- * the proxy, and visitors come and go everywhere. An IOException makes a client reconnect; any
+ * the proxy, and visitors come and go everywhere. An IOException makes a visitor reconnect; any
  * other exception fails the run.
  */
 final class SoakClients implements AutoCloseable {
@@ -30,6 +32,14 @@ final class SoakClients implements AutoCloseable {
 
   /** The window that gets new requests, for registers, counters, lists and locks. */
   volatile History history;
+
+  /**
+   * Only then may a resident be closed: its old password does not open a shard that is new to it.
+   */
+  volatile boolean resharding;
+
+  /** Its write lock keeps the history's keys unchanged. */
+  final ReadWriteLock requests = new ReentrantReadWriteLock(true);
 
   private final SoakDeployment deployment;
   private final Consumer<String> report;
@@ -86,7 +96,11 @@ final class SoakClients implements AutoCloseable {
         } catch (IOException e) {
           lastError = e.toString();
           if (resident && !stopped && steps.get() > before) {
-            report.accept("note: " + thread.getName() + " reconnects to the proxy after " + e);
+            if (resharding) {
+              report.accept("note: " + thread.getName() + " reconnects to the proxy after " + e);
+            } else {
+              failure = new IllegalStateException("the proxy did not hide a fault: " + e, e);
+            }
           }
           pace();
         } catch (RuntimeException e) {
@@ -130,9 +144,14 @@ final class SoakClients implements AutoCloseable {
   private void request(RedisConnection connection) throws IOException {
     // Clients start at the same ticks, or so few requests would hardly ever overlap.
     Clients.pause(MAX_GAP_MS / 2 - System.currentTimeMillis() % (MAX_GAP_MS / 2));
-    History window = history;
-    execute(
-        connection, window, window.invoke(Thread.currentThread().getName(), random.nextBoolean()));
+    requests.readLock().lock();
+    try {
+      History window = history;
+      String client = Thread.currentThread().getName();
+      execute(connection, window, window.invoke(client, random.nextBoolean()));
+    } finally {
+      requests.readLock().unlock();
+    }
   }
 
   static void execute(RedisConnection connection, History window, Request request)

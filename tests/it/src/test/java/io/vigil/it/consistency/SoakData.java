@@ -153,13 +153,13 @@ record SoakData(SoakDeployment deployment, Path directory) {
   }
 
   /**
-   * Once the clients have ended, restores into a new server. Returns the number of keys compared.
+   * Restores into a new server, and compares the matching keys, which no client may be writing.
+   * Returns their number.
    */
-  int checkRestore() throws IOException {
+  int checkRestore(String pattern) throws IOException {
     awaitBackup(); // By then, the last commands of closed clients have run or been dropped.
-    Map<String, String> expected = read("*");
+    Map<String, String> expected = read(pattern);
     awaitBackup();
-    deployment.shutDown(deployment.backup);
     deployment.vigil("backup verify --spool ." + ARCHIVE);
     Member server = deployment.newMember("restored");
     deployment.vigil("backup restore --spool . --at latest --rdb ../restored/dump.rdb" + ARCHIVE);
@@ -170,10 +170,12 @@ record SoakData(SoakDeployment deployment, Path directory) {
             "the restored server",
             () -> {
               try (RedisConnection connection = SoakDeployment.connectPlainly(server)) {
-                return contents(connection, "*");
+                return contents(connection, pattern);
               }
             });
     requireEqual("the backup", expected, found);
+    deployment.kill(server);
+    Files.delete(server.directory.resolve("dump.rdb"));
     return found.size();
   }
 

@@ -327,6 +327,10 @@ final class SoakDeployment implements AutoCloseable {
     awaitWhole(shard);
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   @Override
   public synchronized void close() {
     closed = true;
