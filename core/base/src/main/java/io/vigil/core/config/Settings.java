@@ -556,7 +556,7 @@ public final class Settings {
 
   /** The site of this node. In a group with two sites, one votes and the other is its standby. */
   public final TextDirective vigilGroupSite =
-      with(text("vigil-group-site", "").check(SiteName::check), IMMUTABLE);
+      with(text("vigil-group-site", "").check(SiteName::check), IMMUTABLE, HIDDEN);
 
   /**
    * What a majority of a group does before a write is answered: fsync it (always), write it to the
