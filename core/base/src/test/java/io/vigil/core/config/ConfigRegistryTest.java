@@ -37,15 +37,6 @@ class ConfigRegistryTest {
   /**
    * CONFIG GET * of redis-server 7.0.15 without a file, plus additions of Redis 8.8 and Valkey 9.1.
    */
-  /** Tools pass all of CONFIG GET * to CONFIG SET, and know only Redis's immutable names. */
-  @Test
-  void aPatternFindsNoImmutableDirectiveOfVigil() {
-    assertThat(registry.get(List.of("vigil-*")).keySet())
-        .isNotEmpty()
-        .noneMatch(name -> registry.directive(name).has(Directive.Rule.IMMUTABLE));
-    assertThat(registry.get(List.of("vigil-group-site"))).hasSize(1);
-  }
-
   @Test
   void namesAndInitialValuesAreThoseOfRedis() throws IOException {
     Map<String, String> all = registry.get(List.of("*"));
@@ -226,5 +217,14 @@ class ConfigRegistryTest {
         .hasMessage("No space left on device");
     assertThat(world.files).containsOnlyKeys("/etc/c.conf");
     assertThat(world.files.get("/etc/c.conf")).isEqualTo("port 1\n");
+  }
+
+  /** Tools pass all of CONFIG GET * to CONFIG SET, and know only Redis's immutable names. */
+  @Test
+  void aPatternFindsNoImmutableDirectiveOfVigil() {
+    assertThat(registry.get(List.of("vigil-*")).keySet())
+        .isNotEmpty()
+        .noneMatch(name -> registry.directive(name).has(Directive.Rule.IMMUTABLE));
+    assertThat(registry.get(List.of("vigil-group-site"))).hasSize(1);
   }
 }
