@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.StaticCredentialsProvider;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.nio.file.Files;
@@ -77,12 +78,13 @@ class AccessControlClientIT {
         RedisURI.builder()
             .withHost("127.0.0.1")
             .withPort(node.port())
-            .withAuthentication("app", password.toCharArray())
+            // With other credentials, Lettuce logs in from a second thread and can miss the reply.
+            .withAuthentication(new StaticCredentialsProvider("app", password.toCharArray()))
             .build());
   }
 
   @Test
-  void lettuceIsItsUser() {
+  void lettuceIsItsUser() throws Exception {
     try (io.lettuce.core.RedisClient client = lettuce("secret");
         StatefulRedisConnection<String, String> connection = client.connect()) {
       RedisCommands<String, String> commands = connection.sync();
@@ -91,12 +93,14 @@ class AccessControlClientIT {
       assertThatThrownBy(() -> commands.get("other"))
           .isInstanceOf(RedisCommandExecutionException.class)
           .hasMessageContaining("NOPERM");
+      assertThatThrownBy(() -> commands.auth("app", "wrong")).hasMessageContaining("WRONGPASS");
     }
     try (io.lettuce.core.RedisClient client = lettuce("wrong")) {
-      assertThatThrownBy(client::connect)
-          .isInstanceOf(RedisConnectionException.class)
-          .hasStackTraceContaining("WRONGPASS");
+      assertThatThrownBy(client::connect).isInstanceOf(RedisConnectionException.class);
     }
+    // Lettuce sometimes loses the cause of a failed handshake, with Redis too, so ask the server.
+    assertThat(node.call("ACL", "LOG", "1")).contains("auth", "HELLO", "app");
+    assertThat(node.call("HELLO", "3", "AUTH", "app", "wrong")).contains("WRONGPASS");
   }
 
   @Test
