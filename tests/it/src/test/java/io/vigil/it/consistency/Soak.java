@@ -72,6 +72,7 @@ final class Soak {
       List<String> growing = isLongEnough() ? growingResources() : List.of();
       report("the backup restores all " + data.checkRestore("*") + " compared keys");
       deployment.shutDown(deployment.backup);
+      data.verifyBackup();
       data.checkLogs();
       return growing.isEmpty() ? null : "These do not level off: " + growing;
     } catch (IOException | IllegalStateException e) {
@@ -166,7 +167,7 @@ final class Soak {
     } finally {
       clients.requests.writeLock().unlock();
     }
-    for (String gap : data.awaitBackup().lines().filter(line -> line.startsWith("gap")).toList()) {
+    for (String gap : data.listBackup().lines().filter(line -> line.startsWith("gap")).toList()) {
       backupHadGap = true;
       report("note: the backup has a " + gap);
     }

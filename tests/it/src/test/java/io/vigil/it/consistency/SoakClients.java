@@ -4,7 +4,9 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.resp.Reply;
 import io.vigil.sim.history.History;
 import io.vigil.sim.history.Request;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -89,6 +91,7 @@ final class SoakClients implements AutoCloseable {
     void run() {
       while (!stopped && failure == null) {
         long before = steps.get();
+        String password = deployment.password();
         try (RedisConnection connection =
             deployment.connect(resident ? deployment.proxy : anyEntry())) {
           current = connection;
@@ -96,7 +99,8 @@ final class SoakClients implements AutoCloseable {
         } catch (IOException e) {
           lastError = e.toString();
           if (resident && !stopped && steps.get() > before) {
-            if (resharding) {
+            boolean closed = e instanceof EOFException || e instanceof SocketException;
+            if (closed && resharding && !password.equals(deployment.password())) {
               report.accept("note: " + thread.getName() + " reconnects to the proxy after " + e);
             } else {
               failure = new IllegalStateException("the proxy did not hide a fault: " + e, e);

@@ -133,15 +133,23 @@ record SoakData(SoakDeployment deployment, Path directory) {
         });
   }
 
-  /** Waits until the present can be restored, and returns the archive's listing. */
-  String awaitBackup() throws IOException {
+  String listBackup() throws IOException {
+    return deployment.vigil("backup list" + ARCHIVE);
+  }
+
+  void verifyBackup() throws IOException {
+    deployment.vigil("backup verify --spool ." + ARCHIVE);
+  }
+
+  /** Waits until the present can be restored. */
+  private void awaitBackup() throws IOException {
     // Writes are dated by their arrival, and shards can differ by half a second.
     Instant wanted = Instant.now().plusSeconds(1);
-    return Poll.patiently(
+    Poll.patiently(
         "the backup to reach " + wanted,
         () -> {
           Clients.pause(2_000);
-          String list = deployment.vigil("backup list" + ARCHIVE);
+          String list = listBackup();
           if (Pattern.compile("restorable .* to (\\S+Z)")
               .matcher(list)
               .results()
@@ -160,7 +168,7 @@ record SoakData(SoakDeployment deployment, Path directory) {
     awaitBackup(); // By then, the last commands of closed clients have run or been dropped.
     Map<String, String> expected = read(pattern);
     awaitBackup();
-    deployment.vigil("backup verify --spool ." + ARCHIVE);
+    verifyBackup();
     Member server = deployment.newMember("restored");
     deployment.vigil("backup restore --spool . --at latest --rdb ../restored/dump.rdb" + ARCHIVE);
     server.configure("");

@@ -218,6 +218,10 @@ final class SoakDeployment implements AutoCloseable {
     return all;
   }
 
+  String password() {
+    return password;
+  }
+
   void changePassword() throws IOException {
     String next = UUID.randomUUID().toString();
     ask(entry(), "CONFIG", "SET", "requirepass", next);
@@ -254,8 +258,7 @@ final class SoakDeployment implements AutoCloseable {
   private String ask(Member member, String... command) throws IOException {
     for (Member each : running) {
       if (!each.isAlive()) {
-        throw new IllegalStateException(
-            closed ? "The run was interrupted" : "A process has exited; see " + each.log());
+        throw new IllegalStateException("A process has exited; see " + each.log());
       }
     }
     try (RedisConnection connection = logIn(connectPlainly(member))) {
