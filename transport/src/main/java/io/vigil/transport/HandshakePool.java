@@ -3,6 +3,7 @@ package io.vigil.transport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -14,12 +15,15 @@ final class HandshakePool {
   private static final int MAX_THREADS = 8;
   private static final long STOP_TIMEOUT_MS = 2000;
 
-  private final ArrayDeque<Runnable> urgent = new ArrayDeque<>();
-  private final ArrayDeque<Runnable> ordinary = new ArrayDeque<>();
+  private record Step(Runnable work, BooleanSupplier isCancelled) {}
+
+  private final ArrayDeque<Step> urgent = new ArrayDeque<>();
+  private final ArrayDeque<Step> ordinary = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
   private final int threadLimit;
   private final Consumer<Throwable> onFailure;
   private int idleThreads;
+  private boolean tookOldest;
   private boolean stopped;
 
   HandshakePool(Consumer<Throwable> onFailure) {
@@ -33,9 +37,9 @@ final class HandshakePool {
 
   /**
    * Queues a step. Urgent ones go first: those of outgoing links, and those of handshakes already
-   * in progress, which hold memory until they finish.
+   * in progress, which hold memory until they finish. A cancelled step is dropped.
    */
-  synchronized void submit(Runnable step, boolean isUrgent) {
+  synchronized void submit(Runnable step, boolean isUrgent, BooleanSupplier isCancelled) {
     if (idleThreads <= urgent.size() + ordinary.size() && threads.size() < threadLimit) {
       startThread();
     }
@@ -43,7 +47,7 @@ final class HandshakePool {
       step.run();
       return;
     }
-    (isUrgent ? urgent : ordinary).add(step);
+    (isUrgent ? urgent : ordinary).add(new Step(step, isCancelled));
     notify();
   }
 
@@ -61,21 +65,38 @@ final class HandshakePool {
 
   private void serve() {
     try {
-      for (Runnable step = take(); step != null; step = take()) {
-        step.run();
+      for (Step step = take(); step != null; step = take()) {
+        if (!step.isCancelled().getAsBoolean()) {
+          step.work().run();
+        }
       }
     } catch (InterruptedException e) {
       onFailure.accept(e);
     }
   }
 
-  private synchronized Runnable take() throws InterruptedException {
+  private synchronized Step take() throws InterruptedException {
     idleThreads++;
     while (!stopped && urgent.isEmpty() && ordinary.isEmpty()) {
       wait();
     }
     idleThreads--;
-    return stopped ? null : (urgent.isEmpty() ? ordinary : urgent).remove();
+    if (stopped) {
+      return null;
+    }
+    return urgent.isEmpty() ? takeOrdinary() : urgent.remove();
+  }
+
+  /**
+   * Alternates between the oldest and the newest. In arrival order, a wait longer than the peers'
+   * timeout would serve only those that have left, and their retries would keep the queue full.
+   */
+  private Step takeOrdinary() {
+    if (ordinary.getFirst().isCancelled().getAsBoolean()) {
+      return ordinary.removeFirst();
+    }
+    tookOldest = !tookOldest;
+    return tookOldest ? ordinary.removeFirst() : ordinary.removeLast();
   }
 
   /** Drops queued steps and waits for running ones. Called after the loops have ended. */

@@ -349,7 +349,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     }
     if (tls.needsWork()) {
       tls.workBegins();
-      loop.handshakes.submit(this::work, tls.hasWorked() || state == State.CONNECTING);
+      loop.handshakes.submit(
+          this::work, tls.hasWorked() || state == State.CONNECTING, () -> state == State.CLOSED);
     }
     handshaken = tls.isEstablished();
     if (handshaken && state == State.OPEN && events != null) {
