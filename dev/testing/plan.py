@@ -17,12 +17,6 @@ TEST_CLASS = r".*(Test|Tests|IT)"
 ALL_CLASSES = "--scan-classpath=target/test-classes"
 ISOLATE = str(Path("dev/isolate").absolute())
 
-# With its slow tests, the simulator would come close to one job's time limit.
-SIMULATOR_PARTS = {
-    "sim seeds": ["--exclude-classname=(?!.*SimulatorTest).*"],
-    "sim scenarios": ["--exclude-classname=.*SimulatorTest.*"],
-}
-
 # Without network namespaces, each integration job of the fast tier gets a range of ports (Ports.java).
 FIRST_PORT = 11100
 PORTS_PER_JOB = 50
@@ -111,7 +105,7 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
         elif sources:
             load = WAITS if plan.isolated and module in ("embed", "junit") else COMPUTES
             name = str(directory) if directory.parent.name == "core" else module
-            parts = SIMULATOR_PARTS if module == "sim" and plan.tier == "all" else {name: []}
+            parts = simulator_parts(sources) if module == "sim" and plan.tier == "all" else {name: []}
             for part, filters in parts.items():
                 job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs)
                 yield with_junit(plan, job, [ALL_CLASSES, *filters])
@@ -119,6 +113,14 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
             options = [ALL_CLASSES, "--details=flat", *(f"--include-tag={tag}" for tag in plan.lacking_peer)]
             command = junit_command(plan, directory, "discover") + options
             yield Job(kind, f"{module} (no peer)", command, folder=str(directory), only_lists=True)
+
+
+def simulator_parts(sources: dict[str, str]) -> dict[str, list[str]]:
+    """JUnit filters by job name. With its slow tests, the simulator would exceed one job's time limit."""
+    classes = [name.rpartition(".")[2] for name in sources if name.endswith("SimulatorTest")]
+    patterns = {f"sim/{name}": name for name in classes}
+    patterns |= {f"sim/scenarios {initials}": f"(?!.*SimulatorTest)[{initials}]" for initials in ("A-F", "G-R", "S-Z")}
+    return {part: [rf"--exclude-classname=(?!.*\.{pattern}).*"] for part, pattern in patterns.items()}
 
 
 def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> Iterator[Job]:
