@@ -102,6 +102,9 @@ public final class Exposition {
           out.counter(name + "_total", help(name), number(value));
       case "vigil_shards_used_memory" -> out.gauge(name + "_bytes", help(name), number(value));
       case "vigil_shards_count" -> shards();
+      case "vigil_read_lease_ms" ->
+          out.gauge(
+              "vigil_read_lease_seconds", "Length of the read lease.", fields.number(name) / 1e3);
       case "vigil_unavailable_ms" ->
           out.gauge(
               "vigil_unavailable_seconds",
