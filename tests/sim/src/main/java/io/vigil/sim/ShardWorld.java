@@ -168,7 +168,8 @@ final class ShardWorld {
     scenario.await("the operator's replies", TIMEOUT_MS, operator::isIdle);
     operator.close();
     if (rng.nextInt(LANE_SAMPLE) == 0) {
-      RelayMemoryCheck.awaitNoConnections(scenario, groups.nodes());
+      RelayMemoryCheck.awaitNoConnections(
+          scenario, groups.nodes().stream().filter(SimMachine::isAlive).toList());
     }
   }
 
