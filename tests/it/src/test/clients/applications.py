@@ -50,6 +50,7 @@ class Errors(logging.Handler):
 def run_celery() -> None:
     from celery import Celery  # Not installed beside the current redis-py.
     from celery.exceptions import TimeoutError as NoResult
+    from celery.signals import worker_ready
 
     results = library == "celery-results"
     scheme = "sentinel" if name else "redis"
@@ -79,7 +80,9 @@ def run_celery() -> None:
                 report("done", result.get(timeout=10, disable_sync_subtasks=False))
         return number
 
-    threading.Thread(target=repeat, args=(enqueue, 0 if results else PAUSE), daemon=True).start()
+    caller = threading.Thread(target=repeat, args=(enqueue, 0 if results else PAUSE), daemon=True)
+    # Otherwise the worker's start would count against the first result's timeout.
+    worker_ready.connect(lambda **_: caller.start(), weak=False)
     app.worker_main(["--quiet", "worker", "--pool=solo", "--loglevel=WARNING", f"--hostname={key}"])
 
 

@@ -92,6 +92,10 @@ final class Tally {
 
   @Override
   public synchronized String toString() {
-    return "at " + last + ", errors " + errorTexts.stream().limit(3).toList();
+    return "at %d, first pending %s, errors %s"
+        .formatted(
+            last,
+            pending.stream().sorted().limit(3).toList(),
+            errorTexts.stream().limit(3).toList());
   }
 }
