@@ -186,6 +186,9 @@ final class Dispatch {
     if (request.kind.order.compareTo(Kind.Order.ALONE) >= 0 && inFlight > 0) {
       return false;
     }
+    if (client.subscriber.mustWait(request)) {
+      return giveUp(request);
+    }
     if (request.fanout == null) {
       request.fanout = fanoutOf(request);
     }

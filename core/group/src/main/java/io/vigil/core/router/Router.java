@@ -391,6 +391,10 @@ public final class Router implements CommandRunner {
         .orElse(homeBackend);
   }
 
+  boolean knowsOwnShard() {
+    return backends.stream().allMatch(each -> each.isHome() || home.isCertainlyNot(each.shard));
+  }
+
   boolean hasLongLackedOwners() {
     return unownedSinceMs != Long.MAX_VALUE && nowMs() - unownedSinceMs >= timeoutMs();
   }

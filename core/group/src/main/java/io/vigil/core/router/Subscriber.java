@@ -56,6 +56,17 @@ final class Subscriber {
         && !namesSentinelEvent(client.words(request));
   }
 
+  /**
+   * A node that has just started may take its own shard for another. It closes the lanes to that
+   * shard once it knows better, which would close a subscriber too.
+   */
+  boolean mustWait(Request request) {
+    return (request.kind == Kind.SUBSCRIPTION || request.kind == Kind.MONITOR)
+        && !isActive()
+        && !client.router.knowsOwnShard()
+        && !namesSentinelEvent(client.words(request));
+  }
+
   private boolean namesSentinelEvent(Arguments words) {
     return IntStream.range(1, words.count())
         .anyMatch(i -> client.router.home.isSentinelEvent(words.text(i, Byte.MAX_VALUE)));
