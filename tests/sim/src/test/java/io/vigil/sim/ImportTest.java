@@ -69,7 +69,10 @@ class ImportTest extends ShardFixture {
       }
     }
     assertThat(forKeys(tool, "PEXPIRE KEY 600000")).isEqualTo(times(":1"));
-    await(tool, "CONFIG SET maxmemory 0", "IMPORT-RUN " + COPYING + " " + DONE, "SHARDS AWAIT");
+    // A former primary keeps its limit, and a primary evicts for the smallest that it has heard of.
+    target.nodes().forEach(node -> node.require("CONFIG", "SET", "maxmemory", "0"));
+    world.run(1_000);
+    await(tool, "IMPORT-RUN " + COPYING + " " + DONE, "SHARDS AWAIT");
     assertThat(forKeys(new RawClient(world, proxy), "GET KEY")).isEqualTo(times("$1 " + rounds));
   }
 

@@ -235,7 +235,7 @@ class RouterTest extends ShardFixture {
 
   @Tag("slow")
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"FIRST_PRIMARY", "PROXY"}) // The drained shard closes its own clients.
   void aMoveLooksLikeAFailover(Entry entry) {
     start(2);
     SimMachine node = at(entry);

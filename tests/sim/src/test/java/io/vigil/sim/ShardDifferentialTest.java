@@ -226,7 +226,7 @@ class ShardDifferentialTest {
     do {
       step();
       status = groups.status();
-      duringMoves += status.contains("move:from") ? 1 : 0;
+      duringMoves += status.contains("state:moving") ? 1 : 0;
       assertThat(scenario.nowMs()).as(status).isLessThan(untilMs);
     } while (!status.contains("state:balanced") || !status.contains("shards:" + shards + "\r"));
     assertThat(duringMoves).as("pipelines during moves").isPositive();
