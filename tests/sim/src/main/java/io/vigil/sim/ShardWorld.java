@@ -168,8 +168,9 @@ final class ShardWorld {
     scenario.await("the operator's replies", TIMEOUT_MS, operator::isIdle);
     operator.close();
     if (rng.nextInt(LANE_SAMPLE) == 0) {
+      // The spare group comes last, and has been stopped.
       RelayMemoryCheck.awaitNoConnections(
-          scenario, groups.nodes().stream().filter(SimMachine::isAlive).toList());
+          scenario, groups.nodes().subList(0, SHARDS * ShardedGroups.NODES));
     }
   }
 
