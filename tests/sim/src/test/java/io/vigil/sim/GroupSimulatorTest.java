@@ -37,12 +37,6 @@ final class GroupSimulatorTest {
   }
 
   @Test
-  void aSubscriberStaysConnectedWhileARestartedNodeFindsItsShard() {
-    var summary = SimMain.selfManaged(577, 577, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-  }
-
-  @Test
   void aSeedReplaysIdentically() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.MOVED_NODES.steps);
     assertThat(new StrongWorld(1, plan, PlantedBug.NONE, false).run().traceHash())

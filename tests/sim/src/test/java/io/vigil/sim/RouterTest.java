@@ -478,6 +478,28 @@ class RouterTest extends ShardFixture {
     assertThat(subscriber.read(0)).isEqualTo("*3 $7 message $1 d $1 m");
   }
 
+  /** Its files have no map of the shards yet. */
+  @ParameterizedTest
+  @ValueSource(strings = {"SUBSCRIBE c", "MONITOR"})
+  void aSubscriberStaysConnectedWhileARestartedNodeFindsItsShard(String command) {
+    groups = new ShardedGroups(scenario);
+    List<SimMachine> nodes = groups.add("");
+    groups.awaitPrimary(0).require("SET", "k", "v");
+    scenario.run(500);
+    String line = "\n" + ShardedGroups.line("vigil-shards", 0);
+    nodes.forEach(each -> each.kill().config(each.config() + line));
+
+    RawClient subscriber = connect(nodes.getFirst().start()).send(command);
+    scenario.run(300);
+    nodes.stream().skip(1).forEach(SimMachine::start);
+    groups.awaitBalanced(1);
+    scenario.run(500);
+
+    assertThat(subscriber.isClosed()).isFalse();
+    groups.primary(0).call("PUBLISH", "c", "news");
+    assertThat(subscriber.read(200)).containsOnlyOnce("news");
+  }
+
   @Test
   void eachClientIsListedOnceAndLeavesNothingBehind() {
     start(2);

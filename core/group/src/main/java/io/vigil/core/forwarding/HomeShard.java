@@ -45,7 +45,8 @@ public record HomeShard(Forwarding node) implements Router.Home {
   public boolean isCertainlyNot(KnownShard shard) {
     boolean hasAddresses =
         !shard.id().isEmpty() && (node.group.isLoading() || node.group.self() != null);
-    return (hasAddresses || !groupHash().isEmpty()) && !is(shard);
+    boolean hasIds = !groupHash().isEmpty() && !shard.reportedId().isEmpty();
+    return (hasAddresses || hasIds) && !is(shard);
   }
 
   @Override
