@@ -478,6 +478,16 @@ class RouterTest extends ShardFixture {
     assertThat(subscriber.read(0)).isEqualTo("*3 $7 message $1 d $1 m");
   }
 
+  @Test
+  void aFirstGroupThatNamesItselfByAnAliasSaysWhatToChange() {
+    scenario.network.name("alias", "10.1.1.1");
+    groups = new ShardedGroups(scenario, "vigil-group-client-timeout 300");
+    groups.add("vigil-shards alias:6379");
+
+    assertThat(groups.awaitPrimary(0).call("SET", "k", "v"))
+        .contains("MASTERDOWN", "spelled as in its vigil-group");
+  }
+
   /** Its files have no map of the shards yet. */
   @ParameterizedTest
   @ValueSource(strings = {"SUBSCRIBE c", "MONITOR"})
