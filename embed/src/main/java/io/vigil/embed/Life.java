@@ -181,7 +181,8 @@ final class Life {
     transport = new Transport(host, log, settings.ioThreads.getInt(), this::failed);
     Watches watches = new Watches();
     Env env = environment(transport.env(), blueprint.disk(), watches);
-    String executable = ProcessHandle.current().info().command().orElse("");
+    String java = System.getProperty("java.home") + "/bin/java";
+    String executable = ProcessHandle.current().info().command().orElse(java);
     StartedFrom from = new StartedFrom(registry, loader, file, executable, null);
     Served served =
         blueprint.sentinel() ? new ServedSentinel(env, from) : new ServedNode(env, from);

@@ -101,7 +101,8 @@ final class StartConfiguration {
 
   /** What a node is made from; once everything has been read. */
   StartedFrom startedFrom() {
-    String executable = ProcessHandle.current().info().command().orElse("");
+    String java = System.getProperty("java.home") + "/bin/java";
+    String executable = ProcessHandle.current().info().command().orElse(java);
     return new StartedFrom(registry, loader, file, executable, PidFile.path(this));
   }
 
