@@ -133,6 +133,7 @@ final class ShardsLayout implements Layout {
       }
     }
     answeredMs.values().removeIf(ms -> nowMs - ms > FAREWELL_MS);
+    lastById.keySet().removeIf(id -> !ids.contains(id) && !answeredMs.containsKey(id));
     return answeredMs.keySet().stream()
         .filter(id -> !ids.contains(id))
         .map(id -> withoutSlots(lastById.get(id), null))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.vigil.admin.client.Address;
 import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,26 @@ class LayoutTest {
     assertThat(primaries(group, old)).containsExactly("n:1");
     assertThat(primaries(group, old, forced, node(3, FOLLOWS + "a"))).containsExactly("n:2");
     assertThat(primaries(group, old, node(3, FOLLOWS + "a"))).containsExactly("n:2 down");
+  }
+
+  @Test
+  void theSamplesOfARemovedShardAreReleased() throws IOException {
+    Layout shards = new ShardsLayout(new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of()));
+    String alone = "role:master vigil_shard_id:a vigil_shards_member0:id=a,nodes=n:1";
+    Sample[] both = {
+      node(1, alone + " vigil_shards_member1:id=b,nodes=n:2"),
+      node(2, "role:master master_replid:b master_replid2:y vigil_shard_id:b")
+    };
+    assertThat(primaries(shards, both)).containsExactly("n:1", "n:2");
+    WeakReference<Sample> removed = new WeakReference<>(both[1]);
+    both[1] = null;
+
+    assertThat(primaries(shards, node(1, alone))).containsExactly("n:1", "n:2 down");
+    assertThat(shards.primaries(List.of(node(1, alone)), 100_000)).hasSize(1);
+    System.gc();
+
+    assertThat(removed.get()).isNull();
+    assertThat(shards.members()).hasSize(1);
   }
 
   @Test
