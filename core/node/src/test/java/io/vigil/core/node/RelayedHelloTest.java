@@ -20,7 +20,7 @@ class RelayedHelloTest {
   private static final String PRIMARY = "10.0.0.1:6379";
   private static final String REPLICA = "10.0.0.2:6379";
   private static final String STOCK = "";
-  private static final String VIGIL = "vigil_version:0.5.0\r\n";
+  private static final String VIGIL = "vigil_version:0.6.0\r\n";
   private static final String HELLO =
       "10.0.1.2,26379," + "a".repeat(40) + ",7,mymaster,10.0.0.2,6379,7";
 
