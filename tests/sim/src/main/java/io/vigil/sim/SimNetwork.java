@@ -10,6 +10,7 @@ import io.vigil.core.env.Network.ConnectTarget;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +25,8 @@ import java.util.function.Supplier;
  * <p>Faults: delay (for a while, a direction between two machines is slow), cut (one way or both:
  * bytes wait, as TCP would send them again, and new connections time out), reset (a process that
  * dies takes its connections along; the other side hears of it unless the way is cut, and then only
- * after it is healed), names (a machine resolves none for a while).
+ * after it is healed), names (a machine resolves none for a while). A way can also be narrow, drop
+ * large packets, or fail only new connections.
  *
  * <p>A machine is identified by its first address for good: partitions and DNS names refer to the
  * machine and follow it when it {@linkplain #move moves} to another address.
@@ -34,6 +36,7 @@ final class SimNetwork {
   private static final long CHANCE_DELAY_NANOS = 900_000;
 
   private static final int SOCKET_BUFFER_BYTES = 32 * 1024;
+  private static final int SMALL_PACKET_BYTES = 1_400;
 
   // Linux's retransmission timeouts.
   private static final long FIRST_RTO_MS = 200;
@@ -49,7 +52,9 @@ final class SimNetwork {
   private final Map<String, Listening> listeners = new LinkedHashMap<>();
   private final Map<Way, Integer> cuts = new LinkedHashMap<>();
   private final Set<Way> rejected = new LinkedHashSet<>();
-  private final Set<Way> narrow = new LinkedHashSet<>();
+  private final Map<Way, Bottleneck> narrow = new LinkedHashMap<>();
+  private final Set<Way> blackHoles = new LinkedHashSet<>();
+  private final Map<Way, DialFailure> dialFailures = new LinkedHashMap<>();
   private final Map<Way, Long> slowNanos = new LinkedHashMap<>();
   private final Map<Way, Long> distanceNanos = new LinkedHashMap<>();
   private final List<Direction> directions = new ArrayList<>();
@@ -72,6 +77,37 @@ final class SimNetwork {
 
   /** The way that bytes take from one machine to another. */
   record Way(String from, String to) {}
+
+  /** How a new connection fails. */
+  enum DialFailure {
+    /** The SYN is dropped, as by a full connection-tracking table. */
+    TIMEOUT,
+    /** A firewall rejects it, so the port seems closed. */
+    REFUSED,
+    /** The peer accepts it and hangs up, as after a failed TLS handshake. */
+    RESET
+  }
+
+  /** The bandwidth of a narrow way, which its connections use in turns. */
+  private final class Bottleneck {
+    private final int bytesPerSecond;
+    private long freeAtNanos;
+
+    Bottleneck(int bytesPerSecond) {
+      this.bytesPerSecond = bytesPerSecond;
+    }
+
+    int turnBytes() {
+      return Math.max(SMALL_PACKET_BYTES, bytesPerSecond / 100);
+    }
+
+    /** Queues the bytes, and returns the nanoseconds until they have passed. */
+    long reserve(int bytes) {
+      freeAtNanos =
+          Math.max(freeAtNanos, scheduler.nowNanos()) + bytes * 1_000_000_000L / bytesPerSecond;
+      return freeAtNanos - scheduler.nowNanos();
+    }
+  }
 
   /** Bytes wait on this way from now on, until each cut of it is mended. */
   void cut(Way way) {
@@ -116,7 +152,7 @@ final class SimNetwork {
   void reject(List<Way> ways) {
     rejected.addAll(ways);
     for (Direction each : List.copyOf(directions)) {
-      if (ways.contains(new Way(each.source.process.machine(), each.target.process.machine()))) {
+      if (ways.contains(each.way)) {
         each.waiting.clear();
         each.travelling.clear();
         each.source.fail("Connection reset by peer");
@@ -138,12 +174,22 @@ final class SimNetwork {
     return distanceNanos.getOrDefault(new Way(from, to), 0L);
   }
 
+  /** Until the network heals, the connections on each way share this rate, and senders back up. */
+  void narrow(List<Way> ways, int bytesPerSecond) {
+    ways.forEach(way -> narrow.put(way, new Bottleneck(bytesPerSecond)));
+  }
+
   /**
-   * Until the network heals, each connection carries one write per period, and its sender backs up.
+   * An MTU black hole. Until the network heals, a write of more than {@value #SMALL_PACKET_BYTES}
+   * bytes stalls that direction of its connection. Other connections are not affected.
    */
-  void narrow(List<Way> ways, long periodMs) {
-    narrow.addAll(ways);
-    ways.forEach(way -> slow(way, periodMs * 1_000_000));
+  void dropLargePackets(List<Way> ways) {
+    blackHoles.addAll(ways);
+  }
+
+  /** Until the network heals, nobody can dial along these ways. Open connections keep working. */
+  void failNewConnections(List<Way> ways, DialFailure failure) {
+    ways.forEach(way -> dialFailures.put(way, failure));
   }
 
   /** Slows these ways for so long. */
@@ -230,6 +276,8 @@ final class SimNetwork {
     cuts.clear();
     rejected.clear();
     narrow.clear();
+    blackHoles.clear();
+    dialFailures.clear();
     slowNanos.clear();
     pumpAll();
   }
@@ -287,7 +335,10 @@ final class SimNetwork {
   private void sendSyn(SimConnection near, String to, int port, long leftMs, long rtoMs) {
     String from = near.process.machine();
     String machine = machineAt(to);
-    if (machine != null && !isCut(from, machine) && !isCut(machine, from)) {
+    if (machine != null
+        && !isCut(from, machine)
+        && !isCut(machine, from)
+        && dialFailures.get(new Way(from, machine)) != DialFailure.TIMEOUT) {
       scheduler.after(
           delayNanos(from, machine) + distanceNanos(from, machine), () -> arrive(near, to, port));
     } else if (backsOff && rtoMs < leftMs) {
@@ -301,9 +352,15 @@ final class SimNetwork {
     String address = host + ":" + port;
     String machine = machineAt(host);
     Listening listening = machine == null ? null : listeners.get(machine + ":" + port);
-    if (listening == null || rejected.contains(new Way(near.process.machine(), machine))) {
+    Way way = new Way(near.process.machine(), machine);
+    DialFailure failure = dialFailures.get(way);
+    if (listening == null || rejected.contains(way) || failure == DialFailure.REFUSED) {
       scheduler.after(
           delayNanos(machine, near.process.machine()), () -> near.fail("Connection refused"));
+      return;
+    }
+    if (failure == DialFailure.RESET) {
+      scheduler.after(delayNanos(machine, way.from()), () -> near.fail("Connection reset by peer"));
       return;
     }
     if (near.closed) {
@@ -334,6 +391,7 @@ final class SimNetwork {
   private final class Direction {
     private final SimConnection source;
     private final SimConnection target;
+    private final Way way;
     private final ArrayDeque<byte[]> waiting = new ArrayDeque<>();
     private final ArrayDeque<Runnable> travelling = new ArrayDeque<>();
     private boolean endWaiting;
@@ -343,6 +401,7 @@ final class SimNetwork {
     Direction(SimConnection source, SimConnection target) {
       this.source = source;
       this.target = target;
+      this.way = new Way(source.process.machine(), target.process.machine());
       directions.add(this);
     }
 
@@ -379,7 +438,28 @@ final class SimNetwork {
       }
       moving = true;
       long delay = delayNanos(source.process.machine(), target.process.machine());
+      if (isNarrow() && !waiting.isEmpty()) {
+        Bottleneck bottleneck = narrow.get(way);
+        splitFirst(bottleneck.turnBytes());
+        delay = Math.max(delay, bottleneck.reserve(waiting.element().length));
+      }
       scheduler.after(delay, this::deliver);
+    }
+
+    private void splitFirst(int length) {
+      if (length < waiting.element().length) {
+        byte[] bytes = waiting.remove();
+        waiting.addFirst(Arrays.copyOfRange(bytes, length, bytes.length));
+        waiting.addFirst(Arrays.copyOf(bytes, length));
+      }
+    }
+
+    private boolean isNarrow() {
+      return !narrow.isEmpty() && narrow.containsKey(way);
+    }
+
+    private boolean isBlackHole() {
+      return !blackHoles.isEmpty() && blackHoles.contains(way);
     }
 
     /** True if what is sent now does not arrive; starts the retransmission timer. */
@@ -392,7 +472,8 @@ final class SimNetwork {
     }
 
     private boolean isPartitioned() {
-      return isCut(source.process.machine(), target.process.machine());
+      return isCut(way.from(), way.to())
+          || (isBlackHole() && !waiting.isEmpty() && waiting.element().length > SMALL_PACKET_BYTES);
     }
 
     private void retransmitAfter(long rtoMs) {
@@ -414,7 +495,7 @@ final class SimNetwork {
 
     /** A receiver that was blocked finds everything in its socket buffer. */
     private void deliverAll() {
-      if (waiting.size() > 1) {
+      if (waiting.size() > 1 && !isNarrow() && !isBlackHole()) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         waiting.forEach(all::writeBytes);
         waiting.clear();
@@ -427,7 +508,7 @@ final class SimNetwork {
       if (target.process.isAlive() && target.process.loop().isBlocked()) {
         target.process.loop().run(this::deliverAll);
       } else {
-        deliver(true);
+        deliver(!isNarrow());
       }
     }
 
@@ -437,15 +518,12 @@ final class SimNetwork {
         return;
       }
       if (!waiting.isEmpty()) {
-        byte[] bytes = waiting.poll();
-        int taken =
-            maySplit && bytes.length > 1 && rng.nextInt(4) == 0
-                ? 1 + rng.nextInt(bytes.length - 1)
-                : bytes.length;
-        if (taken < bytes.length) {
-          waiting.addFirst(java.util.Arrays.copyOfRange(bytes, taken, bytes.length));
+        int length = waiting.element().length;
+        if (maySplit && length > 1 && rng.nextInt(4) == 0) {
+          splitFirst(1 + rng.nextInt(length - 1));
         }
-        target.received(bytes, taken);
+        byte[] bytes = waiting.remove();
+        target.received(bytes, bytes.length);
         source.resumeWriting();
       } else if (endWaiting) {
         endWaiting = false;
@@ -509,9 +587,9 @@ final class SimNetwork {
       trace.add(bytes, 0, length);
       // The buffer is the network's own and is spoilt afterwards: a view kept by the receiver would
       // show.
-      byte[] view = java.util.Arrays.copyOf(bytes, length);
+      byte[] view = Arrays.copyOf(bytes, length);
       process.run(() -> events.received(view, 0, length));
-      java.util.Arrays.fill(view, (byte) '#');
+      Arrays.fill(view, (byte) '#');
     }
 
     /** TCP then resets the connection, which the peer cannot take for a half-close. */
@@ -533,10 +611,7 @@ final class SimNetwork {
     }
 
     private boolean isSocketFull() {
-      return (bounded
-              || peer.bounded
-              || (!narrow.isEmpty()
-                  && narrow.contains(new Way(process.machine(), peer.process.machine()))))
+      return (bounded || peer.bounded || outgoing.isNarrow() || outgoing.isBlackHole())
           && !peer.closed
           && outgoing.waiting.stream().mapToInt(bytes -> bytes.length).sum() >= SOCKET_BUFFER_BYTES;
     }

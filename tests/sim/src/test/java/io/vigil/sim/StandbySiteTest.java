@@ -332,7 +332,7 @@ class StandbySiteTest {
     sites.awaitSettled();
     SimMachine primary = sites.primary();
     String fullSyncs = primary.info("sync_full");
-    scenario.network.narrow(sites.link(), 100);
+    scenario.network.narrow(sites.link(), 500_000);
     for (int i = 0; i < 500; i++) {
       SiteWorld.writeLocally(scenario, primary, "SET", "key" + i % 30, i + "x".repeat(100_000));
       scenario.run(25);
