@@ -29,7 +29,7 @@ from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate,
 from servers import Server
 from shards import far_move_rows, move_rows, other_shard_rows, own_shard_rows, shard_pipeline_rows
 
-PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.4.0", "428a2dec"
+PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.5.0", "90f59c64"
 CPU = "CPU per command, µs"
 PIPELINED = "set", "get", "incr", "lpush", "hset", "sadd", "zadd"
 

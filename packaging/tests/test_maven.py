@@ -74,6 +74,9 @@ class MavenTest(InstallTest):
     def test_the_public_api_is_compatible_with_0_4_0(self):
         self.assert_compatible("428a2dec")
 
+    def test_the_public_api_is_compatible_with_0_5_0(self):
+        self.assert_compatible("90f59c64")
+
     def assert_compatible(self, commit):
         """Returns the command that compares in the other direction."""
         run(

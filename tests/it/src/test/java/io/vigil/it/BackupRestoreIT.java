@@ -267,6 +267,11 @@ class BackupRestoreIT {
     restoreAndContinue(PreviousRelease.RELEASE_0_4_0);
   }
 
+  @Test
+  void anArchiveOfRelease050IsRestoredAndContinued() throws IOException {
+    restoreAndContinue(PreviousRelease.RELEASE_0_5_0);
+  }
+
   private void restoreAndContinue(PreviousRelease release) throws IOException {
     String launcher = Path.of(release.server()).resolveSibling("launch") + "";
     try (DataNode node = DataNode.ours(folder);

@@ -16,7 +16,8 @@ class ClusterMigrationIT extends RollingMigration {
         "RELEASE_0_1_0",
         "RELEASE_0_2_0",
         "RELEASE_0_3_0",
-        "RELEASE_0_4_0"
+        "RELEASE_0_4_0",
+        "RELEASE_0_5_0"
       })
   void cluster(String origin) throws IOException {
     migrateCluster(program(origin), SERVER, 1);

@@ -15,7 +15,8 @@ enum PreviousRelease {
   RELEASE_0_1_0("a59095c7"),
   RELEASE_0_2_0("55527b6a"),
   RELEASE_0_3_0("a1f0ea21"),
-  RELEASE_0_4_0("428a2dec");
+  RELEASE_0_4_0("428a2dec"),
+  RELEASE_0_5_0("90f59c64");
 
   private final String commit;
 

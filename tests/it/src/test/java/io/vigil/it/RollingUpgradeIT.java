@@ -58,11 +58,30 @@ class RollingUpgradeIT {
 
   @Test
   void twoShardsOfRelease040() throws IOException {
-    String previous = PreviousRelease.RELEASE_0_4_0.server();
+    upgradeShards(PreviousRelease.RELEASE_0_4_0);
+  }
+
+  @Test
+  void aGroupOfRelease050() throws IOException {
+    upgradeGroup(PreviousRelease.RELEASE_0_5_0);
+  }
+
+  @Test
+  void aMemoryGroupOfRelease050() throws IOException {
+    upgradeGroup(PreviousRelease.RELEASE_0_5_0, "--vigil-group-durability", "memory");
+  }
+
+  @Test
+  void twoShardsOfRelease050() throws IOException {
+    upgradeShards(PreviousRelease.RELEASE_0_5_0);
+  }
+
+  private void upgradeShards(PreviousRelease release) throws IOException {
+    String previous = release.server();
     try (ShardProcesses shards = new ShardProcesses(folder, PATIENT)) {
       shards.start(2, previous);
       groups.addAll(List.of(shards.shard(0), shards.shard(1)));
-      startProxiesAndLoad(PreviousRelease.RELEASE_0_4_0, "{a}", "{b}");
+      startProxiesAndLoad(release, "{a}", "{b}");
       shards.await(
           "keys on both shards",
           status ->
@@ -73,7 +92,7 @@ class RollingUpgradeIT {
       for (GroupProcesses group : groups) {
         upgrade(group.ports.getFirst());
         handOver(group.ports.getFirst());
-        if (group == shards.shard(0)) {
+        if (group == shards.shard(0) && release == PreviousRelease.RELEASE_0_4_0) {
           assertSlotsStayOnOldShard(shards);
         }
       }

@@ -16,14 +16,15 @@ class SentinelMigrationIT extends RollingMigration {
         "RELEASE_0_1_0",
         "RELEASE_0_2_0",
         "RELEASE_0_3_0",
-        "RELEASE_0_4_0"
+        "RELEASE_0_4_0",
+        "RELEASE_0_5_0"
       })
   void sentinelGroup(String origin) throws IOException {
     migrateGroup(program(origin), SERVER);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0"})
+  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0", "RELEASE_0_5_0"})
   void strongSentinelGroup(String origin) throws IOException {
     migrateGroup(program(origin), STRONG);
   }

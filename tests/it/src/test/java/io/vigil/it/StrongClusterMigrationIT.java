@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("peer")
 class StrongClusterMigrationIT extends RollingMigration {
   @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0"})
+  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0", "RELEASE_0_5_0"})
   void strongCluster(String origin) throws IOException {
     migrateCluster(program(origin), STRONG, 2);
   }
