@@ -3,6 +3,7 @@ package io.vigil.embed;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Network;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -153,6 +154,11 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   public void closeAfterFlush(String reason) {
     closing = true;
     socket.closeAfterFlush(reason);
+  }
+
+  @Override
+  public IoError error() {
+    return socket.error();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vigil.embed;
 
 import io.vigil.core.env.Disk;
+import io.vigil.core.env.IoError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ final class MemoryDisk implements Disk {
   private Content existing(String path) throws IOException {
     Content content = names.get(normal(path));
     if (content == null) {
-      throw new IOException("No such file or directory");
+      throw IoError.NOT_FOUND.exception("No such file or directory");
     }
     return content;
   }

@@ -322,12 +322,12 @@ final class EventLoop implements Runnable {
   private boolean readOnce(StreamConnection connection) {
     boolean inPlace = usesHeapDirectly() && connection.expectsLargeInput();
     int count;
-    String failure = null;
+    IOException failure = null;
     try {
       count = connection.read((inPlace ? inputBuffer : readBuffer).clear());
     } catch (IOException e) {
       count = -1;
-      failure = SystemErrors.reason(e);
+      failure = e;
     }
     if (count == 0 && !connection.isEncrypted()) {
       return false;
@@ -356,8 +356,10 @@ final class EventLoop implements Runnable {
       // It is written at once, while it is still in the processor's cache.
       hasLargeReply |= connection.writableBytes() >= OutputBuffer.LONG_REPLY_BYTES;
       core.counters.reads += core.isShared() ? 1 : 0;
-    } else if (failure != null || !connection.outlivesInput()) {
-      connection.ended(failure == null ? StreamConnection.CLOSED_BY_PEER : failure);
+    } else if (failure != null) {
+      connection.ended(failure);
+    } else if (!connection.outlivesInput()) {
+      connection.ended(StreamConnection.CLOSED_BY_PEER);
     }
     exitCore();
     return goesOn;

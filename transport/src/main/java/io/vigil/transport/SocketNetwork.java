@@ -5,6 +5,7 @@ import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Dns;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.IoCounters;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Timers;
@@ -148,12 +149,13 @@ final class SocketNetwork implements Network {
       listeners.add(listener);
       return listener;
     } catch (IOException e) {
-      throw new IOException(
-          "Could not create server TCP listening socket "
-              + Addresses.join(name, address.port()).replace("[::*]", "::*")
-              + ": "
-              + SystemErrors.reason(e),
-          e);
+      throw SystemErrors.classify(e)
+          .exception(
+              "Could not create server TCP listening socket "
+                  + Addresses.join(name, address.port()).replace("[::*]", "::*")
+                  + ": "
+                  + SystemErrors.reason(e),
+              e);
     }
   }
 
@@ -226,7 +228,7 @@ final class SocketNetwork implements Network {
       return channel;
     } catch (IOException e) {
       channel.close();
-      throw new IOException("bind: " + SystemErrors.reason(e), e);
+      throw SystemErrors.classifyBind(e, bindTo).exception("bind: " + SystemErrors.reason(e), e);
     }
   }
 
@@ -237,7 +239,7 @@ final class SocketNetwork implements Network {
               ? StandardProtocolFamily.INET
               : StandardProtocolFamily.INET6);
     } catch (UnsupportedOperationException e) {
-      throw new IOException("socket: Address family not supported by protocol", e);
+      throw IoError.UNSUPPORTED.exception("socket:  Address family not supported by protocol", e);
     }
   }
 
@@ -353,7 +355,7 @@ final class SocketNetwork implements Network {
 
   private static void timeOut(StreamConnection connection) {
     if (connection.isConnecting()) {
-      connection.close("Connection timed out");
+      connection.fail(IoError.TIMED_OUT.exception("Connection timed out"));
     }
   }
 
@@ -363,7 +365,7 @@ final class SocketNetwork implements Network {
       return;
     }
     if (address == null) {
-      connection.close(error);
+      connection.fail(IoError.UNKNOWN_HOST.exception(error));
       return;
     }
     InetAddress remote = Addresses.literal(address);
@@ -376,9 +378,9 @@ final class SocketNetwork implements Network {
       connection.attach(
           channel, new InetSocketAddress(remote, target.port()), target.bindAddress());
     } catch (IOException e) {
-      connection.close(SystemErrors.reason(e));
+      connection.fail(e);
     } catch (UnsupportedOperationException e) {
-      connection.close("Address family not supported by protocol");
+      connection.fail(IoError.UNSUPPORTED.exception("Address family not supported by protocol"));
     }
   }
 

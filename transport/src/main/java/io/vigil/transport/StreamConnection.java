@@ -4,6 +4,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Dns;
+import io.vigil.core.env.IoError;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.transport.epoll.EpollProvider;
 import java.io.IOException;
@@ -84,6 +85,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private boolean dirty;
   private boolean urgent;
   private String closeReason;
+  private IoError error = IoError.OTHER;
+  private long dialedNanos;
   private Runnable onClosed;
 
   /** Null without TLS. */
@@ -178,6 +181,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   /** Inside the core: starts to connect an outgoing channel; {@code source} may be null. */
   void attach(SocketChannel connecting, InetSocketAddress peer, String source) throws IOException {
     channel = connecting;
+    dialedNanos = System.nanoTime();
     channel.configureBlocking(false);
     if (source != null) {
       bind(source);
@@ -384,12 +388,12 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   }
 
   private void finishConnect() {
-    String failure = null;
+    IOException failure = null;
     try {
       channel.finishConnect();
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     } catch (IOException e) {
-      failure = SystemErrors.reason(e);
+      failure = SystemErrors.ofConnect(e, System.nanoTime() - dialedNanos);
     }
     loop.enterCore();
     if (failure != null) {
@@ -445,6 +449,23 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       updateInterest();
     }
     return inputEnded;
+  }
+
+  /** Inside the core: as {@link #close}, for an error. */
+  void fail(IOException failure) {
+    error = SystemErrors.classify(failure);
+    close(SystemErrors.reason(failure));
+  }
+
+  @Override
+  public IoError error() {
+    return tls != null && !handshaken ? IoError.TLS : error;
+  }
+
+  /** Inside the core: an error has ended the stream. */
+  void ended(IOException failure) {
+    error = SystemErrors.classify(failure);
+    ended(SystemErrors.reason(failure));
   }
 
   /** Inside the core: the stream is gone. */

@@ -476,8 +476,9 @@ class TransportTest {
           return null;
         });
     assertThat(connectFailure("127.0.0.1", listener.port(), PATIENCE_MS))
-        .isEqualTo("Connection refused");
-    assertThat(connectFailure(UNRESOLVABLE, 1, PATIENCE_MS)).isEqualTo("Name or service not known");
+        .isEqualTo("REFUSED: Connection refused");
+    assertThat(connectFailure(UNRESOLVABLE, 1, PATIENCE_MS))
+        .isEqualTo("UNKNOWN_HOST: Name or service not known");
   }
 
   @Test
@@ -485,9 +486,9 @@ class TransportTest {
     startTransport(1);
     int port = listen(TransportTest::echo).port();
     assertThat(connectFailure("127.0.0.1", port, "::1", PATIENCE_MS))
-        .isEqualTo("Address family not supported by protocol");
+        .endsWith("Address family not supported by protocol");
     assertThat(connectFailure("127.0.0.1", port, UNRESOLVABLE, PATIENCE_MS))
-        .isEqualTo("Name or service not known");
+        .isEqualTo("OTHER: Name or service not known");
   }
 
   private String connectFailure(String host, int port, long timeoutMs) throws Exception {
@@ -497,20 +498,22 @@ class TransportTest {
   private String connectFailure(String host, int port, String source, long timeoutMs)
       throws Exception {
     CompletableFuture<String> closed = new CompletableFuture<>();
-    inCore(
-        network ->
-            network.connect(
-                new ConnectTarget(host, port, source, timeoutMs, false),
-                new ConnectionEvents() {
-                  @Override
-                  public void received(byte[] buffer, int offset, int length) {}
+    Connection connection =
+        inCore(
+            network ->
+                network.connect(
+                    new ConnectTarget(host, port, source, timeoutMs, false),
+                    new ConnectionEvents() {
+                      @Override
+                      public void received(byte[] buffer, int offset, int length) {}
 
-                  @Override
-                  public void closed(String reason) {
-                    closed.complete(reason);
-                  }
-                }));
-    return closed.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+                      @Override
+                      public void closed(String reason) {
+                        closed.complete(reason);
+                      }
+                    }));
+    String reason = closed.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
+    return connection.error() + ": " + reason;
   }
 
   @Test

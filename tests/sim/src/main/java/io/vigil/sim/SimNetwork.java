@@ -5,6 +5,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.env.Network.ConnectTarget;
 import java.io.ByteArrayOutputStream;
@@ -325,7 +326,8 @@ final class SimNetwork {
     near.events = events;
     from.owns(near);
     if (to == null) {
-      scheduler.after(rng.nextLong(1_000_000_000L), () -> near.fail(UNRESOLVED));
+      scheduler.after(
+          rng.nextLong(1_000_000_000L), () -> near.fail(IoError.UNKNOWN_HOST, UNRESOLVED));
       return near;
     }
     sendSyn(near, to, target.port(), target.timeoutMs(), FIRST_SYN_RTO_MS);
@@ -344,7 +346,8 @@ final class SimNetwork {
     } else if (backsOff && rtoMs < leftMs) {
       scheduler.after(rtoMs * 1_000_000, () -> sendSyn(near, to, port, leftMs - rtoMs, 2 * rtoMs));
     } else {
-      scheduler.after(leftMs * 1_000_000, () -> near.fail("Connection timed out"));
+      scheduler.after(
+          leftMs * 1_000_000, () -> near.fail(IoError.TIMED_OUT, "Connection timed out"));
     }
   }
 
@@ -356,7 +359,8 @@ final class SimNetwork {
     DialFailure failure = dialFailures.get(way);
     if (listening == null || rejected.contains(way) || failure == DialFailure.REFUSED) {
       scheduler.after(
-          delayNanos(machine, near.process.machine()), () -> near.fail("Connection refused"));
+          delayNanos(machine, near.process.machine()),
+          () -> near.fail(IoError.REFUSED, "Connection refused"));
       return;
     }
     if (failure == DialFailure.RESET) {
@@ -550,6 +554,7 @@ final class SimNetwork {
     private boolean closed;
     private boolean closing;
     private String closingReason;
+    private IoError error = IoError.OTHER;
     private boolean flushPlanned;
     private boolean paused;
     private boolean inputEnded;
@@ -627,6 +632,16 @@ final class SimNetwork {
     void shutdownOutput() {
       write();
       outgoing.end();
+    }
+
+    private void fail(IoError kind, String reason) {
+      error = kind;
+      fail(reason);
+    }
+
+    @Override
+    public IoError error() {
+      return error;
     }
 
     /** The stream broke, or could not be made. */

@@ -5,6 +5,7 @@ import io.vigil.admin.tool.CliExit;
 import io.vigil.admin.tool.ConnectionOptions;
 import io.vigil.admin.tool.Environment;
 import io.vigil.transport.ProcessList;
+import io.vigil.transport.SystemErrors;
 import io.vigil.transport.SystemText;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -108,11 +109,10 @@ public final class CliMain {
       }
       return exit.code();
     } catch (IOException e) {
-      String reason = CliSession.reason(e);
-      if (reason.equals("Broken pipe")) {
+      if (SystemErrors.isBrokenPipe(e)) {
         return READER_IS_GONE;
       }
-      err.println("Error: " + reason);
+      err.println("Error: " + CliSession.reason(e));
       return 1;
     }
   }

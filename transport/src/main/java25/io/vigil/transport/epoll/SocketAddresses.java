@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.vigil.core.env.IoError;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -70,7 +71,7 @@ final class SocketAddresses {
     byte[] bytes = internet.getAddress().getAddress();
     if (family == IPV4) {
       if (!(internet.getAddress() instanceof Inet4Address)) {
-        throw new IOException("Address family not supported by protocol");
+        throw IoError.UNSUPPORTED.exception("Address family not supported by protocol");
       }
       MemorySegment.copy(bytes, 0, place, JAVA_BYTE, 4, 4);
       return 16;

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.vigil.core.env.IoError;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -165,7 +166,18 @@ final class SystemCalls {
 
   /** The exception for a result below 0, with the system's own words. */
   static IOException error(long result) {
-    return new IOException(ErrorText.of((int) -result));
+    int errno = (int) -result;
+    IoError kind =
+        switch (errno) {
+          case 92, 93, 94, 96, 97 -> IoError.UNSUPPORTED; // ENOPROTOOPT to EAFNOSUPPORT
+          case 98 -> IoError.ADDRESS_IN_USE;
+          case 99 -> IoError.ADDRESS_UNAVAILABLE;
+          case 101, 112, 113 -> IoError.UNREACHABLE; // ENETUNREACH, EHOSTDOWN, EHOSTUNREACH
+          case 110 -> IoError.TIMED_OUT;
+          case 111 -> IoError.REFUSED;
+          default -> IoError.OTHER;
+        };
+    return kind.exception(ErrorText.of(errno));
   }
 
   /** Linked apart, so that a start does not wait for it. */

@@ -202,7 +202,7 @@ public final class ConfigLoader {
     try {
       return ConfigText.read(disk, file);
     } catch (IOException e) {
-      if (FilePattern.hasWildcard(pattern) && "Is a directory".equals(e.getMessage())) {
+      if (FilePattern.hasWildcard(pattern) && FilePattern.isDirectory(disk, file)) {
         log.warning("Skipping the directory '" + file + "', which matches '" + pattern + "'");
         return "";
       }

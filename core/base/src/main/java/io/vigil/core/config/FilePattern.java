@@ -2,6 +2,7 @@ package io.vigil.core.config;
 
 import io.vigil.core.base.Glob;
 import io.vigil.core.env.Disk;
+import io.vigil.core.env.IoError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,15 @@ final class FilePattern {
       found = next;
     }
     return listed ? found : existing(disk, found);
+  }
+
+  static boolean isDirectory(Disk disk, String path) {
+    try {
+      disk.list(path);
+      return true;
+    } catch (IOException notListable) {
+      return false;
+    }
   }
 
   private static List<String> existing(Disk disk, List<String> paths) throws IOException {
@@ -73,8 +83,7 @@ final class FilePattern {
   }
 
   private static void rethrowUnlessMissing(IOException error) throws IOException {
-    String reason = error.getMessage();
-    if (!"No such file or directory".equals(reason) && !"Not a directory".equals(reason)) {
+    if (IoError.of(error) != IoError.NOT_FOUND) {
       throw error;
     }
   }

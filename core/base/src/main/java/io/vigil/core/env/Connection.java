@@ -44,6 +44,11 @@ public interface Connection {
    */
   void close(String reason);
 
+  /** The kind of error that has closed this connection, or kept it from being made. */
+  default IoError error() {
+    return IoError.OTHER;
+  }
+
   /** Closes once the output has been written; no more bytes are received meanwhile. */
   void closeAfterFlush(String reason);
 

@@ -7,7 +7,8 @@ public interface Network {
   /**
    * Starts to accept connections.
    *
-   * @throws IOException when the address cannot be bound; the message names it
+   * @throws IOException when the address cannot be bound; the message names it, and {@link
+   *     IoError#of} gives the kind
    */
   Listener listen(ListenAddress address, Acceptor acceptor) throws IOException;
 

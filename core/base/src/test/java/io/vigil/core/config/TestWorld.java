@@ -3,6 +3,7 @@ package io.vigil.core.config;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.env.Host;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Log;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class TestWorld implements Disk, Host, Log, Entropy {
   @Override
   public DiskFile append(String path) throws IOException {
     if (path.startsWith("/nonexistent/")) {
-      throw new IOException("No such file or directory");
+      throw IoError.NOT_FOUND.exception("No such file or directory");
     }
     return new MemoryFile(path, files.getOrDefault(path, ""));
   }
@@ -36,7 +37,7 @@ final class TestWorld implements Disk, Host, Log, Entropy {
   @Override
   public DiskFile open(String path) throws IOException {
     if (!files.containsKey(path)) {
-      throw new IOException("No such file or directory");
+      throw IoError.NOT_FOUND.exception("No such file or directory");
     }
     return new MemoryFile(path, files.get(path));
   }
@@ -73,7 +74,7 @@ final class TestWorld implements Disk, Host, Log, Entropy {
             .distinct()
             .toList();
     if (names.isEmpty()) {
-      throw new IOException("No such file or directory");
+      throw IoError.NOT_FOUND.exception("No such file or directory");
     }
     return names;
   }
@@ -135,7 +136,7 @@ final class TestWorld implements Disk, Host, Log, Entropy {
   @Override
   public void changeDirectory(String path) throws IOException {
     if (path.startsWith("/nonexistent")) {
-      throw new IOException("No such file or directory");
+      throw IoError.NOT_FOUND.exception("No such file or directory");
     }
     directory = path;
   }

@@ -6,6 +6,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.resp.ReplyReader;
@@ -137,6 +138,11 @@ public abstract class Link implements ConnectionEvents {
 
   public final boolean wasOpened() {
     return opened;
+  }
+
+  /** The kind of error that has closed the link, or kept it from opening. */
+  public final IoError error() {
+    return connection.error();
   }
 
   public final boolean isClosed() {

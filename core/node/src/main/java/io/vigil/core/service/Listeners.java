@@ -1,5 +1,6 @@
 package io.vigil.core.service;
 
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Network.Acceptor;
@@ -68,17 +69,16 @@ public final class Listeners {
       return true;
     } catch (IOException e) {
       String remedy =
-          e.getMessage().endsWith("already in use")
+          IoError.of(e) == IoError.ADDRESS_IN_USE
               ? ". Stop the process that uses the port, or choose another with --port."
               : "";
       log.warning("Warning: " + e.getMessage() + remedy);
-      return mayBeMissing(e.getMessage(), optional);
+      return mayBeMissing(IoError.of(e), optional);
     }
   }
 
-  private static boolean mayBeMissing(String reason, boolean optional) {
-    return reason.contains("not supported")
-        || (optional && reason.endsWith("Cannot assign requested address"));
+  private static boolean mayBeMissing(IoError error, boolean optional) {
+    return error == IoError.UNSUPPORTED || (optional && error == IoError.ADDRESS_UNAVAILABLE);
   }
 
   /**

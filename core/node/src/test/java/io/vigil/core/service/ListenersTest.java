@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class ListenersTest {
   private final TreeSet<String> open = new TreeSet<>();
-  private final Map<String, String> failing = new HashMap<>();
+  private final Map<String, IoError> failing = new HashMap<>();
   private final List<String> logged = new ArrayList<>();
 
   private final Network network =
@@ -27,9 +28,9 @@ class ListenersTest {
               address.unixPath() != null
                   ? address.unixPath()
                   : address.host() + ":" + address.port();
-          String failure = open.contains(name) ? "bind: Address already in use" : failing.get(name);
+          IoError failure = open.contains(name) ? IoError.ADDRESS_IN_USE : failing.get(name);
           if (failure != null) {
-            throw new IOException("Could not listen on " + name + ": " + failure);
+            throw failure.exception("Could not listen on " + name);
           }
           open.add(name);
           return new Listener() {
@@ -88,8 +89,8 @@ class ListenersTest {
 
   @Test
   void anOptionalAddressAndAMissingFamilyArePassedOver() {
-    failing.put("10.9.9.9:1", "bind: Cannot assign requested address");
-    failing.put("::*:1", "socket: Address family not supported by protocol");
+    failing.put("10.9.9.9:1", IoError.ADDRESS_UNAVAILABLE);
+    failing.put("::*:1", IoError.UNSUPPORTED);
     assertThat(listeners.listenTcp(List.of("*", "-10.9.9.9", "::*"), 1, 511)).isTrue();
     assertThat(open).containsExactly("*:1");
     assertThat(logged).hasSize(2);
@@ -97,10 +98,10 @@ class ListenersTest {
 
   @Test
   void allOrNothing() {
-    failing.put("10.9.9.9:1", "bind: Cannot assign requested address");
+    failing.put("10.9.9.9:1", IoError.ADDRESS_UNAVAILABLE);
     assertThat(listeners.listenTcp(List.of("127.0.0.1", "10.9.9.9"), 1, 511)).isFalse();
     assertThat(open).isEmpty();
-    failing.put("::1:1", "bind: Address already in use");
+    failing.put("::1:1", IoError.ADDRESS_IN_USE);
     assertThat(listeners.listenTcp(List.of("127.0.0.1", "-::1"), 1, 511)).isFalse();
     assertThat(open).isEmpty();
   }
@@ -109,7 +110,7 @@ class ListenersTest {
   void aNewPortReplacesTheOldOrNothingChanges() {
     List<String> any = List.of("*");
     listeners.listenTcp(any, 1, 511);
-    failing.put("*:2", "bind: Address already in use");
+    failing.put("*:2", IoError.ADDRESS_IN_USE);
     assertThat(listeners.moveTcp(any, 2, 511)).isFalse();
     assertThat(open).containsExactly("*:1");
     assertThat(listeners.moveTcp(any, 3, 511)).isTrue();
@@ -122,7 +123,7 @@ class ListenersTest {
     listeners.listenTcp(old, 1, 511);
     assertThat(listeners.moveTcp(List.of("127.0.0.1", "::1"), 1, 511)).isTrue();
     assertThat(open).containsExactly("127.0.0.1:1", "::1:1");
-    failing.put("9.9.9.9:1", "bind: Cannot assign requested address");
+    failing.put("9.9.9.9:1", IoError.ADDRESS_UNAVAILABLE);
     assertThat(listeners.moveTcp(List.of("9.9.9.9"), 1, 511)).isFalse();
     assertThat(open).containsExactly("127.0.0.1:1", "::1:1");
   }

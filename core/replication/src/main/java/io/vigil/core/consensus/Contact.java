@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.env.IoError;
 
 /**
  * What polling one address has shown so far. Times are monotonic.
@@ -13,6 +14,7 @@ import io.vigil.core.base.Address;
  * @param isMember true if that status is current and comes from another node of this group
  * @param isStranger true if that status comes from a node that counts for nothing here
  * @param failure why the last attempt brought no status; empty if it did
+ * @param dialError why the last attempt brought no connection; null if it did, or if none has ended
  */
 public record Contact(
     Address address,
@@ -22,4 +24,5 @@ public record Contact(
     boolean isGone,
     boolean isMember,
     boolean isStranger,
-    String failure) {}
+    String failure,
+    IoError dialError) {}

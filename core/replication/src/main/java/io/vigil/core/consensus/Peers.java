@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.env.IoError;
 import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -60,7 +60,7 @@ final class Peers {
     private boolean accepted = true;
     private long patienceMs;
     private int quickRedials;
-    private boolean portClosed;
+    private IoError dialError;
     private long busyMs = LONG_AGO;
     private final LinkDelay delay = new LinkDelay();
 
@@ -95,13 +95,18 @@ final class Peers {
         }
       } else if (!link.isOpen() || link.pendingReplies() > 0) {
         if (node.leftMs(policy.silenceMs(), Math.max(askedMs, busyMs)) < 0) {
-          close();
-          failure = "no reply";
-          portClosed = false;
+          timedOut();
         }
       } else if (sinceMs >= periodMs || !request.equals(lastRequest) || hasNews(own)) {
         send(request);
       }
+    }
+
+    private void timedOut() {
+      boolean inHandshake = link.error() == IoError.TLS;
+      failure = inHandshake ? "the TLS handshake timed out" : "no reply";
+      dialError = inHandshake ? IoError.TLS : link.wasOpened() ? null : IoError.TIMED_OUT;
+      close();
     }
 
     private boolean hasNews(Status own) {
@@ -134,7 +139,7 @@ final class Peers {
 
     @Override
     public void opened() {
-      portClosed = false;
+      dialError = null;
       send(List.of());
     }
 
@@ -219,15 +224,15 @@ final class Peers {
     }
 
     private void redial(String reason) {
-      boolean refused = !link.wasOpened() && reason.toLowerCase(Locale.ROOT).contains("refused");
+      // In TLS 1.3, a rejection of this node's certificate arrives after the link has opened.
+      dialError = link.wasOpened() && link.error() != IoError.TLS ? null : link.error();
       failure = refuses ? failure : reason;
-      portClosed = refused;
       if (status != null && !reason.equals(Link.AFTER_OUTAGE)) {
         long lastMs = repliedMs;
         long waitMs = RECONNECT_MS + 4 * (repliedMs - statusAskedMs);
         node.env.timers().schedule(waitMs, () -> goneUnlessBack(lastMs));
       }
-      if (refused) {
+      if (dialError == IoError.REFUSED) {
         gone = true;
         quickRedials = 0;
         node.stepSoon();
@@ -357,7 +362,8 @@ final class Peers {
               peer.gone,
               peer.hasReplied() && isMember(peer, own),
               peer.lastStatus != null && !(peer.accepted && peer.lastStatus.isRelatedTo(own)),
-              peer.failure));
+              peer.failure,
+              peer.dialError));
     }
     return contacts;
   }
@@ -426,7 +432,7 @@ final class Peers {
   /** True if the last connection to that address was refused. */
   boolean isPortClosed(Address address) {
     Peer peer = peers.get(address);
-    return peer != null && peer.portClosed;
+    return peer != null && peer.dialError == IoError.REFUSED;
   }
 
   int size() {

@@ -5,7 +5,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.data.Recipients;
-import io.vigil.core.env.Dns;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
@@ -169,7 +169,7 @@ final class Migration implements RespLink.Events {
       connect();
       return;
     }
-    fail(opened ? READING : reason.equals(Dns.UNKNOWN_HOST) ? CONNECTING : WRITING);
+    fail(opened ? READING : kept.link().error() == IoError.UNKNOWN_HOST ? CONNECTING : WRITING);
   }
 
   private void timedOut() {

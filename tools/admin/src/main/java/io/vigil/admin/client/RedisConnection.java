@@ -3,6 +3,7 @@ package io.vigil.admin.client;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.SystemErrors;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -113,6 +114,7 @@ public final class RedisConnection implements Closeable {
     IOException last = null;
     for (InetAddress candidate : candidates) {
       Socket socket = new Socket(Proxy.NO_PROXY); // Looking for one costs every start.
+      long startNanos = System.nanoTime();
       try {
         socket.connect(new InetSocketAddress(candidate, address.port()), timeoutMs);
         socket.setTcpNoDelay(true);
@@ -122,7 +124,7 @@ public final class RedisConnection implements Closeable {
         return socket;
       } catch (IOException e) {
         socket.close();
-        last = e;
+        last = SystemErrors.ofConnect(e, System.nanoTime() - startNanos);
       }
     }
     throw last;
