@@ -160,6 +160,11 @@ public final class DumpPayload {
       return value;
     }
     if (!input.knows(types, type)) {
+      String missing = RdbFormat.missingEncoding(type, input.version);
+      if (missing != null) {
+        throw new RdbException(
+            RdbException.Kind.UNSUPPORTED, 0, "uses " + missing + ", which Vigil cannot read");
+      }
       throw RdbInput.corrupt(0, "type " + type);
     }
     RdbValue value = input.value(types, type);

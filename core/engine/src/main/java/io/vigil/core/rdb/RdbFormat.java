@@ -16,8 +16,13 @@ public final class RdbFormat {
   /** What {@link RdbReader} takes. */
   public static final int OLDEST_VERSION = 1;
 
-  /** The newest version {@link RdbReader} takes: that of Redis 8.8. */
-  public static final int NEWEST_VERSION = 14;
+  /** The newest version {@link RdbReader} takes: that of Redis 8.10. */
+  public static final int NEWEST_VERSION = 15;
+
+  /**
+   * That of Redis 8.8. It holds every type that Vigil has, and release 0.5.0 reads no later one.
+   */
+  public static final int ALL_TYPES_VERSION = 14;
 
   /** What {@link RdbWriter} writes: that of Redis 7.0, which every later server reads. */
   public static final int WRITTEN_VERSION = 10;
@@ -82,6 +87,22 @@ public final class RdbFormat {
   public static final String SEED_FIELD = "vigil-seed";
 
   private RdbFormat() {}
+
+  /** Names a type or opcode that Redis writes and Vigil cannot read; null for any other code. */
+  static String missingEncoding(int code, int version) {
+    if (version == VALKEY_VERSION || version < FIELD_DEADLINES_VERSION) {
+      return null;
+    }
+    String templates = "hash templates (Redis 8.10)";
+    String gcra = "the GCRA rate limiter type";
+    return switch (code) {
+      case 29 -> version > ALL_TYPES_VERSION ? templates : gcra;
+      case 30, 31, 32, 242 -> templates;
+      case 33 -> gcra;
+      case 243 -> "the key metadata of a module";
+      default -> null;
+    };
+  }
 
   /** The newest version that both a reader of {@code one} and a reader of {@code other} read. */
   public static int commonVersion(int one, int other) {

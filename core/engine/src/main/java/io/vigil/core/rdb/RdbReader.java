@@ -6,7 +6,7 @@ import io.vigil.core.rdb.RdbException.Kind;
 import java.util.Arrays;
 
 /**
- * Reads an RDB of version 1 to 14, or Valkey's 80, as its bytes arrive, from a file or a socket:
+ * Reads an RDB of version 1 to 15, or Valkey's 80, as its bytes arrive, from a file or a socket:
  * {@link #feed} takes any piece and hands what became whole to the visitor. It never waits, and
  * never takes memory on the word of a length.
  *
@@ -354,7 +354,11 @@ public final class RdbReader {
     }
   }
 
-  private static RdbException unknownType(long at, int type) {
+  private RdbException unknownType(long at, int type) {
+    String missing = RdbFormat.missingEncoding(type, input.version);
+    if (missing != null) {
+      return unsupported(at, "The RDB file uses " + missing + ", which Vigil cannot read");
+    }
     return RdbInput.corrupt(at, "Unknown RDB encoding type " + type);
   }
 

@@ -66,7 +66,7 @@ public final class ReplicaFormats {
     } else if (name.equalsIgnoreCase(VIGIL)) {
       vigil = true;
     } else if (name.equalsIgnoreCase(VIGIL_DISKLESS)) {
-      redisVersion = RdbFormat.NEWEST_VERSION;
+      redisVersion = RdbFormat.ALL_TYPES_VERSION;
     } else if (name.equalsIgnoreCase(REDIS_8)) {
       redisVersion = Math.max(redisVersion, RdbFormat.FIELD_DEADLINES_VERSION);
     }

@@ -56,6 +56,11 @@ record ImportRun(SharedState state, Replication node) {
     return Objects.requireNonNullElse(state.entries.get(ENTRY), ImportState.NONE);
   }
 
+  boolean isClosed() {
+    ImportState current = ImportState.parse(text());
+    return current != null && current.isClosed();
+  }
+
   void refresh() {
     ImportState current = ImportState.parse(text());
     node.service.reserveFor(

@@ -159,7 +159,10 @@ class RdbRoundTripTest {
   @Test
   void saysWhatItRefusesAndWhere() {
     assertRefused(
-        "524544495330303135ff", RdbException.Kind.VERSION, 5, "Can't handle RDB format version 15");
+        "524544495330303136ff", RdbException.Kind.VERSION, 5, "Can't handle RDB format version 16");
+    assertRefused("524544495330303135f2", RdbException.Kind.UNSUPPORTED, 9, "hash templates");
+    assertRefused("5245444953303031351d", RdbException.Kind.UNSUPPORTED, 9, "hash templates");
+    assertRefused("524544495330303133f3", RdbException.Kind.UNSUPPORTED, 9, "key metadata");
     assertRefused("474554202f20485454", RdbException.Kind.SIGNATURE, 0, "Wrong signature");
     assertRefused(
         "524544495330303130" + "06016b8145e25238df912c03",
