@@ -81,7 +81,7 @@ final class LargeValue {
   }
 
   /** An RDB file with only this value. */
-  void writeRdb(ByteSink sink) throws IOException {
+  private void writeRdb(ByteSink sink) throws IOException {
     RdbWriter writer = new RdbWriter(sink, false, true, entry.version());
     writer.begin(Map.of());
     entry.writeTo(writer, new byte[0]);

@@ -3,8 +3,10 @@ package io.vigil.backup.restore;
 import static io.vigil.backup.restore.LargeValue.bytes;
 
 import io.vigil.core.base.KeySlot;
-import java.io.ByteArrayOutputStream;
+import io.vigil.core.persist.store.PartsWriter;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -95,27 +97,20 @@ public record Transfer(LargeValue value, Way way) {
   }
 
   private void sendParts(String tag, LargeValue.Sink sink) throws IOException {
-    List<byte[]> names = new ArrayList<>();
-    ByteArrayOutputStream part = new ByteArrayOutputStream();
-    Router.Task store =
-        () -> {
-          names.add(bytes("{" + tag + "}" + names.size()));
-          byte[] ttl = bytes(PART_TTL_SECONDS);
-          sink.accept(List.of(bytes("SET"), names.getLast(), part.toByteArray(), bytes("EX"), ttl));
-          part.reset();
-        };
-    value.writeRdb(
-        (bytes, offset, length) -> {
-          if (part.size() + length > LargeValue.PART_BYTES) {
-            store.run();
-          }
-          part.write(bytes, offset, length);
-        });
-    store.run();
-    List<byte[]> join = new ArrayList<>(List.of(bytes("RESTORE-PARTS"), entry().key()));
-    join.addAll(names);
-    sink.accept(join);
-    names.addFirst(bytes("DEL"));
-    sink.accept(names);
+    try (InputStream in = Files.newInputStream(entry().file().path())) {
+      PartsWriter parts =
+          new PartsWriter(
+              entry().version(),
+              in.read(),
+              LargeValue.PART_BYTES,
+              index -> bytes("{" + tag + "}" + index),
+              List.of(bytes("EX"), bytes(PART_TTL_SECONDS)),
+              sink::accept);
+      byte[] buffer = new byte[32 << 10];
+      for (int length = in.read(buffer); length > 0; length = in.read(buffer)) {
+        parts.write(buffer, 0, length);
+      }
+      parts.finish(entry().key());
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.aof.CommandsTarget;
 import io.vigil.core.persist.aof.ValueTooLarge;
+import io.vigil.core.persist.store.PartsWriter;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.SnapshotRun;
 import io.vigil.core.persist.store.SnapshotTarget;
@@ -75,7 +76,9 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
   private Form form;
 
   private Entry entry;
-  private int parts;
+
+  /** Only for a value in {@link Form#PARTS}. */
+  private PartsWriter parts;
 
   /**
    * @param type null for a string
@@ -188,7 +191,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
     if (form == Form.RESTORE) {
       value.raw(source, offset, length);
     } else if (form == Form.PARTS) {
-      addToParts(source, offset, length);
+      parts.write(source, offset, length);
     } else if (form == Form.COMMANDS) {
       rewriterInput.raw(source, offset, length);
       if (rewriterInput.size() >= PART_BYTES / 2) {
@@ -256,47 +259,26 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
 
   private void beginParts() {
     form = Form.PARTS;
-    parts = 0;
-    value.signature(entry.rdbVersion);
-    value.octet(entry.rdbType);
-    value.string("");
+    byte[] key = entry.key;
+    ReplyWriter out = new ReplyWriter(output);
+    parts =
+        new PartsWriter(
+            entry.rdbVersion,
+            entry.rdbType,
+            PART_BYTES,
+            index -> TemporaryParts.name(key, moveId, index),
+            List.of(),
+            command -> {
+              out.array(command.size());
+              command.forEach(out::bulk);
+            });
   }
 
-  private void addToParts(byte[] source, int offset, int length) {
-    for (int at = offset, end = offset + length; at < end; ) {
-      int size = Math.min(end - at, PART_BYTES - value.size());
-      value.raw(source, at, size);
-      at += size;
-      if (value.size() == PART_BYTES) {
-        sendPart();
-      }
-    }
-  }
-
-  private void sendPart() {
-    commands.beginKey(partName(parts++));
-    commands.command(1, "SET").bulk(value.array(), 0, value.size());
-    value.clear();
-  }
-
-  private byte[] partName(int index) {
-    return TemporaryParts.name(entry.key, moveId, index);
-  }
-
-  private void joinParts() {
-    value.endWithoutChecksum();
-    sendPart();
-    commands.beginKey(entry.key);
-    ReplyWriter arguments = commands.command(parts, "RESTORE-PARTS");
-    for (int i = 0; i < parts; i++) {
-      arguments.bulk(partName(i));
-    }
+  private void joinParts() throws IOException {
+    parts.finish(entry.key);
+    parts = null;
     sendDeadline();
     sendUsage();
-    for (int i = 0; i < parts; i++) {
-      commands.beginKey(partName(i));
-      commands.command(0, "DEL");
-    }
   }
 
   private void sendDeadline() {
@@ -334,7 +316,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
       pieces.add(Arrays.copyOfRange(output.headArray(), at, at + length));
       output.consume(length);
     }
-    long heldBytes = rewriter.heldBytes() + value.size();
+    long heldBytes = rewriter.heldBytes() + value.size() + (parts == null ? 0 : parts.heldBytes());
     Entry last = entry;
     return resume -> {
       boolean more = receiver.take(pieces, heldBytes, resume);
