@@ -188,7 +188,10 @@ class ContinuousBackupIT {
         }
         assertThat(tool.call("run", "--once", "-p", other.port()).expect(1)).contains("other data");
         send(other, "CONFIG SET requirepass secret");
-        assertThat(tool.call("run", "-p", other.port()).expect(1)).contains("NOAUTH");
+        assertThat(tool.call("run", "-p", other.port()).expect(1)).contains("needs a password");
+        assertThat(tool.call("run", "-p", other.port(), "-a", "guess").expect(1))
+            .contains("wrong password")
+            .doesNotContain("NOAUTH");
         send(node, "SET last 1");
         process.destroy();
         assertThat(process.waitFor()).isZero();

@@ -75,7 +75,7 @@ class LastingBackupIT {
       client.call("CLIENT", "KILL", "USER", "default");
       client.call("SET", "after", "1");
       awaitLog(tool, "The archive is not current");
-      assertThat(tool.log()).contains("NOAUTH");
+      assertThat(tool.log()).contains("wrong password");
       shell("echo new > password");
       awaitLog(tool, "The archive is current again");
       tool.awaitNow();

@@ -45,6 +45,7 @@ final class BackupOptions extends Options {
         --before EVENT            just before a FLUSHALL, FLUSHDB or new history that list shows
         --keys PATTERN            restore only these keys, and leave all others alone
         --dir DIR                 write the data directory that a new server or group starts from
+        --dbfilename NAME         with --dir, that server's dbfilename (dump.rdb)
         --with LIST               also restore users, scripts or settings, such as users,scripts
         --include-discarded       also restore writes that a failover has or may have discarded
         --yes                     do not ask
@@ -87,7 +88,7 @@ final class BackupOptions extends Options {
           case "list" -> "--from";
           case "verify" -> "--(from|at|identity|spool)";
           case "restore" ->
-              "--(from|at|before|identity|rdb|dir|with|keys|spool|name)|"
+              "--(from|at|before|identity|rdb|dir|dbfilename|with|keys|spool|name)|"
                   + ConnectionOptions.VALUED;
           default ->
               throw mistake("unknown command '" + command + "'; use run, list, verify or restore");

@@ -57,6 +57,10 @@ final class RestoreCommand {
       throw BackupOptions.mistake(
           "restore needs either --rdb FILE, --dir DIR or a node, such as -p 6379");
     }
+    if (options.has("--dbfilename")
+        && !(options.has("--dir") && options.text("--dbfilename").matches("[^/]*[^/.][^/]*"))) {
+      throw BackupOptions.mistake("--dbfilename takes a file name without a path, and needs --dir");
+    }
     RestoreCommand command = new RestoreCommand(options, store, context);
     try (Restoration restoration = new Restoration(context.spool(options), command.progress)) {
       if (options.has("--rdb")) {
@@ -77,9 +81,11 @@ final class RestoreCommand {
   }
 
   private void toDirectory(Restoration restoration, Path directory) throws IOException {
-    DataDirectory.requireUnused(directory);
+    Path file =
+        directory.resolve(options.has("--dbfilename") ? options.text("--dbfilename") : "dump.rdb");
+    DataDirectory.requireUnused(file);
     build(restoration, false);
-    DataDirectory.write(restoration.dataset(), shared, directory, progress);
+    DataDirectory.write(restoration.dataset(), shared, file, progress);
     say("Wrote " + describeAll(restoration) + " to " + directory + ".");
     say("Start a server with this dir. In a group, start the other nodes with empty ones.");
     if (!with.isEmpty()) {

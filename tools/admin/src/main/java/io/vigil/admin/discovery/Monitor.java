@@ -59,7 +59,9 @@ public final class Monitor implements AutoCloseable {
     if (layout == null
         && seedsFail()
         && seeds.stream().map(survey.failures()::get).anyMatch(Monitor::refuses)) {
-      throw new IOException(failures());
+      boolean isLogin =
+          survey.failures().values().stream().anyMatch(LoginFailure.class::isInstance);
+      throw isLogin ? new LoginFailure(failures()) : new IOException(failures());
     }
     long nowMs = clock.getAsLong();
     List<Sample> samples =
@@ -94,7 +96,8 @@ public final class Monitor implements AutoCloseable {
   }
 
   private static boolean refuses(IOException failure) {
-    return failure instanceof Connector.Refusal refusal && !refusal.isPassing();
+    return failure instanceof LoginFailure
+        || (failure instanceof Connector.Refusal refusal && !refusal.isPassing());
   }
 
   /** Polls until every shard has a primary that serves, and returns those. */

@@ -37,6 +37,10 @@ public interface NodeView {
     return info().number("master_repl_offset");
   }
 
+  default boolean isBeforeRedis7() {
+    return !info().has("vigil_version") && info().text("redis_version").matches("[1-6]\\..*");
+  }
+
   default boolean isClustered() {
     return info().is("cluster_enabled", "1");
   }

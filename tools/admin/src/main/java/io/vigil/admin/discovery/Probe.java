@@ -7,8 +7,10 @@ import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.client.Replies;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /** Samples one node for the {@link Monitor}, over a connection that it keeps. */
@@ -23,6 +25,7 @@ final class Probe implements Survey.Question<Address, Sample> {
   private final LongSupplier clock;
   private RedisConnection connection;
   private String mode;
+  private List<byte[]> infoCommand;
 
   /** {@code groupName} chooses among a Sentinel's groups; null if it must have only one. */
   Probe(Connector connector, String groupName, LongSupplier clock) {
@@ -36,18 +39,48 @@ final class Probe implements Survey.Question<Address, Sample> {
     try {
       if (connection == null) {
         connection = connector.access().get().open(address, false);
-        InfoFields server = InfoFields.parse(checked(connection.call(INFO)).utf8());
+        InfoFields server = firstInfo();
         mode = server.text(server.has("redis_mode") ? "redis_mode" : "server_mode");
       }
       long ms = clock.getAsLong();
       // In one write, so that the slots belong to the offset.
-      connection.sendAll(mode.equals("cluster") ? List.of(INFO, NODES) : List.of(INFO));
+      connection.sendAll(
+          mode.equals("cluster") ? List.of(infoCommand, NODES) : List.of(infoCommand));
       InfoFields info = InfoFields.parse(checked(connection.read()).utf8());
       String nodes = mode.equals("cluster") ? checked(connection.read()).utf8() : "";
       return new Sample(address, ms, info, nodes, mode.equals("sentinel") ? watch() : null);
     } catch (IOException e) {
       close();
       throw e;
+    }
+  }
+
+  /** Before Redis 7.0, INFO takes one section. Some services ignore the second instead. */
+  private InfoFields firstInfo() throws IOException {
+    infoCommand = INFO;
+    Reply reply = connection.call(infoCommand);
+    if (!NodeView.of(reply).info().has("role")) {
+      infoCommand = words("INFO");
+      reply = connection.call(infoCommand);
+    }
+    if (reply instanceof Reply.Failure failure
+        && !new Connector.Refusal(failure.text()).isPassing()) {
+      requireLogin(failure);
+    }
+    return InfoFields.parse(checked(reply).utf8());
+  }
+
+  /** Throws if the login is why INFO has failed. Opening a connection ignores the reply to AUTH. */
+  private void requireLogin(Reply.Failure ofInfo) throws IOException {
+    Access.Login login = connector.access().get().login();
+    if (login.password() == null) {
+      if (ofInfo.code().equals("NOAUTH")) {
+        throw new LoginFailure("it needs a password, and none was given");
+      }
+    } else if (connection.call(RedisConnection.authentication(login.user(), login.password()))
+        instanceof Reply.Failure refusal) {
+      String user = Objects.requireNonNullElse(login.user(), "default");
+      throw new LoginFailure("wrong password for the user " + user + " (" + refusal.text() + ")");
     }
   }
 

@@ -32,6 +32,10 @@ public class ConnectionOptions {
   public String authorityDirectory;
   public String certificateFile;
   public String keyFile;
+
+  /** The host of a rediss:// URI, which is sent unless --sni names another. */
+  String uriServerName;
+
   private String serverName;
   private String tlsCiphers;
   private String tlsCipherSuites;
@@ -146,7 +150,7 @@ public class ConnectionOptions {
             authorityFile,
             authorityDirectory,
             insecure,
-            serverName,
+            serverName != null ? serverName : uriServerName,
             tlsCiphers,
             tlsCipherSuites));
   }

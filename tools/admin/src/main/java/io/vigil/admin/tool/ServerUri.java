@@ -15,6 +15,10 @@ final class ServerUri {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:\\[([^\\]]+)]|([^:\\[]*))(?::([^:]*))?");
 
+  /** SNI takes neither an IP address nor a name with an underscore. */
+  private static final Pattern DNS_NAME =
+      Pattern.compile("(?i)([a-z\\d]+[.-]+)*\\d*[a-z][a-z\\d]*(-+\\d+)*");
+
   private ServerUri() {}
 
   /** Sets what the URI names; what it leaves out keeps its value. */
@@ -25,7 +29,7 @@ final class ServerUri {
     }
     options.tls |= scheme.group(1) != null;
     String rest = uri.substring(scheme.end());
-    int at = rest.indexOf('@');
+    int at = rest.lastIndexOf('@');
     if (at >= 0) {
       credentials(rest.substring(0, at), options);
       rest = rest.substring(at + 1);
@@ -34,6 +38,9 @@ final class ServerUri {
     String hostAndPort = slash >= 0 ? rest.substring(0, slash) : rest;
     if (!hostAndPort.isEmpty()) {
       address(hostAndPort, options);
+    }
+    if (scheme.group(1) != null && DNS_NAME.matcher(options.host).matches()) {
+      options.uriServerName = options.host;
     }
     if (slash >= 0 && slash + 1 < rest.length()) {
       options.database = (int) Numbers.leadingLong(rest.substring(slash + 1));

@@ -135,4 +135,15 @@ class LayoutTest {
             "b n:2@2,h myself,master - 0 0 2 connected 0-16383");
     assertThat(primaries(cluster, deposed, promoted)).containsExactly("n:2");
   }
+
+  @Test
+  void aBalancedAddressStandsOnlyForANodeThatWasNeverReachedDirectly() throws IOException {
+    Layout cluster = new ClusterLayout();
+    String line = "a n:1@2 myself,master - 0 0 1 connected 0-16383";
+    Sample balanced = node(9, "role:master", line);
+    assertThat(primaries(cluster, balanced)).containsExactly("n:9");
+    assertThat(cluster.members()).contains(new Address.Tcp("n", 1));
+    assertThat(primaries(cluster, balanced, node(1, "role:master", line))).containsExactly("n:1");
+    assertThat(primaries(cluster, balanced)).containsExactly("n:1 down");
+  }
 }

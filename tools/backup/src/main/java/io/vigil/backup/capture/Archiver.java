@@ -151,6 +151,11 @@ public final class Archiver {
     if (own == null) {
       return; // Stopped before it found a primary.
     }
+    for (Primary primary : primaries) {
+      if (primary.sample() != null && primary.sample().isBeforeRedis7()) {
+        throw new IOException(primary.address() + " is too old: a backup needs Redis 7.0 or later");
+      }
+    }
     if (!settings.newSource) {
       requireSameSource(own);
     }

@@ -12,27 +12,29 @@ import java.util.stream.Stream;
 public final class DataDirectory {
   private DataDirectory() {}
 
-  /** Throws if a server has stored anything there. */
-  public static void requireUnused(Path directory) throws IOException {
+  /** Throws if a server has stored anything in the directory of this RDB file. */
+  public static void requireUnused(Path rdb) throws IOException {
+    Path directory = rdb.getParent();
     if (!Files.exists(directory)) {
       return;
     }
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.sorted().toList()) {
-        if (file.getFileName()
-            .toString()
-            .matches(".*\\.(rdb|aof)(\\..*)?|nodes\\.conf|appendonlydir")) {
+        if (file.equals(rdb)
+            || file.getFileName()
+                .toString()
+                .matches(".*\\.(rdb|aof)(\\..*)?|nodes\\.conf|appendonlydir")) {
           throw new IOException(file + " exists: --dir needs a directory that no server has used");
         }
       }
     }
   }
 
-  public static void write(Dataset dataset, SharedValues shared, Path directory, Progress progress)
+  public static void write(Dataset dataset, SharedValues shared, Path file, Progress progress)
       throws IOException {
-    Files.createDirectories(directory);
-    requireUnused(directory);
-    Path file = directory.resolve("dump.rdb");
+    Files.createDirectories(file.getParent());
+    requireUnused(file);
+    Path directory = file.getParent();
     RdbFile.write(dataset, shared, file, progress);
     if (Files.getOwner(file).getName().equals("root")) {
       Files.setOwner(file, Files.getOwner(directory)); // The server may run as another user.

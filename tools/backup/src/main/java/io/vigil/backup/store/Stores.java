@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Opens the store that a destination names. */
 public final class Stores {
+  /** As scp and rsync write it. A name with a time of day, such as at-12:30, is local. */
+  private static final Pattern REMOTE = Pattern.compile("[^/]+@[^/]+:.*|[^/]+:([/~].*)?");
+
   private Stores() {}
 
   /** Opens a destination with the settings in the process's environment. */
@@ -32,6 +36,12 @@ public final class Stores {
     }
     if (destination.isEmpty() || destination.contains("://")) {
       throw new IOException("the destination must be a directory or s3://BUCKET[/PREFIX]");
+    }
+    if (REMOTE.matcher(destination).matches()) {
+      throw new IOException(
+          "the destination looks like a path on another machine, and SSH is not supported. Mount"
+              + " that directory here, or use s3://BUCKET[/PREFIX]. For a local directory of this"
+              + " name, put ./ before it");
     }
     return new DirectoryStore(Path.of(destination));
   }
