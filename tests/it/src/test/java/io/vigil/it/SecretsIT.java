@@ -67,6 +67,72 @@ class SecretsIT {
     }
   }
 
+  @Test
+  @Tag("slow")
+  void noRouteShowsAKeyAValueOrAPassword() throws IOException {
+    try (GroupProcesses first = new GroupProcesses(folder, 1);
+        GroupProcesses second = new GroupProcesses(folder, 1)) {
+      int port = first.ports.getFirst();
+      for (GroupProcesses shard : List.of(first, second)) {
+        shard.with("--vigil-shards", "127.0.0.1:" + port, "--maxmemory", "30mb");
+        shard.with("--slowlog-log-slower-than", "0").start();
+      }
+      awaitStatus(port, "shards:2");
+      awaitStatus(port, "state:balanced");
+      awaitConsole(port, "findings");
+      for (String command :
+          List.of(
+              "SET canary-key canary-value",
+              "INCR canary-key",
+              "canary-command canary-argument",
+              "CLIENT SETNAME canary-client",
+              "PUBLISH canary-channel canary-message",
+              "ACL SETUSER canary-user on >canary-password ~canary*",
+              "AUTH canary-user canary-wrong",
+              "EVAL return{err=KEYS[1]..'\\32locked'} 1 canary-key",
+              "SETRANGE canary-large 26500000 canary-value")) {
+        GroupProcesses.ask(port, command.split(" "));
+      }
+      awaitStatus(port, "balancing cannot split");
+      awaitStatus(port, "canary-large");
+
+      for (int node : List.of(port, second.ports.getFirst())) {
+        awaitConsole(node, "balancing cannot split");
+        for (String path :
+            List.of(
+                "/",
+                "/metrics",
+                "/console/status",
+                "/console/history",
+                "/health",
+                "/ready",
+                "/live",
+                "/primary",
+                "/replica",
+                "/unknown")) {
+          assertThat(get(GroupProcesses.httpPort(node), null, path, null))
+              .as(path)
+              .startsWith("HTTP/1.1")
+              .doesNotContain("canary", GroupProcesses.PASSWORD);
+        }
+      }
+    }
+  }
+
+  private static void awaitStatus(int port, String text) {
+    Await.until(
+        text,
+        Await.PATIENCE,
+        () -> GroupProcesses.ask(port, "SHARDS", "STATUS").utf8().contains(text));
+  }
+
+  private void awaitConsole(int port, String text) {
+    Await.until(
+        text + " in the console",
+        Await.PATIENCE,
+        () -> get(GroupProcesses.httpPort(port), null, "/console/status", null).contains(text));
+  }
+
   private static String basic(String pair) {
     return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(ISO_8859_1));
   }

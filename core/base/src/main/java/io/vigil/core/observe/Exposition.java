@@ -21,11 +21,13 @@ public final class Exposition {
 
   private static final String PERCENTILES = "latency_percentiles_usec_";
   private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
+  private static final Pattern ERROR_CODE = Pattern.compile("[A-Z_]+");
   private static final Pattern DATABASE = Pattern.compile("db\\d+");
   private static final Pattern OWN_FIELD = Pattern.compile("vigil_\\w+");
 
   private final InfoFields fields;
   private final Metrics out;
+  private long otherErrors;
 
   private Exposition(InfoFields fields, Metrics out) {
     this.fields = fields;
@@ -53,18 +55,24 @@ public final class Exposition {
     } else if (name.startsWith(PERCENTILES)) {
       percentiles(name.substring(PERCENTILES.length()), fields.parts(name));
     } else if (name.startsWith("errorstat_")) {
-      String error = name.substring("errorstat_".length());
-      out.counter(
-          "redis_errors_total",
-          "Error replies by code.",
-          fields.parts(name).number("count"),
-          "err",
-          error);
+      error(name.substring("errorstat_".length()), fields.parts(name).number("count"));
     } else if (DATABASE.matcher(name).matches()) {
       database(name, fields.parts(name));
     } else {
       link(name, value);
     }
+  }
+
+  /** A script's error has its first word as the code, which may be a key or a value. */
+  private void error(String code, long count) {
+    boolean isCode = ERROR_CODE.matcher(code).matches();
+    otherErrors += isCode ? 0 : count;
+    out.counter(
+        "redis_errors_total",
+        "Error replies by code.",
+        isCode ? count : otherErrors,
+        "err",
+        isCode ? code : "other");
   }
 
   private static String help(String field) {

@@ -20,7 +20,10 @@ final class Rebalancer {
   /** A full cache evicts for at most this part of its limit at once. */
   private static final int CACHE_STEP = 8;
 
-  /** Empty unless something holds the next step up. */
+  /**
+   * Empty unless something holds the next step up. A key may be named only after its slot, in
+   * parentheses or after a colon: the console cuts the text there.
+   */
   String waitingFor = "";
 
   /** The move that was last ordered, until it has ended; otherwise null. */

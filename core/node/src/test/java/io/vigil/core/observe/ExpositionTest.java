@@ -24,9 +24,17 @@ class ExpositionTest {
     assertThat(
             exposed(
                 "slave0:ip=a,port=1,b=\u00c3\u00a9,port=7,state=online,offset=9,lag=1",
-                "errorstat_A:\u00ff:count=4"))
+                "cmdstat_A:\u00ff:calls=4"))
         .contains("{slave_ip=\"a,port=1,b=é\",slave_port=\"7\",slave_state=\"online\"} 9\n")
-        .contains("redis_errors_total{err=\"A:\\\\xff\"} 4\n");
+        .contains("redis_commands_total{cmd=\"A:\\\\xff\"} 4\n");
+  }
+
+  @Test
+  void wordsThatAreNoErrorCodesAreOnlyCounted() {
+    assertThat(
+            exposed("errorstat_cart_7:count=4", "errorstat_ERR:count=1", "errorstat_x@y:count=2"))
+        .contains("{err=\"other\"} 6\n", "{err=\"ERR\"} 1\n")
+        .doesNotContain("cart", "x@y");
   }
 
   @Test
