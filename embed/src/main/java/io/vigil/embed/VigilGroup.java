@@ -51,9 +51,18 @@ public final class VigilGroup implements AutoCloseable {
     }
   }
 
-  /** Starts a primary, two replicas and three Sentinels, as a group named {@code mymaster}. */
+  /**
+   * Starts a primary, two replicas and three Sentinels, as a group named {@code mymaster}. A
+   * failover can lose the last acknowledged writes; in a {@linkplain Builder#selfManaged
+   * self-managed} group it loses none.
+   */
   public static VigilGroup start() {
     return builder().start();
+  }
+
+  /** Starts three servers as a {@linkplain Builder#selfManaged self-managed} group. */
+  public static VigilGroup selfManaged() {
+    return builder().selfManaged().start();
   }
 
   /** Returns a builder for a group with custom settings. */
@@ -244,6 +253,7 @@ public final class VigilGroup implements AutoCloseable {
     private String name = "mymaster";
     private int replicas = 2;
     private int sentinels = 3;
+    private boolean modeChosen;
     private int shards;
     private int standby;
     private long downAfterMs = 1000;
@@ -266,6 +276,7 @@ public final class VigilGroup implements AutoCloseable {
     /** Sets the number of Sentinels: at least 1, default 3. */
     public Builder sentinels(int count) {
       sentinels = MemberOptions.atLeast(1, "sentinels", count);
+      modeChosen = true;
       shards = 0;
       standby = 0;
       return this;
@@ -278,6 +289,7 @@ public final class VigilGroup implements AutoCloseable {
      */
     public Builder selfManaged() {
       sentinels = 0;
+      modeChosen = true;
       return this;
     }
 
@@ -325,6 +337,7 @@ public final class VigilGroup implements AutoCloseable {
      */
     public Builder strongConsistency() {
       members.directives.addStrongConsistency();
+      modeChosen = true;
       return this;
     }
 
@@ -364,6 +377,14 @@ public final class VigilGroup implements AutoCloseable {
       if (standby > 1 + replicas) {
         throw new VigilException(
             "standby " + standby + ": the active site has only " + (1 + replicas) + " servers");
+      }
+      if (!modeChosen) {
+        System.getLogger(GuestLog.LOGGER)
+            .log(
+                System.Logger.Level.INFO,
+                "With Sentinel, a failover can lose the last acknowledged writes."
+                    + " VigilGroup.builder().selfManaged() starts a group, which loses none. Call"
+                    + " sentinels(3) to keep Sentinel without this message.");
       }
       // Of two equal sites, that with the lowest address becomes active.
       return Ports.startAtFree(

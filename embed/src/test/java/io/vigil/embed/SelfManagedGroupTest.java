@@ -88,4 +88,12 @@ class SelfManagedGroupTest {
         .isInstanceOf(VigilException.class)
         .hasMessageContaining("vigil-consistency async");
   }
+
+  @Test
+  void theShortcutStartsNoSentinels() {
+    try (VigilGroup group = VigilGroup.selfManaged()) {
+      assertThat(group.servers()).hasSize(3);
+      assertThat(group.sentinels()).isEmpty();
+    }
+  }
 }

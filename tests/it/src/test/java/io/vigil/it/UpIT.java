@@ -54,6 +54,7 @@ class UpIT {
           .containsExactly(port, port + 1, port + 2, port + 20_000, port + 20_001, port + 20_002);
       keepPrimary(port);
       assertThat(rows).allSatisfy(row -> assertThat(row.folder()).isDirectory());
+      assertThat(up.output()).containsOnlyOnce("a failover can lose");
       for (RunningUp.Row row : rows.subList(0, 3)) {
         assertThat(Resp.info(row.port(), "process_id")).isEqualTo(Long.toString(row.pid()));
       }

@@ -20,46 +20,49 @@ final class DefaultDirectory {
    */
   static Path choose(Path base, int port, int cluster, int shards, boolean selfManaged) {
     if (selfManaged) {
-      return shards < 0 ? base.resolve(port + "-group") : forShards(base, port, shards);
+      return forGroup(base.resolve(port + "-group"), port + "-shards-", shards);
     }
     Path byPort = base.resolve(Integer.toString(port));
     // Version 0.1.0 stored clusters by port alone, and their data must still be found.
-    return cluster < 0 || holdsCluster(byPort, cluster)
+    return cluster < 0 || hasProperty(byPort, "cluster=" + cluster)
         ? byPort
         : base.resolve(port + "-cluster-" + cluster);
   }
 
-  /** For {@code --standby}, with any number of shards. */
-  static Path forSites(Path base, int port) {
-    return base.resolve(port + "-sites");
+  /** For {@code --standby}. */
+  static Path forSites(Path base, int port, int shards) {
+    return forGroup(base.resolve(port + "-sites"), port + "-sites-shards-", shards);
   }
 
   /**
-   * The directory that was created for this number, or else the one that is to grow or shrink: the
-   * only one created for another number, or the plain group's if there is none.
+   * With shards, the directory that was created for this number, or else the only one that has
+   * shards, which grows or shrinks. A plain group grows only with {@code --dir}, since it then
+   * stops running commands across slots.
    */
-  private static Path forShards(Path base, int port, int shards) {
-    Path own = base.resolve(port + "-shards-" + shards);
-    List<Path> sharded =
-        IntStream.rangeClosed(1, ShardMap.MAX_SHARDS)
-            .mapToObj(count -> base.resolve(port + "-shards-" + count))
-            .filter(DefaultDirectory::isUsed)
-            .toList();
-    Path plain = base.resolve(port + "-group");
-    if (sharded.isEmpty() && isUsed(plain)) {
+  private static Path forGroup(Path plain, String shardsPrefix, int shards) {
+    if (shards < 0) {
       return plain;
     }
-    return sharded.size() == 1 ? sharded.getFirst() : own;
+    List<Path> sharded =
+        IntStream.rangeClosed(1, ShardMap.MAX_SHARDS)
+            .mapToObj(count -> plain.resolveSibling(shardsPrefix + count))
+            .filter(DefaultDirectory::isUsed)
+            .toList();
+    if (sharded.isEmpty() && hasProperty(plain, "shards=.*")) {
+      return plain;
+    }
+    return sharded.size() == 1 ? sharded.getFirst() : plain.resolveSibling(shardsPrefix + shards);
   }
 
   private static boolean isUsed(Path directory) {
     return Files.exists(directory.resolve("group.properties"));
   }
 
-  private static boolean holdsCluster(Path directory, int primaries) {
+  private static boolean hasProperty(Path directory, String pattern) {
     Path file = directory.resolve("group.properties");
     try {
-      return Files.exists(file) && Files.readAllLines(file).contains("cluster=" + primaries);
+      return Files.exists(file)
+          && Files.readAllLines(file).stream().anyMatch(line -> line.matches(pattern));
     } catch (IOException e) {
       throw new UpException("Cannot read " + file + ": " + SystemErrors.reason(e));
     }

@@ -302,6 +302,10 @@ final class GroupFolder implements Closeable {
     return selfManaged;
   }
 
+  boolean isNew() {
+    return isNew;
+  }
+
   boolean isStrong() {
     return strong;
   }

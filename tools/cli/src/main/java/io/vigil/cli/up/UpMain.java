@@ -68,6 +68,7 @@ public final class UpMain {
       Runtime.getRuntime()
           .addShutdownHook(new Thread(() -> stop(supervisor, announcer, done), "stop"));
       announcer.plain("starting " + folder.layout().all().size() + " processes");
+      explainDefaults(folder, announcer);
       supervisor.run();
       return 0;
     } catch (UpException e) {
@@ -87,6 +88,17 @@ public final class UpMain {
     } catch (InterruptedException e) {
       err.println("vigil up: interrupted");
       return FAILURE;
+    }
+  }
+
+  private static void explainDefaults(GroupFolder folder, Announcer announcer) {
+    if (!folder.isStrong() && !folder.layout().sentinels().isEmpty()) {
+      announcer.plain(
+          "With Sentinel, a failover can lose the last acknowledged writes. `vigil up --group`"
+              + " starts a group, which loses none.");
+    } else if (folder.isNew() && folder.layout().isSharded()) {
+      announcer.plain(
+          "These shards start empty. To grow an existing group, name its directory with --dir.");
     }
   }
 

@@ -51,7 +51,8 @@ record UpOptions(
 
         --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
         --shards N      with --group: start N groups (1 to 16) that share the keys, and serve as one;
-                        an existing group grows or is drained to N, and drained nodes' folders are deleted
+                        existing shards, or the group in --dir, grow or are drained to N,
+                        and drained nodes' folders are deleted
         --standby N     with --group: the nodes form the site east, and N more (usually 3 or 1) the standby site west
         --durability L  of a new group: always (default) fsyncs each write, everysec once a second, memory has no data files
         --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
@@ -140,7 +141,7 @@ record UpOptions(
             ? Path.of(given.text("--dir")).toAbsolutePath().normalize()
             : given.has("--standby")
                 ? DefaultDirectory.forSites(
-                    Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port)
+                    Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port, shards)
                 : DefaultDirectory.choose(
                     Installation.stateDirectory(),
                     port < 0 ? DEFAULT_PORT : port,

@@ -26,6 +26,8 @@ class DefaultDirectoryTest {
   @Test
   void shardsResizeTheOnlyDirectoryThatTheyCanMean() throws IOException {
     storeGroup("6379-group");
+    assertThat(DefaultDirectory.choose(base, 6379, -1, 3, true)).hasFileName("6379-shards-3");
+    Files.writeString(base.resolve("6379-group/group.properties"), "shards=2\n");
     assertThat(DefaultDirectory.choose(base, 6379, -1, 3, true)).hasFileName("6379-group");
     storeGroup("6379-shards-2");
     assertThat(DefaultDirectory.choose(base, 6379, -1, 3, true)).hasFileName("6379-shards-2");
@@ -33,6 +35,15 @@ class DefaultDirectoryTest {
     storeGroup("6379-shards-4");
     assertThat(DefaultDirectory.choose(base, 6379, -1, 4, true)).hasFileName("6379-shards-4");
     assertThat(DefaultDirectory.choose(base, 6379, -1, 3, true)).hasFileName("6379-shards-3");
+  }
+
+  @Test
+  void shardsWithAStandbyLeaveThePlainSitesAlone() throws IOException {
+    storeGroup("6379-sites");
+    assertThat(DefaultDirectory.forSites(base, 6379, -1)).hasFileName("6379-sites");
+    assertThat(DefaultDirectory.forSites(base, 6379, 2)).hasFileName("6379-sites-shards-2");
+    Files.writeString(base.resolve("6379-sites/group.properties"), "shards=2\n");
+    assertThat(DefaultDirectory.forSites(base, 6379, 2)).hasFileName("6379-sites");
   }
 
   private void storeGroup(String name) throws IOException {
