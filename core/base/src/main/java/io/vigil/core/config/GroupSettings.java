@@ -42,6 +42,7 @@ final class GroupSettings {
     require(settings.vigilMinSentinelsToWrite, "0", () -> "has no Sentinels");
     suggest(settings.vigilHandOverAtShutdown, "yes");
     suggest(settings.vigilRedisVersion, "8");
+    settings.replBacklogBytes.automate();
     applyReplicaOf();
     applyPorts();
     checkReach();
@@ -204,16 +205,7 @@ final class GroupSettings {
     } else {
       suggest(settings.tlsReplication, namesOnly(settings.port, settings.tlsPort) ? "no" : "yes");
     }
-    if (settings.linkPort() != 0 && !isListed(settings.port) && !isListed(settings.tlsPort)) {
-      warnings.add(
-          "This node listens on port "
-              + settings.linkPort()
-              + ", but no address in vigil-group ("
-              + list.text()
-              + ") has that port. Unless the listed port is forwarded to it, set "
-              + (settings.tlsReplication.get() ? "tls-port" : "port")
-              + " to that of this node's address.");
-    }
+
     refuse(
         settings.port,
         () -> settings.linkPort() == 0,

@@ -27,6 +27,12 @@ public final class NumberDirective extends Directive {
   private long least = Long.MIN_VALUE;
   private long most = Long.MAX_VALUE;
   private long value;
+  private boolean automatic;
+
+  /** Whether it has ever been automatic, so that no value can stand for the default. */
+  private boolean lacksDefault;
+
+  private record Automatic(long value) {}
 
   NumberDirective(String name, Form form, boolean unsigned, long low, long high, long initial) {
     super(name);
@@ -60,6 +66,16 @@ public final class NumberDirective extends Directive {
     if (!assigned) {
       value = newDefault;
     }
+  }
+
+  /** Leaves the value to the node, which {@link #adjust}s it, until one is configured. */
+  void automate() {
+    automatic = !assigned;
+    lacksDefault = true;
+  }
+
+  public boolean isAutomatic() {
+    return automatic;
   }
 
   /** Sets the value without any check: for what a node adjusts itself. */
@@ -120,6 +136,7 @@ public final class NumberDirective extends Directive {
     if (error == null) {
       value = Math.clamp(parsed.getAsLong(), least, most);
       assigned = true;
+      automatic = false;
     }
     return error;
   }
@@ -172,18 +189,26 @@ public final class NumberDirective extends Directive {
 
   @Override
   Object memento() {
-    return value;
+    return automatic ? new Automatic(value) : Long.valueOf(value);
   }
 
   @Override
   void restore(Object memento) {
-    value = (long) memento;
+    automatic = memento instanceof Automatic;
+    value = memento instanceof Automatic(long chosen) ? chosen : (long) memento;
   }
 
   @Override
   void rewrite(ConfigFile file) {
+    if (automatic) {
+      file.processed(name());
+      return;
+    }
     boolean inUnits = form == Form.MEMORY || form == Form.MEMORY_OR_PERCENT && value >= 0;
-    file.put(name(), name() + " " + (inUnits ? inUnits(value) : text()), value != initial);
+    file.put(
+        name(),
+        name() + " " + (inUnits ? inUnits(value) : text()),
+        lacksDefault || value != initial);
   }
 
   /** Bytes in the largest unit that divides them. */

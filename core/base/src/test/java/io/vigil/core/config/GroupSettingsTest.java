@@ -203,10 +203,7 @@ class GroupSettingsTest {
   }
 
   @Test
-  void aPortThatIsNotListedIsPointedOut() throws ConfigError {
-    assertThat(load(SECURED, "port 7000"))
-        .singleElement()
-        .asString()
-        .contains("listens on port 7000", "a:6379 b:6379 c:6379", "forwarded");
+  void aMappedPortIsNoCauseForAWarning() throws ConfigError {
+    assertThat(load(SECURED, "port 7000")).isEmpty();
   }
 }

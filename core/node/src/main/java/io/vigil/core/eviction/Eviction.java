@@ -16,6 +16,7 @@ import io.vigil.core.observe.Observations;
 import io.vigil.core.observe.SpanTime;
 import io.vigil.core.observe.StepTimes;
 import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.replication.backlog.BacklogSize;
 import io.vigil.core.role.Replication;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
@@ -258,7 +259,7 @@ public final class Eviction {
   long backlogRoomBytes() {
     return maxMemoryBytes() == MemoryLimits.UNLIMITED
         ? 0
-        : Math.max(0, settings.replBacklogBytes.get() - memory.streamBytes());
+        : Math.max(0, BacklogSize.countedBytes(settings) - memory.streamBytes());
   }
 
   // ---- limits

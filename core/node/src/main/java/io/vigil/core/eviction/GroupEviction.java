@@ -13,6 +13,7 @@ import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReadReports;
 import io.vigil.core.replication.UsageReports;
+import io.vigil.core.replication.backlog.BacklogSize;
 import io.vigil.core.role.Replication;
 import io.vigil.core.session.Session;
 import java.util.List;
@@ -114,7 +115,7 @@ public final class GroupEviction {
 
   /** Far below the limit, a new primary has time to see the reads itself. */
   private boolean isReportWanted() {
-    long used = keyspace.memory().usedBytes() + replication.primary.stream().backlogBytes();
+    long used = keyspace.memory().usedBytes() + BacklogSize.countedBytes(settings);
     return keyspace.settings().evictionPolicy.goesByReads()
         && used > eviction.effectiveLimitBytes() / 2
         && !services.env().hasBug(PlantedBug.KEY_USAGE_NOT_REPORTED);

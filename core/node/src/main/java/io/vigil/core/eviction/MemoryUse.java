@@ -7,6 +7,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Stats;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.replication.backlog.BacklogSize;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Sessions;
@@ -102,7 +103,7 @@ public final class MemoryUse implements MemoryBudget.Usage {
 
   /** Bytes that count against {@code maxmemory}. */
   public long countedBytes() {
-    long backlog = Math.min(streamBytes(), stream.backlogBytes());
+    long backlog = Math.min(streamBytes(), BacklogSize.countedBytes(sessions.settings()));
     return countedDataBytes() + clientBytes() + backlog + scriptBytes();
   }
 
@@ -145,6 +146,7 @@ public final class MemoryUse implements MemoryBudget.Usage {
   /** Recounts what is too costly to count for each command, and closes clients if overdrawn. */
   public void sample() {
     scripting.recharge();
+    BacklogSize.update(sessions.settings(), sessions.budget(), stream);
     busBytes = Math.min(busBytes, clusterLinkBytes.getAsLong());
     sessions.backpressure().update();
   }

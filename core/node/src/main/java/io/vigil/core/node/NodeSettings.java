@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
+import io.vigil.core.replication.backlog.BacklogSize;
 import io.vigil.core.session.ClientSettings;
 
 /** What a node does on CONFIG SET. Most directives need nothing here: they are read where used. */
@@ -26,7 +27,7 @@ final class NodeSettings {
   private static void derive(Node node, Settings settings) {
     node.keyspace.settings().refresh();
     node.events.classes(node.keyspace.settings().notifyClasses);
-    node.stream.backlogBytes(settings.replBacklogBytes.get());
+    BacklogSize.update(settings, node.sessions.budget(), node.stream);
     node.loading.keyDelayMicros(settings.keyLoadDelayMicros.getInt());
     node.loading.youngBytes(settings.loadingProcessEventsIntervalBytes.get());
     node.primary().refreshRequiredReplicas();

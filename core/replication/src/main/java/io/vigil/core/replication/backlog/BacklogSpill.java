@@ -114,8 +114,19 @@ public final class BacklogSpill {
     check(budget.isUnderPressure());
   }
 
-  /** With {@code memoryWanted}, also spills what the configuration would keep in memory. */
+  /**
+   * With {@code memoryWanted}, also shrinks an automatic backlog, and spills what the configuration
+   * would keep in memory.
+   */
   public void check(boolean memoryWanted) {
+    if (memoryWanted && settings.replBacklogBytes.isAutomatic()) {
+      stream.backlogBytes(BacklogSize.MIN_BYTES); // Until its next update.
+    }
+    spill(memoryWanted);
+  }
+
+  /** As {@link #check(boolean)}, but gives up no history. */
+  public void spill(boolean memoryWanted) {
     if (stream.memoryBytes() <= memoryBound() && !(memoryWanted && crowdsBudget())) {
       failed &= crowdsBudget() && env.clock().monotonicMs() < retryMs;
       return;

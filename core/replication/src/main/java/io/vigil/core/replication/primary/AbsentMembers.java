@@ -81,7 +81,7 @@ public final class AbsentMembers {
   /** What is kept on a chance goes to disk before it takes memory from clients. */
   void spill() {
     if (keptFrom != NOTHING && settings.appendOnly.get()) {
-      spill.check(true);
+      spill.spill(true);
     }
   }
 
