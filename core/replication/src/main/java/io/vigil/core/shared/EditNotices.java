@@ -81,7 +81,8 @@ final class EditNotices {
                         + " has changed "
                         + describe(Kind.FILE_EDIT.id(name))
                         + " on all nodes. If that was not intended, correct its file and restart"
-                        + " it.");
+                        + " it. Once other files have the change too, use CONFIG SET or ACL"
+                        + " SETUSER.");
           }
         });
     seen = current;

@@ -31,6 +31,9 @@ final class FileEdits {
   /** Digests of the values at the start. */
   private final Map<String, String> atStart = new TreeMap<>();
 
+  /** True on a new machine that restores a backup under a password of its own. */
+  private boolean restoring;
+
   private Predicate<String> outlastsRewrite = directive -> false;
 
   FileEdits(NodeFile file, LiveState live, Settings settings, Log log) {
@@ -56,9 +59,9 @@ final class FileEdits {
   void find() {
     Map<String, String> values = values(live.users());
     boolean first = file.digests.isEmpty();
+    restoring = first && restoresWithPassword();
     boolean newPassword =
-        !settings.aclFile.isSet()
-            && (first ? restoresWithPassword() : isEdited(PASSWORD, values.get(PASSWORD)));
+        !settings.aclFile.isSet() && (first ? restoring : isEdited(PASSWORD, values.get(PASSWORD)));
     Set<String> names = new TreeSet<>(values.keySet());
     names.addAll(file.digests.keySet());
     for (String name : names) {
@@ -137,6 +140,44 @@ final class FileEdits {
       }
     }
     file.save();
+  }
+
+  /**
+   * Drops the edits that would revive a password or cut a rotation short; true if there were any. A
+   * file with a retired password is an old one, so it changes no other existing user either.
+   */
+  boolean dropOutdated(RetiredPasswords retired) {
+    if (pending.isEmpty() || restoring) {
+      return false;
+    }
+    List<SharedRecord> dropped = all().stream().filter(retired::isWithinOverlap).toList();
+    if (!dropped.isEmpty()) {
+      log.warning(
+          "The edited requirepass is one of several passwords of the default user. The others stay"
+              + " valid until you run CONFIG SET requirepass.");
+      settle(dropped);
+    }
+    if (all().stream().anyMatch(retired::isRevivedBy)) {
+      dropped =
+          all().stream()
+              .filter(edit -> Kind.USER.includes(entryOf(edit)))
+              .filter(
+                  edit -> retired.isRevivedBy(edit) || retired.entries().get(entryOf(edit)) != null)
+              .toList();
+      warnOfRetired("this node", dropped);
+      settle(dropped);
+    }
+    return !dropped.isEmpty();
+  }
+
+  void warnOfRetired(String node, List<SharedRecord> ignored) {
+    log.warning(
+        "The configuration of "
+            + node
+            + " would bring back a retired password, or access without one. Ignoring its edits of "
+            + String.join(", ", ignored.stream().map(SharedRecord::name).toList())
+            + ". Update the file. To go back on purpose, use CONFIG SET requirepass or ACL"
+            + " SETUSER.");
   }
 
   /** A newer change of {@code entry} wins over its pending edits. */

@@ -419,7 +419,17 @@ final class SharedCommands {
     } else if (edit.name().equals(FileEdits.PASSWORD) && "".equals(edit.value())) {
       keepPassword();
     }
-    state.notices.around(edit, state.notices.nameOf(in.session()), () -> accept(in, edit));
+    String origin = state.notices.nameOf(in.session());
+    // A node that is behind, or runs 0.5.0, does not drop these itself. After an error it would
+    // keep them in effect.
+    if (state.retired.isRevivedBy(edit)) {
+      state.edits.warnOfRetired("the node " + origin, List.of(edit));
+      in.reply().integer(state.offset());
+    } else if (state.retired.isWithinOverlap(edit)) {
+      in.reply().integer(state.offset());
+    } else {
+      state.notices.around(edit, origin, () -> accept(in, edit));
+    }
   }
 
   private void accept(Invocation in, SharedRecord edit) {

@@ -47,6 +47,7 @@ public final class SharedState implements SharedStore {
   final NodeKeys keys;
   final FileEdits edits;
   final EditNotices notices;
+  final RetiredPasswords retired;
 
   /** Null outside a self-managed group. */
   final GroupAuth auth;
@@ -103,6 +104,7 @@ public final class SharedState implements SharedStore {
     this.node = node;
     this.data = data;
     entries = new Entries(services.sessions().budget());
+    retired = new RetiredPasswords(entries);
     live = new LiveState(services.access(), config, scripts, services.env().log());
     file = new NodeFile(services.env(), config.settings());
     node.links.nodeKey = file.key();
@@ -198,6 +200,9 @@ public final class SharedState implements SharedStore {
       keys.forgetAbsences();
     }
     if (!data.loading.isActive() && !services.sessions().exclusive().isActive()) {
+      if (!pinned && edits.dropOutdated(retired)) {
+        match();
+      }
       proposals.step();
       notices.review();
       if (level != null && !pinned) {
@@ -252,7 +257,7 @@ public final class SharedState implements SharedStore {
     } else {
       records.add(new SharedRecord(name, live.settings().get(name)));
     }
-    publish(records);
+    publish(records, true);
     return null;
   }
 
@@ -260,7 +265,12 @@ public final class SharedState implements SharedStore {
    * Publishes changes that are in effect here, with the keys of the nodes that must outlast them.
    */
   void publish(List<SharedRecord> records) {
+    publish(records, false);
+  }
+
+  private void publish(List<SharedRecord> records, boolean byFile) {
     List<SharedRecord> unit = new ArrayList<>(entries.isComplete() ? records : everything());
+    unit.addAll(retired.after(records, byFile));
     for (SharedRecord key : keys.changes()) {
       if (!unit.contains(key)) {
         unit.add(key);
@@ -394,6 +404,7 @@ public final class SharedState implements SharedStore {
     if (pinned) {
       return;
     }
+    edits.dropOutdated(retired);
     live.match(entries, edits::holds);
     if (entries.isComplete()) {
       keys.refresh();

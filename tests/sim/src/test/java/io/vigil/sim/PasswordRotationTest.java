@@ -1,0 +1,175 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The manual's procedure for changing a password, and old files afterwards. */
+class PasswordRotationTest {
+  private static final String OLD = "old-word";
+  private static final String NEW = "new-word";
+
+  private final Scenario scenario = new Scenario(1);
+  private List<SimMachine> nodes;
+
+  private OneLineGroup startGroup() {
+    OneLineGroup group =
+        OneLineGroup.start(scenario, 3, "requirepass " + OLD, "user app on >app-1");
+    nodes = group.nodes();
+    scenario.run(500);
+    return group;
+  }
+
+  private void run(String password, SimMachine node, String command) {
+    try (SimClient client = node.connect()) {
+      assertThat(client.call("AUTH", password)).isEqualTo("OK");
+      assertThat(client.call(command.split(" "))).as(command).isIn("OK", "1");
+    }
+    scenario.run(200);
+  }
+
+  private void restart(SimMachine node, String config) {
+    node.kill().config(config).start();
+    scenario.run(3_000);
+  }
+
+  /** Asks each node's own users, since a replica may leave AUTH to its primary. */
+  private void assertValid(String... passwords) {
+    for (SimMachine node : nodes) {
+      assertThat(List.of(OLD, NEW, "typo"))
+          .filteredOn(node.node().services().access().defaultUser()::accepts)
+          .as(node.toString())
+          .containsExactly(passwords);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bothPasswordsWorkUntilTheLastStep(boolean sharded) {
+    if (sharded) {
+      ShardedGroups groups = ShardedGroups.start(scenario, 2, "# password");
+      nodes = groups.nodes();
+      nodes.forEach(
+          node -> restart(node, node.config().replace("# password", "requirepass " + OLD)));
+    } else {
+      startGroup();
+    }
+    run(OLD, nodes.getLast(), "ACL SETUSER default >" + NEW);
+    for (SimMachine node : nodes) {
+      restart(node, node.config().replace(OLD, NEW));
+      assertValid(OLD, NEW);
+      run(OLD, node, "MSET a 1 b 1");
+      run(NEW, node, "MSET a 2 b 2");
+    }
+    SimClient moved = nodes.getFirst().connect();
+    moved.call("AUTH", NEW);
+
+    run(NEW, nodes.getLast(), "CONFIG SET requirepass " + NEW);
+    assertValid(NEW);
+    assertThat(moved.call("MGET", "a", "b")).isEqualTo("[2, 2]");
+
+    for (SimMachine node : nodes) {
+      restart(node, node.config().replace(NEW, OLD));
+      assertValid(NEW);
+      assertThat(node.log()).anyMatch(line -> line.contains("a retired password"));
+    }
+    run(NEW, nodes.getLast(), "CONFIG SET requirepass " + OLD);
+    assertValid(OLD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CONFIG SET requirepass " + NEW,
+        "ACL SETUSER app <app-1 >app-2",
+        "ACL DELUSER app"
+      })
+  void filesFromBeforeARewriteChangeNoUser(String change) {
+    OneLineGroup group = startGroup();
+    String password = change.contains(NEW) ? NEW : OLD;
+    run(OLD, group.primary(), "ACL SETUSER later on >word");
+    run(OLD, group.primary(), change);
+    String before = group.primary().call("AUTH", "app", "app-1");
+
+    List<String> files = nodes.stream().map(SimMachine::config).toList();
+    nodes.forEach(node -> run(password, node, "CONFIG REWRITE"));
+    nodes.forEach(SimMachine::kill);
+    nodes.forEach(node -> node.config(files.get(nodes.indexOf(node))).start());
+    group.awaitWhole();
+    scenario.run(2_000);
+
+    assertValid(password);
+    assertThat(group.primary().call("AUTH", "app", "app-1")).isEqualTo(before);
+    assertThat(group.primary().call("AUTH", "later", "word")).isEqualTo("OK");
+  }
+
+  @Test
+  void aFileCanUndoOneNodesEditButNotThatOfTwo() {
+    SimMachine node = startGroup().node(0);
+    String original = node.config();
+    restart(node, original.replace(OLD, "typo"));
+    assertValid("typo");
+    restart(node, original);
+    assertValid(OLD);
+
+    nodes.subList(0, 2).forEach(each -> restart(each, each.config().replace(OLD, NEW)));
+    restart(node, original);
+    assertValid(NEW);
+  }
+
+  @Test
+  void aNodeThatMissedTheLastStepRevivesNothing() {
+    OneLineGroup group = startGroup();
+    SimMachine node = group.others(group.primary()).getFirst();
+    run(OLD, node, "ACL SETUSER app >app-2");
+    node.kill();
+    run(OLD, group.primary(), "ACL SETUSER app <app-1");
+
+    restart(node, node.config().replace(">app-1", ">app-1 +get"));
+
+    assertThat(nodes)
+        .noneMatch(each -> each.node().services().access().user("app").accepts("app-1"));
+  }
+
+  @Test
+  void aSentinelDeploymentStillFailsOver() {
+    SentinelGroup group =
+        new SentinelGroup(
+            scenario,
+            3,
+            SentinelGroup.Addressing.IP,
+            "requirepass " + OLD + "\nmasterauth " + OLD,
+            "requirepass " + OLD + "\nsentinel auth-pass mymaster " + OLD);
+    nodes = group.servers();
+    scenario.run(5_000);
+    SimMachine primary = group.primary();
+
+    for (List<SimMachine> kind : List.of(nodes, group.sentinels())) {
+      kind.forEach(node -> run(OLD, node, "ACL SETUSER default >" + NEW));
+    }
+    nodes.forEach(node -> run(OLD, node, "CONFIG SET masterauth " + NEW));
+    for (SimMachine sentinel : group.sentinels()) {
+      run(OLD, sentinel, "SENTINEL SET mymaster auth-pass " + NEW);
+      run(OLD, sentinel, "SENTINEL CONFIG SET sentinel-pass " + NEW);
+    }
+    nodes.forEach(node -> run(NEW, node, "CONFIG SET requirepass " + NEW));
+    nodes.forEach(node -> run(NEW, node, "CONFIG REWRITE"));
+    for (SimMachine sentinel : group.sentinels()) {
+      run(NEW, sentinel, "ACL SETUSER default <" + OLD);
+      run(NEW, sentinel, "SENTINEL FLUSHCONFIG");
+      restart(sentinel, sentinel.config());
+      assertThat(sentinel.call("AUTH", OLD)).startsWith("WRONGPASS");
+    }
+    assertThat(group.primary()).isSameAs(primary);
+
+    primary.kill();
+    scenario.await(
+        "a failover", 15_000, () -> group.primary() != null && group.primary() != primary);
+    primary.start();
+    scenario.awaitNoProblem(30_000, group::divergence);
+    assertValid(NEW);
+  }
+}
