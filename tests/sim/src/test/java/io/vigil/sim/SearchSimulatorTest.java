@@ -84,4 +84,21 @@ final class SearchSimulatorTest {
     assertThat(groups.primary(1).call("FT.SEARCH", "i", "*")).contains("spread database");
     groups.primary(1).require("FT.DROPINDEX", "i");
   }
+
+  @Test
+  void aSecondShardWaitsWhileAnIndexExists() {
+    Scenario scenario = new Scenario(1);
+    ShardedGroups groups = new ShardedGroups(scenario);
+    List<SimMachine> first = groups.add("");
+    groups.awaitPrimary(0).require("FT.CREATE", "i", "SCHEMA", "t", "TAG");
+    scenario.run(500);
+    String line = "\n" + ShardedGroups.line("vigil-shards", 0);
+    first.forEach(node -> node.kill().config(node.config() + line).start());
+    groups.awaitStatus("cross_slot_commands:search-indexes\r");
+
+    groups.add();
+    groups.awaitStatus("to join: the spread database has search indexes");
+    groups.primary(0).require("FT.DROPINDEX", "i");
+    groups.awaitBalanced(2);
+  }
 }

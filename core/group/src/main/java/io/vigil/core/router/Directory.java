@@ -19,7 +19,7 @@ public final class Directory {
   /** Call {@link #tick} at this interval. */
   public static final long TICK_MS = 250;
 
-  private final Dialer dialer;
+  final Dialer dialer;
   private final List<Runnable> listeners = new ArrayList<>();
   private final KnownShard[] owners = new KnownShard[KeySlot.COUNT];
   private List<KnownShard> shards;

@@ -145,7 +145,7 @@ final class PrimaryFinder {
     NodeWatch current = watches.get(primary);
     NodeWatch best = leads(current) ? current : null;
     for (NodeWatch watch : watches.values()) {
-      if (leads(watch) && (best == null || watch.report().epoch() > best.report().epoch())) {
+      if (leads(watch) && (best == null || isBetter(watch, best))) {
         best = watch;
       }
     }
@@ -155,6 +155,16 @@ final class PrimaryFinder {
     } else if (current != null && current.report() != null) {
       follow(null); // It says so itself. A lost watch alone is no reason to drop the relay's link.
     }
+  }
+
+  /** A node may be watched under two names. Maps and cluster clients use the group's own. */
+  private boolean isBetter(NodeWatch watch, NodeWatch other) {
+    List<Address> names = watch.report().nodes();
+    return watch.report().epoch() > other.report().epoch()
+        || (seeksFirstGroup
+            && watch.report().epoch() == other.report().epoch()
+            && names.contains(watch.address)
+            && !names.contains(other.address));
   }
 
   private boolean leads(NodeWatch watch) {

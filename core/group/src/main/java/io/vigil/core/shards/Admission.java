@@ -241,15 +241,27 @@ final class Admission {
     if (!node.group.sharding().isUnanimous()) {
       return "not all nodes of the first group run with the same vigil-shards directives";
     }
+    if (node.entries.note(SPREAD_ANYWAY) != null) {
+      return null;
+    }
+    List<String> objections = new ArrayList<>();
+    if (node.host.hasIndexes()) {
+      objections.add(
+          "the spread database has search indexes, which would stop answering. To keep them, set"
+              + " vigil-shards-database to another number on all nodes. Otherwise drop them, or run"
+              + " SHARDS SPREAD");
+    }
     String seen = node.entries.note(CROSS_SLOT);
-    return seen == null || node.entries.note(SPREAD_ANYWAY) != null
-        ? null
-        : "clients have sent commands that would get CROSSSLOT ("
-            + seen
-            + ")."
-            + Library.adviceFor(seen)
-            + " Give keys that are used together a hash tag or another database, then run SHARDS"
-            + " SPREAD";
+    if (seen != null) {
+      objections.add(
+          "clients have sent commands that would get CROSSSLOT ("
+              + seen
+              + ")."
+              + Library.adviceFor(seen)
+              + " Give keys that are used together a hash tag or another database, then run SHARDS"
+              + " SPREAD");
+    }
+    return objections.isEmpty() ? null : String.join(". Also, ", objections);
   }
 
   private void admit(Shard shard) {

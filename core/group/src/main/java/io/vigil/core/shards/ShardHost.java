@@ -37,6 +37,9 @@ public interface ShardHost extends SlotData {
   /** How many CROSSSLOT errors this node has counted. */
   long crossSlotErrors();
 
+  /** True if the spread database has search indexes. */
+  boolean hasIndexes();
+
   /** True without a key in any database. */
   boolean isEmpty();
 

@@ -20,6 +20,7 @@ import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import io.vigil.core.router.Directory;
 import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.ListedNodes;
 import io.vigil.core.router.Membership;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.script.LoadedScripts;
@@ -62,7 +63,8 @@ public final class Shards {
   final Joining joining = new Joining(this);
   final Totals totals = new Totals(this);
   final ShardSwitch siteSwitch = new ShardSwitch(this);
-  final ShardsLine line;
+  final ListedNodes listed;
+  private final ShardsLine line;
   private final Standing standing = new Standing(this);
   private final OutsideReplicas outsiders = new OutsideReplicas(this);
 
@@ -117,11 +119,17 @@ public final class Shards {
     slots = parts.slots;
     this.parts = parts;
     line = ShardsLine.of(settings);
+    listed = new ListedNodes(directory, line.others(), () -> soon(0));
     own = new OwnShard(this);
     group.sharding().onReview(this::review);
     group.siteSwitch().bind(siteSwitch);
     directory.onChange(() -> soon(0));
     replication.shardRequests(orders::receive);
+  }
+
+  /** Call before the data are loaded, so that the node knows its group's place by then. */
+  public void open() {
+    listed.tick();
   }
 
   public void start() {
@@ -137,6 +145,7 @@ public final class Shards {
     }
     resign();
     directory.stop();
+    listed.close();
   }
 
   /** The command table's contents, with SHARDS and the limits of a shard that is not the first. */
@@ -168,7 +177,12 @@ public final class Shards {
     if (map() != null) {
       return map.first().id().equals(own.groupId());
     }
-    return line.namesOwnGroupFirst();
+    return line().namesOwnGroupFirst();
+  }
+
+  /** With this group's nodes under all the names that are known to lead to them. */
+  ShardsLine line() {
+    return line.withOwn(listed.ofOwnGroup(own.groupId(), line.group()));
   }
 
   /** At these levels a group comes back without an operator, and so do shards. */
@@ -260,6 +274,11 @@ public final class Shards {
     if (nowMs() - directoryTickedMs >= Directory.TICK_MS) {
       directoryTickedMs = nowMs();
       directory.tick();
+      if (map() == null) {
+        listed.tick();
+      } else {
+        listed.close();
+      }
     }
     if (log.isBusy()) {
       return;
@@ -329,6 +348,12 @@ public final class Shards {
     parts.restrictRelays.accept(standing::objectionTo);
   }
 
+  /** What a second shard would break. An index counts even before its first query. */
+  String crossSlotCommands() {
+    String seen = Objects.requireNonNullElse(entries.note(Admission.CROSS_SLOT), "");
+    return host.hasIndexes() && !slots.isSpread() ? (seen + " search-indexes").strip() : seen;
+  }
+
   long nowMs() {
     return env.clock().monotonicMs();
   }
@@ -343,9 +368,7 @@ public final class Shards {
         "vigil_shard_waiting_for",
         coordinator == null ? joining.waitingFor() : coordinator.waitingFor());
     out.field("vigil_shards_database", slots.database());
-    out.field(
-        "vigil_shards_cross_slot_commands",
-        Objects.requireNonNullElse(entries.note(Admission.CROSS_SLOT), ""));
+    out.field("vigil_shards_cross_slot_commands", crossSlotCommands());
     out.field("vigil_shard_ranges", SlotRanges.text(slots.owned()));
     out.field("vigil_shard_held_ranges", SlotRanges.text(slots.held()));
     out.field("vigil_shards_spread", slots.isSpread() ? 1 : 0);

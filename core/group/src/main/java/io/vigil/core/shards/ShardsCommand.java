@@ -193,7 +193,7 @@ record ShardsCommand(Shards node) {
         "shards:" + shards,
         "database:" + node.slots.database(),
         "spread:" + (node.slots.isSpread() ? 1 : 0),
-        "cross_slot_commands:" + note(Admission.CROSS_SLOT, ""),
+        "cross_slot_commands:" + node.crossSlotCommands(),
         "last_loss_timestamp_seconds:" + note(Admission.LAST_LOSS, "0"),
         "slots_to_move:" + toMove,
         "move:"

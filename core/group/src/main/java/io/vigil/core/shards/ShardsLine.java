@@ -9,17 +9,26 @@ import java.util.List;
  * go on with those of other shards.
  *
  * @param group this node's {@code vigil-group}
+ * @param aliases listed addresses that lead to this group, although {@code group} lacks them
  */
-public record ShardsLine(List<Address> listed, List<Address> group) {
+public record ShardsLine(List<Address> listed, List<Address> group, List<Address> aliases) {
   public static ShardsLine of(Settings settings) {
-    return new ShardsLine(settings.vigilShards.get(), settings.vigilGroup.get());
+    return new ShardsLine(settings.vigilShards.get(), settings.vigilGroup.get(), List.of());
+  }
+
+  /** Adds other spellings of this group's nodes. */
+  ShardsLine withOwn(List<Address> more) {
+    return new ShardsLine(listed, group, more);
+  }
+
+  private boolean isOwn(Address node) {
+    return group.contains(node) || aliases.contains(node);
   }
 
   /** A line for the first group alone may still begin with a node that has been replaced. */
   boolean namesOwnGroupFirst() {
-    long own = listed.stream().filter(group::contains).count();
-    return group.contains(listed.getFirst())
-        || (listed.size() <= group.size() && 2 * own > listed.size());
+    long own = listed.stream().filter(this::isOwn).count();
+    return isOwn(listed.getFirst()) || (listed.size() <= group.size() && 2 * own > listed.size());
   }
 
   /** In the first group: the other shards' nodes. */
@@ -34,7 +43,7 @@ public record ShardsLine(List<Address> listed, List<Address> group) {
         : others();
   }
 
-  private List<Address> others() {
-    return listed.stream().filter(each -> !group.contains(each)).toList();
+  List<Address> others() {
+    return listed.stream().filter(each -> !isOwn(each)).toList();
   }
 }

@@ -60,7 +60,7 @@ final class Standing {
     if (node.map() == null || !node.own.hasLedger()) {
       return Membership.waitingFor(
           "the first group to admit it. SHARDS STATUS there says why; it needs the same password,"
-              + " and its nodes first in vigil-shards, spelled as in its vigil-group");
+              + " and its nodes first in vigil-shards");
     }
     boolean drained =
         node.map().find(node.own.groupId()).leaving()

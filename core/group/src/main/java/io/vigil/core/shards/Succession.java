@@ -64,7 +64,7 @@ final class Succession {
     boolean isNew =
         node.map() == null && (node.host.isEmpty() || node.entries.note(Standing.WAITING) != null);
     return isNew
-        ? node.line.laterNodes().stream().filter(each -> !heard.contains(each)).toList()
+        ? node.line().laterNodes().stream().filter(each -> !heard.contains(each)).toList()
         : List.of();
   }
 
@@ -108,7 +108,12 @@ final class Succession {
   }
 
   void heardFrom(Admission.Caller caller) {
-    node.line.laterNodes().stream().filter(caller.shard().nodes()::contains).forEach(heard::add);
+    node.line().laterNodes().stream()
+        .filter(
+            each ->
+                caller.shard().nodes().contains(each)
+                    || node.listed.belongsTo(each, caller.shard().id()))
+        .forEach(heard::add);
   }
 
   /** Takes the call of an earlier first group's shard; returns why that must wait, or null. */

@@ -145,6 +145,11 @@ final class ShardData extends SlotTransfer implements ShardHost {
   }
 
   @Override
+  public boolean hasIndexes() {
+    return spread == 0 && node.keyspace.indexes() != null && !node.keyspace.indexes().isEmpty();
+  }
+
+  @Override
   public boolean isEmpty() {
     for (int i = 0; i < node.keyspace.databaseCount(); i++) {
       if (node.keyspace.database(i).size() > 0) {

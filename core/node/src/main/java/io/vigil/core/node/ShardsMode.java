@@ -126,6 +126,7 @@ final class ShardsMode extends GroupMode {
   public void open() {
     super.open();
     router.startWhileLoading();
+    shards.open();
   }
 
   @Override
