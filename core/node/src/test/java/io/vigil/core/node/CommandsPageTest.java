@@ -124,7 +124,11 @@ class CommandsPageTest {
     declared.removeAll(known.keySet());
     // These exist only so that a Redis primary's stream can be followed.
     declared.removeIf(name -> BundledModule.leavesOut(name.toUpperCase(java.util.Locale.ROOT)));
-    page.append("\n## Only in Vigil\n\n");
+    page.append("\n## Other commands\n\n");
+    page.append(
+        "These are the commands of Redis's bundled modules, and Vigil's own. A group also has\n");
+    page.append(
+        "`IMPORT-RUN`, which `vigil import` uses, and with shards [`SHARDS`](shards.md).\n\n");
     declared.forEach(
         name -> page.append("- `").append(name.toUpperCase(java.util.Locale.ROOT)).append("`\n"));
     if (declared.isEmpty()) {

@@ -34,7 +34,18 @@ public final class Doctor {
       found.explore(seed);
       Doctor doctor = new Doctor(found, access.insider());
       new CertificateChecks(access, doctor.report).run(found.members());
-      return doctor.run(found.at(seed), doctor.groups(found.at(seed)));
+      List<Group> groups = doctor.groups(found.at(seed));
+      doctor.run(found.at(seed), groups);
+      doctor.noteClients(groups);
+      return doctor.report;
+    }
+  }
+
+  /** One primary lists the clients of all nodes and shards, but would wait for one that is down. */
+  private void noteClients(List<Group> groups) {
+    if (report.exitCode() < 2 && !groups.isEmpty() && groups.getFirst().primary().isSelfManaged()) {
+      ClientChecks.notes(groups.getFirst().primary().askText("CLIENT", "LIST"))
+          .forEach(report::note);
     }
   }
 
