@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files written by an earlier release still open completely. */
@@ -175,7 +176,51 @@ class StoredFormatsIT {
 
   @Test
   void shardsOfFormat4() throws IOException {
-    startNodes("format-4/shards", 2);
+    assertShardsOpen("format-4/shards");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rdb", "aof"})
+  void nodeOfFormat5(String fixture) throws IOException {
+    install("format-5/" + fixture);
+    assertOpens("node.conf");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sites, 0", "forced, 1056111235197087"})
+  void switchedSitesOfFormat5(String fixture, String lossEpoch) throws IOException {
+    startNodes("format-5/" + fixture, 2);
+    awaitOnEveryNode("vigil_group_active_site", "west");
+    awaitOnEveryNode("vigil_ready", "1");
+    assertThat(groupField("vigil_group_last_loss_epoch")).containsOnly(lossEpoch);
+    assertEveryNodeServes();
+  }
+
+  @Test
+  void unfinishedImportOfFormat5() throws IOException {
+    startNodes("format-5/import", 1);
+    awaitOnEveryNode("vigil_consensus_state", "serving");
+    assertThat(groupField("vigil_import")).containsOnly("id=example,phase=copying,fence=7");
+    assertThat(Resp.askWith("example-password", port, "GET", "s").utf8()).startsWith("LOADING");
+    assertReplies(port, folder);
+  }
+
+  @Test
+  void pausedShardsOfFormat5() throws IOException {
+    assertShardsOpen("format-5/shards");
+    assertThat(Resp.askWith("example-password", port, "SHARDS", "STATUS").utf8())
+        .contains("paused:1");
+  }
+
+  private void awaitOnEveryNode(String field, String value) throws IOException {
+    Await.until(
+        () -> field + ":" + value + outputs(processes),
+        TestGroup.PATIENCE,
+        () -> groupField(field).stream().allMatch(value::equals));
+  }
+
+  private void assertShardsOpen(String fixture) throws IOException {
+    startNodes(fixture, 2);
     Await.until(
         () -> "two balanced shards" + outputs(processes),
         TestGroup.PATIENCE,
@@ -213,7 +258,7 @@ class StoredFormatsIT {
 
   private List<String> groupField(String name) throws IOException {
     List<String> values = new ArrayList<>();
-    for (int node = port; node < port + 3; node++) {
+    for (int node = port; node < port + processes.size(); node++) {
       values.add(Resp.field(Resp.askWith("example-password", node, "INFO").utf8(), name));
     }
     return values;
@@ -287,7 +332,9 @@ class StoredFormatsIT {
   }
 
   private static void assertReplies(int port, Path directory) throws IOException {
-    List<String> lines = Files.readAllLines(directory.resolve("replies.txt"));
+    // The client sends each character as one byte.
+    List<String> lines =
+        Files.readAllLines(directory.resolve("replies.txt"), StandardCharsets.ISO_8859_1);
     assertThat(lines).isNotEmpty();
     try (Client client = new Client(port)) {
       for (String line : lines) {
