@@ -103,10 +103,10 @@ def lock_clone() -> None:
 
 
 def build(options: argparse.Namespace) -> bool:
-    """The fast tier trains the AOT caches in a job."""
+    """The extended tier trains the AOT caches in a job, and the fast tier needs none."""
     if not options.no_build and subprocess.call(["dev/build", "--with-tests"]) != 0:
         return False
-    return not (options.all or options.extended) or subprocess.call(["dev/build"]) == 0
+    return not options.all or subprocess.call(["dev/build"]) == 0
 
 
 @contextmanager

@@ -56,11 +56,11 @@ class Plan:
 
     def jobs(self) -> list[Job]:
         jobs = list(junit_jobs(self))
-        if self.tier == "fast":
-            # After ReadmeIT, which so tests a first start, and beside the unit tests, which start no program.
+        if self.tier == "extended":
+            # Beside the static checks, which start no program. The fast tier starts too few servers to repay it.
             training = "env -u VIGIL_HEAP dev/build && echo 1 passed, 0 failed, 0 skipped"
             jobs.insert(0, Job("integration", "AOT training", ["sh", "-c", training], COMPUTES))
-        if self.tier != "extended":
+        else:
             jobs.append(Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"]))
         if self.tier != "fast":
             jobs = [Job("static", "lint java", ["dev/lint", "java"], COMPUTES), Job("static", "lint scripts", ["dev/lint", "scripts"]), *jobs]

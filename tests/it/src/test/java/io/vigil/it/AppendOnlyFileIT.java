@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The append-only file of real processes: killed ones, and stock Redis on the same files. */
+@Tag("extended")
 class AppendOnlyFileIT {
   private static final int WRITERS = 4;
 

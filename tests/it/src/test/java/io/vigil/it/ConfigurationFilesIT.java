@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Configuration files and command lines as they stand in people's notes and packages, with nothing
  * changed but paths and ports: they run with Redis, so they must run here.
  */
+@Tag("extended")
 class ConfigurationFilesIT {
 
   @TempDir Path directory;
@@ -450,7 +451,6 @@ class ConfigurationFilesIT {
   /** Debian's own files; they come with its packages, which are there where the peers are. */
   @Test
   @Tag("peer")
-  @Tag("extended")
   void filesOfTheDebianPackage() throws Exception {
     assumeTrue(
         System.getenv("CI") != null || Files.isReadable(Path.of("/etc/redis/redis.conf")),

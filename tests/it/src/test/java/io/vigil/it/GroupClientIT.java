@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that are configured for Sentinel, and the HTTP routes, through a group's failovers. */
+@Tag("extended")
 class GroupClientIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   static Path folder;
@@ -137,7 +138,6 @@ class GroupClientIT {
   }
 
   @Test
-  @Tag("extended")
   void everyNodeAnnouncesAndShowsAFailover() throws IOException {
     int old = group.awaitWhole();
     int successor;
@@ -172,7 +172,6 @@ class GroupClientIT {
   }
 
   @Test
-  @Tag("extended")
   void lookupsNeedNoPasswordAndAreAnsweredDuringAScript() throws IOException {
     int primary = group.awaitWhole();
     assertThat(Resp.text(primary, "SENTINEL", "CKQUORUM", NAME)).startsWith("OK");

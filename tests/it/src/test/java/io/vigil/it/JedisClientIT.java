@@ -18,6 +18,7 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisSentinelClient;
 
 /** Jedis, in the three ways its users write through a group. */
+@Tag("extended")
 class JedisClientIT {
   @TempDir Path directory;
   private TestGroup group;

@@ -25,6 +25,7 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.Transaction;
 
 /** Jedis in a cluster of ours. */
+@Tag("extended")
 class JedisClusterClientIT {
   @TempDir Path directory;
   private TestCluster cluster;

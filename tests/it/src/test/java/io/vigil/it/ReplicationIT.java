@@ -192,6 +192,7 @@ class ReplicationIT {
   }
 
   @Test
+  @Tag("extended")
   void aDemotedPrimaryGoesOnWhereItWas() throws IOException {
     try (DataNode one = DataNode.ours(folder, options());
         DataNode two = DataNode.ours(folder, options())) {
@@ -209,6 +210,7 @@ class ReplicationIT {
 
   @Tag("peer")
   @Test
+  @Tag("extended")
   void waitCountsAcknowledgements() throws IOException {
     try (DataNode ours = DataNode.ours(folder, options());
         DataNode stock = DataNode.stock(folder, options())) {
@@ -225,6 +227,7 @@ class ReplicationIT {
 
   @Tag("peer")
   @Test
+  @Tag("extended")
   void failoverHandsTheRoleOver() throws IOException {
     try (DataNode ours = DataNode.ours(folder, options());
         DataNode stock = DataNode.stock(folder, options())) {
@@ -272,6 +275,7 @@ class ReplicationIT {
 
   @Tag("peer")
   @Test
+  @Tag("extended")
   void keysMigrateBothWays() throws IOException {
     try (DataNode ours = DataNode.ours(folder, options());
         DataNode stock = DataNode.stock(folder, options())) {

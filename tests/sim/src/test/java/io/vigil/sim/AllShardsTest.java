@@ -3,11 +3,13 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing silently covers one shard. With two shards, the first has key b and the second key a. */
+@Tag("extended")
 class AllShardsTest {
   private static final int CLUSTER_PORT = 7000;
 

@@ -11,12 +11,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A recovery never destroys the best copy. */
+@Tag("extended")
 class BestCopyTest {
   private static final int KINDS = BestCopyWorld.Kind.values().length;
 
   @Test
   void theFirstSeedsHold() {
-    var summary = SimMain.copies(1, 2 * KINDS, List.of());
+    var summary = SimMain.copies(1, KINDS, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A cluster keeps its data through each incident, and the simulator notices when it does not. */
+@Tag("extended")
 final class ClusterIncidentTest {
   private static String violation(long seed, PlantedBug bug, Kind... kinds) {
     return new ClusterIncidentWorld(seed, false, bug, kinds).run().violation();
@@ -40,6 +41,7 @@ final class ClusterIncidentTest {
     "CLUSTER_ADDRESSES_NOT_PROBED, MOVE_ALL, does not heal",
     "CLUSTER_SYNC_SOURCE_NOT_VERIFIED, REUSE_ADDRESS, write is lost|other cluster was changed"
   })
+  @Tag("slow")
   void aMissingSafeguardIsFound(PlantedBug bug, Kind kind, String symptom) {
     long seed = 0;
     String found = null;

@@ -3,11 +3,13 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients and operators see when the disk of a Sentinel group's member fails. */
+@Tag("extended")
 final class DamagedDiskTest {
   private static final String ALWAYS = "appendonly yes\nappendfsync always";
 

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that has gone takes nothing, and one that has only stopped sending gets its replies. */
+@Tag("extended")
 class DepartedClientTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group = startGroup(scenario);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node of a group takes its full sync from a replica. */
+@Tag("extended")
 class DonorSyncTest {
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group = OneLineGroup.start(scenario, 3, "repl-backlog-size 16kb");

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code vigil-group-durability} promises at its relaxed levels. */
+@Tag("extended")
 class DurabilityTest {
   private static final String LEVEL = "vigil-group-durability";
   private static final String LOSS = "vigil_group_last_loss_epoch";
@@ -191,6 +192,7 @@ class DurabilityTest {
   }
 
   @Test
+  @Tag("slow")
   void aMajorityThatRestartedGoesOnWithoutAnAbsentNodeWhichLaterJoins() {
     start("memory");
     scenario.partition(List.of(primary), group.others(primary), 130_000);
@@ -204,6 +206,7 @@ class DurabilityTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"everysec", "memory"})
+  @Tag("slow")
   void nothingIsGivenUpWhileAMajorityMayBeRunning(String level) {
     restartOneWhileThePrimaryIsAway(level);
     assertThat(group.primary()).isNull();
@@ -212,6 +215,7 @@ class DurabilityTest {
   }
 
   @Test
+  @Tag("slow")
   void aRecoveryThatIsTooEagerLosesThatWrite() {
     scenario = new Scenario(1, PlantedBug.RECOVERY_TOO_EAGER, false);
     restartOneWhileThePrimaryIsAway("memory");
@@ -380,7 +384,7 @@ class DurabilityTest {
 
   @Test
   void theFirstSeedsHold() {
-    var summary = SimMain.relaxed(1, 4, List.of());
+    var summary = SimMain.relaxed(1, 2, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Address;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** CLIENT LIST, CLIENT KILL, ACL LOG and CONFIG SET mean the same on every node. */
+@Tag("extended")
 class GroupAdministrationTest implements GroupFixture {
   private static final String MIXED = "CONFIG SET maxclients 99 maxmemory-policy allkeys-lru";
 

@@ -10,9 +10,11 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the consoles of a group show. The first node is the first primary, and has no console. */
+@Tag("extended")
 final class GroupConsoleTest {
   private static final long EXCHANGED_MS = 8_000;
 

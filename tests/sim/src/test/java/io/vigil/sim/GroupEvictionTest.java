@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group as a full cache. */
+@Tag("extended")
 class GroupEvictionTest {
   private static final int MIB = 1 << 20;
   private static final int KEYS = 12_000;

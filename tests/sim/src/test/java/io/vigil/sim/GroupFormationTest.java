@@ -3,11 +3,13 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A self-managed group forms once, loses no data in doing so, and says what keeps it from it. */
+@Tag("extended")
 class GroupFormationTest {
   private static final String LINE = OneLineGroup.line(3);
 

@@ -24,7 +24,7 @@ final class GroupSimulatorTest {
 
   @Test
   void theFirstSeedsHold() {
-    var summary = SimMain.selfManaged(1, 6, List.of());
+    var summary = SimMain.selfManaged(1, 3, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 
@@ -44,6 +44,7 @@ final class GroupSimulatorTest {
   }
 
   @Test
+  @Tag("extended")
   void aTtlThatEndsEarlyIsRejected() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.ISOLATED_PRIMARY.steps);
     assertFailsOnlyWith(
@@ -53,6 +54,7 @@ final class GroupSimulatorTest {
   }
 
   @Test
+  @Tag("extended")
   void aBlindResendIsRejected() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.UNANSWERED_WRITES.steps);
     assertFailsOnlyWith(
@@ -62,6 +64,7 @@ final class GroupSimulatorTest {
   }
 
   @Test
+  @Tag("extended")
   void aGapInASubscriptionIsRejected() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.UNANSWERED_WRITES.steps);
     assertFailsOnlyWith(

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients cannot tell that a key has moved to another shard. */
+@Tag("extended")
 class InvisibleMoveTest extends ShardFixture {
   private static final int LARGE_WRITES = 80;
   private static final int PART_BYTES = 128 << 10;
@@ -88,7 +89,6 @@ class InvisibleMoveTest extends ShardFixture {
     return samples.toString();
   }
 
-  @Tag("extended")
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lfu", "allkeys-lru"})
   void everyTypeArrivesAsItWas(String policy) {
@@ -107,6 +107,7 @@ class InvisibleMoveTest extends ShardFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"allkeys-lfu", "allkeys-lru"})
+  @Tag("slow")
   void encodingsAndOrderAreKept(String policy) {
     start(policy);
     for (String commands : HISTORIES) {
@@ -117,7 +118,6 @@ class InvisibleMoveTest extends ShardFixture {
   }
 
   /** Such a node sends every large collection in parts. */
-  @Tag("extended")
   @Test
   void aLongElementArrives() {
     start("allkeys-lfu");

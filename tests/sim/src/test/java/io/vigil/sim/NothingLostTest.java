@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Where primaries write only while Sentinels let them, and answer only once a replica has the
  * write, no end of a primary costs a write that was acknowledged.
  */
+@Tag("extended")
 final class NothingLostTest {
   @ParameterizedTest
   @EnumSource(names = {"CRASH_PRIMARY", "CUT_OFF_PRIMARY", "PART_PRIMARY", "STALL_PRIMARY"})

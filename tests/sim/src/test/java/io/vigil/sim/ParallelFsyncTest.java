@@ -5,11 +5,13 @@ import static io.vigil.sim.StrongGroupTest.hasVoters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code appendfsync always}, a primary and its replicas fsync a write at the same time. */
+@Tag("extended")
 final class ParallelFsyncTest {
   private static final String ACKNOWLEDGED =
       "appendonly yes\nappendfsync always\nvigil-min-replicas-to-answer 1";

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that have diverged or are slightly behind rejoin without a full sync. */
+@Tag("extended")
 final class PartialResyncTest {
   private static final String AOF = "appendonly yes\nappendfsync always";
   private static final String KEY = "{b}count";

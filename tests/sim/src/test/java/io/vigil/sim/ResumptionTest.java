@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -232,6 +233,7 @@ class ResumptionTest implements GroupFixture {
   }
 
   @Test
+  @Tag("extended")
   void aRelayThatReturnsAfterItsRecordsHaveExpiredDoesNotResend() {
     SimMachine relay = replicas.getFirst();
     RawClient client = new RawClient(scenario, relay);

@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** The forwarding tests, through a router. */
+@Tag("extended")
 class RoutedForwardingTest {
   @Nested
   class Forwarding extends ForwardingTest implements GroupFixture.Routed {}
@@ -12,6 +13,7 @@ class RoutedForwardingTest {
   class Proxy extends ProxyTest implements GroupFixture.Routed {}
 
   @Nested
+  @Tag("slow")
   class DepartedClient extends DepartedClientTest implements GroupFixture.Routed {}
 
   @Nested

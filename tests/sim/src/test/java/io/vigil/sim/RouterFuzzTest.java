@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Arbitrary pipelines, through moves, failovers and tight limits, break none of the router's
  * invariants, repeat no write, and leave no client waiting.
  */
+@Tag("extended")
 class RouterFuzzTest extends ShardFixture {
   private static final List<String> COMMANDS =
       List.of(

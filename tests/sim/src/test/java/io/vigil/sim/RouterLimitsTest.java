@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timeouts, buffers and empty nodes between a client and the shards stay invisible. */
+@Tag("extended")
 class RouterLimitsTest extends ShardFixture {
   private static final String VALUE = "x".repeat(20_000);
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A plain client of a node or proxy sees the shards as one server. */
+@Tag("extended")
 class RouterTest extends ShardFixture {
   private static final String INVALIDATE_ALL = ">2 $10 invalidate _";
 
@@ -139,6 +140,7 @@ class RouterTest extends ShardFixture {
 
   @ParameterizedTest
   @EnumSource(names = {"PROXY", "FIRST_PRIMARY"})
+  @Tag("slow")
   void aLossOfWritesClosesThatShardsClientsEvenBetweenLanes(Entry entry) {
     start(2, "vigil-group-durability everysec");
     SimMachine node = at(entry);
@@ -265,6 +267,7 @@ class RouterTest extends ShardFixture {
   }
 
   @Test
+  @Tag("slow")
   void pipelinesAndScansRunThroughGrowthAndFailovers() {
     start(1);
     List<RawClient> clients = List.of(connect(replica(0)), connect(proxy(0)));
@@ -361,6 +364,7 @@ class RouterTest extends ShardFixture {
 
   @ParameterizedTest
   @EnumSource(names = {"SECOND_PRIMARY", "SECOND_REPLICA", "PROXY"})
+  @Tag("slow")
   void aShardWithoutAMajorityFailsOnlyItsOwnCommands(Entry entry) {
     start(2, "vigil-group-client-timeout 3000");
     RawClient client = connect(at(entry));

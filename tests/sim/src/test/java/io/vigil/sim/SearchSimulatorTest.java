@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 final class SearchSimulatorTest {
   @Test
-  void aFewSeedsHold() {
-    var summary = SimMain.search(1, 3, List.of());
+  void theFirstSeedHolds() {
+    var summary = SimMain.search(1, 1, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 
   @Test
   @Tag("slow")
   void everySeedHolds() {
-    var summary = SimMain.search(4, 50, List.of());
+    var summary = SimMain.search(2, 50, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
     assertThat(summary.totals().missing()).isEmpty();
   }

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Sentinels' own election on slow disks, short of CPU, and for many groups at once. */
+@Tag("extended")
 class SentinelElectionTest {
   private static final long DOWN_AFTER_MS = 1_000;
 

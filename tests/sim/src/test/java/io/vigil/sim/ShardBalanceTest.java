@@ -6,9 +6,11 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Shards balance their memory, and each step of a change can be undone. */
+@Tag("extended")
 class ShardBalanceTest {
   private static final String VALUE = "v".repeat(20_000);
   private static final String SECOND = "10.1.2.1:6379";
@@ -75,6 +77,7 @@ class ShardBalanceTest {
   }
 
   @Test
+  @Tag("slow")
   void aTagThatIsTooLargeToBalanceIsNamed() {
     SimMachine first = start(2);
     fill(TAGS.subList(0, 1), 100);

@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a shard runs and refuses. Its cluster port shows that without a router in between. */
+@Tag("extended")
 class ShardGuardTest {
   private static final int PORT = 7000;
   private static final List<String> KEYS = IntStream.range(0, 100).mapToObj(i -> "k" + i).toList();

@@ -3,9 +3,11 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves into a shard that is short of memory. */
+@Tag("extended")
 class ShardImportRoomTest extends ShardFixture {
   private void fill(int shard, String tag, int keys, String... options) {
     try (SimClient client = groups.primary(shard).connect()) {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Only a member speaks for the deployment, and a first group without its files is noticed. */
+@Tag("extended")
 class ShardMembershipTest {
   private static final int KEYS = 100;
   private static final int CLUSTER_PORT = 7000;

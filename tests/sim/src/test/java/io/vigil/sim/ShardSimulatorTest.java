@@ -12,10 +12,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards pass the simulator's checks, and each control fails them. */
+@Tag("extended")
 final class ShardSimulatorTest {
   private static final int SEARCHED_SEEDS = 40;
 
   @Test
+  @Tag("slow")
   void aSeedHoldsAndReplaysIdentically() {
     var outcome = new ShardWorld(2, PlantedBug.NONE, false).run();
     assertThat(outcome.violation()).isNull();
@@ -24,7 +26,6 @@ final class ShardSimulatorTest {
   }
 
   @Test
-  @Tag("extended")
   void anOperatorsCommandsLoseNoKey() {
     var outcome = new ShardWorld(1, PlantedBug.NONE, false).run();
 

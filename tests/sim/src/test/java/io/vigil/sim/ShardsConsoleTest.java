@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.JsonObject;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One node has a console. Of two shards, the first has key b and the second key a. */
+@Tag("extended")
 final class ShardsConsoleTest {
   private static final long EXCHANGED_MS = 8_000;
   private static final String ALL = "";
@@ -50,6 +52,7 @@ final class ShardsConsoleTest {
   }
 
   @Test
+  @Tag("slow")
   void theChartsAddUpAllShardsFromBeforeTheConsoleWasOpened() {
     start(2);
     new RawClient(scenario, console).call("SET a 1", "SET {a}2 1", "SET b 1", "GET a", "GET b");
@@ -69,6 +72,7 @@ final class ShardsConsoleTest {
   }
 
   @Test
+  @Tag("slow")
   void aCommandForAnotherShardIsTimed() {
     start(2);
     new RawClient(scenario, console).call("SET a 1");
@@ -93,6 +97,7 @@ final class ShardsConsoleTest {
   }
 
   @Test
+  @Tag("slow")
   void aShardWithoutAPrimaryLeavesAGapInTheKeysInsteadOfADrop() {
     start(2);
     new RawClient(scenario, console).call("SET a 1", "SET b 1");

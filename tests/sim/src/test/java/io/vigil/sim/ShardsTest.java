@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How shards form, balance, share their state and survive losses. */
+@Tag("extended")
 class ShardsTest {
   private static final int KEYS = 300;
   private static final String LIBRARY =

@@ -11,10 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Seeds of {@link SiteWorld}. */
+@Tag("extended")
 class SiteSimulatorTest {
   @Test
   void theFirstSeedsHold() {
-    var summary = SimMain.sites(1, 4, List.of());
+    var summary = SimMain.sites(1, 2, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 

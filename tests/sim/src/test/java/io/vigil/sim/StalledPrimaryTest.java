@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.spec.Obstacle;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A primary that may have been replaced without its knowledge. */
+@Tag("extended")
 class StalledPrimaryTest {
   private final Scenario scenario = new Scenario(1);
   private SentinelGroup group;

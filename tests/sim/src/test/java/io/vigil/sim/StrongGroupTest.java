@@ -6,12 +6,14 @@ import io.vigil.core.consensus.Consensus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients and operators see of strong mode under Sentinel. */
+@Tag("extended")
 final class StrongGroupTest {
   static final String STRONG = "vigil-consistency strong";
   static final String DURABLE = STRONG + "\nappendonly yes\nappendfsync always";

@@ -9,11 +9,13 @@ import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients and operators see of strong mode in a cluster. */
+@Tag("extended")
 final class StrongShardTest {
   private static final String KEY = ClusterDeployment.TAG;
   private static final String SLOT = "3300";

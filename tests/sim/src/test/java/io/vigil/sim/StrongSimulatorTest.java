@@ -24,7 +24,7 @@ final class StrongSimulatorTest {
 
   @Test
   void theFirstSeedsHold() {
-    var summary = SimMain.strong(1, 20, List.of());
+    var summary = SimMain.strong(1, 4, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A connection that waits for what comes next has missed nothing for as long as it is open. */
+@Tag("extended")
 class SubscriberTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group;

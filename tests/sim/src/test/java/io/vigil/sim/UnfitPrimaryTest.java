@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A primary that replies but cannot do its job. */
+@Tag("extended")
 final class UnfitPrimaryTest {
   private static final String ALWAYS = "appendonly yes\nappendfsync always";
   private static final String GUARDED =

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class ConsistencyIT {
   @TempDir Path directory;
 
@@ -25,7 +26,6 @@ class ConsistencyIT {
   }
 
   @Test
-  @Tag("extended")
   void aSentinelGroupIsLinearizable() throws IOException {
     assertThat(failureOf("--failovers 3")).isNull();
   }
