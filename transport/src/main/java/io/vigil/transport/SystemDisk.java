@@ -58,7 +58,11 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
-  public DiskFile append(String path) throws IOException {
+  public DiskFile overwrite(String path) throws IOException {
+return open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE); }
+
+@Override
+public DiskFile append(String path) throws IOException {
     return open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
@@ -166,9 +170,15 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
-  public void createDirectory(String path) throws IOException {
-    try {
-      DirectorySync.sync(Files.createDirectory(path(path)).toAbsolutePath().getParent());
+  public void createDirectory(String path) throws IOException { makeDirectory(path, true); }
+
+@Override
+public void createUnsyncedDirectory(String path) throws IOException { makeDirectory(path, false); }
+
+private void makeDirectory(String path, boolean syncs) throws IOException {
+try {
+Path made = Files.createDirectory(path(path));
+if (syncs) { DirectorySync.sync(made.toAbsolutePath().getParent()); }
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(path(path))) {
         throw new IOException("File exists", e);

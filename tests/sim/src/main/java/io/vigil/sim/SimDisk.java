@@ -101,8 +101,8 @@ final class SimDisk implements Disk {
     syncNanos = latencyMs * 1_000_000;
   }
 
-  /** Sets who spends the nanoseconds that an fsync takes. */
-  void onSync(LongConsumer caller) {
+  /** Sets who is told of each fsync, rename and deletion, with the nanoseconds that it takes. */
+void onWait(LongConsumer caller) {
     waiter = caller;
   }
 
@@ -211,7 +211,10 @@ final class SimDisk implements Disk {
   }
 
   @Override
-  public DiskFile append(String path) {
+  public DiskFile overwrite(String path) throws IOException { return exists(path) ? open(path) : create(path); }
+
+@Override
+public DiskFile append(String path) {
     Content content = names.computeIfAbsent(normal(path), any -> new Content());
     return new Handle(content, content.length);
   }
@@ -236,20 +239,25 @@ final class SimDisk implements Disk {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    Content content = existing(from);
+    waiter.accept(0);
+Content content = existing(from);
     names.remove(normal(from));
     names.put(normal(to), content);
   }
 
   @Override
-  public void delete(String path) {
+  public void delete(String path) { waiter.accept(0);
     names.remove(normal(path));
   }
 
   @Override
   public void createDirectory(String path) {
-    // Every directory is there.
-  }
+    if (list(path).isEmpty()) { waiter.accept(0); } }
+
+@Override
+public void createUnsyncedDirectory(String path) {
+// Every directory is there.
+}
 
   @Override
   public List<String> list(String directory) {

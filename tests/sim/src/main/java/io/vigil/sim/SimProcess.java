@@ -1,5 +1,7 @@
 package io.vigil.sim;
 
+import java.util.Deque;
+import java.util.ArrayDeque;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
@@ -47,14 +49,15 @@ final class SimProcess {
   private long wallSkewMicros;
   private long stalledUntilNanos;
   private final Set<SimNetwork.SimConnection> connections = new LinkedHashSet<>();
-  private final Map<String, List<Runnable>> lanes = new LinkedHashMap<>();
+  private final Map<String, Lane> lanes = new LinkedHashMap<>();
   private final Set<Runnable> deferred = new LinkedHashSet<>();
   private final SimEventLoop loop;
 
   /** The time that the running background job has spent in fsyncs; -1 outside a job. */
   private long jobSyncNanos = -1;
 
-  private boolean alive = true;
+  private boolean forbidsDiskWaits;
+private boolean alive = true;
   private Integer exitStatus;
 
   /** Takes the log lines of a process. */
@@ -83,7 +86,7 @@ final class SimProcess {
     this.driftPerMillion = rng.nextInt(201) - 100;
     this.wallSkewMicros = (rng.nextInt(2_001) - 1_000) * 1_000L;
     this.loop = new SimEventLoop(scheduler, this::isAlive);
-    disk.onSync(this::awaitSync);
+    disk.onWait(this::awaitDisk);
   }
 
   String machine() {
@@ -224,10 +227,12 @@ final class SimProcess {
     loop.lag(() -> maxLagMs == 0 ? 0 : rng.nextLong(maxLagMs * 1_000_000));
   }
 
-  private void awaitSync(long nanos) {
-    if (jobSyncNanos >= 0) {
-      jobSyncNanos += nanos;
-    } else {
+  /** From now on the event loop may wait for the disk only where {@link DiskWaits} allows it. */
+void forbidDiskWaits() { forbidsDiskWaits = true; }
+
+private void awaitDisk(long nanos) {
+if (jobSyncNanos >= 0) { jobSyncNanos += nanos; } else {
+if (forbidsDiskWaits && alive) { DiskWaits.check(machine); }
       loop.block(nanos);
     }
   }
@@ -313,67 +318,79 @@ final class SimProcess {
   }
 
   /** Background work: a job runs at a random later moment, its completion at another. */
-  private final class NodeOffload implements Offload {
-    /** When the last completion of each lane is due: they keep the order of their jobs. */
-    private final Map<String, Long> completedNanos = new LinkedHashMap<>();
+private final class NodeOffload implements Offload {
+ @Override
+ public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
+  lanes.computeIfAbsent(lane, any -> new Lane()).add(new Job<>(job, completion));
+ }
 
-    @Override
-    public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
-      List<Runnable> queue = lanes.computeIfAbsent(lane, any -> new ArrayList<>());
-      queue.add(() -> runJob(lane, job, completion));
-      if (queue.size() == 1) {
-        planNext(queue);
-      }
-    }
+ @Override
+ public void await(String lane) { lanes.computeIfAbsent(lane, any -> new Lane()).await(); }
+}
 
-    private void planNext(List<Runnable> queue) {
-      scheduler.after(
-          jobDelayNanos + 20_000 + rng.nextLong(2_000_000), () -> start(queue.getFirst()));
-    }
+/** As in production, a job starts only once the core has seen the end of the one before it. */
+private final class Lane {
+ private final Deque<Job<?>> jobs = new ArrayDeque<>();
 
-    /** A job has a thread of its own, so a blocked event loop does not delay it. */
-    private void start(Runnable job) {
-      if (alive && loop.isBlocked() && !isStalled()) {
-        job.run();
-      } else {
-        SimProcess.this.run(job);
-      }
-    }
+ void add(Job<?> job) {
+  jobs.add(job);
+  if (jobs.size() == 1) { plan(job); }
+ }
 
-    private <T> void runJob(String lane, Callable<T> job, Completion<T> completion) {
-      List<Runnable> queue = lanes.get(lane);
-      T result = null;
-      Exception failure = null;
-      jobSyncNanos = 0;
-      try {
-        result = job.call();
-      } catch (Exception thrown) {
-        failure = thrown;
-      }
-      long tookNanos = jobSyncNanos;
-      jobSyncNanos = -1;
-      T finalResult = result;
-      Exception finalFailure = failure;
-      long dueNanos = scheduler.nowNanos() + tookNanos + rng.nextLong(200_000);
-      scheduler.after(
-          completedNanos.merge(lane, dueNanos, Math::max) - scheduler.nowNanos(),
-          () -> SimProcess.this.run(() -> completion.done(finalResult, finalFailure)));
-      if (tookNanos == 0) {
-        finish(queue);
-      } else {
-        scheduler.after(tookNanos, () -> finish(queue));
-      }
-    }
+ private void plan(Job<?> job) {
+  scheduler.after(jobDelayNanos + 20_000 + rng.nextLong(2_000_000), () -> start(job));
+ }
 
-    private void finish(List<Runnable> queue) {
-      queue.removeFirst();
-      if (!queue.isEmpty()) {
-        planNext(queue);
-      }
-    }
+ /** A job has a thread of its own, so a blocked event loop does not delay it. */
+ private void start(Job<?> job) {
+  if (alive && isStalled()) {
+   afterStall(() -> start(job));
+  } else if (alive && job == jobs.peek()) {
+   long leftNanos = job.work() - scheduler.nowNanos();
+   scheduler.after(leftNanos + rng.nextLong(200_000), () -> run(() -> complete(job)));
   }
+ }
 
-  /** The machine. */
+ private void complete(Job<?> job) {
+  if (alive && job == jobs.peek()) {
+   jobs.remove();
+   if (!jobs.isEmpty()) { plan(jobs.peek()); }
+   job.complete();
+  }
+ }
+
+ void await() {
+  while (alive && !jobs.isEmpty()) {
+   awaitDisk(jobs.peek().work() - scheduler.nowNanos());
+   complete(jobs.peek());
+  }
+ }
+}
+
+private final class Job<T> {
+ private final Callable<T> body;
+ private final Offload.Completion<T> completion;
+ private T result;
+ private Exception failure;
+ private long endNanos = -1;
+
+ Job(Callable<T> body, Offload.Completion<T> completion) { this.body = body; this.completion = completion; }
+
+ /** Runs the job unless it has run, and returns when its fsyncs end. */
+ long work() {
+  if (endNanos < 0) {
+   jobSyncNanos = 0;
+   try { result = body.call(); } catch (Exception thrown) { failure = thrown; }
+   endNanos = scheduler.nowNanos() + jobSyncNanos;
+   jobSyncNanos = -1;
+  }
+  return endNanos;
+ }
+
+ void complete() { completion.done(result, failure); }
+}
+
+/** The machine. */
   private final class NodeHost implements Host {
     @Override
     public long processId() {

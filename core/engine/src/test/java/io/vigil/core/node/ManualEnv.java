@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import java.util.Optional;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
@@ -28,7 +29,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   private final PriorityQueue<Pending> timers =
       new PriorityQueue<>(
           Comparator.comparingLong((Pending p) -> p.dueNanos).thenComparingLong(p -> p.order));
-  private final Deque<Runnable> jobs = new ArrayDeque<>();
+  private final Deque<Job> jobs = new ArrayDeque<>();
   private final List<String> logged = new ArrayList<>();
   private final List<TestClient> outgoing = new ArrayList<>();
   private final List<TestClient> probes = new ArrayList<>();
@@ -43,7 +44,9 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   long dataLimitBytes = 1L << 30;
   private Runnable gate = () -> {};
 
-  private static final class Pending {
+  private record Job(String lane, Runnable action) {}
+
+private static final class Pending {
     final long dueNanos;
     final long order;
     final Runnable action;
@@ -114,7 +117,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   public void runTurns() {
     for (int turn = 0; turn < mostTurns; turn++) {
       if (!jobs.isEmpty()) {
-        jobs.poll().run();
+        jobs.poll().action.run();
       } else if (!timers.isEmpty() && timers.peek().dueNanos <= nowNanos) {
         timers.poll().action.run();
       } else {
@@ -175,8 +178,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
 
   @Override
   public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
-    jobs.add(
-        () -> {
+    jobs.add(new Job(lane, () -> {
           T result = null;
           Exception failure = null;
           try {
@@ -184,9 +186,16 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
           } catch (Exception e) {
             failure = e;
           }
-          completion.done(result, failure);
-        });
-  }
+          completion.done(result, failure); })); }
+
+@Override
+public void await(String lane) {
+ Optional<Job> next;
+ while ((next = jobs.stream().filter(job -> job.lane.equals(lane)).findFirst()).isPresent()) {
+  jobs.remove(next.get());
+  next.get().action.run();
+ }
+}
 
   @Override
   public boolean isEnabled(Level level) {
