@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 final class OffloadPool implements Offload {
   private static final int THREADS = 4;
 
-/** Lanes that wait for a slow disk must leave threads for the others, such as DNS lookups. */
-private static final int MAX_THREADS = 16;
+  /** Lanes that wait for a slow disk must leave threads for the others, such as DNS lookups. */
+  private static final int MAX_THREADS = 16;
 
   /** For so long the end waits for jobs that do not heed it, such as a name being looked up. */
   private static final int END_SECONDS = 2;
@@ -40,7 +40,12 @@ private static final int MAX_THREADS = 16;
     this.onFailure = onFailure;
     threads =
         new ThreadPoolExecutor(
-            THREADS, MAX_THREADS, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::newThread);
+            THREADS,
+            MAX_THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            this::newThread);
     threads.prestartCoreThread();
   }
 
@@ -57,26 +62,33 @@ private static final int MAX_THREADS = 16;
   }
 
   /** Run once, by a thread of the pool or by a core that awaits it. */
-private static final class Job<T> {
- private final Callable<T> work;
- private final Completion<T> completion;
- private boolean hasRun;
- private T result;
- private Exception failure;
+  private static final class Job<T> {
+    private final Callable<T> work;
+    private final Completion<T> completion;
+    private boolean hasRun;
+    private T result;
+    private Exception failure;
 
- Job(Callable<T> work, Completion<T> completion) { this.work = work; this.completion = completion; }
+    Job(Callable<T> work, Completion<T> completion) {
+      this.work = work;
+      this.completion = completion;
+    }
 
- synchronized void run() {
-  if (!hasRun) {
-   try { result = work.call(); } catch (Exception e) {
-     failure = e; // The completion decides what it means.
-   }
-   hasRun = true;
+    synchronized void run() {
+      if (!hasRun) {
+        try {
+          result = work.call();
+        } catch (Exception e) {
+          failure = e; // The completion decides what it means.
+        }
+        hasRun = true;
+      }
+    }
+
+    void complete() {
+      completion.done(result, failure);
+    }
   }
- }
-
- void complete() { completion.done(result, failure); }
-}
 
   @Override
   public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
@@ -93,9 +105,15 @@ private static final class Job<T> {
 
   private void runHead(String name, Lane lane) {
     Job<?> job = lane.jobs.element();
-    Runnable task = () -> { job.run(); loop.execute(() -> complete(name, lane, job)); };
-try {
-if (lanes.size() > threads.getCorePoolSize()) { threads.setCorePoolSize(Math.min(lanes.size(), MAX_THREADS)); }
+    Runnable task =
+        () -> {
+          job.run();
+          loop.execute(() -> complete(name, lane, job));
+        };
+    try {
+      if (lanes.size() > threads.getCorePoolSize()) {
+        threads.setCorePoolSize(Math.min(lanes.size(), MAX_THREADS));
+      }
       threads.execute(task);
     } catch (OutOfMemoryError ignored) { // of threads, the JDK means
       threads.getQueue().add(task);
@@ -103,19 +121,19 @@ if (lanes.size() > threads.getCorePoolSize()) { threads.setCorePoolSize(Math.min
   }
 
   @Override
-public void await(String name) {
- for (Lane lane = lanes.get(name); lane != null; lane = lanes.get(name)) {
-  Job<?> job = lane.jobs.element();
-  job.run();
-  complete(name, lane, job);
- }
-}
+  public void await(String name) {
+    for (Lane lane = lanes.get(name); lane != null; lane = lanes.get(name)) {
+      Job<?> job = lane.jobs.element();
+      job.run();
+      complete(name, lane, job);
+    }
+  }
 
-private void complete(String name, Lane lane, Job<?> job) {
-if (lane.jobs.peek() != job) {
- return; // It was awaited.
-}
-lane.jobs.remove();
+  private void complete(String name, Lane lane, Job<?> job) {
+    if (lane.jobs.peek() != job) {
+      return; // It was awaited.
+    }
+    lane.jobs.remove();
     if (lane.jobs.isEmpty()) {
       lanes.remove(name, lane);
     } else {

@@ -59,10 +59,11 @@ public final class SystemDisk implements Disk, Closeable {
 
   @Override
   public DiskFile overwrite(String path) throws IOException {
-return open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE); }
+    return open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  }
 
-@Override
-public DiskFile append(String path) throws IOException {
+  @Override
+  public DiskFile append(String path) throws IOException {
     return open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
@@ -170,15 +171,21 @@ public DiskFile append(String path) throws IOException {
   }
 
   @Override
-  public void createDirectory(String path) throws IOException { makeDirectory(path, true); }
+  public void createDirectory(String path) throws IOException {
+    makeDirectory(path, true);
+  }
 
-@Override
-public void createUnsyncedDirectory(String path) throws IOException { makeDirectory(path, false); }
+  @Override
+  public void createUnsyncedDirectory(String path) throws IOException {
+    makeDirectory(path, false);
+  }
 
-private void makeDirectory(String path, boolean syncs) throws IOException {
-try {
-Path made = Files.createDirectory(path(path));
-if (syncs) { DirectorySync.sync(made.toAbsolutePath().getParent()); }
+  private void makeDirectory(String path, boolean syncs) throws IOException {
+    try {
+      Path made = Files.createDirectory(path(path));
+      if (syncs) {
+        DirectorySync.sync(made.toAbsolutePath().getParent());
+      }
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(path(path))) {
         throw new IOException("File exists", e);

@@ -102,7 +102,7 @@ final class SimDisk implements Disk {
   }
 
   /** Sets who is told of each fsync, rename and deletion, with the nanoseconds that it takes. */
-void onWait(LongConsumer caller) {
+  void onWait(LongConsumer caller) {
     waiter = caller;
   }
 
@@ -211,10 +211,12 @@ void onWait(LongConsumer caller) {
   }
 
   @Override
-  public DiskFile overwrite(String path) throws IOException { return exists(path) ? open(path) : create(path); }
+  public DiskFile overwrite(String path) throws IOException {
+    return exists(path) ? open(path) : create(path);
+  }
 
-@Override
-public DiskFile append(String path) {
+  @Override
+  public DiskFile append(String path) {
     Content content = names.computeIfAbsent(normal(path), any -> new Content());
     return new Handle(content, content.length);
   }
@@ -240,24 +242,28 @@ public DiskFile append(String path) {
   @Override
   public void rename(String from, String to) throws IOException {
     waiter.accept(0);
-Content content = existing(from);
+    Content content = existing(from);
     names.remove(normal(from));
     names.put(normal(to), content);
   }
 
   @Override
-  public void delete(String path) { waiter.accept(0);
+  public void delete(String path) {
+    waiter.accept(0);
     names.remove(normal(path));
   }
 
   @Override
   public void createDirectory(String path) {
-    if (list(path).isEmpty()) { waiter.accept(0); } }
+    if (list(path).isEmpty()) {
+      waiter.accept(0);
+    }
+  }
 
-@Override
-public void createUnsyncedDirectory(String path) {
-// Every directory is there.
-}
+  @Override
+  public void createUnsyncedDirectory(String path) {
+    // Every directory is there.
+  }
 
   @Override
   public List<String> list(String directory) {

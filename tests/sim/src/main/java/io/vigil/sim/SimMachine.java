@@ -89,6 +89,9 @@ final class SimMachine {
     Runnable stopListening = () -> scenario.network.forget(process);
     shutdown = new ShutdownSequence(env, served.owner(stopListening));
     served.start(shutdown, () -> {});
+    if (registry.settings().vigilGroup.isSet()) {
+      process.forbidDiskWaits();
+    }
     return this;
   }
 

@@ -1,7 +1,5 @@
 package io.vigil.sim;
 
-import java.util.Deque;
-import java.util.ArrayDeque;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
@@ -13,10 +11,10 @@ import io.vigil.core.env.Network;
 import io.vigil.core.env.Offload;
 import io.vigil.core.env.Timers;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -57,7 +55,7 @@ final class SimProcess {
   private long jobSyncNanos = -1;
 
   private boolean forbidsDiskWaits;
-private boolean alive = true;
+  private boolean alive = true;
   private Integer exitStatus;
 
   /** Takes the log lines of a process. */
@@ -228,11 +226,17 @@ private boolean alive = true;
   }
 
   /** From now on the event loop may wait for the disk only where {@link DiskWaits} allows it. */
-void forbidDiskWaits() { forbidsDiskWaits = true; }
+  void forbidDiskWaits() {
+    forbidsDiskWaits = true;
+  }
 
-private void awaitDisk(long nanos) {
-if (jobSyncNanos >= 0) { jobSyncNanos += nanos; } else {
-if (forbidsDiskWaits && alive) { DiskWaits.check(machine); }
+  private void awaitDisk(long nanos) {
+    if (jobSyncNanos >= 0) {
+      jobSyncNanos += nanos;
+    } else {
+      if (forbidsDiskWaits && alive) {
+        DiskWaits.check(machine);
+      }
       loop.block(nanos);
     }
   }
@@ -318,79 +322,94 @@ if (forbidsDiskWaits && alive) { DiskWaits.check(machine); }
   }
 
   /** Background work: a job runs at a random later moment, its completion at another. */
-private final class NodeOffload implements Offload {
- @Override
- public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
-  lanes.computeIfAbsent(lane, any -> new Lane()).add(new Job<>(job, completion));
- }
+  private final class NodeOffload implements Offload {
+    @Override
+    public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
+      lanes.computeIfAbsent(lane, any -> new Lane()).add(new Job<>(job, completion));
+    }
 
- @Override
- public void await(String lane) { lanes.computeIfAbsent(lane, any -> new Lane()).await(); }
-}
-
-/** As in production, a job starts only once the core has seen the end of the one before it. */
-private final class Lane {
- private final Deque<Job<?>> jobs = new ArrayDeque<>();
-
- void add(Job<?> job) {
-  jobs.add(job);
-  if (jobs.size() == 1) { plan(job); }
- }
-
- private void plan(Job<?> job) {
-  scheduler.after(jobDelayNanos + 20_000 + rng.nextLong(2_000_000), () -> start(job));
- }
-
- /** A job has a thread of its own, so a blocked event loop does not delay it. */
- private void start(Job<?> job) {
-  if (alive && isStalled()) {
-   afterStall(() -> start(job));
-  } else if (alive && job == jobs.peek()) {
-   long leftNanos = job.work() - scheduler.nowNanos();
-   scheduler.after(leftNanos + rng.nextLong(200_000), () -> run(() -> complete(job)));
+    @Override
+    public void await(String lane) {
+      lanes.computeIfAbsent(lane, any -> new Lane()).await();
+    }
   }
- }
 
- private void complete(Job<?> job) {
-  if (alive && job == jobs.peek()) {
-   jobs.remove();
-   if (!jobs.isEmpty()) { plan(jobs.peek()); }
-   job.complete();
+  /** As in production, a job starts only once the core has seen the end of the one before it. */
+  private final class Lane {
+    private final Deque<Job<?>> jobs = new ArrayDeque<>();
+
+    void add(Job<?> job) {
+      jobs.add(job);
+      if (jobs.size() == 1) {
+        plan(job);
+      }
+    }
+
+    private void plan(Job<?> job) {
+      scheduler.after(jobDelayNanos + 20_000 + rng.nextLong(2_000_000), () -> start(job));
+    }
+
+    /** A job has a thread of its own, so a blocked event loop does not delay it. */
+    private void start(Job<?> job) {
+      if (alive && isStalled()) {
+        afterStall(() -> start(job));
+      } else if (alive && job == jobs.peek()) {
+        long leftNanos = job.work() - scheduler.nowNanos();
+        scheduler.after(leftNanos + rng.nextLong(200_000), () -> run(() -> complete(job)));
+      }
+    }
+
+    private void complete(Job<?> job) {
+      if (alive && job == jobs.peek()) {
+        jobs.remove();
+        if (!jobs.isEmpty()) {
+          plan(jobs.peek());
+        }
+        job.complete();
+      }
+    }
+
+    void await() {
+      while (alive && !jobs.isEmpty()) {
+        awaitDisk(jobs.peek().work() - scheduler.nowNanos());
+        complete(jobs.peek());
+      }
+    }
   }
- }
 
- void await() {
-  while (alive && !jobs.isEmpty()) {
-   awaitDisk(jobs.peek().work() - scheduler.nowNanos());
-   complete(jobs.peek());
+  private final class Job<T> {
+    private final Callable<T> body;
+    private final Offload.Completion<T> completion;
+    private T result;
+    private Exception failure;
+    private long endNanos = -1;
+
+    Job(Callable<T> body, Offload.Completion<T> completion) {
+      this.body = body;
+      this.completion = completion;
+    }
+
+    /** Runs the job unless it has run, and returns when its fsyncs end. */
+    long work() {
+      if (endNanos < 0) {
+        jobSyncNanos = 0;
+        try {
+          result = body.call();
+        } catch (Exception thrown) {
+          failure = thrown;
+        }
+        endNanos = scheduler.nowNanos() + jobSyncNanos;
+        jobSyncNanos = -1;
+      }
+      return endNanos;
+    }
+
+    void complete() {
+      completion.done(result, failure);
+    }
   }
- }
-}
 
-private final class Job<T> {
- private final Callable<T> body;
- private final Offload.Completion<T> completion;
- private T result;
- private Exception failure;
- private long endNanos = -1;
-
- Job(Callable<T> body, Offload.Completion<T> completion) { this.body = body; this.completion = completion; }
-
- /** Runs the job unless it has run, and returns when its fsyncs end. */
- long work() {
-  if (endNanos < 0) {
-   jobSyncNanos = 0;
-   try { result = body.call(); } catch (Exception thrown) { failure = thrown; }
-   endNanos = scheduler.nowNanos() + jobSyncNanos;
-   jobSyncNanos = -1;
-  }
-  return endNanos;
- }
-
- void complete() { completion.done(result, failure); }
-}
-
-/** The machine. */
+  /** The machine. */
   private final class NodeHost implements Host {
     @Override
     public long processId() {

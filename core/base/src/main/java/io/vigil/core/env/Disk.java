@@ -17,10 +17,14 @@ public interface Disk {
   /** Opens an existing file for appending, or creates it. */
   DiskFile append(String path) throws IOException;
 
-  /** As {@link #create}, but may keep the old bytes until they are overwritten, and so frees none. */
-default DiskFile overwrite(String path) throws IOException { return create(path); }
+  /**
+   * As {@link #create}, but may keep the old bytes until they are overwritten, and so frees none.
+   */
+  default DiskFile overwrite(String path) throws IOException {
+    return create(path);
+  }
 
-/** Opens an existing file for reading. */
+  /** Opens an existing file for reading. */
   DiskFile open(String path) throws IOException;
 
   boolean exists(String path);
@@ -95,8 +99,10 @@ default DiskFile overwrite(String path) throws IOException { return create(path)
   /** Makes a directory durably; no error when there is one. Its parent must exist. */
   void createDirectory(String path) throws IOException;
 
-/** As {@link #createDirectory}, but the caller has to sync the parent. */
-default void createUnsyncedDirectory(String path) throws IOException { createDirectory(path); }
+  /** As {@link #createDirectory}, but the caller has to sync the parent. */
+  default void createUnsyncedDirectory(String path) throws IOException {
+    createDirectory(path);
+  }
 
   /** Names, not paths, of the entries of a directory, sorted. */
   List<String> list(String directory) throws IOException;

@@ -1,8 +1,8 @@
 package io.vigil.core.env;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 
 /**
  * Work that must not run in the core: encoding, compression, disk. A job owns the buffers it is
@@ -17,31 +17,39 @@ public interface Offload {
   <T> void submit(String lane, Callable<T> job, Completion<T> completion);
 
   /** As {@link #submit}, for a job without a result. {@code then} receives its failure, or null. */
-default void run(String lane, FileJob job, Consumer<Exception> then) {
- submit(lane, () -> { job.run(); return null; }, (unused, failure) -> then.accept(failure));
-}
+  default void run(String lane, FileJob job, Consumer<Exception> then) {
+    submit(
+        lane,
+        () -> {
+          job.run();
+          return null;
+        },
+        (unused, failure) -> then.accept(failure));
+  }
 
-/**
- * Blocks the core until {@code lane} is empty, and runs the completions meanwhile. This is for a shutdown, and for other code that is about to use the lane's files directly.
- */
-void await(String lane);
+  /**
+   * Blocks the core until {@code lane} is empty, and runs the completions meanwhile. This is for a
+   * shutdown, and for other code that is about to use the lane's files directly.
+   */
+  void await(String lane);
 
-/** As {@link #run}, but blocks: the job runs in the core, after those that the lane holds. */
-default void runNow(String lane, FileJob job, Consumer<Exception> then) {
- await(lane);
- then.accept(job.attempt());
-}
+  /** Work on files. */
+  @FunctionalInterface
+  interface FileJob {
+    void run() throws IOException;
 
-/** Work on files. */
-@FunctionalInterface
-interface FileJob {
- void run() throws IOException;
+    /** Runs the job, and returns its failure or null. */
+    default IOException attempt() {
+      try {
+        run();
+        return null;
+      } catch (IOException e) {
+        return e;
+      }
+    }
+  }
 
- /** Runs the job, and returns its failure or null. */
- default IOException attempt() { try { run(); return null; } catch (IOException e) { return e; } }
-}
-
-/** How a job ended. */
+  /** How a job ended. */
   @FunctionalInterface
   interface Completion<T> {
     /**

@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import java.util.Optional;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.Callable;
 
@@ -46,7 +46,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
 
   private record Job(String lane, Runnable action) {}
 
-private static final class Pending {
+  private static final class Pending {
     final long dueNanos;
     final long order;
     final Runnable action;
@@ -178,24 +178,29 @@ private static final class Pending {
 
   @Override
   public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
-    jobs.add(new Job(lane, () -> {
-          T result = null;
-          Exception failure = null;
-          try {
-            result = job.call();
-          } catch (Exception e) {
-            failure = e;
-          }
-          completion.done(result, failure); })); }
+    jobs.add(
+        new Job(
+            lane,
+            () -> {
+              T result = null;
+              Exception failure = null;
+              try {
+                result = job.call();
+              } catch (Exception e) {
+                failure = e;
+              }
+              completion.done(result, failure);
+            }));
+  }
 
-@Override
-public void await(String lane) {
- Optional<Job> next;
- while ((next = jobs.stream().filter(job -> job.lane.equals(lane)).findFirst()).isPresent()) {
-  jobs.remove(next.get());
-  next.get().action.run();
- }
-}
+  @Override
+  public void await(String lane) {
+    Optional<Job> next;
+    while ((next = jobs.stream().filter(job -> job.lane.equals(lane)).findFirst()).isPresent()) {
+      jobs.remove(next.get());
+      next.get().action.run();
+    }
+  }
 
   @Override
   public boolean isEnabled(Level level) {

@@ -4,6 +4,8 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
+import io.vigil.core.env.Offload.FileJob;
+import io.vigil.core.persist.store.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -164,12 +166,9 @@ final class Provenance {
     original = holder;
     copiedGroup = view().group();
     group.log().warning("The group has refused this node: " + problem() + ".");
-    try {
-      byte[] line = (markPrefix() + holder + "\n").getBytes(StandardCharsets.ISO_8859_1);
-      group.env.disk().replace(path(), path() + ".tmp", line);
-    } catch (IOException e) {
-      group.log().warning("Cannot save " + path() + ": " + e.getMessage());
-    }
+    byte[] line = (markPrefix() + holder + "\n").getBytes(StandardCharsets.ISO_8859_1);
+    String path = path();
+    change("save", () -> group.env.disk().replace(path, path + ".tmp", line));
   }
 
   /** The mark lapses with other data or another list. */
@@ -191,11 +190,22 @@ final class Provenance {
   }
 
   private void deleteMark() {
-    try {
-      group.env.disk().delete(path());
-    } catch (IOException e) {
-      group.log().warning("Cannot delete " + path() + ": " + e.getMessage());
-    }
+    String path = path();
+    change("delete", () -> group.env.disk().delete(path));
+  }
+
+  private void change(String verb, FileJob job) {
+    group
+        .env
+        .offload()
+        .run(
+            StateFile.LANE,
+            job,
+            failure -> {
+              if (failure != null) {
+                group.log().warning("Cannot " + verb + " " + path() + ": " + failure.getMessage());
+              }
+            });
   }
 
   private String markPrefix() {

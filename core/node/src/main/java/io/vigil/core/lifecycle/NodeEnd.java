@@ -7,6 +7,7 @@ import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.load.RestoreRecord;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.role.Replication;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.session.ClientPause;
@@ -105,6 +106,7 @@ public record NodeEnd(
   @Override
   public void removeUnfinishedFiles() {
     persistence.end();
+    env.offload().await(StateFile.LANE);
     if (mode.hasHandedOver()) {
       rememberRole();
     }

@@ -8,6 +8,7 @@ import io.vigil.core.consensus.Storage;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.role.ConsensusLog;
+import java.util.function.Consumer;
 
 /** Connects strong mode to a node's configuration, replication and AOF. */
 final class ConsensusWiring {
@@ -18,6 +19,7 @@ final class ConsensusWiring {
     Consensus consensus =
         new Consensus(node.env, log, new Files(settings, node.aof), manager, node.sessions);
     node.replication.consensus(consensus);
+    node.aof.beforeReplacement(consensus::whenSaved);
     node.keyspace().linearizableWhile(() -> consensus.leadership() != null);
     Runnable apply = () -> consensus.configure(settings.vigilConsistency.is("strong"));
     node.observed.config.afterChange("vigil-consistency", apply);
@@ -78,6 +80,11 @@ final class ConsensusWiring {
     @Override
     public boolean force() {
       return aof.force();
+    }
+
+    @Override
+    public boolean forceLater(Consumer<Boolean> then) {
+      return aof.forceLater(then);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Offload.FileJob;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -72,20 +73,14 @@ final class AcknowledgedMark {
     return recorded;
   }
 
-  /** Replaces the file atomically and durably. */
+  /** Replaces the file atomically and durably. For a job, on an instance that it alone has. */
   void create(String id, String group, LogPosition position) throws IOException {
-    close();
     record.put(0, owner(id, group));
     file = env.disk().create(path + ".tmp");
-    try {
-      write(position);
-      file.sync();
-      env.disk().rename(path + ".tmp", path);
-      env.disk().syncDirectory(".");
-    } catch (IOException e) {
-      close();
-      throw e;
-    }
+    write(position);
+    file.sync();
+    env.disk().rename(path + ".tmp", path);
+    env.disk().syncDirectory(".");
   }
 
   /** On failure the file is closed and has to be created again. */
@@ -99,6 +94,10 @@ final class AcknowledgedMark {
       close();
       throw e;
     }
+    syncSoon();
+  }
+
+  private void syncSoon() {
     if (!syncPending) {
       syncPending = true;
       env.timers().schedule(SYNC_DELAY_MS, this::sync);
@@ -113,45 +112,45 @@ final class AcknowledgedMark {
     recorded = position;
   }
 
+  /** One at a time, so that none queue up on a slow disk. */
   private void sync() {
-    syncPending = false;
     DiskFile open = file;
+    LogPosition covered = recorded;
     if (open != null) {
-      inLane(open, open::sync);
+      inLane(
+          open::sync,
+          () -> {
+            syncPending = false;
+            if (recorded.isAfter(covered)) {
+              syncSoon();
+            }
+          });
     }
   }
 
-  void delete() throws IOException {
-    close();
-    env.disk().delete(path);
+  String path() {
+    return path;
   }
 
   void close() {
     DiskFile open = file;
     file = null;
     if (open != null) {
-      inLane(open, open::close);
+      inLane(open::close, () -> {});
     }
   }
 
-  private interface FileJob {
-    void run() throws IOException;
-  }
-
-  private void inLane(DiskFile subject, FileJob job) {
+  private void inLane(FileJob job, Runnable then) {
     env.offload()
-        .submit(
+        .run(
             LANE,
-            () -> {
-              job.run();
-              return null;
-            },
-            (unused, failure) -> {
-              if (failure != null) {
+            job,
+            failure -> {
+              if (failure == null) {
+                then.run();
+              } else {
                 env.log().warning("Cannot save " + path + ": " + failure.getMessage());
-                if (subject == file) {
-                  close();
-                }
+                close();
               }
             });
   }

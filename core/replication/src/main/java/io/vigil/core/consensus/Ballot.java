@@ -2,12 +2,21 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** This node's vote: it grants each epoch to one candidate, which may be itself. */
 final class Ballot {
   private final Consensus node;
   private String votedFor = "";
   private long votedMs = Long.MIN_VALUE / 2;
+
+  /** The promises that are not on disk yet. The latest is for {@link #votedFor}. */
+  private int unsaved;
+
+  /** Replies to that candidate, which would take a promise without a vote for a refusal. */
+  private final List<Runnable> replies = new ArrayList<>();
 
   private long saveMs;
   private long savedMs = Long.MIN_VALUE / 2;
@@ -18,8 +27,9 @@ final class Ballot {
 
   /**
    * Promises {@code epoch} to a candidate: nothing of an earlier epoch is acknowledged from now on.
+   * The vote counts once it is saved, which {@code outcome} is told.
    */
-  boolean promise(long epoch, String candidate) {
+  void promise(long epoch, String candidate, Consumer<Boolean> outcome) {
     node.stepDown("it has voted in epoch " + epoch);
     boolean copiesPeer =
         node.isCatchingUp() && node.log.isTransferring() && node.handshakes().leaderEpoch() == 0;
@@ -28,12 +38,44 @@ final class Ballot {
       Invariant.check(!node.log.isLinked(), "a voter still replicates from before its vote");
     }
     long startedMs = node.nowMs();
-    boolean saved = node.voter.promise(epoch);
-    savedMs = node.nowMs();
-    saveMs = savedMs - startedMs;
-    node.timing.synced(saveMs);
-    votedFor = saved ? candidate : "";
-    return saved;
+    votedFor = candidate;
+    unsaved++;
+    node.voter.promise(
+        epoch,
+        saved -> {
+          unsaved--;
+          savedMs = node.nowMs();
+          saveMs = savedMs - startedMs;
+          node.timing.synced(saveMs);
+          if (!saved && unsaved == 0) {
+            votedFor = "";
+          }
+          outcome.accept(saved);
+          step();
+        });
+  }
+
+  boolean isSaving() {
+    return unsaved > 0;
+  }
+
+  /** True while a vote for {@code candidate} is being saved, and its election is still open. */
+  boolean isSavingFor(String candidate) {
+    return isSaving()
+        && candidate.equals(votedFor)
+        && node.voter.promised() > Math.max(node.view().epoch(), node.handshakes().leaderEpoch());
+  }
+
+  /** Runs {@code reply} once {@link #isSavingFor} has ended. */
+  void afterSave(Runnable reply) {
+    replies.add(reply);
+  }
+
+  /** A winner that did not need this vote must not wait for it to hear from this node. */
+  void step() {
+    while (!replies.isEmpty() && !isSavingFor(votedFor)) {
+      replies.removeFirst().run();
+    }
   }
 
   /** Handles a candidate's request; the next status for it carries the result. */
@@ -46,10 +88,18 @@ final class Ballot {
     boolean withholds =
         own.has(Status.WITHHOLDS)
             || ((own.isAmnesic() || outbids) && !candidate.has(Status.RECOVERS));
-    if (epoch > own.promised() && !withholds && promise(epoch, candidate.id())) {
-      node.env
-          .log()
-          .notice("Voted for the data node " + candidate.id() + " in epoch " + epoch + ".");
+    if (epoch > own.promised() && !withholds) {
+      promise(
+          epoch,
+          candidate.id(),
+          saved -> {
+            if (saved) {
+              votedMs = node.nowMs();
+              node.env
+                  .log()
+                  .notice("Voted for the data node " + candidate.id() + " in epoch " + epoch + ".");
+            }
+          });
     }
     if (epoch == node.voter.promised() && isFor(candidate.id())) {
       votedMs = node.nowMs();
@@ -72,7 +122,7 @@ final class Ballot {
   }
 
   boolean isFor(String candidate) {
-    return !candidate.isEmpty() && candidate.equals(votedFor);
+    return !isSaving() && !candidate.isEmpty() && candidate.equals(votedFor);
   }
 
   /** True if this node has voted in {@code epoch} so recently that its winner counts as new. */
@@ -82,12 +132,12 @@ final class Ballot {
 
   /** The same as {@link #isPending} if that vote went to another node. */
   boolean isPendingForRival() {
-    return isPending() && !isFor(node.voter.id());
+    return isPending() && !votedFor.equals(node.voter.id());
   }
 
   /** True while the election that this node last voted in may still succeed. */
   boolean isPending() {
-    return node.nowMs() - votedMs < node.timing.votePendingMs()
+    return (isSaving() || node.nowMs() - votedMs < node.timing.votePendingMs())
         && node.voter.promised() > node.view().epoch();
   }
 }

@@ -55,6 +55,12 @@ final class Candidate implements State {
   /** The epoch in which votes are being requested, or 0. */
   private long epoch;
 
+  /** True while its own vote in that epoch is being saved; it asks for no other before. */
+  private boolean saving;
+
+  /** A disk that takes longer than this keeps no other node from standing. */
+  private long saveDueMs;
+
   /** The view of a group that this election forms, or null. */
   private View proposal;
 
@@ -84,7 +90,7 @@ final class Candidate implements State {
   }
 
   boolean isRequesting() {
-    return epoch != 0;
+    return epoch != 0 && (!saving || node.nowMs() < saveDueMs);
   }
 
   boolean isRecovering() {
@@ -140,15 +146,15 @@ final class Candidate implements State {
       return;
     }
     boolean groupDissolved = isCatchingUp() && node.log.isLinked() && !node.view().isActive();
-    boolean late = node.nowMs() - progressMs > node.timing.attemptMs();
+    boolean late = !saving && node.nowMs() - progressMs > node.timing.attemptMs();
     if (isRunning() && (groupDissolved || late || yieldsToWinner() || findsPrimaryAgain())) {
       giveUp();
       return;
     }
-    if (epoch == 0 && mayStand()) {
+    if (epoch == 0 && !node.ballot.isSaving() && mayStand()) {
       stand();
     }
-    if (epoch != 0) {
+    if (epoch != 0 && !saving) {
       countVotes();
     }
   }
@@ -258,7 +264,8 @@ final class Candidate implements State {
   @Override
   public List<String> request(Status peer) {
     // A former primary that is no voter is asked too, so that it stops at once.
-    boolean asked = epoch != 0 && (electorate().contains(peer.id()) || peer.has(Status.LEADING));
+    boolean asked =
+        epoch != 0 && !saving && (electorate().contains(peer.id()) || peer.has(Status.LEADING));
     return asked ? List.of("ELECT", peer.id(), "EPOCH", Long.toString(epoch)) : List.of();
   }
 
@@ -377,7 +384,26 @@ final class Candidate implements State {
   private void stand() {
     Recovery.Plan plan = node.recovery.plan();
     long next = epochFor(plan);
-    if (!node.ballot.promise(next, node.voter.id())) {
+    epoch = next;
+    recovery = plan;
+    proposal = node.view().isActive() || plan != null ? null : node.formation.firstView();
+    obstacle = "saving its vote in epoch " + epoch;
+    saving = true;
+    saveDueMs = node.nowMs() + node.timing.attemptMs();
+    node.ballot.promise(
+        next,
+        node.voter.id(),
+        saved -> {
+          if (node.isRunning() && node.isIn(this) && epoch == next) {
+            requestVotes(saved);
+          }
+        });
+  }
+
+  private void requestVotes(boolean saved) {
+    saving = false;
+    if (!saved) {
+      epoch = 0;
       obstacle = "this node cannot save its vote";
       withdraw();
       return;
@@ -389,12 +415,12 @@ final class Candidate implements State {
             || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
     progressMs = nominated && counted ? progressMs : node.nowMs();
     hasStood = true;
-    epoch = next;
-    recovery = plan;
-    proposal = node.view().isActive() || plan != null ? null : node.formation.firstView();
     obstacle = "waiting for votes in epoch " + epoch;
     node.env.log().notice("Requesting the votes of the data nodes for epoch " + epoch + ".");
     node.peers.poll(POLL_MS, this::request);
+    if (node.manager.nominatesItself()) {
+      node.stepSoon();
+    }
   }
 
   private long epochFor(Recovery.Plan plan) {
@@ -415,6 +441,7 @@ final class Candidate implements State {
     epoch = 0;
     proposal = null;
     recovery = null;
+    saving = false;
     votes.clear();
     notBeforeMs =
         node.nowMs() + node.timing.backoffMs(node.random(), rivalsAhead.size(), takesTurns);

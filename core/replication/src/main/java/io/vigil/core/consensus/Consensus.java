@@ -114,7 +114,7 @@ public final class Consensus {
    * @return whether this node is a member of a strong group
    */
   public boolean open(String stored, long offset, boolean restored) {
-    voter = new VoterState(env, storage, this::view);
+    voter = new VoterState(env, storage, this::view, manager.nominatesItself());
     View loaded = parseOrNone(stored);
     voter.load(
         loaded,
@@ -274,10 +274,33 @@ public final class Consensus {
     return voter != null && voter.isAmnesic();
   }
 
-  /** The users, scripts and settings have been saved apart from the data. */
-  public void sharedStateSaved() {
+  /** The users, scripts and settings are being saved apart from the data; acknowledgements wait. */
+  public void sharedStateSaving() {
     if (running) {
-      voter.outdate();
+      voter.awaitsStateFile(true);
+    }
+  }
+
+  public void sharedStateSaved(boolean succeeded) {
+    if (running) {
+      voter.awaitsStateFile(false);
+      if (succeeded) {
+        voter.outdate();
+      }
+    }
+  }
+
+  /** True while the voter file may say that this node's identity rests on its AOF. */
+  public boolean needsAof() {
+    return voter.isDurable() || voter.isSaving();
+  }
+
+  /** Runs {@code action} once the voter file has all changes so far. */
+  public void whenSaved(Runnable action) {
+    if (running) {
+      voter.whenSaved(action);
+    } else {
+      action.run();
     }
   }
 
@@ -838,6 +861,7 @@ public final class Consensus {
     boolean beats = peers.haveHeartbeats() && takesPart();
     if (beats) {
       stalls.running(nowMs(), manager.heartbeatMs());
+      ballot.step();
       recovery.step();
       manager.step(!log.isBusy());
     }

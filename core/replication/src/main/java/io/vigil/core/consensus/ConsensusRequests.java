@@ -83,7 +83,7 @@ public final class ConsensusRequests {
       node.forced.heard(sender);
     }
     if (!obeys || in.count() == 3 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
-      in.reply().bulk(statusFor(sender));
+      reply(in, sender);
     } else if (wantsState) {
       node.sharedState.writeTo(in.reply());
     } else if (in.is(3, "ELECT")) {
@@ -117,7 +117,7 @@ public final class ConsensusRequests {
       Runnable action) {
     if (!hasEffect || !node.confirmation.isNeededFor(in.session().identity())) {
       action.run();
-      in.reply().bulk(statusFor(sender));
+      reply(in, sender);
       return;
     }
     Deferred deferred = in.defer();
@@ -126,8 +126,25 @@ public final class ConsensusRequests {
           if (confirmed) {
             action.run();
           }
-          deferred.complete(reply -> reply.bulk(statusFor(sender)));
+          reply(deferred, sender);
         });
+  }
+
+  private void reply(Invocation in, Status sender) {
+    if (node.ballot.isSavingFor(sender.id()) && !sender.id().equals(node.id())) {
+      reply(in.defer(), sender);
+    } else {
+      in.reply().bulk(statusFor(sender));
+    }
+  }
+
+  private void reply(Deferred deferred, Status sender) {
+    Runnable send = () -> deferred.complete(reply -> reply.bulk(statusFor(sender)));
+    if (node.ballot.isSavingFor(sender.id())) {
+      node.ballot.afterSave(send);
+    } else {
+      send.run();
+    }
   }
 
   private String statusFor(Status sender) {

@@ -119,9 +119,9 @@ public final class Controls {
     return node.isElecting();
   }
 
-  /** For how long saving a vote has lately blocked this node. */
+  /** How long saving a vote has lately taken. */
   public long voteSaveMs() {
-    return Math.max(node.ballot.recentSaveMs(), node.voter.blockingMs());
+    return Math.max(node.ballot.recentSaveMs(), node.voter.saveMs());
   }
 
   /** How long a candidate of this rank leaves to those before it. */

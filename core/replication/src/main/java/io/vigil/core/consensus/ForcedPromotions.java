@@ -84,7 +84,7 @@ final class ForcedPromotions {
     if (belongs && node.isMember()) {
       node.stepDown("the operator has promoted another node");
       // If the save fails, the promise still holds in this run and the save is retried.
-      node.ballot.promise(generation(peer.promised()) << LOW_BITS, "");
+      node.ballot.promise(generation(peer.promised()) << LOW_BITS, "", saved -> {});
       node.env
           .log()
           .warning(explanation() + ". Until then it neither serves nor elects a primary.");

@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.config.Durability;
 import io.vigil.core.propagation.Position;
+import java.util.function.Consumer;
 
 /** What the consensus protocol needs to know about persistence. */
 public interface Storage {
@@ -37,4 +38,7 @@ public interface Storage {
 
   /** Forces the data and their exact position to disk; false if that is not possible now. */
   boolean force();
+
+  /** As {@link #force}, in a job. False if it cannot begin, and {@code then} does not follow. */
+  boolean forceLater(Consumer<Boolean> then);
 }

@@ -4,6 +4,7 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
@@ -22,6 +25,8 @@ import java.util.zip.CRC32C;
  * Otherwise it draws a new id, which counts in no majority until the primary has added it. At a
  * relaxed durability level it keeps the id without the writes, and is amnesic until it has them
  * again.
+ *
+ * <p>Nothing is acknowledged while the file is being written.
  */
 final class VoterState {
   private static final int FIELDS = 6;
@@ -44,7 +49,16 @@ final class VoterState {
     RELAXED
   }
 
+  /**
+   * What a save writes, as of the moment at which it was decided. Without a mark, {@code marked} is
+   * null.
+   */
+  private record Content(
+      Mode mode, String id, String group, LogPosition position, LogPosition marked, String line) {}
+
   private final Env env;
+  private final VoterWrites writes;
+  private final boolean inGroup;
   private final Storage storage;
   private final Supplier<View> view;
   private final String boot;
@@ -69,7 +83,13 @@ final class VoterState {
   /** False while the node goes on acknowledging from memory, until its new AOF is complete. */
   private boolean needsAof = true;
 
-  private boolean owesFsync;
+  /** How often an fsync was required, and how many of those times one has followed. */
+  private long fsyncsRequired;
+
+  private long fsyncsDone;
+
+  /** True while the users, scripts and settings are being saved apart from the data. */
+  private boolean awaitsStateFile;
 
   // What the file says; the mode is null if there is no file.
   private Mode savedMode;
@@ -88,9 +108,11 @@ final class VoterState {
   private boolean uncertain;
 
   private long retryMs = Long.MIN_VALUE;
-  private long blockingMs;
+  private long saveMs;
 
-  VoterState(Env env, Storage storage, Supplier<View> view) {
+  VoterState(Env env, Storage storage, Supplier<View> view, boolean inGroup) {
+    this.inGroup = inGroup;
+    this.writes = new VoterWrites(env.offload(), storage, inGroup);
     this.env = env;
     this.view = view;
     this.boot = env.host().bootId().matches("[\\w-]+") ? env.host().bootId() : NO_BOOT;
@@ -133,8 +155,20 @@ final class VoterState {
   }
 
   /** How long the last save took, if there is no AOF whose fsyncs show the disk's speed. */
-  long blockingMs() {
-    return blockingMs;
+  long saveMs() {
+    return saveMs;
+  }
+
+  boolean isSaving() {
+    return writes.isBusy();
+  }
+
+  void whenSaved(Runnable action) {
+    writes.whenIdle(action);
+  }
+
+  void awaitsStateFile(boolean value) {
+    awaitsStateFile = value;
   }
 
   boolean isAmnesic() {
@@ -164,7 +198,11 @@ final class VoterState {
 
   /** Has the AOF fsynced before the next acknowledgement, even at {@code everysec}. */
   void requireFsync() {
-    owesFsync = storage.durability() == Durability.EVERYSEC;
+    if (storage.durability() == Durability.EVERYSEC) {
+      fsyncsRequired++;
+    } else {
+      fsyncsDone = fsyncsRequired;
+    }
   }
 
   /** No earlier run can have acknowledged more than the primary held at {@code position}. */
@@ -325,18 +363,47 @@ final class VoterState {
     }
   }
 
-  /** Promises {@code epoch}; false if a restart could forget that and still keep the id. */
-  boolean promise(long epoch) {
+  /**
+   * Promises {@code epoch}. The outcome is false if a restart could forget that and still keep the
+   * id, or if a later promise has overtaken it.
+   */
+  void promise(long epoch, Consumer<Boolean> outcome) {
     Invariant.check(epoch > promised, "a voter grants an epoch that is not new");
     promised = epoch;
+    String promiser = id;
+    BooleanSupplier holds = () -> promised == epoch && id.equals(promiser);
+    whenSaved(
+        () -> {
+          if (!holds.getAsBoolean()) {
+            outcome.accept(false);
+            return;
+          }
+          savePromise();
+          whenSaved(() -> outcome.accept(holds.getAsBoolean() && keepsPromise()));
+        });
+  }
+
+  private void savePromise() {
     if (isDurable()) {
-      return save(Mode.DURABLE, isSaved() ? savedFloor.max(mark.position()) : LogPosition.START);
-    }
-    if (isRelaxed()) {
+      saveMarked();
+    } else if (isRelaxed()) {
       savedBoot = isSaved() ? savedBoot : NO_BOOT;
-      return save(Mode.RELAXED, LogPosition.START) || hasNoFile();
+      save(content(Mode.RELAXED, LogPosition.START));
+    } else {
+      updateStrict(null);
     }
-    return update(null);
+  }
+
+  private boolean keepsPromise() {
+    return isDurable() || isRelaxed() ? !uncertain || hasNoFile() : isVolatile();
+  }
+
+  private boolean isVolatile() {
+    return savedMode == null || savedMode == Mode.VOLATILE;
+  }
+
+  private void saveMarked() {
+    save(content(Mode.DURABLE, isSaved() ? savedFloor.max(mark.position()) : LogPosition.START));
   }
 
   private boolean isRelaxed() {
@@ -365,10 +432,10 @@ final class VoterState {
     LogPosition reached = current;
     LogPosition kept = current;
     if (isDurable() || (savedMode == Mode.RELAXED && needsAof)) {
-      if (owesFsync && !storage.force()) {
+      long required = fsyncsRequired;
+      if (fsyncsDone < required && (!writes.force(() -> fsyncsDone = required) || isSaving())) {
         return -1;
       }
-      owesFsync = false;
       boolean syncs = isDurable() || storage.durability() == Durability.ALWAYS;
       boolean all =
           (syncs ? storage.isDurable() : storage.isWritten())
@@ -406,15 +473,16 @@ final class VoterState {
     }
   }
 
-  /**
-   * Brings the file in line with the configuration; false while it claims more than is true.
-   *
-   * @param current the position of the data, or null to leave a volatile node volatile
-   */
+  /** Brings the file in line with the configuration; false while it may claim more than is true. */
   boolean update(LogPosition current) {
-    if (isRelaxed()) {
-      return updateRelaxed(current);
+    if (isSaving() || awaitsStateFile) {
+      return false;
     }
+    return (isRelaxed() ? updateRelaxed(current) : updateStrict(current)) && !isSaving();
+  }
+
+  /** {@code current} is the position of the data, or null to leave a volatile node volatile. */
+  private boolean updateStrict(LogPosition current) {
     // The mark is not fsynced, so it cannot be the only trace of the first acknowledgement.
     boolean first =
         current != null && savedFloor.equals(LogPosition.START) && current.isAfter(savedFloor);
@@ -426,16 +494,22 @@ final class VoterState {
     if (mayRetry()) {
       if (wantsDurable && isDurable()) {
         // The new group's data may not be on disk yet; any that are then prove the identity.
-        return current != null && storage.force() && save(Mode.DURABLE, floor.max(current));
+        return current != null && saveDurable(current) && !uncertain;
       }
-      if (wantsDurable && current != null && storage.force()) {
-        return save(Mode.DURABLE, floor.max(current));
+      if (wantsDurable && current != null && saveDurable(current)) {
+        return !uncertain;
       }
       if (!identified || savedMode != Mode.VOLATILE) {
-        save(Mode.VOLATILE, LogPosition.START);
+        save(content(Mode.VOLATILE, LogPosition.START));
       }
     }
-    return savedMode == null || savedMode == Mode.VOLATILE;
+    return isVolatile() && !(inGroup && wantsDurable);
+  }
+
+  /** Fsyncs the AOF, and then records that it reaches {@code current}; false if it cannot. */
+  private boolean saveDurable(LogPosition current) {
+    Content content = content(Mode.DURABLE, floor.max(current));
+    return writes.force(() -> save(content));
   }
 
   private boolean updateRelaxed(LogPosition current) {
@@ -443,7 +517,7 @@ final class VoterState {
     boolean counts = !amnesic && acknowledged.isAfter(LogPosition.START);
     needsAof = level != Durability.MEMORY && (needsAof || storage.isComplete() || !counts);
     if (level == Durability.ALWAYS && !amnesic && storage.isComplete() && mayRetry()) {
-      return storage.force() && save(Mode.DURABLE, floor.max(current));
+      return saveDurable(current) && !uncertain;
     }
     String wantedBoot = needsAof && !amnesic ? boot : NO_BOOT;
     View held = current.isAfter(LogPosition.START) ? view.get() : View.NONE;
@@ -456,16 +530,26 @@ final class VoterState {
       return true;
     }
     boolean first = !remembered.view().isActive() && held.isActive();
-    // Data from before the group exist nowhere else until the others have synchronized.
-    if (!mayRetry() || (first && needsAof && !storage.force())) {
+    if (!mayRetry()) {
       return hasNoFile();
     }
-    Remembered now = new Remembered(held, current.offset());
-    remembered = held.isActive() && now.isAfter(remembered) ? now : remembered;
-    savedBoot = wantedBoot;
-    boolean saved = save(Mode.RELAXED, LogPosition.START);
-    savedView = saved ? held : null;
-    return saved || hasNoFile();
+    String owner = id + group;
+    Runnable write =
+        () -> {
+          if (owner.equals(id + group)) {
+            Remembered now = new Remembered(held, current.offset());
+            remembered = held.isActive() && now.isAfter(remembered) ? now : remembered;
+            savedBoot = wantedBoot;
+            savedView = held;
+            save(content(Mode.RELAXED, LogPosition.START));
+          }
+        };
+    // Data from before the group exist nowhere else until the others have synchronized.
+    if (first && needsAof) {
+      return writes.force(write) && !uncertain;
+    }
+    write.run();
+    return !uncertain || hasNoFile();
   }
 
   private boolean mayRetry() {
@@ -474,47 +558,75 @@ final class VoterState {
 
   /** Records how far the AOF reaches, so that a restart notices if it has become shorter. */
   void checkpoint(LogPosition current) {
-    if (isDurable() && storage.force()) {
-      save(Mode.DURABLE, floor.max(current));
+    if (isSaving()) {
+      // By then the AOF may be closed, but the mark has all that was acknowledged.
+      whenSaved(
+          () -> {
+            if (isDurable() && mark.isOpen()) {
+              saveMarked();
+            }
+          });
+    } else if (isDurable()) {
+      saveDurable(current);
     }
   }
 
   /** The next start keeps the id if its files reach as far as what was acknowledged. */
   void stop(LogPosition current) {
+    writes.block();
+    if (isSaving()) {
+      return; // Its fsync is of an AOF that has been closed since. The file is still true.
+    }
     if (isDurable()) {
       checkpoint(current);
     } else if (isRelaxed()) {
-      if (needsAof && !amnesic && !floor.isAfter(current) && storage.force()) {
-        save(Mode.DURABLE, current); // A reboot then loses nothing.
+      if (needsAof && !amnesic && !floor.isAfter(current)) {
+        saveDurable(current); // A reboot then loses nothing.
       }
     } else {
-      save(Mode.STOPPED, floor);
+      save(content(Mode.STOPPED, floor));
     }
   }
 
   /** The node has left strong mode. */
   void delete() {
+    whenSaved(() -> deleteFiles(() -> {}));
+  }
+
+  private void deleteFiles(Runnable then) {
     if (savedMode == null) {
+      then.run();
       return;
     }
-    try {
-      env.disk().delete(path);
-      mark.delete();
-      env.disk().syncDirectory(".");
-      savedMode = null;
-    } catch (IOException e) {
-      env.log().warning("Cannot delete " + path + ": " + e.getMessage());
-    }
+    String file = path;
+    String markFile = mark.path();
+    mark.close();
+    FileJob job =
+        () -> {
+          env.disk().delete(file);
+          env.disk().delete(markFile);
+          env.disk().syncDirectory(".");
+        };
+    writes.write(
+        job,
+        failure -> {
+          if (failure == null) {
+            savedMode = null;
+            then.run();
+          } else {
+            env.log().warning("Cannot delete " + file + ": " + failure.getMessage());
+          }
+        });
   }
 
   /** Follows a change of {@code dbfilename}. */
   void relocate() {
-    if (!path.equals(storage.voterFile())) {
-      delete();
-      if (savedMode == null) {
-        path = storage.voterFile();
-        mark = new AcknowledgedMark(env, path);
-      }
+    if (!path.equals(storage.voterFile()) && !isSaving()) {
+      deleteFiles(
+          () -> {
+            path = storage.voterFile();
+            mark = new AcknowledgedMark(env, path);
+          });
     }
   }
 
@@ -522,8 +634,7 @@ final class VoterState {
     mark.close();
   }
 
-  /** Blocks, like an AOF manifest: votes are rare, and nothing may overtake one. */
-  private boolean save(Mode mode, LogPosition position) {
+  private Content content(Mode mode, LogPosition position) {
     List<String> fields = new ArrayList<>();
     Collections.addAll(
         fields,
@@ -536,32 +647,62 @@ final class VoterState {
     if (mode == Mode.RELAXED) {
       Collections.addAll(fields, savedBoot, remembered.encode());
     }
-    boolean marks = mode == Mode.DURABLE || (mode == Mode.RELAXED && needsAof);
+    LogPosition marked =
+        mode == Mode.DURABLE ? position : mode == Mode.RELAXED && needsAof ? floor : null;
     String line = String.join(" ", fields) + " " + checksum(fields) + "\n";
-    try {
-      if (marks && !(mark.isOpen() && isSaved())) {
-        mark.create(id, group, mode == Mode.DURABLE ? position : floor);
-      }
-      long startedMs = env.clock().monotonicMs();
-      env.disk().replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1));
-      blockingMs = mode == Mode.RELAXED && !marks ? env.clock().monotonicMs() - startedMs : 0;
-      if (mode == Mode.RELAXED && !marks && mark.isOpen()) {
-        mark.delete();
-      }
-    } catch (IOException e) {
-      failed(e);
-      savedMode = mode == Mode.DURABLE ? mode : savedMode;
-      return false;
-    }
-    uncertain = false;
-    savedMode = mode;
-    savedId = id;
-    savedGroup = group;
-    savedFloor = position;
-    return true;
+    return new Content(mode, id, group, position, marked, line);
   }
 
-  private void failed(IOException cause) {
+  private void save(Content content) {
+    boolean hasMark =
+        mark.isOpen() && savedId.equals(content.id) && savedGroup.equals(content.group);
+    boolean createsMark = content.marked != null && !hasMark;
+    boolean withoutAof = content.marked == null && content.mode == Mode.RELAXED;
+    boolean deletesMark = withoutAof && mark.isOpen();
+    if (createsMark) {
+      mark.close();
+    }
+    AcknowledgedMark next = createsMark ? new AcknowledgedMark(env, path) : mark;
+    String file = path;
+    long startedMs = env.clock().monotonicMs();
+    FileJob job =
+        () -> {
+          if (createsMark) {
+            next.create(content.id, content.group, content.marked);
+          }
+          env.disk()
+              .replace(file, file + ".tmp", content.line.getBytes(StandardCharsets.ISO_8859_1));
+          if (deletesMark) {
+            env.disk().delete(next.path());
+          }
+        };
+    writes.write(
+        job,
+        failure -> {
+          if (failure == null ? deletesMark : createsMark) {
+            next.close();
+          }
+          if (failure == null) {
+            mark = next;
+            saveMs = withoutAof ? env.clock().monotonicMs() - startedMs : 0;
+            saved(content);
+          } else {
+            failed(failure);
+            savedView = null;
+            savedMode = content.mode == Mode.DURABLE ? Mode.DURABLE : savedMode;
+          }
+        });
+  }
+
+  private void saved(Content content) {
+    uncertain = false;
+    savedMode = content.mode;
+    savedId = content.id;
+    savedGroup = content.group;
+    savedFloor = content.position;
+  }
+
+  private void failed(Exception cause) {
     if (!uncertain) {
       env.log().warning("Cannot save " + path + ": " + cause.getMessage());
     }

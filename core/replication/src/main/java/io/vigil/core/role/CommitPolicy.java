@@ -110,13 +110,25 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
       node.aof.beforeOutput();
       return;
     }
-    node.aof.syncInBackground(false);
+    // In a group nothing escapes: a node without a quorum rule serves no client itself.
+    node.aof.syncInBackground(isInGroup());
     node.aof.beforeOutput();
     fsync = wanted;
     node.aof.syncInBackground(wanted != Fsync.ON_LOOP);
   }
 
+  /** False also while a group's node still replicates from a primary outside the group. */
+  private boolean isInGroup() {
+    return node.settings.vigilGroup.isSet()
+        && (node.safeguards().commitsByMajority()
+            || node.isInWorkingGroup()
+            || !node.replica.isConnected());
+  }
+
   private Fsync wantedFsync() {
+    if (isInGroup()) {
+      return Fsync.BEFORE_ACKNOWLEDGEMENT;
+    }
     if (!node.aof.syncsAlways()) {
       return Fsync.ON_LOOP;
     }

@@ -236,9 +236,18 @@ public final class Replication {
     return consensus.isServing() || consensus.handshakes().isVoting();
   }
 
-  /** See {@link Consensus#sharedStateSaved}. */
-  public void sharedStateSaved() {
-    consensus.sharedStateSaved();
+  /** See {@link Consensus#sharedStateSaving}. */
+  public void sharedStateSaving() {
+    consensus.sharedStateSaving();
+  }
+
+  public void sharedStateSaved(boolean succeeded) {
+    consensus.sharedStateSaved(succeeded);
+  }
+
+  /** See {@link Consensus#needsAof}. */
+  public boolean voterNeedsAof() {
+    return consensus.needsAof();
   }
 
   /** Has a recovery carry over the latest of this state. */

@@ -6,7 +6,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.role.Replication;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -38,6 +38,11 @@ final class DurabilityLevel {
   private long savedMs = Long.MIN_VALUE / 2;
   private long retryMs = Long.MIN_VALUE;
   private boolean failed;
+  private boolean saving;
+  private boolean deleting;
+
+  /** A change that acknowledgements wait for has come during a save. */
+  private boolean savesAgain;
 
   DurabilityLevel(Env env, Replication node, Entries entries, SharedState.Data data) {
     this.env = env;
@@ -65,7 +70,7 @@ final class DurabilityLevel {
       save();
     }
     Durability wanted = settings.durability();
-    if (nowMs() < retryMs) {
+    if (nowMs() < retryMs || saving || deleting) {
       return;
     }
     if (wanted != kept() && (wanted != Durability.MEMORY || mayDropFiles())) {
@@ -86,12 +91,12 @@ final class DurabilityLevel {
   private boolean needsFile() {
     return settings.durability() == Durability.MEMORY
         || settings.isMemoryOnly()
-        || (cleaning && file.exists());
+        || (cleaning && !deleting && file.exists());
   }
 
   /** Until this node is in a working group, its files may be the only copy of the data. */
   private boolean mayDropFiles() {
-    return !outdated && node.isInWorkingGroup();
+    return !outdated && node.isInWorkingGroup() && !node.voterNeedsAof();
   }
 
   private void switchTo(Durability level) {
@@ -109,41 +114,83 @@ final class DurabilityLevel {
   }
 
   private void clean() {
-    try {
-      if (settings.isMemoryOnly()) {
-        if (leftDisk) {
-          env.disk().delete(settings.dbFilename.get());
-        }
-        aof.deleteFiles();
-        node.backlogFile.delete();
-      } else if (file.exists()) {
-        env.disk().delete(file.path());
-        env.disk().syncDirectory(".");
-      }
-      cleaning = false;
-    } catch (IOException e) {
-      failed("Cannot delete the files of the previous durability level", e);
-    }
-  }
-
-  private void save() {
-    if (!entries.isComplete() || node.isLoading() || nowMs() < retryMs) {
+    deleting = true;
+    if (!settings.isMemoryOnly()) {
+      delete(List.of(file.path()));
       return;
     }
-    try {
-      savedLibraries = libraries.get();
-      file.write(node.lineage.establishedGroup(), entries.records(), savedLibraries);
-      node.sharedStateSaved();
-      savedPath = file.path();
-      outdated = false;
-      failed = false;
-      savedMs = nowMs();
-    } catch (IOException e) {
-      failed("Users, scripts and settings will not survive a restart of all nodes", e);
+    node.backlogFile.close();
+    List<String> others = new ArrayList<>(node.backlogFile.paths());
+    if (leftDisk) {
+      others.add(settings.dbFilename.get());
+    }
+    delete(others);
+  }
+
+  private void delete(List<String> paths) {
+    env.offload()
+        .run(
+            StateFile.LANE,
+            () -> {
+              List<String> present = paths.stream().filter(env.disk()::exists).toList();
+              for (String path : present) {
+                env.disk().delete(path);
+              }
+              if (!present.isEmpty()) {
+                env.disk().syncDirectory(".");
+              }
+            },
+            failure -> {
+              if (failure == null && settings.isMemoryOnly()) {
+                aof.deleteFiles(this::cleaned);
+              } else {
+                cleaned(failure);
+              }
+            });
+  }
+
+  private void cleaned(Exception failure) {
+    deleting = false;
+    cleaning = failure != null;
+    if (failure != null) {
+      failed("Cannot delete the files of the previous durability level", failure);
     }
   }
 
-  private void failed(String consequence, IOException cause) {
+  /** The node acknowledges nothing until the file has the change, or cannot be written. */
+  private void save() {
+    savesAgain = saving;
+    if (saving || !entries.isComplete() || node.isLoading() || nowMs() < retryMs) {
+      return;
+    }
+    saving = true;
+    outdated = false;
+    savedLibraries = libraries.get();
+    savedPath = file.path();
+    node.sharedStateSaving();
+    env.offload()
+        .run(
+            StateFile.LANE,
+            file.writing(node.lineage.establishedGroup(), entries.records(), savedLibraries),
+            this::saved);
+  }
+
+  private void saved(Exception failure) {
+    saving = false;
+    if (failure == null) {
+      failed = false;
+      savedMs = nowMs();
+    } else {
+      outdated = true;
+      failed("Users, scripts and settings will not survive a restart of all nodes", failure);
+    }
+    node.sharedStateSaved(failure == null);
+    if (savesAgain) {
+      save();
+    }
+  }
+
+  private void failed(String consequence, Exception cause) {
     if (!failed) {
       env.log().warning(consequence + ": " + cause.getMessage() + ". Retrying.");
     }

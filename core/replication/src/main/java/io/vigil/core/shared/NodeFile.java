@@ -3,6 +3,7 @@ package io.vigil.core.shared;
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.store.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -38,6 +39,8 @@ final class NodeFile {
   private final Settings settings;
   private String key;
   private String saved = "";
+  private boolean saving;
+  private boolean savesAgain;
   private long retryAtMs = Long.MAX_VALUE;
 
   NodeFile(Env env, Settings settings) {
@@ -104,10 +107,10 @@ final class NodeFile {
     return found;
   }
 
-  /** Like {@link #save}, but cheap if no note has changed. */
+  /** Like {@link #saveLater}, but cheap if no note has changed. */
   void saveNotes() {
     if (!notes.equals(savedNotes)) {
-      save();
+      saveLater();
     }
   }
 
@@ -120,8 +123,25 @@ final class NodeFile {
     return value == null ? "-" : PortableUsers.hash(key + value).substring(0, DIGEST_DIGITS);
   }
 
-  /** Writes the file if it has changed. A failure is logged, and {@link #tick} retries. */
+  boolean isSaving() {
+    return saving;
+  }
+
+  /**
+   * Blocks: for the start, and where a restart without the new digests could undo an operator's
+   * command.
+   */
   void save() {
+    saveLater();
+    env.offload().await(StateFile.LANE);
+  }
+
+  /** Writes the file in a job if it has changed. A failure is logged, and {@link #tick} retries. */
+  void saveLater() {
+    savesAgain = saving;
+    if (saving) {
+      return;
+    }
     StringBuilder lines = new StringBuilder(key).append('\n');
     digests.forEach(
         (name, each) -> lines.append(name).append(' ').append(String.join(" ", each)).append('\n'));
@@ -129,25 +149,39 @@ final class NodeFile {
         (name, each) -> lines.append(NOTE + name + " " + String.join(" ", each)).append('\n'));
     savedNotes = new TreeMap<>(notes);
     String text = lines.toString();
-    try {
-      if (!text.equals(saved)) {
-        String content = PortableUsers.hash(text) + "\n" + text;
-        env.disk()
-            .replacePrivate(path(), path() + ".tmp", content.getBytes(StandardCharsets.ISO_8859_1));
-        saved = text;
-      }
+    if (text.equals(saved)) {
       retryAtMs = Long.MAX_VALUE;
-    } catch (IOException e) {
+      return;
+    }
+    byte[] content = (PortableUsers.hash(text) + "\n" + text).getBytes(StandardCharsets.ISO_8859_1);
+    String path = path();
+    saving = true;
+    env.offload()
+        .run(
+            StateFile.LANE,
+            () -> env.disk().replacePrivate(path, path + ".tmp", content),
+            failure -> saveEnded(text, failure));
+  }
+
+  private void saveEnded(String text, Exception failure) {
+    saving = false;
+    if (failure == null) {
+      saved = text;
+      retryAtMs = Long.MAX_VALUE;
+    } else {
       if (retryAtMs == Long.MAX_VALUE) {
-        env.log().warning("Cannot write " + path() + ": " + e.getMessage() + ". Retrying.");
+        env.log().warning("Cannot write " + path() + ": " + failure.getMessage() + ". Retrying.");
       }
       retryAtMs = env.clock().monotonicMs() + RETRY_MS;
+    }
+    if (savesAgain) {
+      saveLater();
     }
   }
 
   void tick() {
-    if (env.clock().monotonicMs() >= retryAtMs) {
-      save();
+    if (!saving && env.clock().monotonicMs() >= retryAtMs) {
+      saveLater();
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The key pairs of a group's node, and the public keys that it trusts. The primary publishes one
@@ -57,6 +58,9 @@ final class VoterKeys {
   private final Map<String, String> offered = new LinkedHashMap<>();
 
   private Stage stage;
+
+  /** The next own key, which the group must not learn before the file has it; or null. */
+  private NodeKey unsaved;
 
   VoterKeys(
       NodeFile file, Entries entries, AccessControl access, Replication node, Entropy entropy) {
@@ -106,7 +110,8 @@ final class VoterKeys {
   }
 
   private void note() {
-    file.notes.put(OWN, own.stream().map(key -> key.privateKey() + ":" + key.publicKey()).toList());
+    Stream<NodeKey> keys = Stream.concat(Stream.ofNullable(unsaved), own.stream()).limit(MOST_OWN);
+    file.notes.put(OWN, keys.map(key -> key.privateKey() + ":" + key.publicKey()).toList());
     file.notes.put(STAGE, List.of(stage.name()));
     List<String> words = new ArrayList<>();
     trusted.forEach((key, holder) -> words.add(key + ":" + holder.voterId + ":" + holder.user));
@@ -189,8 +194,7 @@ final class VoterKeys {
       List<String> passwords = List.of(file.digest(String.join(" ", user.passwords())));
       List<String> before = file.notes.put(PASSWORDS, passwords);
       if (before != null && !before.equals(passwords)) {
-        own.addFirst(NodeKey.generate(entropy));
-        own.subList(Math.min(own.size(), MOST_OWN), own.size()).clear();
+        unsaved = NodeKey.generate(entropy);
       }
     }
   }
@@ -199,6 +203,11 @@ final class VoterKeys {
   void save() {
     note();
     file.saveNotes();
+    if (unsaved != null && !file.isSaving()) {
+      own.addFirst(unsaved);
+      own.subList(Math.min(own.size(), MOST_OWN), own.size()).clear();
+      unsaved = null;
+    }
   }
 
   /** True while the group knows this node by a key that it has replaced. */

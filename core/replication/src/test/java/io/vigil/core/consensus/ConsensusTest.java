@@ -542,7 +542,7 @@ class ConsensusTest {
   @Test
   void epochsNeverGoBack() {
     a.start(null).requestVote("b", 3);
-    assertStops("not new", () -> a.node.ballot.promise(3, id("c")));
+    assertStops("not new", () -> a.node.ballot.promise(3, id("c"), saved -> {}));
     assertStops("set the epoch back", () -> a.node.elected(view(1, 1, "a b c"), 0));
     assertStops("voted in a later epoch", () -> a.node.elected(view(2, 1, "a b c"), 0));
   }

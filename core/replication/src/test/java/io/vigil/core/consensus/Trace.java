@@ -431,6 +431,11 @@ final class Trace {
     public boolean force() {
       return fsynced;
     }
+
+    @Override
+    public boolean forceLater(Consumer<Boolean> then) {
+      throw new AssertionError("only a group saves in the background");
+    }
   }
 
   /** Neither Sentinels nor a cluster: a fixed list of nodes. */

@@ -148,13 +148,49 @@ public final class AofFiles {
 
   /** Puts {@code manifest} in the place of the one that is there, in one step that lasts. */
   public void writeManifest(Manifest manifest) throws IOException {
-    String prepared = path("temp-" + Manifest.nameFor(fileName));
+    prepareManifest(manifest);
+    commitManifest();
+  }
+
+  /** The part of {@link #writeManifest} that needs space, and does not wait for the device. */
+  void prepareManifest(Manifest manifest) throws IOException {
     byte[] text = manifest.text().getBytes(StandardCharsets.ISO_8859_1);
-    try (DiskFile file = disk.create(prepared)) {
+    try (DiskFile file = disk.create(preparedManifest())) {
       file.write(text, 0, text.length);
+    }
+  }
+
+  void commitManifest() throws IOException {
+    try (DiskFile file = disk.append(preparedManifest())) {
+      if (file.size() == 0) {
+        throw new IOException(preparedManifest() + " has been removed");
+      }
       file.sync();
     }
-    disk.rename(prepared, manifestPath());
+    disk.rename(preparedManifest(), manifestPath());
     disk.syncDirectory(directory);
+  }
+
+  private String preparedManifest() {
+    return path("temp-" + Manifest.nameFor(fileName));
+  }
+
+  /** Deletes all files. The manifest goes first, so none is loaded alone. */
+  void deleteAll() throws IOException {
+    if (disk.exists(manifestPath())) {
+      disk.delete(manifestPath());
+      disk.syncDirectory(directory);
+    }
+    for (Segment segment : find()) {
+      disk.delete(path(segment.name()));
+    }
+  }
+
+  /** Shortens a file durably. */
+  public void truncate(String path, long size) throws IOException {
+    try (DiskFile file = disk.append(path)) {
+      file.truncate(size);
+      file.sync();
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
+import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.persist.aof.Manifest.Segment;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -44,8 +46,8 @@ import java.util.function.Supplier;
  * whole. While WAITING there is no base to which changes could belong: they go to a temporary
  * increment that gets its name together with the base.
  *
- * <p>{@link SegmentWriter} says when what is written lasts. Manifests, a few lines each, are
- * written in the core: at the begin and the end of a rewrite it waits for the device.
+ * <p>{@link SegmentWriter} says when what is written lasts. {@link DirectoryChanges} says when
+ * names change.
  */
 public final class AppendOnlyFile {
   private static final long MAX_RETRY_MS = 30_000;
@@ -60,12 +62,17 @@ public final class AppendOnlyFile {
   private final SegmentWriter writer;
   private final AofFiles files;
   private final RewriteLimit limit;
+  private final DirectoryChanges changes;
   private Manifest manifest = Manifest.EMPTY;
   private State state = State.OFF;
   private Runnable synced = () -> {};
+  private Consumer<Runnable> beforeReplacement = Runnable::run;
 
   /** The rewrite that runs, or null. */
   private Rewrite rewrite;
+
+  /** True while the open snapshot is that of a rewrite. */
+  private boolean writesBase;
 
   private boolean scheduled;
 
@@ -108,6 +115,7 @@ public final class AppendOnlyFile {
     this.persistence = persistence;
     this.propagation = propagation;
     this.writer = new SegmentWriter(env, observed, new WriterOwner(stream));
+    this.changes = new DirectoryChanges(env, writer);
     this.limit = new RewriteLimit(env.log());
     this.files =
         new AofFiles(env.disk(), settings.appendDirname.get(), settings.appendFilename.get());
@@ -127,6 +135,11 @@ public final class AppendOnlyFile {
    */
   public void recordPositions(Supplier<Position> current, BooleanSupplier everyOffset) {
     writer.recordPositions(current, everyOffset);
+  }
+
+  /** The files keep their data until {@code gate} has run the action that installs other data. */
+  public void beforeReplacement(Consumer<Runnable> gate) {
+    beforeReplacement = gate;
   }
 
   // ---- start and end
@@ -194,6 +207,7 @@ public final class AppendOnlyFile {
    * @return false when the node must not end
    */
   public boolean finish(boolean force) {
+    changes.await();
     if (state == State.OFF) {
       return true;
     }
@@ -234,7 +248,7 @@ public final class AppendOnlyFile {
               "AOF was enabled during a transaction. An AOF background was scheduled to start when"
                   + " possible.");
       scheduled = true;
-    } else if (!persistence.mayStart()) {
+    } else if (!isIdle()) {
       log()
           .notice(
               "AOF was enabled but there is already another background operation. An AOF background"
@@ -268,16 +282,19 @@ public final class AppendOnlyFile {
     synced.run();
   }
 
-  /** Deletes the files of an AOF that is off. The manifest goes first, so none is loaded alone. */
-  public void deleteFiles() throws IOException {
-    if (disk().exists(files.manifestPath())) {
-      disk().delete(files.manifestPath());
-      disk().syncDirectory(files.directory());
-    }
-    manifest = Manifest.EMPTY;
-    for (Segment segment : files.find()) {
-      delete(files.path(segment.name()));
-    }
+  /** Deletes the files of an AOF that is off; {@code then} receives the failure, or null. */
+  public void deleteFiles(Consumer<Exception> then) {
+    changes.run(
+        files::deleteAll,
+        failure -> {
+          manifest = disk().exists(files.manifestPath()) ? manifest : Manifest.EMPTY;
+          then.accept(failure);
+        });
+  }
+
+  /** Shortens a file of an AOF that is off; {@code then} receives the failure, or null. */
+  public void truncate(String path, long size, Consumer<Exception> then) {
+    changes.run(() -> files.truncate(path, size), then);
   }
 
   /** The data are others now, by a full synchronisation: the file begins anew with them. */
@@ -303,18 +320,24 @@ public final class AppendOnlyFile {
     }
     String name = manifest.withNextBase(files.fileName(), true).base().name();
     try {
-      disk().createDirectory(files.directory());
+      disk().createUnsyncedDirectory(files.directory());
       openIncrement();
-      disk().rename(path, files.path(name));
-      disk().syncDirectory(files.directory());
-      disk().syncDirectory(".");
-      log().notice("The received RDB file becomes the AOF base file " + name);
-      replace(true);
     } catch (IOException e) {
       log().warning("Cannot use the received RDB file as the AOF's base: " + e.getMessage());
+      return;
     }
-    dropTemporaryIncrement();
-    scheduled = state == State.WAITING;
+    Rewrite begun = new Rewrite(nowSeconds(), true);
+    rewrite = begun;
+    scheduled = false;
+    log().notice("The received RDB file becomes the AOF base file " + name);
+    Runnable moved = changes.begin(() -> {});
+    persistence.moveAway(
+        path,
+        files.path(name),
+        failure -> {
+          moved.run();
+          baseEnded(begun, name, failure, false);
+        });
   }
 
   /** Leaves the files as they are, and confirms nothing until a rewrite has replaced them. */
@@ -334,8 +357,17 @@ public final class AppendOnlyFile {
     scheduled = true;
   }
 
+  /** A group's node has confirmed only what was fsynced, so it need not wait for the rest. */
+  private void writePending() {
+    if (settings.vigilGroup.isSet() && writer.isInBackground()) {
+      writer.writeAll();
+    } else {
+      writer.write(true);
+    }
+  }
+
   private void stopRecording() {
-    writer.write(true);
+    writePending();
     propagation.appendOnlyFile(null);
     writer.close();
   }
@@ -348,8 +380,8 @@ public final class AppendOnlyFile {
   }
 
   /**
-   * Moves the fsyncs of {@code appendfsync always} off the event loop. The caller must then hold
-   * back what depends on them. Switching back fsyncs all that is outstanding.
+   * Moves all fsyncs, renames and deletions off the event loop. The caller must then hold back what
+   * depends on them. Switching back fsyncs all that is outstanding.
    */
   public void syncInBackground(boolean wanted) {
     writer.background(wanted);
@@ -361,7 +393,7 @@ public final class AppendOnlyFile {
     if (!syncsAlways()) {
       writer.write(false);
     }
-    if (!persistence.mayStart()) {
+    if (!isIdle()) {
       return;
     }
     if (scheduled) {
@@ -409,9 +441,9 @@ public final class AppendOnlyFile {
 
   // ---- rewriting
 
-  /** True while a rewrite runs. */
+  /** True while a rewrite runs, or its files are being renamed or deleted. */
   public boolean isRewriting() {
-    return rewrite != null;
+    return rewrite != null || changes.arePending();
   }
 
   /** Has a rewrite started as soon as no snapshot is open, however many have failed. */
@@ -422,7 +454,11 @@ public final class AppendOnlyFile {
 
   /** True when a rewrite may begin at once. */
   public boolean mayRewrite() {
-    return persistence.mayStart() && !propagation.isInUnit();
+    return isIdle() && !propagation.isInUnit();
+  }
+
+  private boolean isIdle() {
+    return persistence.mayStart() && !changes.arePending();
   }
 
   /**
@@ -432,7 +468,7 @@ public final class AppendOnlyFile {
    */
   public boolean startRewrite() {
     try {
-      disk().createDirectory(files.directory());
+      disk().createUnsyncedDirectory(files.directory());
       if (state != State.OFF) {
         openIncrement();
       }
@@ -446,9 +482,13 @@ public final class AppendOnlyFile {
     Rewrite begun = new Rewrite(nowSeconds(), rewritesAsRdb());
     rewrite = begun;
     String name = manifest.withNextBase(files.fileName(), begun.dataFile).base().name();
+    writesBase = true;
     persistence.startBase(
         baseTarget(name, begun.dataFile),
-        (failure, cancelled) -> rewriteEnded(begun, name, failure, cancelled));
+        (failure, cancelled) -> {
+          writesBase = false;
+          baseEnded(begun, name, failure, cancelled);
+        });
     log().notice("Background append only file rewriting started by pid " + Log.NO_CHILD_PID);
     return true;
   }
@@ -490,23 +530,40 @@ public final class AppendOnlyFile {
       return;
     }
     // Only the last increment may have a torn end, whatever a loss of power leaves.
-    if (!writer.finish()) {
+    if (!(writer.isInBackground() ? writer.writeAll() : writer.finish())) {
       throw new IOException("the last incremental AOF cannot be finished");
     }
     Manifest next = manifest.withNextIncrement(files.fileName());
     String name = next.increments().getLast().name();
-    DiskFile file = disk().create(files.path(name));
-    try {
-      files.writeManifest(next);
-    } catch (IOException e) {
-      // The manifest may be in place although that could not be synced: the empty file stays.
-      file.close();
-      throw e;
+    long lastBytes = writer.fileBytes();
+    // The manifest may get into place although that cannot be synced, so the empty file stays.
+    disk().create(files.path(name)).close();
+    files.prepareManifest(next);
+    if (writer.isInBackground()) {
+      writer.rotate(disk().create(temporaryIncrement()), () -> list(name), changes.begin(() -> {}));
+    } else {
+      DiskFile file = disk().append(files.path(name));
+      try {
+        files.commitManifest();
+      } catch (IOException e) {
+        file.close();
+        throw e;
+      }
+      writer.open(file, lastBytes);
     }
     manifest = next;
-    closedBytes += writer.fileBytes();
-    writer.open(file, writer.fileBytes());
+    closedBytes += lastBytes;
     log().notice("Creating AOF incr file " + name + " on background rewrite");
+  }
+
+  /**
+   * In a job. The increment is listed while it is empty, and then replaced by the temporary one
+   * that has taken the effects meanwhile: a start would take unlisted data for a damaged manifest.
+   */
+  private void list(String increment) throws IOException {
+    files.commitManifest();
+    disk().rename(temporaryIncrement(), files.path(increment));
+    disk().syncDirectory(files.directory());
   }
 
   private String temporaryName() {
@@ -538,7 +595,9 @@ public final class AppendOnlyFile {
 
   private void cancelRewrite() {
     rewrite = null;
-    persistence.cancel();
+    if (writesBase) {
+      persistence.cancel();
+    }
     dropTemporaryIncrement();
   }
 
@@ -546,19 +605,27 @@ public final class AppendOnlyFile {
   private void dropTemporaryIncrement() {
     if (state == State.WAITING && writer.isOpen()) {
       log().notice("Removing the temp incr aof file " + temporaryName() + " in the background");
-      delete(temporaryIncrement());
+      changes.delete(temporaryIncrement());
       propagation.appendOnlyFile(null);
       writer.close();
     }
   }
 
-  private void rewriteEnded(Rewrite ended, String base, IOException failure, boolean cancelled) {
+  private void baseEnded(Rewrite ended, String base, Exception failure, boolean cancelled) {
+    Runnable next = () -> changes.afterEarlier(() -> rewriteEnded(ended, base, failure, cancelled));
+    if (state == State.WAITING) {
+      beforeReplacement.accept(changes.begin(next));
+    } else {
+      next.run();
+    }
+  }
+
+  private void rewriteEnded(Rewrite ended, String base, Exception failure, boolean cancelled) {
     if (ended != rewrite) {
       // It was given up, perhaps too late to keep it from ending.
-      delete(files.path(base));
+      changes.delete(files.path(base));
       return;
     }
-    rewrite = null;
     lastRewriteSeconds = nowSeconds() - ended.startedSeconds;
     commandsDidNotFit = failure instanceof ValueTooLarge;
     if (cancelled) {
@@ -572,8 +639,14 @@ public final class AppendOnlyFile {
       failed();
     } else {
       log().notice("Background AOF rewrite terminated with success");
-      replace(ended.dataFile);
+      replace(ended);
+      return;
     }
+    endRewrite();
+  }
+
+  private void endRewrite() {
+    rewrite = null;
     if (state == State.WAITING) {
       dropTemporaryIncrement();
       scheduled = true;
@@ -586,22 +659,42 @@ public final class AppendOnlyFile {
   }
 
   /** The new base takes the place of what was written before it. */
-  private void replace(boolean dataFile) {
-    Manifest next = manifest.withNextBase(files.fileName(), dataFile);
-    try {
-      if (state == State.WAITING) {
-        next = next.withNextIncrement(files.fileName());
-        String name = next.increments().getLast().name();
-        disk().rename(temporaryIncrement(), files.path(name));
-      }
-      next = next.withIncrementsReplaced(state == State.OFF ? 0 : 1);
-      files.writeManifest(next);
-      manifest = next;
-      closedBytes = lengthOf(next.base().name());
-    } catch (IOException e) {
-      log().warning("Error trying to put the rewritten AOF in place: " + e.getMessage());
+  private void replace(Rewrite ended) {
+    State from = state;
+    Manifest based = manifest.withNextBase(files.fileName(), ended.dataFile);
+    Manifest next =
+        (from == State.WAITING ? based.withNextIncrement(files.fileName()) : based)
+            .withIncrementsReplaced(from == State.OFF ? 0 : 1);
+    FileJob install =
+        () -> {
+          if (from != State.ON) {
+            disk().syncDirectory("."); // The AOF's directory may be new.
+          }
+          if (from == State.WAITING) {
+            disk().rename(temporaryIncrement(), files.path(next.increments().getLast().name()));
+          }
+          files.writeManifest(next);
+        };
+    changes.run(
+        install,
+        failure -> {
+          if (failure == null) {
+            manifest = next;
+          } else {
+            adoptIfInPlace(next);
+          }
+          if (ended == rewrite) {
+            FileJob measure = () -> closedBytes = lengthOf(next.base().name());
+            replaced(failure == null ? measure.attempt() : failure);
+            endRewrite();
+          }
+        });
+  }
+
+  private void replaced(Exception failure) {
+    if (failure != null) {
+      log().warning("Error trying to put the rewritten AOF in place: " + failure.getMessage());
       failed();
-      adoptIfInPlace(next);
       return;
     }
     bytesAfterRewrite = currentBytes();
@@ -635,34 +728,24 @@ public final class AppendOnlyFile {
   /** Deletes what rewrites have replaced, unless {@code aof-disable-auto-gc} keeps it. */
   public void deleteHistory() {
     List<Segment> history = manifest.history();
-    if (history.isEmpty() || settings.aofDisableAutoGc.get()) {
+    if (history.isEmpty() || settings.aofDisableAutoGc.get() || changes.arePending()) {
       return;
     }
     for (Segment segment : history) {
       log().notice("Removing the history file " + segment.name() + " in the background");
-      delete(files.path(segment.name()));
+      changes.delete(files.path(segment.name()));
     }
-    try {
-      files.writeManifest(manifest.withoutHistory());
-      manifest = manifest.withoutHistory();
-    } catch (IOException e) {
-      // The next rewrite writes it again.
-      log().warning("Error writing the AOF manifest: " + e.getMessage());
-    }
-  }
-
-  /** The name goes now, since the next file may have it too; the bytes go in a job. */
-  private void delete(String path) {
-    if (!disk().exists(path)) {
-      return;
-    }
-    try {
-      DiskFile held = disk().open(path);
-      disk().delete(path);
-      writer.closeLater(held);
-    } catch (IOException e) {
-      log().warning("Error removing the AOF file " + path + ": " + e.getMessage());
-    }
+    Manifest next = manifest.withoutHistory();
+    changes.run(
+        () -> files.writeManifest(next),
+        failure -> {
+          if (failure == null) {
+            manifest = next;
+          } else {
+            // The next rewrite writes it again.
+            log().warning("Error writing the AOF manifest: " + failure.getMessage());
+          }
+        });
   }
 
   private Disk disk() {
@@ -677,7 +760,8 @@ public final class AppendOnlyFile {
 
   /** Writes what waits, so that the files can be loaded; returns what lists them. */
   public Manifest flush() {
-    writer.write(true);
+    changes.await();
+    writePending();
     return manifest;
   }
 
@@ -815,6 +899,11 @@ public final class AppendOnlyFile {
   /** Forces all data and their exact position to the device; false if that is not possible now. */
   public boolean force() {
     return state == State.ON && writer.finish();
+  }
+
+  /** As {@link #force}, in a job. False if it cannot begin, and {@code then} does not follow. */
+  public boolean forceLater(Consumer<Boolean> then) {
+    return state == State.ON && writer.finishLater(then);
   }
 
   /** Offset of the replication stream up to which all is on the device; -1 while not on. */

@@ -4,6 +4,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.propagation.AofSink;
 import io.vigil.core.propagation.Position;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -37,7 +39,7 @@ import java.util.function.Supplier;
  */
 final class SegmentWriter implements AofSink {
   /** Jobs of this lane follow each other: a file is not closed before its last sync. */
-  private static final String LANE = "aof";
+  static final String LANE = "aof";
 
   private static final int NO_DATABASE = -1;
   private static final long SYNC_EVERY_MS = 1000;
@@ -88,6 +90,15 @@ final class SegmentWriter implements AofSink {
 
   /** The fsync that runs in a job, or null. */
   private Sync running;
+
+  /** Other jobs that fsync a file of this writer. */
+  private int otherSyncs;
+
+  /** True while a restart would not find the current file; see {@link #rotate}. */
+  private boolean unlisted;
+
+  /** The last file whose fsync has failed in a job. Only the jobs of the lane use this field. */
+  private DiskFile failedInLane;
 
   /** How many fsyncs have failed. A later one confirms nothing that was written before. */
   private int failedSyncs;
@@ -167,6 +178,31 @@ final class SegmentWriter implements AofSink {
     link = previousBytes < 0 ? null : ChecksumChain.line(ChecksumChain.PREVIOUS + previousBytes);
   }
 
+  /**
+   * As {@link #open}, once {@link #writeAll} has succeeded. A job fsyncs the old file and then runs
+   * {@code listing}, which makes {@code next} part of the AOF. Nothing in {@code next} is confirmed
+   * before that, and a failure counts as that of an fsync.
+   */
+  void rotate(DiskFile next, FileJob listing, Runnable then) {
+    DiskFile old = file;
+    file = null;
+    unlisted = true;
+    FileJob job =
+        () -> {
+          syncAndClose(old);
+
+          listing.run();
+        };
+    syncInJob(
+        old,
+        job,
+        succeeded -> {
+          unlisted = false;
+          then.run();
+        });
+    open(next, fileBytes);
+  }
+
   /** Appends to a file that has just been loaded. */
   void resume(String path, ChecksumChain.Tail tail) throws IOException {
     ChecksumChain resumed;
@@ -177,7 +213,12 @@ final class SegmentWriter implements AofSink {
     file = env.disk().append(path);
     startAt(file.size(), resumed);
     // A process that was killed may have left part of the file in the page cache only.
-    if (fileBytes > 0) {
+    if (fileBytes > 0 && background) {
+      // What was loaded counts as one byte that has yet to be fsynced.
+      written = new Place(++appendedBytes, 0, fileBytes, null);
+      synced = new Place(synced.appendedBytes, 0, 0, null);
+      syncLater();
+    } else if (fileBytes > 0) {
       syncFile();
     }
   }
@@ -208,9 +249,7 @@ final class SegmentWriter implements AofSink {
       file = null;
       inLane(
           () -> {
-            try (old) {
-              old.sync();
-            }
+            syncAndClose(old);
             return null;
           },
           () -> {
@@ -218,6 +257,30 @@ final class SegmentWriter implements AofSink {
               syncedUpTo(end);
             }
           });
+    }
+  }
+
+  /** In a job. The kernel reports a failure only once, so later fsyncs of the file repeat it. */
+  private void syncInLane(DiskFile subject) throws IOException {
+    if (subject == failedInLane) {
+      throw new IOException("an earlier fsync failed");
+    }
+    try {
+      subject.sync();
+    } catch (IOException e) {
+      failedInLane = subject;
+      throw e;
+    }
+  }
+
+  private void syncAndClose(DiskFile old) throws IOException {
+    try (old) {
+      try {
+        syncInLane(old);
+      } catch (IOException e) {
+        markForRewrite(old);
+        throw e;
+      }
     }
   }
 
@@ -304,6 +367,20 @@ final class SegmentWriter implements AofSink {
       write(true);
     }
     background = wanted;
+  }
+
+  boolean isInBackground() {
+    return background;
+  }
+
+  /** A group's node works in the background at its relaxed levels too, with fewer fsyncs. */
+  private boolean syncsEachBatchLater() {
+    return background && (syncsAlways() || !settings.vigilGroup.isSet());
+  }
+
+  /** Writes all effects and the exact position, without an fsync; false if that fails. */
+  boolean writeAll() {
+    return writeOut(true);
   }
 
   /**
@@ -524,7 +601,7 @@ final class SegmentWriter implements AofSink {
   // ---- to the device
 
   private void syncIfDue() {
-    if (background) {
+    if (syncsEachBatchLater()) {
       syncLater();
     } else if (settings.noAppendfsyncOnRewrite.get() && owner.snapshotRuns()) {
       return;
@@ -543,6 +620,12 @@ final class SegmentWriter implements AofSink {
   }
 
   private boolean syncFile() {
+    if (otherSyncs > 0) {
+      env.offload().await(LANE);
+      if (file == null) {
+        return false;
+      }
+    }
     long startMs = env.clock().monotonicMs();
     try {
       file.sync();
@@ -571,7 +654,11 @@ final class SegmentWriter implements AofSink {
 
   private void syncFailed(Exception failure) {
     failedSyncs++;
-    markForRewrite();
+    try {
+      markForRewrite(file);
+    } catch (IOException e) {
+      env.log().warning("Cannot mark the AOF file for a rewrite: " + e.getMessage());
+    }
     if (syncsAlways() && owner.isPrimary()) {
       env.log()
           .warning(
@@ -586,13 +673,9 @@ final class SegmentWriter implements AofSink {
   }
 
   /** After a restart the page cache would still show the pages that never reached the disk. */
-  private void markForRewrite() {
+  private static void markForRewrite(DiskFile failed) throws IOException {
     byte[] line = ChecksumChain.line(ChecksumChain.REWRITE);
-    try {
-      file.write(line, 0, line.length);
-    } catch (IOException e) {
-      env.log().warning("Cannot mark the AOF file for a rewrite: " + e.getMessage());
-    }
+    failed.write(line, 0, line.length);
   }
 
   /** Starts an fsync in a job, unless one is running. */
@@ -611,11 +694,11 @@ final class SegmentWriter implements AofSink {
         .submit(
             LANE,
             () -> {
-              behind.sync();
+              syncInLane(behind);
               return null;
             },
             (unused, failure) -> {
-              if (background) {
+              if (syncsEachBatchLater()) {
                 long nanos = env.clock().monotonicNanos() - startNanos;
                 observed.spike("aof-fsync-always", nanos, env.clock());
               }
@@ -627,6 +710,10 @@ final class SegmentWriter implements AofSink {
     Sync done = running;
     running = null;
     latency.backgroundEnded();
+    settle(done, failure, anotherFailed);
+  }
+
+  private void settle(Sync done, Exception failure, boolean anotherFailed) {
     if (failure == null) {
       if (!anotherFailed) {
         confirm(done);
@@ -659,6 +746,32 @@ final class SegmentWriter implements AofSink {
     return writeOut(true) && syncFile();
   }
 
+  /** As {@link #finish}, in a job. False if it cannot begin, and {@code then} does not follow. */
+  boolean finishLater(Consumer<Boolean> then) {
+    if (!writeAll()) {
+      return false;
+    }
+    syncedBytes = fileBytes;
+    DiskFile behind = file;
+    syncInJob(behind, () -> syncInLane(behind), then);
+    return true;
+  }
+
+  private void syncInJob(DiskFile subject, FileJob job, Consumer<Boolean> then) {
+    Sync sync = new Sync(subject, written);
+    int failedBefore = failedSyncs;
+    otherSyncs++;
+    env.offload()
+        .run(
+            LANE,
+            job,
+            failure -> {
+              otherSyncs--;
+              settle(sync, failure, failedSyncs != failedBefore);
+              then.accept(failedSyncs == failedBefore);
+            });
+  }
+
   // ---- what others ask
 
   /** Why changes cannot be made to last, or null. */
@@ -668,16 +781,16 @@ final class SegmentWriter implements AofSink {
 
   /** True if nothing waits to be written or fsynced. */
   boolean isFlushed() {
-    return buffer.isEmpty() && syncedBytes == fileBytes && running == null;
+    return buffer.isEmpty() && syncedBytes == fileBytes && running == null && otherSyncs == 0;
   }
 
   boolean isWritten() {
-    return buffer.isEmpty();
+    return buffer.isEmpty() && !unlisted;
   }
 
   /** The position in the last annotation that has been written, or null. */
   Position writtenPosition() {
-    return written.annotated;
+    return unlisted ? null : written.annotated;
   }
 
   /** Length of the file. */
@@ -700,7 +813,7 @@ final class SegmentWriter implements AofSink {
 
   /** True if a background fsync has yet to cover some of the first {@code bytes} appended. */
   boolean owesSync(long bytes) {
-    return background && !isSynced(bytes);
+    return syncsEachBatchLater() && !isSynced(bytes);
   }
 
   long delayedSyncs() {

@@ -38,6 +38,7 @@ import java.util.Locale;
  * <p>Keys that have expired stay until the end, since later commands may rest on them.
  */
 public final class AofLoad {
+  private static final String LANE = "aof-load";
   private static final byte[] NOTHING = new byte[0];
 
   private final Env env;
@@ -213,12 +214,18 @@ public final class AofLoad {
   /** Intact writes may follow the garbage. A full disk must not cost the rest of the file. */
   private void keepTail(long from) {
     ReplacedFiles aside = new ReplacedFiles(env);
-    try {
-      aside.copyTail(files.path(segment.name()), from);
-      env.log().warning("The bytes that are cut off are kept in " + aside.directory() + ".");
-    } catch (IOException e) {
-      env.log().warning("The bytes that are cut off cannot be kept: " + e.getMessage());
-    }
+    String path = files.path(segment.name());
+    env.offload()
+        .run(
+            LANE,
+            () -> aside.copyTail(path, from),
+            failure ->
+                env.log()
+                    .warning(
+                        failure == null
+                            ? "The bytes that are cut off are kept in " + aside.directory() + "."
+                            : "The bytes that are cut off cannot be kept: "
+                                + failure.getMessage()));
   }
 
   private void verify(AofScan scan) {
@@ -330,9 +337,14 @@ public final class AofLoad {
       fail(commands.failure(), commands.isMalformed());
       return;
     }
-    if (torn && !cut()) {
-      return;
+    if (torn) {
+      cut();
+    } else {
+      segmentLoaded();
     }
+  }
+
+  private void segmentLoaded() {
     boolean isBase = segment.kind() == Manifest.Kind.BASE;
     if (segmentBytes > 0) {
       log(
@@ -358,8 +370,8 @@ public final class AofLoad {
     env.log().notice(String.format(Locale.ROOT, "%s: %.3f seconds", what, seconds));
   }
 
-  /** Cuts off the torn end of the last file; false when the node has to stop instead. */
-  private boolean cut() {
+  /** Cuts off the torn end of the last file and goes on, unless the node has to stop. */
+  private void cut() {
     String name = segment.name();
     long wholeBytes = commands.wholeBytes();
     if (verdict.problem() != null) {
@@ -368,35 +380,47 @@ public final class AofLoad {
     if (commands.inTransaction()) {
       env.log().warning("Revert incomplete MULTI/EXEC transaction in AOF file " + name);
     }
-    if (cutsTornEnd) {
-      env.log().warning("!!! Warning: short read while loading the AOF file " + name + "!!!");
-      if (index < segments.size() - 1) {
-        damaged(
-            "Fatal error: the truncated file is not the last file. "
-                + describeDamage(segment, "it is incomplete from offset " + wholeBytes));
-        return false;
-      }
-      if (verdict.fault() == AofScan.Fault.GARBLED_TAIL) {
-        keepTail(wholeBytes);
-      }
-      env.log().warning("!!! Truncating the AOF " + name + " at offset " + wholeBytes + " !!!");
-      try (DiskFile file = env.disk().append(files.path(name))) {
-        file.truncate(wholeBytes);
-        file.sync();
-        segmentBytes = wholeBytes;
-        env.log().warning("AOF " + name + " loaded anyway because aof-load-truncated is enabled");
-        return true;
-      } catch (IOException e) {
-        env.log().warning("Error truncating the AOF file " + name + ": " + e.getMessage());
-      }
+    if (!cutsTornEnd) {
+      refuseTornEnd();
+      return;
     }
+    env.log().warning("!!! Warning: short read while loading the AOF file " + name + "!!!");
+    if (index < segments.size() - 1) {
+      damaged(
+          "Fatal error: the truncated file is not the last file. "
+              + describeDamage(segment, "it is incomplete from offset " + wholeBytes));
+      return;
+    }
+    if (verdict.fault() == AofScan.Fault.GARBLED_TAIL) {
+      keepTail(wholeBytes);
+    }
+    env.log().warning("!!! Truncating the AOF " + name + " at offset " + wholeBytes + " !!!");
+    env.offload()
+        .run(
+            LANE,
+            () -> files.truncate(files.path(name), wholeBytes),
+            failure -> {
+              if (failure == null) {
+                segmentBytes = wholeBytes;
+                env.log()
+                    .warning(
+                        "AOF " + name + " loaded anyway because aof-load-truncated is enabled");
+                segmentLoaded();
+              } else {
+                env.log()
+                    .warning("Error truncating the AOF file " + name + ": " + failure.getMessage());
+                refuseTornEnd();
+              }
+            });
+  }
+
+  private void refuseTornEnd() {
     fail(
         "Unexpected end of file reading the append only file "
-            + name
+            + segment.name()
             + ". You can: 1) Make a backup of your AOF file, then use ./redis-check-aof --fix"
             + " <filename.manifest>. 2) Alternatively you can set the 'aof-load-truncated'"
             + " configuration option to yes and restart the server.");
-    return false;
   }
 
   private void fail(RdbException e) {

@@ -1,12 +1,10 @@
 package io.vigil.core.persist.load;
 
 import io.vigil.core.config.Settings;
-import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.propagation.Position;
-import java.io.IOException;
 import java.util.function.Consumer;
 
 /** Undoes the last writes of a running node: truncates its AOF and loads it again. */
@@ -32,42 +30,40 @@ public record AofTruncation(Env env, Settings settings, AppendOnlyFile aof, Data
   public void run(
       String path, long size, Runnable drop, Consumer<Runnable> repair, Consumer<Boolean> done) {
     aof.turnOff();
-    boolean truncated = truncate(path, size);
     drop.run();
+    loader.state().begin(size, false);
     DamageHandler damage =
         new DamageHandler() {
           @Override
           public boolean recoversFromDamage() {
-            if (!loader.setAside()) {
-              return false;
-            }
-            repair.accept(loader.damaged()::repaired);
-            load(DamageHandler.STOPS, () -> done.accept(false));
-            return true;
+            return loader.startOver(
+                () -> {
+                  repair.accept(loader.damaged()::repaired);
+                  load(DamageHandler.STOPS, () -> done.accept(false));
+                });
           }
         };
-    load(damage, () -> done.accept(truncated));
+    aof.truncate(
+        path,
+        size,
+        failure -> {
+          if (failure != null) {
+            env.log().warning("Cannot truncate " + path + ": " + failure.getMessage());
+          }
+          load(damage, () -> done.accept(failure == null));
+        });
   }
 
   private void load(DamageHandler damage, Runnable then) {
     Consumer<Position> loaded =
         position -> {
+          loader.state().end(); // Even if there was nothing to load.
+
           if (!settings.appendOnly.get()) {
             aof.turnOff();
           }
           then.run();
         };
     loader.appendOnly().run(loaded, damage);
-  }
-
-  private boolean truncate(String path, long size) {
-    try (DiskFile file = env.disk().append(path)) {
-      file.truncate(size);
-      file.sync();
-      return true;
-    } catch (IOException e) {
-      env.log().warning("Cannot truncate " + path + ": " + e.getMessage());
-      return false;
-    }
   }
 }

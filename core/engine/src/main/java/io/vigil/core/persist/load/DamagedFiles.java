@@ -14,6 +14,7 @@ import java.util.List;
  * would take the empty directory for a new node's.
  */
 public final class DamagedFiles {
+  private static final String LANE = "member";
   private static final String MARKER_SUFFIX = ".repair";
 
   private static final String MEMBER_SUFFIX = ".member";
@@ -48,12 +49,19 @@ public final class DamagedFiles {
 
   /** The node holds its group's data again, or the operator has decided otherwise. */
   public void repaired() {
-    try {
-      env.disk().delete(marker());
-      env.disk().syncDirectory(".");
-    } catch (IOException e) {
-      env.log().warning("Cannot delete " + marker() + ": " + e.getMessage());
-    }
+    String path = marker();
+    env.offload()
+        .run(
+            LANE,
+            () -> {
+              env.disk().delete(path);
+              env.disk().syncDirectory(".");
+            },
+            failure -> {
+              if (failure != null) {
+                env.log().warning("Cannot delete " + path + ": " + failure.getMessage());
+              }
+            });
   }
 
   /** True if Sentinels watched this node in its last run. */
@@ -71,7 +79,7 @@ public final class DamagedFiles {
     String path = settings.dbFilename.get() + MEMBER_SUFFIX;
     env.offload()
         .submit(
-            "member",
+            LANE,
             () -> {
               if (managed && !disk.exists(path)) {
                 disk.create(path).close();
@@ -101,6 +109,7 @@ public final class DamagedFiles {
 
   /** Moves the AOF and the RDB file, which the empty node would overwrite; false if that failed. */
   boolean setAside() {
+    env.offload().await(LANE);
     ReplacedFiles aside = new ReplacedFiles(env);
     try {
       byte[] note = (aside.directory() + "\n").getBytes(StandardCharsets.ISO_8859_1);

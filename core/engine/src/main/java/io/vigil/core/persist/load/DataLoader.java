@@ -88,7 +88,6 @@ public final class DataLoader {
     RestoreRecord record = new RestoreRecord(env, settings);
     BiConsumer<Position, Origin> done =
         (position, origin) -> {
-          record.started();
           loading.ownFiles(false);
           if (damaged.awaitRepair()) {
             owner.repair(damaged::repaired);
@@ -99,10 +98,19 @@ public final class DataLoader {
           }
         };
     if (settings.preloadFile.get().isEmpty()) {
+      record.started(); // Before any client is forwarded, since it may fsync.
+
       loading.ownFiles(true);
       loadOwnFiles(isReplica, owner, position -> done.accept(position, Origin.OWN_FILES));
     } else {
-      new Restore(env, settings, persistence, aof, loading, this).start(isReplica, owner, done);
+      new Restore(env, settings, persistence, aof, loading, this)
+          .start(
+              isReplica,
+              owner,
+              (position, origin) -> {
+                record.started();
+                done.accept(position, origin);
+              });
     }
   }
 
@@ -111,11 +119,8 @@ public final class DataLoader {
         new DataFileLoad.Owner() {
           @Override
           public boolean recoversFromDamage() {
-            if (!setAside(owner)) {
-              return false;
-            }
-            loadOwnFiles(isReplica, owner, done);
-            return true;
+            boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
+            return member && startOver(() -> loadOwnFiles(isReplica, owner, done));
           }
 
           @Override
@@ -143,10 +148,8 @@ public final class DataLoader {
     }
   }
 
-  /** Forgets what was loaded and moves the files away, if peers can replace them. */
-  private boolean setAside(Owner owner) {
-    boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
-    return member && setAside();
+  LoadState state() {
+    return loading;
   }
 
   DataSet data() {
@@ -157,12 +160,14 @@ public final class DataLoader {
     return damaged;
   }
 
-  boolean setAside() {
+  /** Forgets what was loaded, moves the files away and runs {@code load}; false if that fails. */
+  boolean startOver(Runnable load) {
     if (!damaged.setAside()) {
       return false;
     }
     data.loadBeside().commit();
     loading.end();
+    load.run();
     return true;
   }
 

@@ -114,16 +114,22 @@ record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loa
 
       @Override
       public void loaded(FileFacts facts) {
-        env.log().notice("Writing the data of " + settings.dbFilename.get() + " to a new AOF.");
-        try {
-          aof.start(Manifest.EMPTY, 0, 0, AofScan.Verdict.unchecked(0));
-        } catch (IOException e) {
-          stop("Can't open or create the append-only file: " + e.getMessage());
-          return;
+        if (convert()) {
+          owner.loaded(facts);
         }
-        owner.loaded(facts);
       }
     };
+  }
+
+  private boolean convert() {
+    env.log().notice("Writing the data of " + settings.dbFilename.get() + " to a new AOF.");
+    try {
+      aof.start(Manifest.EMPTY, 0, 0, AofScan.Verdict.unchecked(0));
+      return true;
+    } catch (IOException e) {
+      stop("Can't open or create the append-only file: " + e.getMessage());
+      return false;
+    }
   }
 
   /** An AOF that no group has written may be the leftover of a time long before the RDB file. */

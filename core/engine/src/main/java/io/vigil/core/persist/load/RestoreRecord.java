@@ -65,7 +65,7 @@ public record RestoreRecord(Env env, Settings settings) {
     return env.disk().exists(handOverPath());
   }
 
-  /** The node has loaded its data. */
+  /** This start needs the record of the last run no longer. */
   void started() {
     Disk disk = env.disk();
     try {

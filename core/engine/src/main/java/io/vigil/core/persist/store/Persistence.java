@@ -18,6 +18,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -57,6 +58,7 @@ public final class Persistence {
   private Purpose purpose;
   private boolean scheduled;
   private boolean held;
+  private boolean moving;
   private long changesAtStart;
 
   /** The data that the running save writes have been flushed. */
@@ -235,6 +237,9 @@ public final class Persistence {
       env.log().warning("Can't save now: a script is in the middle of its changes");
       return false;
     }
+    if (moving) {
+      env.offload().await(LANE);
+    }
     state.saves++;
     String prepared = temporaryName(env.host().processId());
     FileTarget target = new FileTarget(env.disk(), prepared, settings.dbFilename.get());
@@ -255,6 +260,22 @@ public final class Persistence {
     state.lastBackgroundSaveOk = true;
     state.consecutiveFailures = 0;
     return true;
+  }
+
+  /** Moves the RDB file in a job, before any later save can replace it. */
+  public void moveAway(String path, String target, Consumer<Exception> then) {
+    moving = true;
+    env.offload()
+        .run(
+            LANE,
+            () -> {
+              env.disk().rename(path, target);
+              env.disk().syncDirectory(FileTarget.directoryOf(target));
+            },
+            failure -> {
+              moving = false;
+              then.accept(failure);
+            });
   }
 
   /** Writes all data to {@code target} before it returns; only while nothing runs. */
@@ -468,6 +489,10 @@ public final class Persistence {
     boolean saves = !settings.savePoints.get().isEmpty();
     // One that is about to put its file in place cannot be cancelled, and would bring them back.
     outdated = saves && run != null && purpose == Purpose.DATA_FILE;
+    if (settings.vigilGroup.isSet()) {
+      scheduled |= saves; // A group's node restarts from its AOF.
+      return false;
+    }
     return saves && save();
   }
 

@@ -3,6 +3,7 @@ package io.vigil.core.persist.store;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
+import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.rdb.RdbException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,9 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 public record StateFile(Disk disk, Settings settings) {
+  /** Where this and the other small files of a node are written. A shutdown waits for it. */
+  public static final String LANE = "state";
+
   private static final String RECORD = "record ";
   private static final String LIBRARY = "library ";
 
@@ -32,8 +36,8 @@ public record StateFile(Disk disk, Settings settings) {
     return disk.exists(path());
   }
 
-  public void write(String group, List<SharedRecord> records, List<byte[]> libraries)
-      throws IOException {
+  /** The job that replaces the file with this content. */
+  public FileJob writing(String group, List<SharedRecord> records, List<byte[]> libraries) {
     StringBuilder body = new StringBuilder(group).append('\n');
     Base64.Encoder encoder = Base64.getEncoder();
     for (SharedRecord record : records) {
@@ -42,7 +46,9 @@ public record StateFile(Disk disk, Settings settings) {
     for (byte[] source : libraries) {
       body.append(LIBRARY).append(encoder.encodeToString(source)).append('\n');
     }
-    disk.replacePrivate(path(), path() + ".tmp", bytes(checksum(body.toString()) + "\n" + body));
+    String path = path();
+    return () ->
+        disk.replacePrivate(path, path + ".tmp", bytes(checksum(body.toString()) + "\n" + body));
   }
 
   /** Returns the group id. */

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
@@ -116,9 +117,9 @@ public final class BacklogFile {
       old.close();
     }
     turn = (turn + 1) % FILES;
-    // Some file systems flush a file that was truncated instead.
-    env.disk().delete(path(turn));
-    file = env.disk().create(path(turn));
+    // Deleting or truncating could wait for the disk. What remains of old records fails its
+    // checksum, or is still true.
+    file = env.disk().overwrite(path(turn));
     fileBytes = 0;
   }
 
@@ -144,11 +145,8 @@ public final class BacklogFile {
     return (int) crc.getValue();
   }
 
-  public void delete() throws IOException {
-    close();
-    for (int number = 0; number < FILES; number++) {
-      env.disk().delete(path(number));
-    }
+  public List<String> paths() {
+    return List.of(path(0), path(1));
   }
 
   public void close() {
