@@ -7,6 +7,7 @@ import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Intset;
 import io.vigil.core.structure.Listpack;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * What collections of one database have in common. Each is in one of two places:
@@ -268,5 +269,20 @@ public abstract class CollectionValues {
     Invariant.check(count(address) == 0, "collection deleted that is not empty");
     database.store().remove(address);
     at(0);
+  }
+
+  /**
+   * One step of HSCAN and its like over a small collection, whose fields or members {@code names}
+   * visits.
+   */
+  protected final ScanPage page(long address, long cursor, int count, Consumer<ItemVisitor> names) {
+    boolean paged =
+        encoding(address) == Encoding.HASHTABLE || encoding(address) == Encoding.SKIPLIST;
+    return paged ? ScanPage.of(records(), cursor, count, names) : ScanPage.WHOLE;
+  }
+
+  /** Applies the content of a {@link ValueNote}; false if this type cannot read it. */
+  protected boolean applyNote(long address, byte[] content) {
+    return false;
   }
 }

@@ -24,6 +24,7 @@ public final class ItemStream implements ItemSink {
   public static final int LENGTH = 2;
   public static final int BYTES = 3;
   public static final int NUMBER = 4;
+  public static final int NOTE = 5;
 
   private byte[] stage = new byte[2 * STAGE_BYTES];
   private int staged;
@@ -70,6 +71,12 @@ public final class ItemStream implements ItemSink {
   public void bytes(byte[] bytes) {
     append(head(BYTES, bytes.length), 0, 8);
     append(bytes, 0, bytes.length);
+  }
+
+  /** The content of a {@link ValueNote}. Only other notes may follow it. */
+  public void note(byte[] content) {
+    append(head(NOTE, content.length), 0, 8);
+    append(content, 0, content.length);
   }
 
   private static byte[] head(int tag, long length) {

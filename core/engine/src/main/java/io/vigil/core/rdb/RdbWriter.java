@@ -36,12 +36,16 @@ public final class RdbWriter {
   public void begin(Map<String, String> facts) throws IOException {
     encoder.signature(version);
     for (Map.Entry<String, String> fact : facts.entrySet()) {
-      encoder.octet(RdbFormat.AUX);
-      encoder.string(fact.getKey());
-      encoder.string(fact.getValue());
-      entryDone();
+      aux(fact.getKey(), fact.getValue());
     }
     flush();
+  }
+
+  public void aux(String name, String value) throws IOException {
+    encoder.octet(RdbFormat.AUX);
+    encoder.string(name);
+    encoder.string(value);
+    flushIfFull();
   }
 
   public int version() {

@@ -12,6 +12,7 @@ import io.vigil.core.command.common.ModuleCommands;
 import io.vigil.core.command.common.PubSubCommands;
 import io.vigil.core.command.common.ShutdownCommand;
 import io.vigil.core.command.common.StatusCommands;
+import io.vigil.core.command.data.NoteCarrier;
 import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.command.data.server.DebugCommands;
 import io.vigil.core.persist.aof.RewriteCommand;
@@ -60,6 +61,6 @@ final class NodeCommands {
     specs.addAll(node.scripting.commands(node.functions));
     specs.addAll(node.search.commands());
     specs.add(new SearchConfigCommand(node.observed.config).spec());
-    return node.mode.adapt(specs).stream().map(node.search::adapt).toList();
+    return node.mode.adapt(specs).stream().map(node.search::adapt).map(NoteCarrier::adapt).toList();
   }
 }

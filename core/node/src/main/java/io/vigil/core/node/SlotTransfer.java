@@ -8,6 +8,7 @@ import io.vigil.core.cluster.local.SlotData;
 import io.vigil.core.cluster.migration.SlotCopy;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.SlotWalk;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Propagation;
@@ -91,7 +92,10 @@ class SlotTransfer implements SlotData {
     }
     Command command = index == database ? table.find(words, 0) : null;
     int slot = command == null ? NO_SLOT : slotOf(command, words);
-    if (slot >= 0) {
+    ValueNote note = index == database ? ValueNote.of(words) : null;
+    if (note != null) {
+      listener.written(KeySlot.of(note.key(), 0, note.key().length), words);
+    } else if (slot >= 0) {
       listener.written(slot, words);
     } else if (slot == SEVERAL_SLOTS && command.routing().kind().splitsByKey()) {
       int step = command.fullName().equals("mset") ? 2 : 1;

@@ -135,7 +135,7 @@ class StreamProducersTest {
 
   /** A Redis 7.0 has to understand it. */
   @Test
-  void replicasAreToldOfEntriesOnly() {
+  void replicasAreToldOfProducersInPings() {
     TestClient replica = tester.follower();
     String first = add("s IDMP p i * a 1");
     run("XADD s IDMP p i * a 1");
@@ -143,11 +143,40 @@ class StreamProducersTest {
     String second = add("s NOMKSTREAM IDMPAUTO p MAXLEN ~ 9 * a 1");
     run("XIDMPRECORD s p j " + second);
     replica.pump();
-    assertThat(replica.takeText())
-        .isEqualTo(
-            encode("SELECT", "0")
-                + encode("XADD", "s", first, "a", "1")
-                + encode("XADD", "s", "MAXLEN", "=", "2", second, "a", "1"));
+    assertThat(
+            replica
+                .takeText()
+                .replaceAll("\\*2\r\n\\$4\r\nPING\r\n\\$\\d+\r\nvigil-note:.*\r\n", "<note>"))
+        .contains(encode("XADD", "s", first, "a", "1") + "<note>" + encode("EXEC") + "<note>")
+        .endsWith(
+            encode("MULTI")
+                + encode("XADD", "s", "MAXLEN", "=", "2", second, "a", "1")
+                + "<note>"
+                + encode("EXEC")
+                + "<note>")
+        .doesNotContain("IDMP");
+  }
+
+  @Test
+  void aSnapshotHasWhatWasKnownWhenItBegan() {
+    String[] ids = new String[700];
+    for (int i = 0; i < ids.length; i++) {
+      ids[i] = add("s IDMP p" + i % 7 + " i" + i + " * a 1");
+    }
+    StringBuilder later = new StringBuilder(encode("BGSAVE"));
+    for (int i = 0; i < 60; i++) {
+      later.append(encode("XADD", "s", "IDMP", "p0", "later" + i, "*", "a", "1"));
+    }
+    TestClient writer = tester.connect();
+    writer.sendRaw(later.toString());
+    writer.pump();
+    tester.world().runTurns();
+    assertThat(run("DEBUG RELOAD NOSAVE")).isEqualTo("+OK\r\n");
+
+    knows("s", 100, 100, 7, 700, 700, 0);
+    for (int i = 0; i < ids.length; i++) {
+      assertThat(add("s IDMP p" + i % 7 + " i" + i + " * a 1")).isEqualTo(ids[i]);
+    }
   }
 
   /** A Redis 8 tells of new messages with their ID, and of others as they came. */

@@ -8,6 +8,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.persist.aof.CommandsTarget;
 import io.vigil.core.persist.aof.ValueTooLarge;
 import io.vigil.core.persist.store.PartsWriter;
@@ -215,6 +216,12 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
       }
     }
     form = null;
+  }
+
+  @Override
+  public void note(ValueNote note) throws IOException {
+    rewrite();
+    note.writeCommand(new ReplyWriter(output));
   }
 
   private void beginCommands() {

@@ -755,6 +755,10 @@ public final class DataInvocation extends Invocation {
     alsoPropagateIn(databaseIndex(), words);
   }
 
+  public void alsoPropagate(Arguments words) {
+    sink.alsoPropagate(databaseIndex(), words.retain(), recipients());
+  }
+
   /** Propagates {@code words} besides, in another database. They must not change afterwards. */
   public void alsoPropagateIn(int database, byte[]... words) {
     sink.alsoPropagate(database, Arguments.of(words), recipients());

@@ -3,6 +3,7 @@ package io.vigil.core.persist.aof;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
@@ -29,6 +30,9 @@ final class DataAsCommands implements RdbVisitor {
 
   @Override
   public void aux(String name, String value) {
+    if (name.equals(ValueNote.FIELD)) {
+      ValueNote.parse(value).writeCommand(out);
+    }
     SharedRecord record = SharedRecord.ofField(name, value);
     if (record != null) {
       out.array(2);

@@ -5,6 +5,7 @@ import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.StringValues;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.rdb.RdbEntry;
@@ -126,6 +127,10 @@ public final class DataSet {
 
     @Override
     public void aux(String name, String text) {
+      ValueNote note = name.equals(ValueNote.FIELD) && open != null ? ValueNote.parse(text) : null;
+      if (note != null) {
+        note.applyTo(beside.database(open.database()));
+      }
       SharedRecord record = shared == null ? null : SharedRecord.ofField(name, text);
       if (record != null) {
         records.add(record);

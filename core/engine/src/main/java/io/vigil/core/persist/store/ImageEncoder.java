@@ -4,6 +4,7 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbEntry;
@@ -11,6 +12,7 @@ import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.type.DataType;
 import java.io.IOException;
+import java.util.Arrays;
 
 /**
  * From images of records to the entries of an RDB. Used in jobs, one at a time.
@@ -39,6 +41,8 @@ final class ImageEncoder {
 
   /** What takes the items of the big collection under way. */
   private ItemReader items;
+
+  private byte[] itemsKey;
 
   ImageEncoder(
       RdbWriter writer,
@@ -117,6 +121,9 @@ final class ImageEncoder {
     if (rdbType == RdbFormat.TYPE_STRING) {
       text(image, out);
     } else if (image.hasItems()) {
+      itemsKey =
+          Arrays.copyOfRange(
+              image.array(), image.keyOffset(), image.keyOffset() + image.keyLength());
       items = new ItemReader(out, type.beginBig(out, rdbType, image), packedBytes);
     } else {
       items = null;
@@ -139,9 +146,22 @@ final class ImageEncoder {
     }
   }
 
-  private void continuation(ImageBuffer image) {
+  private void note(ValueNote note) throws IOException {
+    if (values == null) {
+      writer.aux(ValueNote.FIELD, note.text());
+    } else {
+      endValue();
+      values.note(note);
+    }
+  }
+
+  private void continuation(ImageBuffer image) throws IOException {
     if (image.typeCode() != ValueType.STRING.code()) {
       items.feed(image.array(), image.valueOffset(), image.pieceLength());
+      for (byte[] content : items.notes) {
+        note(new ValueNote(itemsKey, content));
+      }
+      items.notes.clear();
       return;
     }
     if (whole == null) {

@@ -3,13 +3,19 @@ package io.vigil.core.persist.store;
 import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.type.ItemWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** Parses an {@link ItemStream} that is cut into pieces anywhere, and writes its items. */
 final class ItemReader {
   private final RdbEncoder out;
   private final ItemWriter items;
   private final int packedBytes;
+
+  /** The contents of the notes that have followed the value, until the caller takes them. */
+  final List<byte[]> notes = new ArrayList<>();
+
   private long head;
   private int headBytes;
   private int tag;
@@ -83,6 +89,7 @@ final class ItemReader {
       case ItemStream.STRING -> items.string(source, at, length);
       case ItemStream.LENGTH -> items.length(littleEndian(source, at));
       case ItemStream.NUMBER -> items.number(littleEndian(source, at));
+      case ItemStream.NOTE -> notes.add(Arrays.copyOfRange(source, at, at + length));
       default -> out.raw(source, at, length);
     }
   }

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.keyspace.ImageBuffer;
+import io.vigil.core.keyspace.ValueNote;
 import java.io.IOException;
 
 /**
@@ -15,4 +16,7 @@ public interface ValueTarget extends SnapshotTarget {
   void beginValue(ImageBuffer image, int rdbType, int rdbVersion) throws IOException;
 
   void endValue() throws IOException;
+
+  /** Follows the end of the value that it belongs to. */
+  void note(ValueNote note) throws IOException;
 }

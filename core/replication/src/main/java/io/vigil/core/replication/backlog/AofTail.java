@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.RequestParser;
@@ -110,7 +111,10 @@ public final class AofTail {
   }
 
   private static boolean isWrite(Arguments words) {
-    return (!words.is(0, "PING") || SharedRecord.isChange(words) || IndexRecord.isChange(words))
+    return (!words.is(0, "PING")
+            || SharedRecord.isChange(words)
+            || IndexRecord.isChange(words)
+            || ValueNote.of(words) != null)
         && !words.is(0, "REPLCONF")
         && !words.is(0, "CLUSTER")
         && !words.is(0, "PUBLISH")

@@ -6,6 +6,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -17,7 +18,7 @@ import java.util.List;
 
 /**
  * XCFGSET and XIDMPRECORD: what a stream knows of messages that its producers may send again.
- * Replicas are not told, as no Redis 7.0 could keep it.
+ * Replicas get a {@link ValueNote}, because Redis 7.0 has neither command.
  */
 final class ProducerCommands {
   private static final long UNSET = 0;
@@ -67,6 +68,9 @@ final class ProducerCommands {
     }
     StreamProducers known = Streams.values(call).change(record).changeProducers();
     known.limit(seconds == UNSET ? known.seconds() : seconds, most == UNSET ? known.most() : most);
+    call.modified(1);
+    call.dirty(1);
+    propagate(call, known.note());
     call.reply().ok();
   }
 
@@ -119,9 +123,17 @@ final class ProducerCommands {
     StreamId before = stream.changeProducers().find(message, call.nowMs());
     if (before == null) {
       stream.changeProducers().add(message, id, call.nowMs());
+      call.modified(1);
+      call.dirty(1);
+      propagate(call, stream.producers().note(message, id));
     } else if (!before.equals(id)) {
       throw new CommandError("ERR IID already exists for this producer with a different stream ID");
     }
     call.reply().ok();
+  }
+
+  /** Propagates a note on the stream in place of the command. */
+  static void propagate(DataInvocation call, byte[] content) {
+    call.rewrite(new ValueNote(call.arguments().copy(1), content).command());
   }
 }

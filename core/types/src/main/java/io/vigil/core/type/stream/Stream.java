@@ -52,6 +52,10 @@ public final class Stream extends Structure {
   private final StreamNode.Cursor cursor;
   private TreeMap<ByteString, StreamGroup> groups;
   private StreamProducers producers;
+
+  /** What a snapshot has yet to read of them, or null. */
+  private StreamProducers.Image producersImage;
+
   private long length;
   private StreamId lastId = StreamId.MIN;
   private StreamId firstId = StreamId.MIN;
@@ -742,8 +746,9 @@ public final class Stream extends Structure {
     return producers;
   }
 
-  /** What is known of its producers, to be changed; no snapshot reads it. */
+  /** What is known of its producers, to be changed. */
   public StreamProducers changeProducers() {
+    preserves();
     if (producers == null) {
       producers = new StreamProducers(this);
     }
@@ -762,6 +767,7 @@ public final class Stream extends Structure {
   @Override
   public void freeze() {
     image = new StreamImage(this, true);
+    producersImage = producers == null ? null : producers.image();
   }
 
   @Override
@@ -771,13 +777,14 @@ public final class Stream extends Structure {
 
   @Override
   public boolean read(ItemStream out) {
-    return image.tell(out);
+    return image.tell(out) || (producersImage != null && producersImage.tell(out));
   }
 
   @Override
   public void thaw() {
     if (image != null) {
       image.abandon();
+      producersImage = null;
       image = null;
     }
   }

@@ -102,14 +102,19 @@ final class StreamCommands {
     if (options.trim() != null && options.apply(call, streams.record(), last) > 0) {
       call.event(NotifyClass.STREAM, "xtrim", 1);
     }
-    propagateAdded(call, options, id);
+    if (message == null) {
+      propagateAdded(call, options, id);
+    } else {
+      call.alsoPropagate(options.olderWords(call.arguments(), changed(call).length(), id));
+      ProducerCommands.propagate(call, changed(call).producers().note(message, id));
+    }
     streams.signal(call.arguments(), 1);
   }
 
   /** What replicas are told depends neither on their clock nor on their nodes. */
   private static void propagateAdded(DataInvocation call, TrimOptions options, StreamId id) {
     boolean makesId = options.id() == null || !options.id().hasSeq();
-    if (options.references() != null || options.sending() != null) {
+    if (options.references() != null) {
       call.rewrite(options.olderWords(call.arguments(), changed(call).length(), id));
     } else if (makesId || options.approximate()) {
       byte[][] replaced = new byte[options.idIndex() + 1][];

@@ -3,18 +3,30 @@ package io.vigil.core.type.stream;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.SipHash;
 import io.vigil.core.config.Settings;
+import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Structure;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
  * The messages that producers have added to a stream lately, so that one that is sent again is not
- * added again. No data file has them.
+ * added again. Replicas and files get them as {@link io.vigil.core.keyspace.ValueNote}s of
+ * big-endian longs:
+ *
+ * <pre>
+ *   seconds, most, added, repeated, [producer: 2, message: 2, ID of the entry: 2] ...
+ * </pre>
  */
 public final class StreamProducers {
   private static final int PRODUCER_BYTES = 160;
+  private static final int HEAD_BYTES = 4 * Long.BYTES;
+  private static final int MESSAGE_BYTES = 6 * Long.BYTES;
+  private static final int MESSAGES_PER_NOTE = 256;
   private static final SipHash ONE = new SipHash(1, 2);
   private static final SipHash OTHER = new SipHash(3, 4);
 
@@ -118,7 +130,8 @@ public final class StreamProducers {
     void add(Mark message, StreamId id) {
       if (end == messages.length) {
         int used = end - start;
-        long[] roomy = 2 * used > end ? new long[2 * used] : messages;
+        // Always a new array, since a snapshot may share the old one.
+        long[] roomy = new long[Math.max(2 * used, STEP)];
         System.arraycopy(messages, start, roomy, 0, used);
         messages = roomy;
         start = 0;
@@ -141,6 +154,14 @@ public final class StreamProducers {
         forgetOldest();
       }
       return start == end;
+    }
+
+    Sent share() {
+      Sent view = new Sent();
+      view.messages = messages;
+      view.start = start;
+      view.end = end;
+      return view;
     }
 
     Sent copy() {
@@ -201,6 +222,87 @@ public final class StreamProducers {
       most = newMost;
       owner.chargeObjects(-objectBytes());
       producers.clear();
+    }
+  }
+
+  // ---- Notes ----
+
+  /** The note with the limits and counters. */
+  byte[] note() {
+    return ByteBuffer.allocate(HEAD_BYTES)
+        .putLong(seconds)
+        .putLong(most)
+        .putLong(added)
+        .putLong(repeated)
+        .array();
+  }
+
+  /** The note for a message that has just been added. */
+  byte[] note(Message message, StreamId id) {
+    ByteBuffer note = ByteBuffer.allocate(HEAD_BYTES + MESSAGE_BYTES).put(note());
+    note.putLong(message.producer.one).putLong(message.producer.other);
+    note.putLong(message.mark.one).putLong(message.mark.other);
+    return note.putLong(id.ms()).putLong(id.seq()).array();
+  }
+
+  static boolean isNote(byte[] content) {
+    ByteBuffer note = ByteBuffer.wrap(content);
+    return content.length % MESSAGE_BYTES == HEAD_BYTES
+        && note.getLong(0) > 0
+        && note.getLong(Long.BYTES) > 0;
+  }
+
+  void apply(byte[] content, long nowMs) {
+    ByteBuffer note = ByteBuffer.wrap(content);
+    limit(note.getLong(), note.getLong());
+    long addedInAll = note.getLong();
+    repeated = note.getLong();
+    while (note.hasRemaining()) {
+      Mark producer = new Mark(note.getLong(), note.getLong());
+      Mark mark = new Mark(note.getLong(), note.getLong());
+      add(new Message(producer, mark), new StreamId(note.getLong(), note.getLong()), nowMs);
+    }
+    added = addedInAll;
+  }
+
+  Image image() {
+    return new Image(this);
+  }
+
+  /** All that was known at one moment, on its way into a snapshot. No message is copied for it. */
+  static final class Image {
+    private final byte[] head;
+    private final Deque<Map.Entry<Mark, Sent>> left = new ArrayDeque<>();
+    private boolean begun;
+
+    private Image(StreamProducers source) {
+      head = source.note();
+      source.producers.forEach((producer, sent) -> left.add(Map.entry(producer, sent.share())));
+    }
+
+    /** Emits the next note; false if there was none left. */
+    boolean tell(ItemStream out) {
+      if (begun && left.isEmpty()) {
+        return false;
+      }
+      begun = true;
+      ByteBuffer note =
+          ByteBuffer.allocate(HEAD_BYTES + MESSAGES_PER_NOTE * MESSAGE_BYTES).put(head);
+      while (note.hasRemaining() && !left.isEmpty()) {
+        Mark producer = left.element().getKey();
+        Sent sent = left.element().getValue();
+        if (sent.count() == 0) {
+          left.remove();
+          continue;
+        }
+        note.putLong(producer.one).putLong(producer.other);
+        for (int i = 0; i < Sent.STEP; i++) {
+          note.putLong(sent.messages[sent.start + i]);
+        }
+        sent.forgetOldest();
+      }
+      out.note(Arrays.copyOf(note.array(), note.position()));
+      return true;
     }
   }
 

@@ -106,6 +106,15 @@ public final class StreamValues extends CollectionValues {
     return stream;
   }
 
+  @Override
+  protected boolean applyNote(long address, byte[] content) {
+    boolean valid = StreamProducers.isNote(content);
+    if (valid) {
+      change(address).changeProducers().apply(content, database.keyspace().wallMs());
+    }
+    return valid;
+  }
+
   /** A new, empty stream for a key that a lookup for writing has just not found. */
   public Stream create(Arguments words, int key) {
     Stream stream = new Stream(database.contents());

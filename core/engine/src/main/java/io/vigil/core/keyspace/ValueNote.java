@@ -1,0 +1,81 @@
+package io.vigil.core.keyspace;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.resp.ReplyWriter;
+import java.util.Base64;
+
+/**
+ * A piece of a value's state that Redis 7's commands and RDB format cannot express, in forms that
+ * other servers and older releases ignore. It concerns a key of the selected database, whose type
+ * defines the content.
+ *
+ * <pre>
+ *   RDB              the auxiliary field vigil-note, with "KEY CONTENT" in Base64, after the value
+ *   stream and AOF   PING "vigil-note:KEY CONTENT"
+ * </pre>
+ */
+public final class ValueNote {
+  public static final String FIELD = "vigil-note";
+  private static final String PREFIX = FIELD + ":";
+
+  private final byte[] key;
+  private final byte[] content;
+
+  public ValueNote(byte[] key, byte[] content) {
+    this.key = key;
+    this.content = content;
+  }
+
+  /** Reads the value of the auxiliary field; null if it is malformed. */
+  public static ValueNote parse(String text) {
+    String[] parts = text.split(" ", -1);
+    try {
+      return parts.length == 2
+          ? new ValueNote(
+              Base64.getDecoder().decode(parts[0]), Base64.getDecoder().decode(parts[1]))
+          : null;
+    } catch (IllegalArgumentException notBase64) {
+      return null;
+    }
+  }
+
+  /** The note that a command carries, or null. */
+  public static ValueNote of(Arguments words) {
+    boolean carried =
+        words.count() == 2
+            && words.length(1) > PREFIX.length()
+            && words.byteAt(1, 6) == 'n' // Spares each relayed write's record the comparison.
+            && words.is(0, "PING")
+            && words.text(1, PREFIX.length()).equals(PREFIX);
+    return carried ? parse(words.text(1).substring(PREFIX.length())) : null;
+  }
+
+  public byte[] key() {
+    return key;
+  }
+
+  /** The value of the auxiliary field. */
+  public String text() {
+    return Base64.getEncoder().encodeToString(key)
+        + " "
+        + Base64.getEncoder().encodeToString(content);
+  }
+
+  public Arguments command() {
+    return Arguments.of("PING", PREFIX + text());
+  }
+
+  public void writeCommand(ReplyWriter out) {
+    out.array(2);
+    out.bulk("PING");
+    out.bulk(PREFIX + text());
+  }
+
+  /** False if the key is missing, as after its expiry, or its type cannot read the content. */
+  public boolean applyTo(Database database) {
+    long record = database.peekStored(key, 0, key.length);
+    return record != 0
+        && database.type(record).code() != ValueType.STRING.code()
+        && database.collections(database.type(record)).applyNote(record, content);
+  }
+}
