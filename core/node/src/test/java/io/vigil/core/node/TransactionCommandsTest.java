@@ -55,6 +55,18 @@ class TransactionCommandsTest {
   }
 
   @Test
+  void aMonitorDoesNotSeeItsOwnQuit() {
+    TestClient leaving = tester.connect();
+    TestClient staying = tester.connect();
+    leaving.raw("MONITOR");
+    staying.raw("MONITOR");
+
+    assertThat(leaving.raw("QUIT") + leaving.takeText()).isEqualTo("+OK\r\n");
+    staying.pump();
+    assertThat(staying.takeText()).endsWith("\"QUIT\"\r\n");
+  }
+
+  @Test
   void monitorsSeeTheTransactionInOrder() {
     TestClient monitor = tester.connect();
     assertThat(monitor.raw("MONITOR")).isEqualTo("+OK\r\n");

@@ -62,9 +62,12 @@ public final class Monitors {
     }
     String text = line.toString();
     for (Session monitor : List.copyOf(sessions)) {
-      ReplyWriter writer = monitor.pushWriter();
-      writer.simple(text);
-      monitor.pushed();
+      // The reply to its own QUIT must be the last thing that a monitor reads.
+      if (!monitor.isClosingAfterReply()) {
+        ReplyWriter writer = monitor.pushWriter();
+        writer.simple(text);
+        monitor.pushed();
+      }
     }
   }
 
