@@ -14,6 +14,7 @@ import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemSink;
 import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.ScanPage;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import java.util.ArrayList;
@@ -140,15 +141,23 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
   }
 
   /**
-   * One step of HSCAN: shows the pairs of some buckets; all of a small hash.
+   * One step of HSCAN: shows the pairs of some buckets; all of a listpack.
    *
    * @param cursor 0 at first, then what the last step returned
    * @return the next cursor, 0 at the end
    */
   public long scan(long record, long cursor, int count, PairVisitor visitor) {
     if (!isBig(record)) {
-      scanAll(record, visitor);
-      return 0;
+      ScanPage page =
+          page(record, cursor, count, names -> scanAll(record, (name, value) -> names.item(name)));
+      scanAll(
+          record,
+          (name, value) -> {
+            if (page.contains(name)) {
+              visitor.pair(name, value);
+            }
+          });
+      return page.next();
     }
     Item field = new Item();
     ElementTable table = table(record);

@@ -13,6 +13,7 @@ import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ItemVisitor;
+import io.vigil.core.keyspace.ScanPage;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Intset;
 import io.vigil.core.structure.Listpack;
@@ -113,8 +114,16 @@ public final class SetValues extends CollectionValues {
   /** One step of SSCAN; returns the next cursor, 0 at the end. */
   public long scan(long record, long cursor, int count, ItemVisitor visitor) {
     if (!isBig(record)) {
-      walk(record, ItemParts.BOTH, visitor);
-      return 0;
+      ScanPage page = page(record, cursor, count, names -> walk(record, ItemParts.BOTH, names));
+      walk(
+          record,
+          ItemParts.BOTH,
+          member -> {
+            if (page.contains(member)) {
+              visitor.item(member);
+            }
+          });
+      return page.next();
     }
     ElementTable table = table(record);
     Table.Visitor show = element -> visitor.item(table.key(element, item));

@@ -9,6 +9,7 @@ import io.vigil.core.keyspace.Digest;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemSink;
+import io.vigil.core.keyspace.ScanPage;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import java.util.Arrays;
@@ -175,15 +176,27 @@ public final class ZsetValues extends CollectionValues {
   }
 
   /**
-   * One step of ZSCAN: shows the elements of some buckets; all of a small sorted set.
+   * One step of ZSCAN: shows the elements of some buckets; all of a listpack.
    *
    * @param cursor 0 at first, then what the last step returned
    * @return the next cursor, 0 at the end
    */
   public long scan(long record, long cursor, int count, Visitor visitor) {
     if (!isBig(record)) {
-      forEach(record, visitor);
-      return 0;
+      ScanPage page =
+          page(
+              record,
+              cursor,
+              count,
+              names -> forEach(record, (member, score) -> names.item(member)));
+      forEach(
+          record,
+          (member, score) -> {
+            if (page.contains(member)) {
+              visitor.element(member, score);
+            }
+          });
+      return page.next();
     }
     SortedTable table = table(record);
     return table.scan(
