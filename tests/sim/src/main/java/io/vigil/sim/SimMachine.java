@@ -89,8 +89,9 @@ final class SimMachine {
     Runnable stopListening = () -> scenario.network.forget(process);
     shutdown = new ShutdownSequence(env, served.owner(stopListening));
     served.start(shutdown, () -> {});
-    if (registry.settings().vigilGroup.isSet()) {
-      process.forbidDiskWaits();
+    if (served instanceof ServedNode && registry.settings().vigilGroup.isSet()) {
+      // The replica of a primary outside the group forwards no client.
+      process.forbidDiskWaitsWhile(() -> !node().replication().followsOutsider());
     }
     return this;
   }

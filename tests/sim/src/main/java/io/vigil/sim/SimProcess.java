@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -54,7 +55,7 @@ final class SimProcess {
   /** The time that the running background job has spent in fsyncs; -1 outside a job. */
   private long jobSyncNanos = -1;
 
-  private boolean forbidsDiskWaits;
+  private BooleanSupplier forbidsDiskWaits = () -> false;
   private boolean alive = true;
   private Integer exitStatus;
 
@@ -225,16 +226,16 @@ final class SimProcess {
     loop.lag(() -> maxLagMs == 0 ? 0 : rng.nextLong(maxLagMs * 1_000_000));
   }
 
-  /** From now on the event loop may wait for the disk only where {@link DiskWaits} allows it. */
-  void forbidDiskWaits() {
-    forbidsDiskWaits = true;
+  /** Meanwhile the event loop may wait for the disk only where {@link DiskWaits} allows it. */
+  void forbidDiskWaitsWhile(BooleanSupplier condition) {
+    forbidsDiskWaits = condition;
   }
 
   private void awaitDisk(long nanos) {
     if (jobSyncNanos >= 0) {
       jobSyncNanos += nanos;
     } else {
-      if (forbidsDiskWaits && alive) {
+      if (alive && forbidsDiskWaits.getAsBoolean()) {
         DiskWaits.check(machine);
       }
       loop.block(nanos);

@@ -120,9 +120,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   /** False also while a group's node still replicates from a primary outside the group. */
   private boolean isInGroup() {
     return node.settings.vigilGroup.isSet()
-        && (node.safeguards().commitsByMajority()
-            || node.isInWorkingGroup()
-            || !node.replica.isConnected());
+        && (node.safeguards().commitsByMajority() || !node.followsOutsider());
   }
 
   private Fsync wantedFsync() {

@@ -160,7 +160,11 @@ final class DurabilityLevel {
   /** The node acknowledges nothing until the file has the change, or cannot be written. */
   private void save() {
     savesAgain = saving;
-    if (saving || !entries.isComplete() || node.isLoading() || nowMs() < retryMs) {
+    if (saving) {
+      node.sharedStateSaving();
+      return;
+    }
+    if (!entries.isComplete() || node.isLoading() || nowMs() < retryMs) {
       return;
     }
     saving = true;
