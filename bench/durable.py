@@ -1,6 +1,7 @@
 """compare.py's rows for writes that are fsynced on two of three nodes before their reply."""
 import argparse
 import json
+import shlex
 import subprocess
 import tempfile
 import urllib.request
@@ -67,7 +68,7 @@ def etcd(cleanup: ExitStack, program: str, port: int) -> Group:
         url = f"http://127.0.0.1:{port + index}"
         options = (f"--name n{index} --listen-client-urls {url} --advertise-client-urls {url} --listen-peer-urls {peer}"
                    f" --initial-advertise-peer-urls {peer} --initial-cluster {cluster}")
-        node = subprocess.Popen([program, "--data-dir", f"{directory}/{index}", *options.split()], stderr=subprocess.DEVNULL)
+        node = subprocess.Popen([*shlex.split(program), "--data-dir", f"{directory}/{index}", *options.split()], stderr=subprocess.DEVNULL)
         cleanup.callback(node.wait)
         cleanup.callback(node.kill)
     return Group("etcd", wait_until(lambda: next(filter(leads, range(port, port + 3)), None), "etcd to elect a leader"))
