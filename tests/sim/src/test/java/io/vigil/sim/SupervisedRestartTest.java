@@ -101,6 +101,36 @@ class SupervisedRestartTest {
     assertThat(scenario.runUntil(30_000, node::hasStarted)).as("%s", node.log()).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "always"})
+  void silenceIsNoEvidenceOfAColdStart(String level) {
+    SimMachine primary = start(level);
+    SimMachine node = replicaOf(primary).kill();
+    scenario.partition(List.of(node), group.others(node), 600_000);
+    assertThat(scenario.runUntil(20_000, node.start()::hasStarted)).isFalse();
+
+    primary.kill();
+    scenario.network.heal();
+    scenario.partition(
+        List.of(node), group.others(node).stream().filter(SimMachine::isAlive).toList(), 600_000);
+    scenario.await("a cold start, since one node cannot serve", 20_000, node::hasStarted);
+  }
+
+  @Test
+  void theLastHolderOutwaitsNodesThatCannotRejoin() {
+    SimMachine holder = start("memory");
+    List<SimMachine> others = group.others(holder);
+    holder.require("CONFIG", "SET", "requirepass", "new");
+    others.forEach(node -> node.kill().wipe().config(node.config() + "requirepass old\n").start());
+    holder.terminate();
+    scenario.run(70_000);
+    assertThat(holder.isAlive()).isTrue();
+
+    others.forEach(node -> node.kill().config(node.config() + "requirepass new\n").start());
+    awaitEnd(holder, 30_000);
+    assertThat(others).anyMatch(node -> node.node().keyspace().size() == 1);
+  }
+
   @Test
   void aPlainReplicaWaitsForItsDataButNotForAnAbsentPrimary() {
     SimMachine primary = scenario.server("10.0.0.1");

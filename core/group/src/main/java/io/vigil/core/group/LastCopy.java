@@ -5,13 +5,15 @@ import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.role.GroupMember;
+import io.vigil.core.spec.Obstacle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Postpones one shutdown while the other nodes need this node's data. Only a copy that makes
- * progress does so without a time limit, so a whole group can still be stopped.
+ * Postpones one shutdown while the other nodes need this node's data. There is no time limit while
+ * a copy makes progress, or while other nodes run without data that only this one has, in memory.
+ * Those nodes end at once, so a whole group can still be stopped.
  */
 public final class LastCopy {
   private static final String REASON = "other nodes have yet to confirm that they have the data";
@@ -53,7 +55,7 @@ public final class LastCopy {
     List<Peer> members = group.roster.peers().stream().filter(this::isOther).toList();
     List<String> lacking = members.stream().filter(peer -> !hasCopy(peer)).map(Peer::id).toList();
     boolean isLast = lacking.size() == members.size();
-    boolean inMemory = group.settings.isMemoryOnly();
+    boolean inMemory = isUnsaved();
     if ((isLast || inMemory) && sendsCopy(lacking)) {
       progressMs = nowMs;
       return REASON;
@@ -61,10 +63,11 @@ public final class LastCopy {
     if (!inMemory || (!isLast && lacking.isEmpty())) {
       return null;
     }
-    if (isLast && !lacking.isEmpty() && group.controls().awaitsRecovery()) {
+    if (isLast && group.roster.any(this::runs)) {
       progressMs = nowMs;
+      return REASON;
     }
-    if (nowMs - progressMs < (isLast ? timeoutMs(!lacking.isEmpty()) : ATTACH_MS)) {
+    if (nowMs - progressMs < (isLast ? timeoutMs() : ATTACH_MS)) {
       return REASON;
     }
     if (isLast) {
@@ -72,6 +75,18 @@ public final class LastCopy {
       group.log().warning("No other node is known to have the data, which end with this one.");
     }
     return null;
+  }
+
+  private boolean isUnsaved() {
+    return group.settings.isMemoryOnly() || group.replication.service.applies(Obstacle.DISK_ERROR);
+  }
+
+  /** A node that cannot rejoin, as with a wrong certificate or password, counts too. */
+  private boolean runs(Peer peer) {
+    return Presence.of(peer).runs()
+        && !peer.address().equals(group.roster.self())
+        && !peer.id().equals(group.controls().id())
+        && !group.consensus().view().isRemoved(peer.id());
   }
 
   private boolean holdsData() {
@@ -86,9 +101,9 @@ public final class LastCopy {
    * With no other node running, this is more likely a stop of the group than their restart. It then
    * ends before Docker would kill it.
    */
-  private long timeoutMs(boolean othersRun) {
+  private long timeoutMs() {
     boolean interrupted = sentFullSync && group.roster.any(peer -> !peer.contact().isGone());
-    return othersRun || interrupted
+    return interrupted
         ? group.settings.replTimeoutSeconds.get() * 1000
         : group.settings.shutdownTimeoutSeconds.get() * 1000 * 4 / 5;
   }
@@ -107,7 +122,7 @@ public final class LastCopy {
     return status.has(Status.ACTIVE)
         && status.has(Status.COMPLETE)
         && !status.isAmnesic()
-        && (confirmed || !group.settings.isMemoryOnly());
+        && (confirmed || !isUnsaved());
   }
 
   /** True if a copy from this node has advanced since the last call, as far as it can tell. */

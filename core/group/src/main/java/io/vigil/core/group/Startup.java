@@ -1,19 +1,31 @@
 package io.vigil.core.group;
 
-import io.vigil.core.consensus.Contact;
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.View;
 import java.util.List;
 
 /**
- * Tells whether a node that is not ready can get there among the nodes that run. If it cannot, a
- * supervisor that starts one node at a time has to go on, or it would wait for ever.
+ * Recognizes a cold start, in which a supervisor that starts one node at a time has to go on,
+ * although this node is not ready. That takes evidence: in a rolling restart, going on would stop
+ * the nodes that still serve.
  */
 public final class Startup {
+  /** What shows a cold start, and how long it must hold. */
+  enum Evidence {
+    NONE(Long.MAX_VALUE),
+    /** The missing nodes refuse connections. The wait is enough for an election among the rest. */
+    STOPPED(2_000),
+    /**
+     * Some are unreachable, but are not known to be enough to serve. The network may be coming up.
+     */
+    UNREACHABLE(15_000);
 
-  /** Enough for an election, if the missing nodes refuse connections. */
-  private static final long REFUSED_MS = 2_000;
+    private final long waitMs;
 
-  /** A silent node may be serving behind a network that is still coming up. */
-  private static final long SILENT_MS = 15_000;
+    Evidence(long waitMs) {
+      this.waitMs = waitMs;
+    }
+  }
 
   private final Group group;
   private long progressMs;
@@ -23,25 +35,47 @@ public final class Startup {
     progressMs = group.nowMs();
   }
 
-  /** True once the group has had no primary in sight for a while. Call it periodically. */
+  /** True if only the start of other nodes can make this one ready. Call it periodically. */
   public boolean awaitsOthers() {
-    if (group.isLoading()
-        || group.primary() != null
-        || group.consensus().isCatchingUp()
-        || group.replication.service.isCatchingUp()
-        || group.roster.any(Startup::mayLeadToPrimary)) {
+    boolean progresses =
+        group.isLoading()
+            || group.primary() != null
+            || group.consensus().isCatchingUp()
+            || group.replication.service.isCatchingUp();
+    Evidence evidence =
+        progresses
+            ? Evidence.NONE
+            : evidence(
+                group.roster.peers().stream().map(Presence::of).toList(), unreachableMayServe());
+    if (evidence == Evidence.NONE) {
       progressMs = group.nowMs();
-      return false;
     }
-    List<Contact> missing =
-        group.roster.peers().stream().filter(peer -> !peer.replies()).map(Peer::contact).toList();
-    boolean refused = !missing.isEmpty() && missing.stream().allMatch(Contact::isGone);
-    return group.nowMs() - progressMs >= (refused ? REFUSED_MS : SILENT_MS);
+    return group.nowMs() - progressMs >= evidence.waitMs;
   }
 
-  /** A wrong password must stop a rolling restart at its first node. */
-  private static boolean mayLeadToPrimary(Peer peer) {
-    return (peer.replies() && peer.heartbeat().primary() != null)
-        || peer.contact().failure().matches(".*(LOADING|WRONGPASS|NOAUTH|NOPERM).*");
+  static Evidence evidence(List<Presence> others, boolean unreachableMayServe) {
+    if (others.contains(Presence.WITH_PRIMARY) || others.contains(Presence.UNUSABLE)) {
+      return Evidence.NONE;
+    }
+    if (others.contains(Presence.UNREACHABLE)) {
+      return unreachableMayServe ? Evidence.NONE : Evidence.UNREACHABLE;
+    }
+    return others.contains(Presence.STOPPED) ? Evidence.STOPPED : Evidence.NONE;
+  }
+
+  /** False at a node's first start, when the other machines may not exist yet. */
+  private boolean unreachableMayServe() {
+    View view = group.consensus().view();
+    if (!view.isActive()) {
+      return !group.controls().rememberedGroup().isEmpty();
+    }
+    return group
+        .controls()
+        .hasMajority(id -> !id.equals(group.controls().id()) && isUnreachable(view.addressOf(id)));
+  }
+
+  private boolean isUnreachable(Address address) {
+    Peer peer = group.roster.at(address);
+    return peer == null || Presence.of(peer) == Presence.UNREACHABLE;
   }
 }
