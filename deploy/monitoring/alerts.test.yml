@@ -111,6 +111,23 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_tls_cert_expires_in_seconds{instance="good"}', values: 5000000-60x30}
+      - {series: 'vigil_tls_cert_expires_in_seconds{instance="soon"}', values: 500000-60x30}
+      - {series: 'vigil_tls_cert_expires_in_seconds{instance="bad"}', values: 0+0x30}
+    alert_rule_test:
+      - alertname: VigilCertificateExpiring
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: soon}
+            exp_annotations: {summary: "A TLS certificate of soon expires within 14 days."}
+      - alertname: VigilCertificateExpired
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: "A TLS certificate of bad has expired, so new connections and failovers fail."}
+
+  - interval: 1m
+    input_series:
       - {series: 'vigil_kept_tail_bytes{instance="good"}', values: 0+0x30}
       - {series: 'vigil_kept_tail_bytes{instance="bad"}', values: 0+0x15 70x15}
     alert_rule_test:

@@ -64,6 +64,18 @@ groups:
         annotations:
           summary: "A replica of {{ $labels.instance }} is more than 30 seconds behind."
 
+      - alert: VigilCertificateExpiring
+        expr: 0 < vigil_tls_cert_expires_in_seconds < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "A TLS certificate of {{ $labels.instance }} expires within 14 days."
+
+      - alert: VigilCertificateExpired
+        expr: vigil_tls_cert_expires_in_seconds == 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A TLS certificate of {{ $labels.instance }} has expired, so new connections and failovers fail."
+
       - alert: VigilWritesLost
         expr: vigil_kept_tail_bytes > 0 and (changes(vigil_kept_tail_bytes[1h]) > 0 or redis_uptime_in_seconds < 3600)
         labels: {severity: warning}

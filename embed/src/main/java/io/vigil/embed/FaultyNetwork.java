@@ -4,6 +4,7 @@ import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.IoCounters;
+import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
@@ -40,5 +41,10 @@ record FaultyNetwork(Env real, Faults faults, int node) implements Network {
   @Override
   public void setSocketGroup(String path, String group) throws IOException {
     real.network().setSocketGroup(path, group);
+  }
+
+  @Override
+  public LoadedTls tls() {
+    return real.network().tls();
   }
 }

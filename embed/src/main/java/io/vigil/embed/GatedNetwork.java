@@ -3,6 +3,7 @@ package io.vigil.embed;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.IoCounters;
+import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
@@ -45,5 +46,10 @@ record GatedNetwork(Network network, Runnable after) implements Network {
   @Override
   public void setSocketGroup(String path, String group) throws IOException {
     network.setSocketGroup(path, group);
+  }
+
+  @Override
+  public LoadedTls tls() {
+    return network.tls();
   }
 }

@@ -7,6 +7,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.DSAKey;
 import java.security.interfaces.RSAKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +55,7 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
     return hasSigned(certificate, certificate);
   }
 
-  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+  static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
     if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
       return false;
     }
@@ -139,8 +140,16 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
         .orElse(null);
   }
 
+  static void checkDates(X509Certificate certificate) throws IOException {
+    Instant now = Instant.now();
+    Instant from = certificate.getNotBefore().toInstant();
+    Instant until = certificate.getNotAfter().toInstant();
+    require(!now.isBefore(from), "not valid before " + from, certificate);
+    require(!now.isAfter(until), "expired at " + until, certificate);
+  }
+
   private static void checkAlone(X509Certificate certificate, boolean anchor) throws IOException {
-    require(isValidToday(certificate), "expired or not yet valid", certificate);
+    checkDates(certificate);
     Set<String> critical = certificate.getCriticalExtensionOIDs();
     require(
         critical == null || KNOWN_EXTENSIONS.containsAll(critical),

@@ -359,7 +359,7 @@ final class EventLoop implements Runnable {
     } else if (failure != null) {
       connection.ended(failure);
     } else if (!connection.outlivesInput()) {
-      connection.ended(StreamConnection.CLOSED_BY_PEER);
+      connection.endedByPeer();
     }
     exitCore();
     return goesOn;

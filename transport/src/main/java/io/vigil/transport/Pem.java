@@ -79,6 +79,17 @@ final class Pem {
     }
   }
 
+  /** True for an empty text, and for one that ends within a block. */
+  static boolean isCutShort(byte[] text) {
+    return ConfigText.toUtf8(new String(text, StandardCharsets.ISO_8859_1))
+        .lines()
+        .map(String::strip)
+        .filter(line -> line.startsWith("-----"))
+        .reduce((first, second) -> second)
+        .filter(last -> last.matches("-----END .*-----"))
+        .isEmpty();
+  }
+
   /** True when the text has a block of this name. */
   static boolean has(byte[] text, String label) throws IOException {
     return blocks(new String(text, StandardCharsets.ISO_8859_1)).stream()

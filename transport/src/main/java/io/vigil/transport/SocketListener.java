@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network.Acceptor;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 
 /**
  * A listening socket of loop 0. When the process runs out of descriptors the kernel keeps saying
@@ -46,6 +48,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
   private final LoopChoice choice;
   private final TimerHeap timers;
   private final Log log;
+  private final HandshakeLog handshakes;
   private final Acceptor acceptor;
   private final String unixPath;
   private final Runnable onClosed;
@@ -82,6 +85,7 @@ final class SocketListener implements Listener, EventLoop.Ready {
     this.choice = choice;
     this.timers = timers;
     this.log = log;
+    this.handshakes = new HandshakeLog(log, System::nanoTime);
     this.acceptor = acceptor;
     this.unixPath = unixPath;
     this.onClosed = onClosed;
@@ -216,11 +220,15 @@ final class SocketListener implements Listener, EventLoop.Ready {
     connection.secure(tls.get().forAccepted(mutualTls));
     Timers.Timer timer = timers.schedule(HANDSHAKE_MS, () -> cutHandshake(connection));
     connection.onClosed(timer::cancel);
+    connection.onTlsFailure(
+        cause ->
+            handshakes.failed(
+                "A connection from " + Address.hostOf(connection.remoteAddress()), cause));
   }
 
   private static void cutHandshake(StreamConnection connection) {
     if (connection.isShakingHands()) {
-      connection.close("the TLS handshake timed out");
+      connection.fail(new SSLException("timed out"));
     }
   }
 

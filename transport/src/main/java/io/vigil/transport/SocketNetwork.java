@@ -6,6 +6,7 @@ import io.vigil.core.env.Dns;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.IoCounters;
 import io.vigil.core.env.IoError;
+import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Timers;
@@ -33,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 
 /**
  * TCP and unix sockets.
@@ -58,7 +60,8 @@ final class SocketNetwork implements Network {
 
   private int nextLoop;
   private TlsProvider tls;
-  private volatile TlsContexts tlsContexts;
+  private volatile WatchedTlsFiles tlsFiles;
+  private final HandshakeLog handshakes;
 
   SocketNetwork(EventLoop[] loops, TimerHeap timers, Dns dns, Host host, Log log) {
     this.loops = loops;
@@ -66,6 +69,7 @@ final class SocketNetwork implements Network {
     this.dns = dns;
     this.host = host;
     this.log = log;
+    this.handshakes = new HandshakeLog(log, System::nanoTime);
     this.sockets = loops[0].selector.provider();
   }
 
@@ -89,12 +93,22 @@ final class SocketNetwork implements Network {
 
   @Override
   public void secure(TlsOptions options) throws IOException {
+    install(new WatchedTlsFiles(options, host, this::install));
+  }
+
+  @Override
+  public LoadedTls tls() {
+    return tlsFiles;
+  }
+
+  private void install(WatchedTlsFiles files) throws IOException {
     TlsProvider previous = tls;
     boolean nativeAllowed = host.ownsProcess() && sockets instanceof EpollProvider;
-    TlsContexts contexts = new TlsContexts(options, host);
+    TlsContexts contexts = files.contexts;
     tls = TlsProvider.choose(contexts, nativeAllowed, log);
-    tlsContexts = contexts;
-    if (options.authorityDirectory() != null && contexts.trust.getAcceptedIssuers().length == 0) {
+    tlsFiles = files;
+    if (contexts.options.authorityDirectory() != null
+        && contexts.trust.getAcceptedIssuers().length == 0) {
       log.warning("No peer's certificate is trusted: " + TlsFiles.NO_HASHED_FILES + ".");
     }
     if (previous == null || !previous.name().equals(tls.name())) {
@@ -106,7 +120,7 @@ final class SocketNetwork implements Network {
   }
 
   SSLEngine httpsEngine() {
-    return tlsContexts.forHttps();
+    return tlsFiles.contexts.forHttps();
   }
 
   @Override
@@ -345,6 +359,10 @@ final class SocketNetwork implements Network {
         return;
       }
       connection.secureOnceConnected(() -> tls, target.host());
+      connection.onTlsFailure(
+          cause ->
+              handshakes.failed(
+                  "The connection to " + Addresses.join(target.host(), target.port()), cause));
     }
     if (target.timeoutMs() > 0) {
       Timers.Timer timer = timers.schedule(target.timeoutMs(), () -> timeOut(connection));
@@ -354,7 +372,9 @@ final class SocketNetwork implements Network {
   }
 
   private static void timeOut(StreamConnection connection) {
-    if (connection.isConnecting()) {
+    if (connection.isShakingHands()) {
+      connection.fail(new SSLException("timed out; the peer is stalled, or does not use TLS"));
+    } else if (connection.isConnecting()) {
       connection.fail(IoError.TIMED_OUT.exception("Connection timed out"));
     }
   }

@@ -7,6 +7,7 @@ import io.vigil.core.env.Dns;
 import io.vigil.core.env.IoError;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.transport.epoll.EpollProvider;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import jdk.net.ExtendedSocketOptions;
 
@@ -87,6 +89,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private String closeReason;
   private IoError error = IoError.OTHER;
   private long dialedNanos;
+  private boolean hasReceived;
+  private Consumer<String> onTlsFailure;
   private Runnable onClosed;
 
   /** Null without TLS. */
@@ -436,6 +440,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Inside the core: bytes that the loop has read. True when it should read on. */
   boolean deliver(byte[] buffer, int length, RequestIndex requests) {
+    hasReceived = true;
     if (state == State.OPEN) {
       events.received(buffer, 0, length, requests);
     }
@@ -453,8 +458,42 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Inside the core: as {@link #close}, for an error. */
   void fail(IOException failure) {
+    close(diagnose(failure));
+  }
+
+  /** {@code listener} gets the cause, in the core, if the handshake fails. */
+  void onTlsFailure(Consumer<String> listener) {
+    onTlsFailure = listener;
+  }
+
+  private boolean isOutgoing() {
+    return peerName != null && !unixSocket;
+  }
+
+  /** Records the kind of an error, and returns the reason to close with. */
+  private String diagnose(IOException failure) {
+    String reason = SystemErrors.reason(failure);
+    if (state == State.CLOSING || state == State.CLOSED) {
+      return reason;
+    }
     error = SystemErrors.classify(failure);
-    close(SystemErrors.reason(failure));
+    if (hasReceived) {
+      return reason;
+    }
+    // A caller that merely hangs up is a port probe. In TLS 1.3, a server rejects a certificate
+    // after its client has finished.
+    if (onTlsFailure != null && (error == IoError.TLS || (isOutgoing() && isShakingHands()))) {
+      reason = "TLS handshake: " + reason;
+      onTlsFailure.accept(reason);
+    } else if (isOutgoing() && tls == null && state == State.OPEN) {
+      reason += " before any reply; the peer may require TLS";
+    }
+    return reason;
+  }
+
+  /** Inside the core: the peer has ended the stream. */
+  void endedByPeer() {
+    ended(isOutgoing() ? diagnose(new EOFException("Connection closed")) : CLOSED_BY_PEER);
   }
 
   @Override
@@ -464,8 +503,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
 
   /** Inside the core: an error has ended the stream. */
   void ended(IOException failure) {
-    error = SystemErrors.classify(failure);
-    ended(SystemErrors.reason(failure));
+    ended(diagnose(failure));
   }
 
   /** Inside the core: the stream is gone. */
@@ -634,7 +672,15 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     if (tls != null) {
       noteHandshake();
     }
-    if (writeFailure != null || state == State.CLOSING) {
+    if (writeFailure != null
+        && tls != null
+        && isOutgoing()
+        && !hasReceived
+        && state != State.CLOSING
+        && mayRead()) {
+      // The next read fails too, and finds the alert in which the peer says why.
+      writeFailure = null;
+    } else if (writeFailure != null || state == State.CLOSING) {
       ended(state == State.CLOSING ? closeReason : writeFailure);
     } else if (tls != null && tls.hasKeptOutput() || writtenBytes < stagedBytes) {
       writeBlocked = true;

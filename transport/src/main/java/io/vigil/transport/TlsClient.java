@@ -1,9 +1,11 @@
 package io.vigil.transport;
 
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.TlsOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +16,9 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
@@ -53,6 +56,7 @@ public final class TlsClient {
       String cipherSuites) {}
 
   private final SSLSocketFactory sockets;
+  private final ClientKeys keys;
   private final String[] ciphers;
   private final List<SNIServerName> names;
 
@@ -63,8 +67,10 @@ public final class TlsClient {
    */
   public TlsClient(Options options) throws IOException {
     TlsFiles files = new TlsFiles(Path::of);
-    KeyManager[] keys = options.own() == null ? null : files.identity(options.own()).keys();
-    SSLContext context = TlsFiles.context(keys, trust(options, files));
+    keys =
+        new ClientKeys(
+            options.own() == null ? TlsFiles.Identity.NONE : files.identity(options.own()));
+    SSLContext context = TlsFiles.context(new KeyManager[] {keys}, trust(options, files));
     sockets = context.getSocketFactory();
     ciphers = CipherNames.enabled(context, options.ciphers(), options.cipherSuites());
     try {
@@ -122,12 +128,22 @@ public final class TlsClient {
     socket.setSSLParameters(parameters);
     try {
       socket.startHandshake();
-    } catch (SSLHandshakeException e) {
-      // The reason of the JDK is a paragraph of class names.
-      throw e.getCause() instanceof CertificateException
-          ? new IOException("certificate verify failed", e)
-          : e;
+    } catch (IOException e) {
+      throw e.getCause() instanceof CertificateException untrusted
+          ? new SSLPeerUnverifiedException(untrusted.getMessage())
+          : explain(socket, e);
     }
     return socket;
+  }
+
+  /**
+   * Names the client certificate in a failure before the first reply, if the server asked for it.
+   */
+  public IOException explain(Socket socket, IOException failure) {
+    String rejection = keys.rejection(socket);
+    return rejection != null
+            && (failure instanceof SSLException || failure instanceof SocketException)
+        ? IoError.TLS.exception(rejection, failure)
+        : failure;
   }
 }

@@ -65,7 +65,7 @@ final class TlsContexts implements TlsProvider {
     protocols = protocols(options.protocols());
     TlsFiles files = new TlsFiles(name -> SystemHost.resolve(host, name));
     trust = files.trust(options.authorityFile(), options.authorityDirectory());
-    server = files.identity(options.own());
+    server = options.own() == null ? TlsFiles.Identity.NONE : files.identity(options.own());
     client = options.asClient() == null ? server : files.identity(options.asClient());
     accepting = TlsFiles.context(server.keys(), trust);
     acceptingMutual = TlsFiles.context(server.keys(), trust);
@@ -154,6 +154,7 @@ final class TlsContexts implements TlsProvider {
 
   @Override
   public TlsStream forConnecting(String peer) throws IOException {
+    // Without a port the JDK resumes no session, so every link proves the present certificates.
     SSLEngine engine = connecting.createSSLEngine(peer, -1);
     engine.setUseClientMode(true);
     SSLParameters parameters = parameters(engine);

@@ -38,6 +38,8 @@ record TlsFiles(Function<String, Path> locate) {
 
   /** A certificate chain and its private key, also in the form that the JDK needs. */
   record Identity(List<X509Certificate> chain, PrivateKey key, List<KeyManager> managers) {
+    static final Identity NONE = new Identity(List.of(), null, List.of());
+
     KeyManager[] keys() {
       return managers.toArray(KeyManager[]::new);
     }

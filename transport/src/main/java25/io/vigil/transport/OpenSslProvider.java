@@ -111,6 +111,9 @@ final class OpenSslProvider implements TlsProvider {
 
   private static void useIdentity(long context, TlsFiles.Identity identity)
       throws IOException, CertificateEncodingException {
+    if (identity.chain().isEmpty()) {
+      return;
+    }
     for (int i = 0; i < identity.chain().size(); i++) {
       long certificate = decode(OpenSsl.D2I_X509, identity.chain().get(i).getEncoded());
       long result =

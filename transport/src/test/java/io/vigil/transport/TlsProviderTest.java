@@ -2,10 +2,12 @@ package io.vigil.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.TlsOptions;
@@ -27,10 +29,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -158,7 +164,7 @@ class TlsProviderTest {
           return null;
         });
     assertThat(logged)
-        .filteredOn(line -> line.contains("TLS"))
+        .filteredOn(line -> line.contains("TLS") && !line.contains("TLS handshake: "))
         .singleElement()
         .asString()
         .startsWithIgnoringCase("TLS provider: " + provider);
@@ -522,5 +528,154 @@ class TlsProviderTest {
             record.readNBytes(record.readUnsignedShort()), StandardCharsets.ISO_8859_1);
       }
     }
+  }
+
+  /** Writes a self-signed certificate and key, which expire at {@code end}. */
+  private static void issue(String name, Instant end) throws Exception {
+    Files.writeString(directory.resolve("index"), "");
+    Files.writeString(
+        directory.resolve("ca.conf"),
+        """
+        [ca]
+        default_ca=c
+        [c]
+        database=index
+        new_certs_dir=.
+        rand_serial=yes
+        default_md=sha256
+        policy=p
+        [p]
+        commonName=supplied
+        """);
+    Files.write(directory.resolve(name + ".key"), Files.readAllBytes(directory.resolve("ec.key")));
+    openssl("req -new -key ec.key -out request -subj /CN=" + name, "");
+    String date = end.truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:T]", "");
+    openssl(
+        "ca -batch -notext -config ca.conf -selfsign -keyfile ec.key -in request -startdate"
+            + " 20200101000000Z -enddate "
+            + date
+            + " -out "
+            + name
+            + ".crt",
+        "");
+  }
+
+  private LoadedTls trustOnly(String name) throws Exception {
+    TlsOptions options =
+        new TlsOptions(
+            pair(name),
+            null,
+            pair(name).certificateFile(),
+            null,
+            null,
+            null,
+            null,
+            null,
+            clients,
+            false,
+            100,
+            300);
+    return inCore(
+        () -> {
+          transport.env().network().secure(options);
+          return transport.env().network().tls();
+        });
+  }
+
+  /** Dials {@link #port} as a node would; returns "replied", or the error's kind and reason. */
+  private String dial(boolean tls, long timeoutMs) throws Exception {
+    CompletableFuture<String> outcome = new CompletableFuture<>();
+    var link =
+        new ConnectionEvents() {
+          Connection connection;
+
+          @Override
+          public void opened() {
+            connection.output().write("PING\r\n".getBytes(StandardCharsets.UTF_8));
+            connection.flush();
+          }
+
+          @Override
+          public void received(byte[] buffer, int offset, int length) {
+            outcome.complete("replied");
+            connection.close("done");
+          }
+
+          @Override
+          public void closed(String reason) {
+            outcome.complete(connection.error() + " " + reason);
+          }
+        };
+    var target = new Network.ConnectTarget("127.0.0.1", port, null, timeoutMs, tls);
+    inCore(() -> link.connection = transport.env().network().connect(target, link));
+    return outcome.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow")
+  void noResumedSessionHidesAnExpiredCertificate(Provider chosen) throws Exception {
+    start(chosen);
+    Instant end = Instant.now().plusSeconds(8);
+    issue("brief", end);
+    trustOnly("brief");
+    assertThat(dial(true, 0)).isEqualTo("replied");
+    Thread.sleep(
+        Duration.between(Instant.now(), end.plusMillis(10))); // Certificates follow the real clock.
+    for (int i = 0; i < 3; i++) {
+      assertThat(dial(true, 0)).startsWith("TLS ").contains("expired at", "CN=brief");
+    }
+    assertThat(logged)
+        .filteredOn(line -> line.startsWith("The connection to"))
+        .singleElement()
+        .asString()
+        .contains(":" + port, "expired at");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void failedLinksNameTheirCause(Provider chosen) throws Exception {
+    clients = Clients.MUST_SHOW_ONE;
+    start(chosen);
+    for (int i = 0; i < 10; i++) {
+      assertThat(dial(true, 0)).startsWith("TLS ").contains("certificate");
+    }
+    assertThat(dial(false, 0)).contains("may require TLS");
+    assertThat(inCore(() -> List.copyOf(logged)))
+        .anyMatch(line -> line.matches("A connection from 127.0.0.1 .*plain ?text.*"));
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = silent.getLocalPort();
+      assertThat(dial(true, 1_000)).startsWith("TLS ").contains("timed out");
+    }
+    assertThat(logged).anyMatch(line -> line.contains(":" + port) && line.contains("timed out"));
+  }
+
+  @Test
+  void aReloadTakesOnlyWholeAndValidFiles() throws Exception {
+    start(Provider.JDK);
+    issue("renewed", Instant.now().plusSeconds(3_600));
+    LoadedTls loaded = trustOnly("renewed");
+    Callable<LoadedTls> reload =
+        () -> {
+          loaded.reload();
+          return transport.env().network().tls();
+        };
+    assertThat(loaded.readDigest()).isEqualTo(loaded.digest());
+
+    Path file = directory.resolve("renewed.crt");
+    String whole = Files.readString(file);
+    Files.writeString(file, whole + whole.substring(0, 100));
+    assertThat(loaded.readDigest()).isNotEqualTo(loaded.digest());
+    assertThatThrownBy(() -> inCore(reload)).hasMessageContaining("is incomplete");
+    issue("renewed", Instant.now().minusSeconds(60));
+    assertThatThrownBy(() -> inCore(reload)).hasMessageContaining("expired at");
+    assertThat(dial(true, 0)).isEqualTo("replied");
+
+    Instant end = Instant.now().plusSeconds(7_200).truncatedTo(ChronoUnit.SECONDS);
+    issue("renewed", end);
+    LoadedTls.Certificates next = inCore(reload).certificates();
+    assertThat(next.ownExpiryMs()).isEqualTo(end.toEpochMilli());
+    assertThat(openssl("x509 -noout -serial -in renewed.crt", "").strip())
+        .isEqualTo("serial=" + next.server().serial());
   }
 }

@@ -50,6 +50,28 @@ class ProxyIT {
     }
   }
 
+  @Test
+  @Tag("extended")
+  void theCaIsEnoughAndIsReloaded() throws IOException {
+    String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
+    Tool.run(folder, (Object[]) (request + " -subj /CN=other -keyout k -out ca").split(" "))
+        .expect(0);
+    Tool.run(folder, (Object[]) (request + " -subj /CN=a -keyout k -out c").split(" ")).expect(0);
+    int port = Ports.block(2);
+    String address = "127.0.0.1:" + (port + 1);
+    String tls = " --tls-ca-cert-file c --tls-cert-file c --tls-key-file k --tls-auth-clients no";
+    try (ServerProcess node =
+            vigil("server --port 0 --tls-port " + (port + 1) + " --vigil-group " + address + tls);
+        ServerProcess proxy =
+            vigil("proxy --port " + port + " --tls-ca-cert-file ca --group " + address)) {
+      node.awaitReady();
+      proxy.awaitOutput("self-signed certificate: CN=a");
+      Files.write(folder.resolve("ca"), Files.readAllBytes(folder.resolve("c")));
+      proxy.awaitOutput("Forwarding to the primary");
+      assertThat(Resp.text(port, "SET", "a", "1")).isEqualTo("OK");
+    }
+  }
+
   private ServerProcess vigil(String arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(ServerProcess.script("launch").toString()));
     command.addAll(List.of(arguments.split(" ")));

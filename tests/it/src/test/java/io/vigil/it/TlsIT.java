@@ -186,7 +186,7 @@ class TlsIT {
       String self = "rediss://127.0.0.1:" + port + "/3";
       assertThat(client(ours, port, "-u", self, "client", "info")).contains(" db=3 ");
       assertThat(client(ours, port, "--cacert", file("x.crt"), "ping"))
-          .endsWith("certificate verify failed");
+          .contains("certificate verify failed");
       assertThat(client(ours, port, "--cacert", file("x.crt"), "--insecure", "ping"))
           .isEqualTo("PONG");
       assertThat(client(ours, port, "--cacert", "/nosuch", "ping"))
@@ -324,7 +324,7 @@ class TlsIT {
     keep(DataNode.stock(directory.resolve("stock"), options(tlsPort, "expired")));
     String bundle = bundle("expired");
     assertThat(client(Programs.cli(), tlsPort, "--cacert", bundle, "ping"))
-        .endsWith("certificate verify failed");
+        .contains("certificate verify failed");
     String[] options = options(tlsPort + 1, "node", "--tls-ca-cert-file", bundle);
     DataNode replica = keep(startVigil(directory.resolve("a"), options));
     Resp.ask(replica.port(), "REPLICAOF", "127.0.0.1", Integer.toString(tlsPort));
@@ -499,10 +499,7 @@ class TlsIT {
   @Test
   @Tag("slow")
   void changedFilesAreReloadedOnceTheyMatch() throws Exception {
-    DataNode node =
-        keep(
-            startVigil(
-                directory.resolve("a"), options(tlsPort, "ec", "--tls-auto-reload-interval", "1")));
+    DataNode node = keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
     openssl("req -x509 -key node.key -out ec.crt -subj /CN=renewed");
     node.awaitOutput("The previous TLS files stay in use");
     assertThat(cli(tlsPort, "ping")).isEqualTo("PONG");
@@ -511,5 +508,29 @@ class TlsIT {
         "the new certificate is served",
         PATIENCE,
         () -> cli(tlsPort, "--cacert", file("ec.crt"), "ping").equals("PONG"));
+  }
+
+  @Test
+  @Tag("slow")
+  void ourClientNamesTheCauseOfAFailure() throws Exception {
+    DataNode node = keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
+    openssl("req -x509 -key node.key -out x.crt -subj /CN=x");
+    String ours = Programs.cli();
+    assertThat(Tool.run(directory, ours, "-p", tlsPort, "--tls", "--insecure", "ping").expect(1))
+        .contains("requires a client certificate");
+    assertThat(client(ours, tlsPort, "--cert", file("x.crt"), "ping"))
+        .contains("did not accept the client certificate CN=x");
+    assertThat(client(ours, node.port(), "ping")).contains("does not use TLS");
+  }
+
+  @Test
+  void infoHasTheExpiryOfTheCertificateAndItsIssuer() throws Exception {
+    openssl("x509 -req -in ec.csr -CA ca.crt -CAkey ca.key -set_serial 2748 -days 9 -out ec.crt");
+    keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
+    assertThat(cli(tlsPort, "info", "tls"))
+        .contains("tls_server_cert_serial:0ABC", "tls_client_cert_serial:none")
+        .containsPattern("tls_server_cert_expires_in_seconds:77\\d{4}")
+        .containsPattern("tls_ca_cert_expires_in_seconds:1\\d{5}")
+        .containsPattern("vigil_tls_cert_expires_in_seconds:1\\d{5}");
   }
 }

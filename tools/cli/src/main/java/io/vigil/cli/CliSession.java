@@ -2,11 +2,12 @@ package io.vigil.cli;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.client.TlsRequiredException;
 import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.env.IoError;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.SystemErrors;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -478,6 +479,6 @@ final class CliSession {
 
   /** redis-cli's text, which gives no reason, unless there is a remedy. */
   static String ioError(IOException e) {
-    return e instanceof TlsRequiredException ? "Error: " + e.getMessage() : "\nI/O error";
+    return SystemErrors.classify(e) == IoError.TLS ? "Error: " + e.getMessage() : "\nI/O error";
   }
 }

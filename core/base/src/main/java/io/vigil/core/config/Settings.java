@@ -466,7 +466,7 @@ public final class Settings {
   public final ChoiceDirective tlsAuthClientsUser =
       choice("tls-auth-clients-user", "off", "CN", "URI", "off");
   public final NumberDirective tlsAutoReloadSeconds =
-      number("tls-auto-reload-interval", 0, INT_MAX, 0);
+      number("tls-auto-reload-interval", 0, INT_MAX, 3);
   public final TextDirective unixSocketGroup =
       with(text("unixsocketgroup", null), IMMUTABLE, HIDDEN);
   public final TextDirective availabilityZone =

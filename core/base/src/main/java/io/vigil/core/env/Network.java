@@ -33,6 +33,11 @@ public interface Network {
     throw new IOException("TLS is not available");
   }
 
+  /** Null until {@link #secure} has succeeded. */
+  default LoadedTls tls() {
+    return null;
+  }
+
   /**
    * Says what must be done before anybody hears of anything. {@code gate} runs in the core each
    * time before output of connections is handed on, and at the end of each turn of the loop: it is

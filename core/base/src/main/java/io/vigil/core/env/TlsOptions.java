@@ -4,7 +4,7 @@ package io.vigil.core.env;
  * What connections over TLS are made with. Files are PEM; what is not wanted is null.
  *
  * @param own certificate and key of what listens, and of what connects unless {@code asClient} says
- *     otherwise
+ *     otherwise; null in a process that only connects
  * @param asClient certificate and key of what connects; may be null
  * @param authorityFile certificates of those that sign peers' certificates
  * @param authorityDirectory a folder of such files

@@ -17,6 +17,7 @@ public final class InfoRegistry {
   private static final List<String> SERVER =
       List.of(
           "Server",
+          "TLS",
           "Clients",
           "Memory",
           "Persistence",
@@ -37,7 +38,7 @@ public final class InfoRegistry {
    * Redis 7.2 take every line that begins with db for one of the section keyspace.
    */
   private static final List<String> NOT_BY_DEFAULT =
-      List.of("commandstats", "latencystats", "keysizes", "search");
+      List.of("tls", "commandstats", "latencystats", "keysizes", "search");
 
   private final Map<String, Section> sections = new LinkedHashMap<>();
 
@@ -64,7 +65,7 @@ public final class InfoRegistry {
 
   /** The sections of a Sentinel. */
   public static InfoRegistry ofSentinel() {
-    return new InfoRegistry(List.of("Server", "Clients", "Stats", "CPU", "Sentinel"));
+    return new InfoRegistry(List.of("Server", "TLS", "Clients", "Stats", "CPU", "Sentinel"));
   }
 
   /**

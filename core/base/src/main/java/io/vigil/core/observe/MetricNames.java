@@ -15,6 +15,9 @@ final class MetricNames {
           uptime_in_seconds
           process_id
           io_threads_active
+          tls_server_cert_expires_in_seconds
+          tls_client_cert_expires_in_seconds
+          tls_ca_cert_expires_in_seconds
           connected_clients
           blocked_clients
           tracking_clients

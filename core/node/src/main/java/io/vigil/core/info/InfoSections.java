@@ -31,6 +31,7 @@ public record InfoSections(Services services, Observations observed, Keyspace ke
     ProcessSections process = new ProcessSections(services, observed);
     InfoRegistry info = observed.info;
     info.section("server", process::server);
+    info.section("tls", new TlsSection(services.env())::write);
     info.section(
         "clients",
         new ClientsSection(

@@ -24,6 +24,7 @@ import io.vigil.core.execution.Conditions;
 import io.vigil.core.execution.Guards;
 import io.vigil.core.info.ClientsSection;
 import io.vigil.core.info.ProcessSections;
+import io.vigil.core.info.TlsSection;
 import io.vigil.core.keyspace.BlockedKeys;
 import io.vigil.core.lifecycle.ShutdownEnd;
 import io.vigil.core.lifecycle.ShutdownSequence;
@@ -119,6 +120,7 @@ public final class SentinelNode implements ServerRole {
         new ClientsSection(sessions, services.tracking(), new BlockedKeys(), observed.settings)
             ::write);
     observed.info.section("cpu", process::cpu);
+    observed.info.section("tls", new TlsSection(services.env())::write);
     observed.info.section("stats", process::sentinelStats);
     observed.info.section("sentinel", out -> sentinel.writeInfo(out::field));
   }

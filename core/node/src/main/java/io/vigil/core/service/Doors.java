@@ -54,8 +54,8 @@ public final class Doors {
             port, new Listeners(network, log, served.acceptor(), this::groupEncryption));
       }
     }
-    tls = new TlsSetup(settings, network, log);
-    tlsReload = new TlsReload(env, settings, tls);
+    tlsReload = new TlsReload(env, settings);
+    tls = new TlsSetup(settings, env, tlsReload, served instanceof ServedProxy);
   }
 
   /**
@@ -93,7 +93,6 @@ public final class Doors {
       log.warning("Configured to not listen anywhere, exiting.");
       return false;
     }
-    tlsReload.schedule();
     followChanges();
     return true;
   }

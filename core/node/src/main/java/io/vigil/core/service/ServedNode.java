@@ -120,7 +120,7 @@ public final class ServedNode implements Served {
 
   @Override
   public String figures() {
-    String info = node.observed().info.render(List.of("default", "commandstats"));
+    String info = node.observed().info.render(List.of("default", "tls", "commandstats"));
     return info + status.figures();
   }
 

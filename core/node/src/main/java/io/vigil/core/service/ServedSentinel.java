@@ -70,7 +70,7 @@ public final class ServedSentinel implements Served {
   public String figures() {
     InfoText own = new InfoText();
     node.sentinel().writeProcessInfo(own::field);
-    return node.observed().info.render(List.of("server", "clients", "stats", "cpu")) + own;
+    return node.observed().info.render(List.of("server", "tls", "clients", "stats", "cpu")) + own;
   }
 
   @Override

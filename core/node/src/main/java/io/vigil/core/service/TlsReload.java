@@ -1,91 +1,81 @@
 package io.vigil.core.service;
 
 import io.vigil.core.config.Settings;
-import io.vigil.core.config.TextDirective;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.link.Backoff;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
-/**
- * {@code tls-auto-reload-interval}: reloads the TLS files when their contents change. The first
- * check always reloads, because they may have changed since they were last read.
- */
+/** {@code tls-auto-reload-interval}: reloads the TLS files when their contents have changed. */
 final class TlsReload {
+  /** A renewal writes several files, and a chain may be written one certificate at a time. */
+  private static final long SETTLE_MS = 1_000;
+
   private final Env env;
   private final Settings settings;
-  private final TlsSetup tls;
-  private Map<String, String> loaded = new TreeMap<>();
+
+  /** Refused files are tried again, because a certificate may become valid. */
+  private final Backoff retries = new Backoff();
+
+  private String lastDigest;
+  private boolean reported;
+  private boolean reading;
   private Timer timer;
 
-  TlsReload(Env env, Settings settings, TlsSetup tls) {
+  TlsReload(Env env, Settings settings) {
     this.env = env;
     this.settings = settings;
-    this.tls = tls;
   }
 
   /** Starts, restarts or stops the checks according to the configured interval. */
   void schedule() {
+    checkIn(settings.tlsAutoReloadSeconds.get() * 1000);
+  }
+
+  private void checkIn(long delayMs) {
     if (timer != null) {
       timer.cancel();
     }
-    long intervalMs = settings.tlsAutoReloadSeconds.get() * 1000;
-    timer = intervalMs == 0 ? null : env.timers().schedule(intervalMs, this::check);
+    boolean wanted = settings.tlsAutoReloadSeconds.get() != 0 && env.network().tls() != null;
+    timer = wanted ? env.timers().schedule(delayMs, this::check) : null;
   }
 
   private void check() {
+    if (!reading) {
+      reading = true;
+      env.offload().submit("tls-reload", env.network().tls()::readDigest, this::compare);
+    }
+  }
+
+  private void compare(String digest, Exception failure) {
+    reading = false;
     schedule();
-    if (!tls.isWanted()) {
-      return;
-    }
-    List<String> files = new ArrayList<>();
-    for (TextDirective file :
-        List.of(
-            settings.tlsCertFile,
-            settings.tlsKeyFile,
-            settings.tlsClientCertFile,
-            settings.tlsClientKeyFile,
-            settings.tlsCaCertFile)) {
-      if (file.isSet()) {
-        files.add(file.get());
-      }
-    }
-    String directory = settings.tlsCaCertDir.orNull();
-    env.offload().submit("tls-reload", () -> read(files, directory), this::reloadIfChanged);
-  }
-
-  private Map<String, String> read(List<String> files, String directory) throws IOException {
-    if (directory != null) {
-      env.disk().list(directory).forEach(name -> files.add(directory + "/" + name));
-    }
-    Map<String, String> contents = new TreeMap<>();
-    for (String file : files) {
-      try {
-        contents.put(file, env.disk().readText(file));
-      } catch (IOException e) {
-        // A subdirectory is harmless, and the reload reports a file that it needs.
-        contents.put(file, e.getMessage());
-      }
-    }
-    return contents;
-  }
-
-  private void reloadIfChanged(Map<String, String> contents, Exception failure) {
+    LoadedTls loaded = env.network().tls();
     if (failure != null) {
       env.log().warning("Cannot check the TLS files for changes: " + failure.getMessage());
-      return;
+    } else if (digest.equals(loaded.digest())) {
+      lastDigest = null;
+    } else if (!digest.equals(lastDigest)) {
+      lastDigest = digest;
+      reported = false;
+      retries.clear();
+      checkIn(SETTLE_MS);
+    } else if (retries.mayTry(env.clock().monotonicMs())) {
+      reload(loaded);
     }
-    if (contents.equals(loaded)) {
-      return;
-    }
-    if (tls.apply()) {
-      loaded = contents;
+  }
+
+  private void reload(LoadedTls loaded) {
+    try {
+      loaded.reload();
       env.log().notice("Reloaded the TLS files.");
-    } else {
-      env.log().warning("The previous TLS files stay in use.");
+    } catch (IOException e) {
+      retries.failed(env.clock().monotonicMs());
+      if (!reported) {
+        env.log().warning("The previous TLS files stay in use: " + e.getMessage());
+      }
+      reported = true;
     }
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.core.service;
 
 import io.vigil.core.config.Settings;
 import io.vigil.core.config.TextDirective;
+import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.TlsOptions;
@@ -36,12 +37,16 @@ final class TlsSetup {
   private final Settings settings;
   private final Network network;
   private final Log log;
+  private final TlsReload reload;
+  private final boolean isProxy;
   private boolean done;
 
-  TlsSetup(Settings settings, Network network, Log log) {
+  TlsSetup(Settings settings, Env env, TlsReload reload, boolean isProxy) {
     this.settings = settings;
-    this.network = network;
-    this.log = log;
+    this.network = env.network();
+    this.log = env.log();
+    this.reload = reload;
+    this.isProxy = isProxy;
   }
 
   /** True when the configuration asks for TLS anywhere. */
@@ -70,6 +75,7 @@ final class TlsSetup {
     try {
       network.secure(options());
       done = true;
+      reload.schedule();
       return true;
     } catch (IOException e) {
       log.warning(e.getMessage());
@@ -77,11 +83,19 @@ final class TlsSetup {
     }
   }
 
+  /** A proxy that accepts no TLS needs a certificate only if the group asks for one. */
+  private boolean hasIdentity() {
+    return !isProxy
+        || settings.tlsPort.getInt() != 0
+        || settings.tlsCertFile.isSet()
+        || settings.tlsKeyFile.isSet();
+  }
+
   private String missing() {
-    if (!settings.tlsCertFile.isSet()) {
+    if (hasIdentity() && !settings.tlsCertFile.isSet()) {
       return "No tls-cert-file configured!";
     }
-    if (!settings.tlsKeyFile.isSet()) {
+    if (hasIdentity() && !settings.tlsKeyFile.isSet()) {
       return "No tls-key-file configured!";
     }
     boolean onlyHttp = settings.vigilHttpTls.get() && !isWantedBeyondHttp();
@@ -99,8 +113,12 @@ final class TlsSetup {
   private TlsOptions options() {
     boolean asClient = settings.tlsClientCertFile.isSet() && settings.tlsClientKeyFile.isSet();
     return new TlsOptions(
-        new TlsOptions.KeyPair(
-            settings.tlsCertFile.get(), settings.tlsKeyFile.get(), orNull(settings.tlsKeyFilePass)),
+        hasIdentity()
+            ? new TlsOptions.KeyPair(
+                settings.tlsCertFile.get(),
+                settings.tlsKeyFile.get(),
+                orNull(settings.tlsKeyFilePass))
+            : null,
         asClient
             ? new TlsOptions.KeyPair(
                 settings.tlsClientCertFile.get(),

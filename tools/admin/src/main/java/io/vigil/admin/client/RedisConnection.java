@@ -2,6 +2,7 @@ package io.vigil.admin.client;
 
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.env.IoError;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.SystemErrors;
 import io.vigil.transport.TlsClient;
@@ -25,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import jdk.net.ExtendedSocketOptions;
 
 /**
@@ -35,14 +37,18 @@ public final class RedisConnection implements Closeable {
   private static final int KEEP_ALIVE_SECONDS = 15;
   private static final int MARK_BYTES = 40;
   private static final int TLS_PROBE_MS = 3000;
+  private static final int PLAIN_PROBE_MS = 1000;
 
   private final Closeable transport;
   private final ReplyStream replies;
   private final OutputStream out;
   private final ByteArrayOutputStream request = new ByteArrayOutputStream(256);
 
-  /** Until the first reply, where to look for TLS if the connection fails; otherwise null. */
-  private volatile Address.Tcp mayNeedTls;
+  /** Looks for a cause in TLS if the connection fails. Null after the first reply. */
+  private volatile Diagnosis diagnosis;
+
+  /** {@code tls} is null for a plain connection. */
+  private record Diagnosis(Address.Tcp address, TlsClient tls) {}
 
   private RedisConnection(Closeable transport, InputStream in, OutputStream out) {
     this.transport = transport;
@@ -71,11 +77,11 @@ public final class RedisConnection implements Closeable {
 
   /**
    * As {@link #open(Address, int)}, for a tool with a {@code --tls} option that was not given. If
-   * that is why the first reply fails, it does so with a {@link TlsRequiredException}.
+   * that is why the first reply fails, it does so with {@link IoError#TLS}.
    */
   public static RedisConnection openWithoutTls(Address address, int timeoutMs) throws IOException {
     RedisConnection connection = open(address, timeoutMs);
-    connection.mayNeedTls = address instanceof Address.Tcp tcp ? tcp : null;
+    connection.diagnosis = address instanceof Address.Tcp tcp ? new Diagnosis(tcp, null) : null;
     return connection;
   }
 
@@ -91,12 +97,41 @@ public final class RedisConnection implements Closeable {
   /** Connects over TLS, with a timeout for connecting and for each read. */
   public static RedisConnection open(Address.Tcp address, TlsClient tls, int timeoutMs)
       throws IOException {
+    // A plain server may wait for ever for the end of what it takes for a command.
+    return negotiate(
+        address, tls, timeoutMs, timeoutMs == 0 ? TLS_PROBE_MS : Math.min(timeoutMs, TLS_PROBE_MS));
+  }
+
+  private static RedisConnection negotiate(
+      Address.Tcp address, TlsClient tls, int timeoutMs, int handshakeMs) throws IOException {
     Socket socket = connect(address, timeoutMs);
     try {
-      return over(tls.over(socket));
+      socket.setSoTimeout(handshakeMs);
+      RedisConnection connection = over(tls.over(socket));
+      socket.setSoTimeout(timeoutMs);
+      connection.diagnosis = new Diagnosis(address, tls);
+      return connection;
     } catch (IOException e) {
       socket.close();
-      throw new IOException("Could not negotiate a TLS connection: " + e.getMessage(), e);
+      boolean speaksTls = e instanceof SSLPeerUnverifiedException || IoError.of(e) == IoError.TLS;
+      boolean plain = !speaksTls && repliesInPlain(address, e);
+      if (!plain && e instanceof SocketTimeoutException && handshakeMs != timeoutMs) {
+        return negotiate(address, tls, timeoutMs, timeoutMs);
+      }
+      throw new IOException(
+          "Could not negotiate a TLS connection: "
+              + (plain ? "the server does not use TLS on this port" : e.getMessage()),
+          e);
+    }
+  }
+
+  private static boolean repliesInPlain(Address.Tcp address, IOException failure) {
+    try (RedisConnection probe = open(address, PLAIN_PROBE_MS)) {
+      probe.call("PING");
+      return true;
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+      return false;
     }
   }
 
@@ -185,7 +220,11 @@ public final class RedisConnection implements Closeable {
     for (List<byte[]> arguments : commands) {
       append(arguments);
     }
-    request.writeTo(out);
+    try {
+      request.writeTo(out);
+    } catch (IOException e) {
+      throw explained(e);
+    }
   }
 
   private void append(List<byte[]> arguments) {
@@ -200,14 +239,18 @@ public final class RedisConnection implements Closeable {
 
   /** Sends bytes that are RESP already. */
   public void sendRaw(byte[] bytes, int offset, int length) throws IOException {
-    out.write(bytes, offset, length);
+    try {
+      out.write(bytes, offset, length);
+    } catch (IOException e) {
+      throw explained(e);
+    }
   }
 
   /** Waits for the next reply. */
   public Reply read() throws IOException {
     try {
       Reply reply = replies.read();
-      mayNeedTls = null;
+      diagnosis = null;
       return reply;
     } catch (IOException e) {
       throw explained(e);
@@ -215,13 +258,19 @@ public final class RedisConnection implements Closeable {
   }
 
   private IOException explained(IOException failure) {
-    Address.Tcp address = mayNeedTls;
-    mayNeedTls = null;
-    if (address == null || failure instanceof SocketTimeoutException) {
+    Diagnosis pending = diagnosis;
+    if (pending == null || failure instanceof SocketTimeoutException) {
       return failure;
     }
+    if (pending.tls != null) {
+      return pending.tls.explain((Socket) transport, failure);
+    }
+    Address.Tcp address = pending.address;
     try (Socket socket = connect(address, TLS_PROBE_MS)) {
-      return TlsClient.isSpokenOn(socket) ? new TlsRequiredException(address, failure) : failure;
+      return TlsClient.isSpokenOn(socket)
+          ? IoError.TLS.exception(
+              address + " requires TLS. Add --tls, and --cacert with its CA's certificate", failure)
+          : failure;
     } catch (IOException probe) {
       failure.addSuppressed(probe);
       return failure;
@@ -247,7 +296,7 @@ public final class RedisConnection implements Closeable {
     } catch (IOException e) {
       throw explained(e);
     }
-    mayNeedTls = null;
+    diagnosis = null;
     return line;
   }
 
@@ -289,7 +338,7 @@ public final class RedisConnection implements Closeable {
 
   @Override
   public void close() throws IOException {
-    mayNeedTls = null;
+    diagnosis = null;
     transport.close();
   }
 

@@ -16,6 +16,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -25,19 +26,42 @@ import javax.net.ssl.SSLSocket;
 /** Open connections outlive an expired certificate, but a failover needs new ones. */
 record CertificateChecks(Access access, Report report) {
   private static final Duration NOTICE = Duration.ofDays(30);
+  private static final String EXPIRY_FIELD = "vigil_tls_cert_expires_in_seconds";
+  private static final long CLOCK_SLACK_SECONDS = 60;
 
   void run(List<Member> members) throws IOException {
     Map<Member, List<X509Certificate>> chains = Survey.of(members, this::chain).answers();
     List<X509Certificate> authorities = authorities();
     for (Member member : members) {
+      List<X509Certificate> seen = new ArrayList<>(chains.get(member));
       for (X509Certificate certificate : chains.get(member)) {
-        check(member, certificate);
         authorities.stream()
             .filter(
                 each -> each.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
             .max(Comparator.comparing(X509Certificate::getNotAfter))
-            .ifPresent(issuer -> check(member, issuer));
+            .ifPresent(seen::add);
       }
+      seen.forEach(certificate -> check(member, certificate));
+      checkReported(member, seen);
+    }
+  }
+
+  /** A handshake does not show the certificate that a node dials with, nor its CA file. */
+  private void checkReported(Member member, List<X509Certificate> seen) {
+    if (!member.info.has(EXPIRY_FIELD)) {
+      return;
+    }
+    Duration left = Duration.ofSeconds(member.info.number(EXPIRY_FIELD));
+    Instant latest = Instant.now().plus(left).plusSeconds(left.isZero() ? 0 : CLOCK_SLACK_SECONDS);
+    if (left.compareTo(NOTICE) < 0
+        && seen.stream().allMatch(each -> each.getNotAfter().toInstant().isAfter(latest))) {
+      report.add(
+          left.isZero(),
+          Check.CERTIFICATE_EXPIRY,
+          member,
+          "One of its certificates or their issuers "
+              + (left.isZero() ? "has expired" : "expires within " + (left.toHours() + 1) + " h")
+              + "; see INFO tls.");
     }
   }
 

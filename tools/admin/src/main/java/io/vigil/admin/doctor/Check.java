@@ -126,7 +126,7 @@ enum Check {
   OPEN_SLOTS("Let the resharding finish, or run vigil-cli --cluster fix."),
   NO_CLUSTER_MAJORITY("Run at least three primaries with slots, and restore those that are down."),
   CERTIFICATE_EXPIRY(
-      "Renew it. Reload a data node's with CONFIG SET tls-cert-file, and restart a Sentinel.");
+      "Renew it and replace the files. Nodes reload them, unless tls-auto-reload-interval is 0.");
 
   final String remedy;
 

@@ -1,12 +1,13 @@
 package io.vigil.cli.cluster;
 
-import io.vigil.admin.client.TlsRequiredException;
 import io.vigil.admin.discovery.NodeClient;
 import io.vigil.admin.discovery.NodeLine;
 import io.vigil.admin.discovery.NodeView;
 import io.vigil.admin.discovery.Survey;
+import io.vigil.core.env.IoError;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,7 +83,7 @@ final class ClusterReader {
     try {
       info = links.ask(node, "INFO");
     } catch (IOException e) {
-      if (e.getCause() instanceof TlsRequiredException) {
+      if (SystemErrors.classify(e) == IoError.TLS) {
         throw e;
       }
       info = Reply.NIL; // what closes the connection is no node either
