@@ -527,7 +527,7 @@ class TlsIT {
   void infoHasTheExpiryOfTheCertificateAndItsIssuer() throws Exception {
     openssl("x509 -req -in ec.csr -CA ca.crt -CAkey ca.key -set_serial 2748 -days 9 -out ec.crt");
     keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
-    assertThat(cli(tlsPort, "info", "tls"))
+    assertThat(cli(tlsPort, "info", "server", "tls"))
         .contains("tls_server_cert_serial:0ABC", "tls_client_cert_serial:none")
         .containsPattern("tls_server_cert_expires_in_seconds:77\\d{4}")
         .containsPattern("tls_ca_cert_expires_in_seconds:1\\d{5}")

@@ -31,7 +31,7 @@ public record InfoSections(Services services, Observations observed, Keyspace ke
     ProcessSections process = new ProcessSections(services, observed);
     InfoRegistry info = observed.info;
     info.section("server", process::server);
-    info.section("tls", new TlsSection(services.env())::write);
+    new TlsSection(services.env()).register(info);
     info.section(
         "clients",
         new ClientsSection(

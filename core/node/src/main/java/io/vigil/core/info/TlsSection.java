@@ -4,20 +4,32 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.LoadedTls.Certificate;
 import io.vigil.core.env.LoadedTls.Certificates;
+import io.vigil.core.observe.InfoRegistry;
 import io.vigil.core.observe.InfoText;
 
 /** INFO tls: the certificates in use, with the fields of Valkey 9.1. */
 public record TlsSection(Env env) {
   private static final Certificates NONE = new Certificates(null, null, null, 0);
 
-  public void write(InfoText out) {
+  public void register(InfoRegistry info) {
+    info.section("server", this::writeExpiry);
+    info.section("tls", this::write);
+  }
+
+  private void write(InfoText out) {
     LoadedTls tls = env.network().tls();
     Certificates loaded = tls == null ? NONE : tls.certificates();
     write(out, "server", loaded.server());
     write(out, "client", loaded.client());
     write(out, "ca", loaded.authority());
+  }
+
+  /** For INFO server, which monitoring reads by default. */
+  private void writeExpiry(InfoText out) {
+    LoadedTls tls = env.network().tls();
     if (tls != null) {
-      out.field("vigil_tls_cert_expires_in_seconds", secondsUntil(loaded.ownExpiryMs()));
+      out.field(
+          "vigil_tls_cert_expires_in_seconds", secondsUntil(tls.certificates().ownExpiryMs()));
     }
   }
 

@@ -120,7 +120,7 @@ public final class SentinelNode implements ServerRole {
         new ClientsSection(sessions, services.tracking(), new BlockedKeys(), observed.settings)
             ::write);
     observed.info.section("cpu", process::cpu);
-    observed.info.section("tls", new TlsSection(services.env())::write);
+    new TlsSection(services.env()).register(observed.info);
     observed.info.section("stats", process::sentinelStats);
     observed.info.section("sentinel", out -> sentinel.writeInfo(out::field));
   }

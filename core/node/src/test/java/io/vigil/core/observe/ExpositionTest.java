@@ -105,7 +105,10 @@ class ExpositionTest {
   void everyNamedFieldIsThere() {
     CommandTester server = new CommandTester("appendonly yes\n");
     CommandTester member = new CommandTester("cluster-enabled yes\n");
-    String info = server.text("INFO") + member.text("INFO") + member.node().cluster().info();
+    String info =
+        server.text("INFO", "default", "tls")
+            + member.text("INFO")
+            + member.node().cluster().info();
     info += new CommandTester("replicaof 127.0.0.1 1\n").text("INFO");
     Set<String> there = new TreeSet<>();
     info.lines().filter(line -> line.contains(":")).forEach(line -> there.add(line.split(":")[0]));
