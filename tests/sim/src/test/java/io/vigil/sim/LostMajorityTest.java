@@ -95,6 +95,42 @@ class LostMajorityTest {
     scenario.await("readiness", 5_000, () -> second.info("vigil_ready").equals("1"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writesThatCannotBeSavedStayUntilTheOperatorActs(boolean givesUp) {
+    start("memory");
+    primary.require("CONFIG", "SET", "rdbcompression", "no");
+    primary.require("SET", "large", "v".repeat(100_000));
+    primary.disk().capacity(50_000);
+    isolate(primary);
+    group.others(primary).forEach(node -> node.kill().start());
+    scenario.run(5_000);
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    scenario.network.heal();
+    scenario.run(10_000);
+    assertThat(primary.node().keyspace().size()).isEqualTo(2);
+    if (givesUp) {
+      primary.require("CONFIG", "SET", "vigil-tail-files", "0");
+    } else {
+      primary.disk().capacity(1_000_000);
+    }
+    assertThat(keysOnceHealed()).isEqualTo("[]");
+    if (!givesUp) {
+      assertSavedAndReported(primary, "early");
+    }
+  }
+
+  @Test
+  void aUserThatCannotBeSavedIsRefused() {
+    start("memory");
+    group.nodes().forEach(node -> node.disk().full(true));
+    assertThat(first.call("ACL", "SETUSER", "app", "on")).startsWith("MISCONF");
+    assertThat(first.call("ACL", "USERS")).doesNotContain("app");
+    first.require("SET", "key", "1");
+    group.nodes().forEach(node -> node.disk().full(false));
+    first.require("ACL", "SETUSER", "app", "on");
+  }
+
   @Test
   void theOperatorCanEndTheWait() {
     start("memory");

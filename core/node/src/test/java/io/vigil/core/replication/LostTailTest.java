@@ -138,13 +138,30 @@ class LostTailTest extends PlayedPrimary {
   }
 
   @Test
-  void aDiskThatFailsIsReportedAndDoesNotStopTheSynchronisation() {
+  void aTailThatCannotBeSavedStopsTheSyncUntilItCan() {
     tester.configure("repl-diskless-load", "swapdb");
     tester.run("SET", "a", "1");
     tester.disk().failWrites(new IOException("No space left on device"));
     demoteInto(snapshot("new", "1"));
+    assertThat(get("a")).isEqualTo(bulk("1"));
+    assertThat(files()).isEmpty();
+    assertThat(tester.text("INFO", "replication"))
+        .contains("vigil_full_sync_refused:unsaved-writes");
+
+    tester.disk().failWrites(null);
+    tester.world().advanceMs(2_000);
+    handshake();
+    lastLink()
+        .sendRaw(
+            "+FULLRESYNC "
+                + OTHER_ID
+                + " 0\r\n$EOF:"
+                + MARK
+                + "\r\n"
+                + snapshot("new", "1")
+                + MARK);
+    lastLink().pump();
     assertThat(get("new")).isEqualTo(bulk("1"));
-    assertThat(tester.world().logged())
-        .anyMatch(line -> line.endsWith("No space left on device") && line.contains("vigil-tail-"));
+    assertThat(content(files().getFirst())).contains(TestClient.encode("SET", "a", "1"));
   }
 }

@@ -93,7 +93,9 @@ public final class ReplicationInfo {
     out.field("vigil_kept_tail", primary.tail().lastFile());
     out.field("vigil_kept_tail_bytes", primary.tail().lastBytes());
     if (node.role.isReplica()) {
-      out.field("vigil_full_sync_refused", node.replica.refusedSync().wireName());
+      out.field(
+          "vigil_full_sync_refused",
+          primary.tail().hasFailed() ? "unsaved-writes" : node.replica.refusedSync().wireName());
       out.field("vigil_sync_error", node.replica.syncError());
     }
     node.member.writeInfo(out);

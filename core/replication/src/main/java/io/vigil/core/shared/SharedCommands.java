@@ -10,6 +10,7 @@ import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Directive;
 import io.vigil.core.link.Credentials;
+import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.role.Replication;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.spec.CommandContext;
@@ -18,6 +19,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Handler;
 import io.vigil.core.spec.Origin;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Wraps the commands that touch shared state, so that a node that shares nothing pays nothing. On a
@@ -88,6 +91,7 @@ final class SharedCommands {
               if (in.origin().mustObey() || !changes.test(in.arguments())) {
                 plain.run();
               } else {
+                requireStateFile(in);
                 wrapper.accept(in, plain);
               }
             })
@@ -96,6 +100,30 @@ final class SharedCommands {
                 !node.role.isReplica() && changes.test(words)
                     ? (flags | CommandFlag.WRITE.mask()) & ~CommandFlag.LOADING.mask()
                     : flags);
+  }
+
+  /**
+   * At {@code memory}, no failing AOF refuses a change that cannot be saved. Clients reload
+   * scripts.
+   */
+  private void requireStateFile(Invocation in) {
+    if (!config.settings().isMemoryOnly()
+        || node.role.isReplica()
+        || in.command().fullName().startsWith("script|")) {
+      return;
+    }
+    StateFile file = new StateFile(services.env().disk(), config.settings());
+    try {
+      // Twice the arguments covers their encoding.
+      file.checkWritable(2L * IntStream.range(0, in.count()).map(in.arguments()::length).sum());
+    } catch (IOException e) {
+      redactArguments(in);
+      throw new CommandError(
+          "MISCONF The primary cannot save users and settings to "
+              + file.path()
+              + ": "
+              + e.getMessage());
+    }
   }
 
   /** Runs the command on a replica whose primary shares nothing, and otherwise refuses it. */

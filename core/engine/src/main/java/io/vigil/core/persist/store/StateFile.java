@@ -3,6 +3,7 @@ package io.vigil.core.persist.store;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
+import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.rdb.RdbException;
 import java.io.IOException;
@@ -49,6 +50,28 @@ public record StateFile(Disk disk, Settings settings) {
     String path = path();
     return () ->
         disk.replacePrivate(path, path + ".tmp", bytes(checksum(body.toString()) + "\n" + body));
+  }
+
+  /**
+   * Throws unless the disk takes a replacement that is {@code moreBytes} longer. It waits for no
+   * fsync, and leaves an empty file.
+   */
+  public void checkWritable(long moreBytes) throws IOException {
+    long bytes = moreBytes;
+    if (exists()) {
+      try (DiskFile present = disk.open(path())) {
+        bytes += present.size();
+      }
+    }
+    String trial = path() + ".trial";
+    byte[] block = new byte[4096];
+    try (DiskFile file = disk.create(trial)) {
+      for (long written = 0; written <= bytes; written += block.length) {
+        file.write(block, 0, block.length);
+      }
+    } finally {
+      disk.create(trial).close();
+    }
   }
 
   /** Returns the group id. */

@@ -4,6 +4,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
+import io.vigil.core.link.Backoff;
 import io.vigil.core.propagation.ReplicationStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ public final class LostTail {
   private long acknowledgedOffset;
   private Candidate candidate;
   private boolean writing;
+  private boolean failed;
+  private final Backoff retries = new Backoff();
   private String lastFile = "";
   private long lastBytes;
 
@@ -95,6 +98,7 @@ public final class LostTail {
 
   /** The node becomes a primary: what it has until now it has from others. */
   public void promoted() {
+    failed = false;
     if (candidate == null) {
       acknowledgedOffset = stream.offset();
       marks.clear();
@@ -113,18 +117,28 @@ public final class LostTail {
 
   /** The new primary goes on with all that is here. */
   public void continued() {
+    failed = false;
     candidate = null;
   }
 
-  /** True if a replica has acknowledged everything that precedes the tail. */
+  /**
+   * True if a replica has acknowledged everything that precedes the tail, and the backlog holds the
+   * tail.
+   */
   public boolean isOnlyLoss() {
-    return candidate != null && candidate.acknowledged > 0;
+    if (candidate == null || candidate.acknowledged == 0) {
+      return false;
+    }
+    Mark start = markFor(candidate.acknowledged);
+    return candidate.end <= candidate.acknowledged
+        || (start != null && start.offset <= candidate.acknowledged);
   }
 
   /** The new primary has another history: what it does not have is written to a file. */
   public void discarded() {
     Candidate lost = candidate;
     candidate = null;
+    failed = false;
     if (lost == null || settings.tailFiles() == 0 || lost.end <= lost.acknowledged) {
       return;
     }
@@ -144,10 +158,18 @@ public final class LostTail {
     byte[] bytes = stream.copy(start.offset + 1, lost.end);
     long skipped = Math.max(0, from - start.offset);
     write(pathFor(Math.max(from, start.offset) + 1), bytes, skipped, start.database);
+    whenKept(
+        () -> {
+          // The next attempt at the sync has to save them again, unless the stream has moved on.
+          if (failed && candidate == null && stream.offset() == lost.end) {
+            candidate = lost;
+          }
+        });
   }
 
   /** Keeps {@code commands}, which a {@link Rewind} is about to remove from {@code offset} on. */
   public void removed(byte[] commands, long offset) {
+    failed = false;
     if (settings.tailFiles() > 0 && commands.length > 0) {
       write(pathFor(offset), commands, 0, ReplicationStream.NO_DATABASE);
     }
@@ -189,6 +211,11 @@ public final class LostTail {
     try (DiskFile file = disk.create(path)) {
       file.write(commands, 0, commands.length);
       file.sync();
+    } catch (IOException e) {
+      if (disk.exists(path)) {
+        disk.delete(path);
+      }
+      throw e;
     }
     disk.syncDirectory(".");
     keepNewest(disk, SUFFIX, files);
@@ -208,12 +235,11 @@ public final class LostTail {
   private void written(String path, Integer length, Exception failure) {
     writing = false;
     if (failure != null) {
-      env.log()
-          .warning(
-              "The commands that no replica has acknowledged cannot be kept in "
-                  + path
-                  + ": "
-                  + failure.getMessage());
+      failed(
+          "The commands that no replica has acknowledged cannot be kept in "
+              + path
+              + ": "
+              + failure.getMessage());
     } else if (length > 0) {
       lastFile = path;
       lastBytes = length;
@@ -229,6 +255,30 @@ public final class LostTail {
     List<Runnable> actions = List.copyOf(waiting);
     waiting.clear();
     actions.forEach(Runnable::run);
+  }
+
+  /** A tail or the whole dataset could not be saved, so the sync must not discard it. */
+  public void failed(String problem) {
+    failed = true;
+    env.log()
+        .warning(
+            problem
+                + ". This node keeps its data, and tries to synchronize again in "
+                + retries.failed(env.clock().monotonicMs())
+                + " ms. Repair the disk, or give the writes up with CONFIG SET vigil-tail-files"
+                + " 0.");
+  }
+
+  /** True from a failed save until the next attempt. */
+  public boolean hasFailed() {
+    return failed;
+  }
+
+  /** True while that attempt is not due. */
+  public boolean awaitsRetry() {
+    return failed
+        && settings.vigilTailFiles.get() > 0
+        && !retries.mayTry(env.clock().monotonicMs());
   }
 
   /** Runs {@code action} once nothing is being written: now, if that is so. */

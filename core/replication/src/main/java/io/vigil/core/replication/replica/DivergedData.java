@@ -14,6 +14,7 @@ import java.util.List;
 final class DivergedData {
   private static final String SUFFIX = ".rdb";
   private static final int RETRY_MS = 50;
+  private static final int FAILED_RETRY_MS = 10_000;
 
   /** Each file is as large as the data set. */
   private static final int MAX_FILES = 2;
@@ -22,6 +23,7 @@ final class DivergedData {
   private final List<Runnable> waiting = new ArrayList<>();
   private boolean saving;
   private boolean saved;
+  private boolean failed;
   private String subject = "";
 
   DivergedData(ReplicaSide side) {
@@ -43,13 +45,28 @@ final class DivergedData {
     }
   }
 
+  /**
+   * Tries until the data are saved, or this node is no longer the primary that would delete them.
+   */
   void saveGivenUp(Runnable then) {
+    if (side.role.isReplica()) {
+      then.run();
+      return;
+    }
+    failed = false;
     if (!saving && side.settings.vigilTailFiles.getInt() > 0) {
       saving = true;
       subject = "This shard gives up keys whose slots another owns. All its data ";
       start();
     }
-    whenSaved(then);
+    whenSaved(
+        () -> {
+          if (failed) {
+            side.env.timers().schedule(FAILED_RETRY_MS, () -> saveGivenUp(then));
+          } else {
+            then.run();
+          }
+        });
   }
 
   /** The data have moved on: a later divergence needs a file of its own. */
@@ -84,9 +101,20 @@ final class DivergedData {
 
   private void ended(String path, IOException failure, boolean cancelled) {
     saving = false;
-    if (cancelled || failure != null) {
+    failed = cancelled || failure != null;
+    if (failed) {
       String reason = cancelled ? "the snapshot was cancelled" : failure.getMessage();
-      side.log().warning(subject + "could not be saved to " + path + ": " + reason);
+      String problem = subject + "could not be saved to " + path + ": " + reason;
+      if (side.role.isReplica()) {
+        side.tail().failed(problem);
+      } else {
+        side.log()
+            .warning(
+                problem
+                    + ". They stay until the disk is repaired, or until CONFIG SET vigil-tail-files"
+                    + " 0.");
+      }
+      saved = false;
     } else {
       side.log().warning(subject + "are saved in " + path + ".");
       report(path);

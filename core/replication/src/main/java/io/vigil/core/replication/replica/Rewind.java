@@ -190,6 +190,11 @@ public final class Rewind {
   }
 
   private void apply(String path, AofTail.Cut cut) {
+    if (side.tail().hasFailed()) {
+      tried = null;
+      giveUp("the later writes could not be saved");
+      return;
+    }
     if (!isUnchanged(path)) {
       giveUp("the node has changed meanwhile");
       return;

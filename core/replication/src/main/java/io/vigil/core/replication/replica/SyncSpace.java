@@ -63,9 +63,12 @@ final class SyncSpace {
     }
   }
 
-  /** A diskless load would cancel the save of the old data. */
+  /**
+   * A diskless load would cancel the save of the old data, and a failed save is retried after a
+   * pause.
+   */
   boolean awaitsSave() {
-    return diverged.isSaving() && avoidsDisk();
+    return (diverged.isSaving() && avoidsDisk()) || side.tail().awaitsRetry();
   }
 
   /** Attempts that {@link #prepare} refuses would only burden the link between the sites. */
@@ -75,6 +78,9 @@ final class SyncSpace {
 
   /** A payload begins; false if it cannot be received now. */
   boolean prepare() {
+    if (side.tail().hasFailed()) {
+      return false;
+    }
     boolean drops = crowded && avoidsDisk() && !side.dataSet.isEmpty();
     if (awaitsSave() || (drops && side.sessions.exclusive().isActive())) {
       side.log().notice("MASTER <-> REPLICA sync: postponed while the old data are in use");
@@ -88,6 +94,14 @@ final class SyncSpace {
       side.log().notice("MASTER <-> REPLICA sync: Flushing old data");
       side.forgetData();
     }
+    // This runs before the payload's own wait for the save ends.
+    PrimaryLink link = side.link();
+    side.whenKept(
+        () -> {
+          if (side.tail().hasFailed()) {
+            link.fail(false);
+          }
+        });
     return true;
   }
 }
