@@ -19,6 +19,7 @@ import io.vigil.core.persist.aof.RewriteCommand;
 import io.vigil.core.persist.backup.BackupCommands;
 import io.vigil.core.persist.load.DataReload;
 import io.vigil.core.persist.store.DumpCommands;
+import io.vigil.core.persist.store.RestoreBatchCommand;
 import io.vigil.core.persist.store.RestorePartsCommand;
 import io.vigil.core.persist.store.SaveCommands;
 import io.vigil.core.role.ReplicationCommands;
@@ -55,6 +56,7 @@ final class NodeCommands {
     specs.add(new BackupCommands(node.backup).backup());
     specs.addAll(new DumpCommands(node.persistence).all());
     specs.add(RestorePartsCommand.spec(node.persistence.types()));
+    specs.add(RestoreBatchCommand.spec(node.persistence.types()));
     specs.addAll(new ReplicationCommands(node.replication).all(node.services.table().verbs));
     specs.add(node.migrate.spec());
     specs.addAll(node.mode.clusterCommands().all());

@@ -16,6 +16,7 @@ import io.vigil.core.execution.Conditions;
 import io.vigil.core.execution.Guards;
 import io.vigil.core.migrate.MigrateCommand;
 import io.vigil.core.persist.store.DumpCommands;
+import io.vigil.core.persist.store.RestoreBatchCommand;
 import io.vigil.core.persist.store.RestorePartsCommand;
 import io.vigil.core.proxy.Proxy;
 import io.vigil.core.script.Scripting;
@@ -53,6 +54,7 @@ public final class ProxyNode {
     table.addAll(PubSubCommands.all());
     table.addAll(AclCommands.all());
     table.add(RestorePartsCommand.spec(BuiltinTypes.ALL));
+    table.add(RestoreBatchCommand.spec(BuiltinTypes.ALL));
     table.addAll(IntrospectionCommands.all());
     table.addAll(new MemoryCommands(null).all());
     table.addAll(new DumpCommands(null).all());

@@ -1,7 +1,11 @@
 package io.vigil.core.node;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.ByteString;
+import io.vigil.core.persist.store.RestoreBatchCommand;
+import io.vigil.core.session.Session;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,5 +125,25 @@ class ImportModeTest {
           .as(command)
           .isEqualTo("*1\r\n:1\r\n");
     }
+  }
+
+  @Test
+  void aBatchKeepsTtlsAndStopsAtABadEntry() {
+    node.run("HSET", "h", "f", "v");
+    String dump = node.text("DUMP", "h");
+    byte[] payload = dump.substring(dump.indexOf('\n') + 1, dump.length() - 2).getBytes(ISO_8859_1);
+    String lasting = new String(RestoreBatchCommand.entry(payload, 0), ISO_8859_1);
+    String expired = new String(RestoreBatchCommand.entry(payload, 1), ISO_8859_1);
+    assertThat(node.text("RESTORE-BATCH", "a", lasting)).startsWith("-ERR Only vigil import");
+    node.node().replication().service.reserveFor(ByteString.of(Session.IMPORT_NAME + "1"));
+    node.run("CLIENT", "SETNAME", Session.IMPORT_NAME + "1");
+    answers("+OK\r\n", "CLIENT IMPORT-SOURCE ON");
+    node.run("SET", "a", "old", "EX", "100");
+    assertThat(node.text("RESTORE-BATCH", "a", lasting, "b", expired, "c", "x", "d", lasting))
+        .startsWith("-ERR Bad data format: the key 'c'");
+    answers("$1\r\nv\r\n", "HGET a f");
+    answers(":0\r\n", "PERSIST a");
+    answers(":1\r\n", "PERSIST b");
+    answers(":0\r\n", "EXISTS c d");
   }
 }

@@ -15,6 +15,9 @@ public record ImportState(String id, Phase phase, int fence) {
   /** Of INFO replication. */
   public static final String FIELD = "vigil_import";
 
+  /** Of INFO replication, since the release that has RESTORE-BATCH. */
+  public static final String CLOSED_FIELD = "vigil_import_closed";
+
   static final String NONE = "none";
   private static final Pattern TEXT =
       Pattern.compile("id=([\\w-]{1,64}),phase=(claimed|copying|cutover|done),fence=(\\d{1,9})");

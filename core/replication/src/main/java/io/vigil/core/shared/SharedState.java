@@ -160,7 +160,7 @@ public final class SharedState implements SharedStore {
     notices.writeInfo(out);
     if (auth != null) {
       out.field(ImportState.FIELD, importRun.text());
-      out.field("vigil_import_closed", importRun.isClosed() ? 1 : 0);
+      out.field(ImportState.CLOSED_FIELD, importRun.isClosed() ? 1 : 0);
     }
   }
 

@@ -77,6 +77,13 @@ final class ValueLoader implements ValueVisitor {
     builder.element(array, offset, length);
   }
 
+  /** A compressed string may be far longer than the command that has brought it. */
+  void requireRoomForString(int keyLength) throws RdbException {
+    if (view != null) {
+      requireRoom(keyLength + view.length());
+    }
+  }
+
   private void requireRoom(int length) throws RdbException {
     if (!hasRoom.test((long) length + ELEMENT_BYTES)) {
       throw noRoom(database);
