@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """The time of `vigil import` against a stock replica's full sync, the pause at its cut-over, and its memory.
 
-usage: live_import.py --valkey PROGRAM [--keys 1000000] [--nodes 3] [--durability always] [--cases strings:12,strings:1,mixed:1]
+usage: live_import.py --valkey PROGRAM [--keys 1000000] [--nodes 3] [--durability always] [--cases strings:12,strings:1,mixed:1] [--no-verify]
 
 A case is a dataset and a number of source shards. `strings` have random values of 100 bytes; `mixed` has a third each of those,
 the same with a TTL, and hashes of five fields. The pause lasts from a client's last INCR on the source to its first on the target.
+The first case meets cold nodes. `--no-verify` aborts each import after its copy, which halves the time of a run.
 """
 import argparse
 import re
@@ -20,6 +21,7 @@ from servers import Client, Server
 ROOT = Path(__file__).resolve().parent.parent
 SOURCE, REPLICA, TARGET = 7400, 7399, 7390
 OPTIONS = ("--bind", "127.0.0.1", "--save", "", "--repl-diskless-sync-delay", "0")
+COMMAND = [str(ROOT / "vigil"), "import", "--from", f"redis://127.0.0.1:{SOURCE}", "--to", f"redis://127.0.0.1:{TARGET}"]
 FILL = """
 local text = {}
 for i = 1, 10100 do text[i] = string.char(math.random(0, 255)) end
@@ -81,9 +83,12 @@ def pause_s(key: str, tool: "subprocess.Popen[str]") -> float:
     raise SystemExit("the import has failed")
 
 
+def steps(at: dict[str, float]) -> str:
+    return f"(read {at['Checking'] - at['Reading']:.1f}, check {at['Copying'] - at['Checking']:.1f})"
+
+
 def measure(key: str) -> tuple[float, str]:
-    command = [str(ROOT / "vigil"), "import", "--from", f"redis://127.0.0.1:{SOURCE}", "--to", f"redis://127.0.0.1:{TARGET}"]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as tool, ThreadPoolExecutor() as pool:
+    with subprocess.Popen(COMMAND, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as tool, ThreadPoolExecutor() as pool:
         assert tool.stdin and tool.stdout
         pause = pool.submit(pause_s, key, tool)
         at: dict[str, float] = {}
@@ -94,8 +99,21 @@ def measure(key: str) -> tuple[float, str]:
                 print("cutover", file=tool.stdin, flush=True)
         pause_ms = pause.result() * 1000
     return at["Copied"] - at["Reading"], (
-        f"(read {at['Checking'] - at['Reading']:.1f}, check {at['Copying'] - at['Checking']:.1f}), "
-        f"verification {at['Verified'] - at['Copied']:.1f} s, pause {pause_ms:.0f} ms, peak RSS {rss_kib // 1024} MiB")
+        f"{steps(at)}, verification {at['Verified'] - at['Copied']:.1f} s, pause {pause_ms:.0f} ms, peak RSS {rss_kib // 1024} MiB")
+
+
+def measure_copy(nodes: list[Server]) -> tuple[float, str]:
+    at: dict[str, float] = {}
+    cpu_s = -sum(sum(each.cpu_s()) for each in nodes)
+    with subprocess.Popen(COMMAND, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as tool:
+        assert tool.stdout
+        for line in tool.stdout:
+            at.setdefault(re.split(r"\W", line)[0], time.perf_counter())
+            if "Copied" in at:
+                tool.terminate()
+    cpu_s += sum(sum(each.cpu_s()) for each in nodes)
+    subprocess.run([*COMMAND, "--abort"], check=True, stdout=subprocess.DEVNULL)
+    return at["Copied"] - at["Reading"], f"{steps(at)}, the nodes' CPU {cpu_s:.1f} s"
 
 
 def main() -> None:
@@ -105,21 +123,23 @@ def main() -> None:
     parser.add_argument("--nodes", type=int, default=3)
     parser.add_argument("--durability", default="always")
     parser.add_argument("--cases", default="strings:12,strings:1,mixed:1")
+    parser.add_argument("--no-verify", action="store_true")
     args = parser.parse_args()
     with ExitStack() as group:
         members = [f"127.0.0.1:{TARGET + i}" for i in range(args.nodes)]
         nodes = [start(group, str(ROOT / "bin/vigil-server"), TARGET + i, "--bind", "127.0.0.1", "--vigil-group", *members,
-                       "--vigil-group-durability", args.durability).client() for i in range(args.nodes)]
-        wait_until("a group", lambda: all(each.info().get("vigil_ready") == "1" for each in nodes))
+                       "--vigil-group-durability", args.durability) for i in range(args.nodes)]
+        clients = [each.client() for each in nodes]
+        wait_until("a group", lambda: all(each.info().get("vigil_ready") == "1" for each in clients))
         for case in args.cases.split(","):
             dataset, shards = case.split(":")
             with ExitStack() as cleanup:
                 key = start_source(cleanup, args, dataset, int(shards))
                 stock = full_sync_s(args.valkey) if shards == "1" else None
-                copy, details = measure(key)
+                copy, details = measure_copy(nodes) if args.no_verify else measure(key)
                 ratio = f"; {copy / stock:.1f} times a full sync of {stock:.1f} s" if stock else ""
                 print(f"{case}: copy {copy:.1f} s {details}{ratio}", flush=True)
-            nodes[0].call("FLUSHALL")
+            clients[0].call("FLUSHALL")
 
 
 if __name__ == "__main__":

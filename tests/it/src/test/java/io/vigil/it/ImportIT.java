@@ -219,7 +219,8 @@ class ImportIT {
     source.call("FUNCTION", "LOAD", LIBRARY);
     write("ACL SETUSER mover on >secret ~* +@all -psync -sync -replconf -config\nEXPIRE b 999");
     tool.environment.put("VIGIL_FROM_AUTH", "secret");
-    assertThat(tool.expect(1, source, "--from-user", "mover")).contains("refuses CONFIG SET");
+    assertThat(tool.expect(1, source, "--from-user", "mover"))
+        .contains("refuses CONFIG", "refuses REPLCONF");
     assertThat(tool.expect(1, source, "--from-user", "mover", "--writers-stopped"))
         .contains("pass --scan");
     tool.at("Verified", () -> write("EVAL redis.call('INCR','a') 0\nSAVE"));
@@ -228,6 +229,100 @@ class ImportIT {
     assertThat(tool.expect(0, source, "--from-user", "mover", "--scan")).contains("was not closed");
     ImportLoad.assertSameData(List.of(source), port);
     assertThat(target("FCALL f 0")).isEqualTo("7");
+  }
+
+  @Test
+  void aCheckNamesAllThatIsMissingAndChangesNothing() throws IOException {
+    assertThat(tool.expect(0, source, "--check"))
+        .contains(
+            "close these nodes to writes: 127.0.0.1:" + source.port(),
+            "Found 2 keys",
+            "The data fit");
+    write("ACL SETUSER weak on >p@ss ~* +@all -psync -config|set -time");
+    target("ACL SETUSER weak on >secret ~* +@all -flushall -import-run -psync");
+    tool.environment.put("VIGIL_TO_AUTH", "secret");
+    assertThat(
+            tool.expect(
+                1, "redis://weak:p@ss@127.0.0.1:" + source.port(), "--check", "--to-user", "weak"))
+        .contains(
+            "refuses PSYNC",
+            "refuses CONFIG SET",
+            "refuses TIME",
+            "denies FLUSHALL",
+            "denies IMPORT-RUN",
+            "denies PSYNC");
+    assertThat(Resp.info(port, "vigil_import")).isEqualTo("none");
+    assertThat(source.call("INCR", "a")).isEqualTo("2");
+  }
+
+  @Test
+  void usersComeAlongAsTheyAreAtTheCutOver() throws IOException {
+    write("ACL SETUSER app on >old ~a +get (~b +incr)\nACL SETUSER mover on >secret ~* +@all");
+    tool.environment.put("VIGIL_FROM_AUTH", "secret");
+    tool.at(
+            "Verified",
+            () -> {
+              assertThat(Resp.info(group.awaitWhole(), "vigil_import_closed")).isEqualTo("1");
+              write("ACL SETUSER app <old >new\nACL SETUSER default -info");
+            })
+        .expect(0, "redis://mover@127.0.0.1:" + source.port(), "--with", "users");
+    assertThat(Resp.info(group.awaitWhole(), "vigil_import_closed")).isEqualTo("0");
+    assertThat(target("AUTH app old")).startsWith("-WRONGPASS");
+    assertThat(target("AUTH app new")).isEqualTo("OK");
+    assertThat(target("ACL DRYRUN app INCR b")).isEqualTo("OK");
+    assertThat(target("ACL DRYRUN app INCR a")).isNotEqualTo("OK");
+  }
+
+  @Test
+  void aScanOfANearlyFullSourceEvictsNothing() throws IOException {
+    source.call(
+        "EVAL",
+        "for i=1,60 do local v=string.rep('x',100000) redis.call('SET',i,v,'EX',999)"
+            + " redis.call('RPUSH','list',v) redis.call('APPEND','text',v) end",
+        "0");
+    write(
+        "CONFIG SET rdbcompression no maxmemory-policy allkeys-lru\n"
+            + "ACL SETUSER default -pexpiretime");
+    leaveFree(3_000_000);
+    assertThat(tool.expect(1, source, "--scan")).contains("reading \"list\" could evict");
+    write("DEL list");
+    leaveFree(3_000_000);
+    tool.expect(0, source, "--scan");
+    assertThat(source.info("evicted_keys")).isEqualTo("0");
+    assertThat(target("STRLEN text")).isEqualTo("6000000");
+    write("ACL SETUSER default +pexpiretime");
+    assertThat(target("PEXPIRETIME 7")).isEqualTo(source.call("PEXPIRETIME", "7"));
+  }
+
+  private void leaveFree(long bytes) throws IOException {
+    write("CONFIG SET maxmemory " + (Long.parseLong(source.info("used_memory")) + bytes));
+  }
+
+  @Test
+  void aBrokenCutOverReopensTheSourceBeforeItCopiesAgain() throws IOException {
+    tool.at("The source is closed", () -> write("CLIENT KILL TYPE normal"))
+        .at("Starting over", () -> assertThat(source.call("INCR", "a")).isEqualTo("2"))
+        .killedAt("Opening")
+        .expect(ImportTool.KILLED, source);
+    resetTarget();
+    assertThat(tool.expect(1, source, "--abort")).contains("still refuses writes");
+  }
+
+  @Test
+  @Tag("slow")
+  void vectorsThatRedisDoesNotReplicateArrive() throws IOException {
+    replaceSource(DataNode.of(Peer.REDIS_8, folder));
+    write("SELECT 1\nVADD old VALUES 2 1 0 e7");
+    tool.at(
+            "Verified",
+            () ->
+                write(
+                    "SELECT 1\n"
+                        + "RENAME old new\n"
+                        + "VADD new VALUES 2 0 1 e7\n"
+                        + "ACL SETUSER default -dump"))
+        .expect(0, source);
+    assertThat(vector(port, "new")).containsExactly(0, 1);
   }
 
   @Test

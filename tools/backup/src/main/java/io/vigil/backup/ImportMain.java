@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** {@code vigil import}. Exit code 1 is a failure, and 2 a mistake in the command line. */
@@ -30,8 +31,11 @@ public final class ImportMain {
 
       Copies a live server, Sentinel deployment or cluster into an empty group or shards, follows its
       writes, verifies the copy, and cuts over when you type "cutover". URI is redis://HOST:PORT, or
-      rediss://HOST:PORT for TLS, of any one node or Sentinel. FILE is an RDB file, one for each shard.
+      rediss://HOST:PORT for TLS, of any one node or Sentinel. FILE is an RDB file, plain or gzipped;
+      give one for each shard.
 
+        --check              only report what an import would do and what it lacks; reads the source once
+        --with users         also copy the ACL users, except the default user
         --cutover-when FILE  cut over once this file exists
         --scan               copy by SCAN and DUMP, if the source refuses PSYNC; stop its writers first
         --writers-stopped    do not close the source: you stop its writers before the cut-over
@@ -50,8 +54,8 @@ public final class ImportMain {
 
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
-          "--(scan|writers-stopped|abort|(from|to)-insecure)",
-          "--(cutover-when|name|spool|(from|to)(-(user|cacert|cacertdir|cert|key|sni))?)",
+          "--(check|scan|writers-stopped|abort|(from|to)-insecure)",
+          "--(with|cutover-when|name|spool|(from|to)(-(user|cacert|cacertdir|cert|key|sni))?)",
           "--from",
           true,
           word -> "unknown option '" + word.replaceFirst("//.*@", "//") + "'");
@@ -69,11 +73,19 @@ public final class ImportMain {
     Context context =
         new Context(
             System.getenv(), System.in, System.out, System.err, Environment.isOutputTerminal());
-    System.exit(run(SystemText.argumentBytes(args), context));
+    System.exit(
+        run(
+            SystemText.argumentBytes(args),
+            context,
+            hook -> Runtime.getRuntime().addShutdownHook(new Thread(hook))));
   }
 
   /** Returns the exit code. */
   public static int run(List<byte[]> arguments, Context context) {
+    return run(arguments, context, hook -> {});
+  }
+
+  private static int run(List<byte[]> arguments, Context context, Consumer<Runnable> atExit) {
     if (arguments.isEmpty() || new String(arguments.getLast(), UTF_8).matches("--help|-h")) {
       (arguments.isEmpty() ? context.err() : context.out()).print(USAGE);
       return arguments.isEmpty() ? Options.MISTAKE : 0;
@@ -85,7 +97,10 @@ public final class ImportMain {
               request(options, context), context.in(), context.out(), context.terminal())) {
         if (options.has("--abort")) {
           importer.abort();
+        } else if (options.has("--check")) {
+          importer.check();
         } else {
+          atExit.accept(importer::onExit);
           importer.run();
         }
       }
@@ -111,11 +126,20 @@ public final class ImportMain {
     Options.require(options.has("--to"), "name the target with --to URI");
     Options.require(!from.isEmpty() || options.has("--abort"), "name the source with --from");
     Options.require(isServer || !options.has("--scan"), "--scan needs --from URI");
+    Options.require(
+        !options.has("--check") || !options.has("--abort"), "give either --check or --abort");
+    if (options.has("--with")) {
+      Options.require(options.text("--with").equals("users"), "--with takes only users");
+      Options.require(
+          isServer || from.isEmpty(),
+          "--with users needs --from URI: it asks the source for its ACL LIST");
+    }
     List<Path> files = isServer ? List.of() : from.stream().map(Path::of).toList();
     for (Path file : files) {
       Options.require(
           Files.isRegularFile(file),
-          file + " is neither a file nor a URI such as redis://host:6379");
+          file.toString().replaceFirst(":.*@", ":...@")
+              + " is neither a file nor a URI such as redis://host:6379");
     }
     return new Importer.Request(
         isServer ? connector("from", options, context) : null,
@@ -124,22 +148,36 @@ public final class ImportMain {
         connector("to", options, context),
         options.has("--scan"),
         options.has("--writers-stopped"),
+        options.has("--with"),
+        options.has("--check"),
         options.has("--cutover-when") ? Path.of(options.text("--cutover-when")) : null,
         context.spool(options));
   }
 
   /** Neither side is sent the other's password, or one that is meant for vigil-cli. */
-  private static Connector connector(String side, Options given, Context context)
-      throws IOException {
+  static Connector connector(String side, Options given, Context context) throws IOException {
     String option = "--" + side;
     Options.require(
-        given.text(option).matches("(?i)(redis|valkey)s?://([^@]*@)?[^@/?]+(/0?)?"),
+        given.text(option).matches("(?i)(redis|valkey)s?://(.*@)?[^@/?]+(/0?)?"),
         option + " must look like redis://host:6379, without a database: all are copied");
+    Options.require(
+        !given.text(option).matches(".*%(?!\\p{XDigit}{2}).*@.*"),
+        "in " + option + ", write a % in the password as %25");
     ConnectionOptions options = new ConnectionOptions();
     options.flag("--no-auth-warning");
     options.option("-u", given.bytes(option));
     Options.require(options.port > 0 && options.port <= 65_535, option + " has an invalid port");
-    options.user = "".equals(options.user) ? null : options.user;
+    String variable = "VIGIL_" + side.toUpperCase(Locale.ROOT) + "_AUTH";
+    String secret = context.environment().getOrDefault(variable, "");
+    boolean hasSecret =
+        !secret.isEmpty() || !context.environment().getOrDefault(variable + "_FILE", "").isEmpty();
+    if (options.password != null && hasSecret) {
+      // redis-cli takes a lone name before the @ for the password, and other clients for the user.
+      String word = new String(options.password, UTF_8);
+      boolean isUser = options.user == null && !word.equals(secret) && !given.has(option + "-user");
+      options.user = isUser ? word : options.user;
+      options.password = isUser || word.isEmpty() ? null : options.password;
+    }
     for (String name : given.names()) {
       if (name.startsWith(option + "-")) {
         String plain = "-" + name.substring(option.length());
@@ -149,6 +187,8 @@ public final class ImportMain {
         }
       }
     }
+    // Redis 5 takes no user in AUTH.
+    options.user = "".equals(options.user) || "default".equals(options.user) ? null : options.user;
     Map<String, String> variables = new HashMap<>(context.environment());
     variables
         .keySet()
@@ -156,7 +196,6 @@ public final class ImportMain {
             name ->
                 !name.startsWith("VIGIL_")
                     || (side.equals("to") && name.startsWith("VIGIL_SENTINEL_")));
-    return context.connector(
-        options, variables, "VIGIL_" + side.toUpperCase(Locale.ROOT) + "_AUTH");
+    return context.connector(options, variables, variable);
   }
 }

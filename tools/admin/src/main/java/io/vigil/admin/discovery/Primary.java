@@ -3,6 +3,7 @@ package io.vigil.admin.discovery;
 import io.vigil.admin.client.Address;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The node that leads a shard, or led it last. A lone group has all slots.
@@ -31,5 +32,12 @@ public record Primary(
     return routes() && database != -1 - epoch
         ? sample.info().is("vigil_shard_is_first", "1")
         : slots.get(slot);
+  }
+
+  /** True if every node that runs its writes answers and passes the test. It must have a sample. */
+  public boolean allNodes(Predicate<Sample> test) {
+    long known = Math.max(sample.info().number("vigil_voters"), sample.siteMembers().size());
+    return members.size() >= Math.max(known, sample.replicas().size() + 1)
+        && members.stream().allMatch(test);
   }
 }

@@ -6,6 +6,7 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.core.replication.ReplicaFormats;
 import io.vigil.core.replication.SyncOffer;
+import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ProtocolException;
@@ -19,18 +20,36 @@ public final class SyncLink {
   private static final Pattern PAYLOAD = Pattern.compile("\\$(EOF:.{40}|\\d{1,18})");
 
   private final RedisConnection connection;
+  private final boolean needsOptions;
 
   /** Where the stream continues. With {@code hasPayload}, an RDB file comes first. */
   public record Start(String history, long offset, boolean hasPayload) {}
 
   public SyncLink(RedisConnection connection) {
+    this(connection, true);
+  }
+
+  private SyncLink(RedisConnection connection, boolean needsOptions) {
     this.connection = connection;
+    this.needsOptions = needsOptions;
+  }
+
+  /** Also for Redis 5 and 6, which send the RDB file or the stream that was not asked for too. */
+  public static SyncLink toAnyVersion(RedisConnection connection) {
+    return new SyncLink(connection, false);
+  }
+
+  private void option(String name, String value) throws IOException {
+    Reply reply = connection.call("REPLCONF", name, value);
+    if (needsOptions) {
+      checked(reply);
+    }
   }
 
   /** Asks for the stream alone. Where it cannot continue, it starts after an empty RDB file. */
   public Start stream(String history, long offset) throws IOException {
     announce();
-    checked(connection.call("REPLCONF", "rdb-filter-only", ""));
+    option("rdb-filter-only", "");
     Start start = psync(history, offset);
     if (start.hasPayload) {
       copyPayload(OutputStream.nullOutputStream());
@@ -42,7 +61,7 @@ public final class SyncLink {
   /** Asks for an RDB file alone, in a version that leaves nothing out. */
   public Start snapshot() throws IOException {
     announce();
-    checked(connection.call("REPLCONF", "rdb-only", "1"));
+    option("rdb-only", "1");
     connection.call(
         "REPLCONF", "capa", ReplicaFormats.VIGIL, "capa", ReplicaFormats.VIGIL_DISKLESS);
     // Redis rejects this. The stream's link omits it, or Valkey's CLUSTER SETSLOT would wait for

@@ -45,14 +45,19 @@ final class Comparison implements RdbVisitor {
 
   /**
    * @param nowMs what has expired by then counts as absent
-   * @param inexact the names of the {@link InexactKeys}; null if no stream was replayed
+   * @param inexact the names of the {@link InexactKeys}, which are compared at the cut-over
    */
   Comparison(long nowMs, Set<ByteString> inexact) {
     this.inexact = inexact;
     fingerprint = new Fingerprint(nowMs);
-    values =
-        new ValueFingerprinter(
-            BuiltinTypes.ALL, new GuestHost(status -> {}), fingerprint, inexact != null);
+    values = new ValueFingerprinter(BuiltinTypes.ALL, new GuestHost(status -> {}), fingerprint);
+  }
+
+  static void requireNone(List<String> differences, String hint) throws Refused {
+    if (!differences.isEmpty()) {
+      throw new Refused(
+          "the copy differs from the source in\n  " + String.join("\n  ", differences) + hint);
+    }
   }
 
   /** Names some of the differences; empty if there are none. */
@@ -104,7 +109,7 @@ final class Comparison implements RdbVisitor {
     if (entry.deadlineMs() != RdbEntry.NONE && fingerprint.isExpired(entry.deadlineMs())) {
       return ValueVisitor.SKIP;
     }
-    if (inexact != null && !inexact.isEmpty() && inexact.contains(ByteString.wrap(entry.key()))) {
+    if (!inexact.isEmpty() && inexact.contains(ByteString.wrap(entry.key()))) {
       return ValueVisitor.SKIP;
     }
     current = entry;

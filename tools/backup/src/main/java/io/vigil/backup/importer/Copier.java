@@ -4,6 +4,8 @@ import io.vigil.backup.restore.Transfer;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.persist.store.PartsWriter;
+import io.vigil.core.persist.store.RestoreBatchCommand;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbEntry;
@@ -22,9 +24,9 @@ final class Copier implements RdbVisitor, ValueVisitor {
   /** Well below the lowest {@code proto-max-bulk-len}. */
   private static final int PART_BYTES = 256 << 10;
 
-  private static final int MSET_BYTES = 16 << 10;
+  private static final int BATCH_BYTES = 16 << 10;
   private static final int LAST_TYPE_OF_REDIS_7_0 = 19;
-  private static final byte[] MSET = bytes("MSET");
+
   private static final byte[] SET = bytes("SET");
   private static final byte[] PXAT = bytes("PXAT");
   private static final byte[] RESTORE = bytes("RESTORE");
@@ -34,22 +36,55 @@ final class Copier implements RdbVisitor, ValueVisitor {
   private final Image image;
   private final TargetWriter out;
   private final RdbEncoder payload = new RdbEncoder(false);
-  private final List<byte[]> pairs = new ArrayList<>();
-  private int pairBytes;
+  private final Batch strings = new Batch("MSET");
+
+  /** For all other small values; null if the target lacks the command. */
+  private final Batch values;
+
   private int database;
   private RdbEntry current;
   private byte[] key;
 
-  private Copier(Image image, TargetWriter out) {
-    this.image = image;
-    this.out = out;
+  /** Keys and values for one command. */
+  private final class Batch {
+    private final List<byte[]> command = new ArrayList<>();
+    private int size;
+
+    Batch(String name) {
+      command.add(bytes(name));
+    }
+
+    void add(byte[] value) {
+      command.add(key);
+      command.add(value);
+      size += key.length + value.length;
+      if (size >= BATCH_BYTES) {
+        flush();
+      }
+    }
+
+    void flush() {
+      if (command.size() > 1) {
+        send(command);
+        command.subList(1, command.size()).clear();
+        size = 0;
+      }
+    }
   }
 
-  static void copy(Image image, TargetWriter out, Report report) throws IOException {
-    Copier copier = new Copier(image, out);
+  private Copier(Image image, Target target) throws IOException {
+    this.image = image;
+    out = target.writer;
+    values = target.takesBatches() ? new Batch("RESTORE-BATCH") : null;
+  }
+
+  static void copy(Image image, Target target, Report report) throws IOException {
+    Copier copier = new Copier(image, target);
     image.read(copier, false, report);
-    if (!copier.pairs.isEmpty()) {
-      out.send(copier.database, copier.pairs);
+    try {
+      copier.flushBatches();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 
@@ -60,7 +95,7 @@ final class Copier implements RdbVisitor, ValueVisitor {
 
   @Override
   public void database(int index) {
-    sendPairs();
+    flushBatches();
     database = index;
   }
 
@@ -77,27 +112,32 @@ final class Copier implements RdbVisitor, ValueVisitor {
       return SKIP;
     }
     byte[] value = Arrays.copyOfRange(text.array(), text.offset(), text.offset() + text.length());
-    if (entry.deadlineMs() != RdbEntry.NONE) {
+    if (entry.deadlineMs() == RdbEntry.NONE) {
+      strings.add(value);
+    } else if (values == null) {
       send(List.of(SET, key, value, PXAT, expiry()));
-      return SKIP;
-    }
-    if (pairs.isEmpty()) {
-      pairs.add(MSET);
-    }
-    pairs.add(key);
-    pairs.add(value);
-    pairBytes += key.length + value.length;
-    if (pairBytes >= MSET_BYTES) {
-      sendPairs();
+    } else {
+      payload.clear();
+      payload.octet(RdbFormat.TYPE_STRING);
+      payload.string(value, 0, value.length);
+      restore(RdbFormat.WRITTEN_VERSION);
     }
     return SKIP;
   }
 
-  private void sendPairs() {
-    if (!pairs.isEmpty()) {
-      send(pairs);
-      pairs.clear();
-      pairBytes = 0;
+  private void restore(int version) {
+    byte[] dump = DumpPayload.of(payload, version);
+    if (values != null && dump.length < BATCH_BYTES) {
+      values.add(RestoreBatchCommand.entry(dump, Math.max(0, current.deadlineMs())));
+    } else {
+      send(List.of(RESTORE, key, expiry(), dump, ABSTTL, REPLACE));
+    }
+  }
+
+  private void flushBatches() {
+    strings.flush();
+    if (values != null) {
+      values.flush();
     }
   }
 
@@ -116,14 +156,18 @@ final class Copier implements RdbVisitor, ValueVisitor {
     long length = image.position() - current.valueOffset();
     // The target would encode a payload of a newer version again, and without links to other keys.
     int version =
-        current.type() <= LAST_TYPE_OF_REDIS_7_0 ? RdbFormat.WRITTEN_VERSION : image.version();
+        current.type() <= LAST_TYPE_OF_REDIS_7_0
+            ? RdbFormat.WRITTEN_VERSION
+            : image.version() == RdbFormat.VALKEY_VERSION
+                ? image.version()
+                : Math.min(image.version(), RdbFormat.ALL_TYPES_VERSION);
     payload.clear();
     if (current.type() == RdbFormat.TYPE_STRING) {
       sendExpiry();
     } else if (length <= PART_BYTES) {
       payload.octet(current.type());
       addToPayload(current.valueOffset(), (int) length);
-      send(List.of(RESTORE, key, expiry(), DumpPayload.of(payload, version), ABSTTL, REPLACE));
+      restore(version);
     } else {
       sendParts(version, current.valueOffset(), image.position());
       sendExpiry();
@@ -134,25 +178,24 @@ final class Copier implements RdbVisitor, ValueVisitor {
   private void sendParts(int version, long from, long end) {
     int slot = KeySlot.of(key, 0, key.length);
     String tag = "{" + Transfer.unusedKey(each -> each == slot) + "}";
-    List<byte[]> join = new ArrayList<>(List.of(bytes("RESTORE-PARTS"), key));
-    List<byte[]> delete = new ArrayList<>(List.of(bytes("DEL")));
-    payload.signature(version);
-    payload.octet(current.type());
-    payload.string("");
-    for (long at = from; at < end; at += PART_BYTES) {
-      addToPayload(at, (int) Math.min(PART_BYTES, end - at));
-      if (at + PART_BYTES >= end) {
-        payload.endWithoutChecksum();
-      }
-      byte[] part = bytes(tag + delete.size());
-      send(List.of(SET, part, Arrays.copyOf(payload.array(), payload.size())));
-      payload.clear();
-      join.add(part);
-      delete.add(part);
-    }
+    PartsWriter parts =
+        new PartsWriter(
+            version,
+            current.type(),
+            PART_BYTES,
+            index -> bytes(tag + index),
+            List.of(),
+            this::send);
     send(List.of(bytes("DEL"), key));
-    send(join);
-    send(delete);
+    try {
+      for (long at = from; at < end; at += PART_BYTES) {
+        int length = (int) Math.min(PART_BYTES, end - at);
+        parts.write(image.bytes(at, length), 0, length);
+      }
+      parts.finish(key);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private void addToPayload(long from, int length) {

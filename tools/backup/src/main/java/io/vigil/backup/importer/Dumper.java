@@ -2,9 +2,12 @@ package io.vigil.backup.importer;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.backup.archive.Units;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.RdbEncoder;
@@ -15,14 +18,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Writes a primary's image from the replies to DUMP, for which no replication is needed. */
+/**
+ * Writes a primary's image from the replies to DUMP, for which no replication is needed. It
+ * requests no more at once than the node's {@link Headroom} holds, and stops at the first eviction.
+ */
 final class Dumper {
   private static final int PAGE_KEYS = 200;
   private static final int FOOTER_BYTES = 10;
@@ -36,21 +42,29 @@ final class Dumper {
   private final RdbEncoder head = new RdbEncoder(false);
   private int version = RdbFormat.WRITTEN_VERSION;
 
-  private Dumper(RedisConnection connection, String node, OutputStream out) {
+  private final Primary primary;
+  private final ExpiryTimes expiryTimes;
+  private final Headroom first;
+  private boolean tellsUsage = true;
+
+  private Dumper(RedisConnection connection, Primary primary, String node, OutputStream out)
+      throws IOException {
     this.connection = connection;
+    this.primary = primary;
     this.node = node;
     this.out = out;
+    expiryTimes = new ExpiryTimes(connection, node);
+    first = Headroom.of(InfoFields.parse(call("INFO").utf8()));
   }
 
-  /** {@code names} is null for all data; otherwise only these keys are read. */
-  static void dump(Side side, Image image, Set<ByteString> names, Report report)
-      throws IOException {
+  /** Reads the keys that the image selects, or else all data. */
+  static void dump(Side side, Image image, Report report) throws IOException {
     Address address = image.primary.address();
     RdbEncoder signature = new RdbEncoder(false);
-    try (RedisConnection connection = side.connector.open(address);
+    try (RedisConnection connection = side.openForData(address);
         OutputStream out = image.output(report)) {
-      Dumper dumper = new Dumper(connection, side.describe(address), out);
-      dumper.write(image.primary.slots(), names);
+      Dumper dumper = new Dumper(connection, image.primary, side.describe(address), out);
+      dumper.write(image.selection);
       signature.signature(dumper.version);
     }
     try (OutputStream out = image.output(report)) {
@@ -58,10 +72,10 @@ final class Dumper {
     }
   }
 
-  private void write(BitSet slots, Set<ByteString> names) throws IOException {
+  private void write(Set<ByteString> names) throws IOException {
     out.write(new byte[RdbFormat.SIGNATURE_BYTES]); // The payloads tell the version.
     if (names == null) {
-      definitions();
+      libraries();
     }
     Set<Integer> databases = new TreeSet<>(Set.of(0));
     InfoFields.parse(call("INFO", "keyspace").utf8()).all().keySet().stream()
@@ -76,7 +90,7 @@ final class Dumper {
         List<byte[]> own =
             names.stream()
                 .map(ByteString::array)
-                .filter(key -> slots.get(KeySlot.of(key, 0, key.length)))
+                .filter(key -> primary.holds(database, KeySlot.of(key, 0, key.length)))
                 .toList();
         for (int from = 0; from < own.size(); from += PAGE_KEYS) {
           values(own.subList(from, Math.min(own.size(), from + PAGE_KEYS)));
@@ -85,23 +99,16 @@ final class Dumper {
         scan();
       }
     }
+    headroom();
     head.endWithoutChecksum();
     writeHead();
   }
 
-  private void definitions() throws IOException {
-    InfoFields memory = InfoFields.parse(call("INFO", "memory").utf8());
-    if (!memory.is("number_of_libraries", "0")) {
-      byte[] libraries = call("FUNCTION", "DUMP").bytes();
+  private void libraries() throws IOException {
+    if (connection.call("FUNCTION", "DUMP") instanceof Reply.Bulk(byte[] libraries)) {
       out.write(libraries, 0, libraries.length - FOOTER_BYTES);
-    }
-    Reply indexes = connection.call("FT._LIST");
-    boolean lacksSearch =
-        indexes instanceof Reply.Failure failure && failure.text().contains("unknown command");
-    if (!lacksSearch
-        && !Refused.ifError(node + " refuses FT._LIST", indexes).elements().isEmpty()) {
-      throw new Refused(
-          node + " has search indexes, which --scan cannot read. Import its RDB files");
+    } else if (InfoFields.parse(call("INFO", "memory").utf8()).number("number_of_libraries") > 0) {
+      throw new Refused(node + " has functions, but refuses FUNCTION DUMP");
     }
   }
 
@@ -123,30 +130,123 @@ final class Dumper {
     } while (!cursor.equals("0"));
   }
 
-  private void values(List<byte[]> keys) throws IOException {
-    List<List<byte[]>> commands = new ArrayList<>();
-    for (byte[] key : keys) {
-      commands.add(List.of(Ascii.bytes("DUMP"), key));
-      commands.add(List.of(Ascii.bytes("PEXPIRETIME"), key));
-    }
-    connection.sendAll(commands);
-    List<byte[]> series = new ArrayList<>();
-    for (byte[] key : keys) {
-      Reply value = read(key);
-      long expiryMs = ((Reply.Int) read(key)).value();
-      if (value instanceof Reply.Bulk(byte[] payload) && expiryMs >= RdbEntry.NONE) {
-        String module =
-            payload[0] == RdbFormat.TYPE_MODULE_2
-                ? ModuleId.name(ByteBuffer.wrap(payload).getLong(2))
-                : "";
+  private Headroom headroom() throws IOException {
+    connection.sendAll(
+        List.of(RedisConnection.words("INFO", "memory"), RedisConnection.words("INFO", "stats")));
+    String memory = Refused.ifError(node + " refuses INFO", connection.read()).utf8();
+    String stats = Refused.ifError(node + " refuses INFO", connection.read()).utf8();
+    Headroom now = Headroom.of(InfoFields.parse(memory + "\n" + stats));
+    now.requireNoEvictionSince(first, node);
+    return now;
+  }
 
-        if (module.equals("TSDB-TYPE")) {
+  private void values(List<byte[]> keys) throws IOException {
+    for (byte[] key : keys) {
+      Inventory.requireOwned(primary, key);
+    }
+    List<Long> sizes = sizes(keys);
+    long[] expiries = expiryTimes.of(keys);
+    int from = 0;
+    while (from < keys.size()) {
+      Headroom room = headroom();
+      int to = from + room.batchLength(sizes.subList(from, keys.size()));
+      if (to > from) {
+        batch(keys.subList(from, to), Arrays.copyOfRange(expiries, from, to));
+        from = to;
+      } else {
+        inPieces(keys.get(from), expiries[from], room);
+        from++;
+      }
+    }
+  }
+
+  /** About the most that each DUMP returns. Without MEMORY USAGE, only strings are known. */
+  private List<Long> sizes(List<byte[]> keys) throws IOException {
+    connection.sendAll(
+        keys.stream()
+            .map(
+                key ->
+                    tellsUsage
+                        ? List.of(
+                            Ascii.bytes("MEMORY"),
+                            Ascii.bytes("USAGE"),
+                            key,
+                            Ascii.bytes("SAMPLES"),
+                            Ascii.bytes("0"))
+                        : List.of(Ascii.bytes("STRLEN"), key))
+            .toList());
+    List<Long> sizes = new ArrayList<>();
+    while (sizes.size() < keys.size()) {
+      sizes.add(
+          switch (connection.read()) {
+            case Reply.Int size -> size.value();
+            case Reply.Nil gone -> 0L;
+            default -> Headroom.UNKNOWN;
+          });
+    }
+    if (tellsUsage && sizes.contains(Headroom.UNKNOWN)) {
+      tellsUsage = false;
+      return sizes(keys);
+    }
+    return sizes;
+  }
+
+  /** Reads a string whose DUMP the node has no memory for, and refuses any other such value. */
+  private void inPieces(byte[] key, long expiryMs, Headroom room) throws IOException {
+    long step = room.batchBytes();
+    if (!room.holds(step)
+        || !(connection.call(List.of(Ascii.bytes("STRLEN"), key))
+            instanceof Reply.Int(long length))) {
+      throw new Refused(
+          "%s has only %s free, so reading %s could evict keys. %s"
+              .formatted(node, Units.size(room.freeBytes()), Report.key(key), Headroom.REMEDY));
+    }
+    if (length == 0 || expiryMs < RdbEntry.NONE) {
+      return; // It has expired since its size was read.
+    }
+    beginEntry(key, RdbFormat.TYPE_STRING, expiryMs);
+    head.length(length);
+    writeHead();
+    for (long at = 0; at < length; at += step) {
+      connection.send(
+          List.of(
+              Ascii.bytes("GETRANGE"),
+              key,
+              Numbers.longBytes(at),
+              Numbers.longBytes(at + step - 1)));
+      byte[] piece = read(key).bytes();
+      headroom();
+      if (piece.length != Math.min(step, length - at)) {
+        throw new IOException(Report.key(key) + " has changed or expired while it was read");
+      }
+      out.write(piece);
+    }
+  }
+
+  private void beginEntry(byte[] key, int type, long expiryMs) {
+    head.metadata(expiryMs, RdbEntry.NONE, (int) RdbEntry.NONE);
+    head.octet(type);
+    head.string(key, 0, key.length);
+  }
+
+  /** The name of the module type in a DUMP payload; empty for another value. */
+  static String moduleOf(byte[] payload) {
+    return payload[0] == RdbFormat.TYPE_MODULE_2
+        ? ModuleId.name(ByteBuffer.wrap(payload).getLong(2))
+        : "";
+  }
+
+  private void batch(List<byte[]> keys, long[] expiries) throws IOException {
+    connection.sendAll(keys.stream().map(key -> List.of(Ascii.bytes("DUMP"), key)).toList());
+    List<byte[]> series = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      byte[] key = keys.get(i);
+      if (read(key) instanceof Reply.Bulk(byte[] payload) && expiries[i] >= RdbEntry.NONE) {
+        if (moduleOf(payload).equals("TSDB-TYPE")) {
           series.add(key);
         }
         version = Math.max(version, payload[payload.length - FOOTER_BYTES]);
-        head.metadata(expiryMs, RdbEntry.NONE, (int) RdbEntry.NONE);
-        head.octet(payload[0]);
-        head.string(key, 0, key.length);
+        beginEntry(key, payload[0], expiries[i]);
         writeHead();
         out.write(payload, 1, payload.length - 1 - FOOTER_BYTES);
       }

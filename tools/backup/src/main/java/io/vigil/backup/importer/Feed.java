@@ -13,7 +13,6 @@ import io.vigil.backup.capture.Spool;
 import io.vigil.backup.capture.SyncLink;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -69,10 +68,7 @@ final class Feed implements Closeable {
     } catch (Connector.Refusal e) {
       throw Refused.unlessPassing(
           side.describe(address()) + " refuses replication",
-          e.getMessage().strip()
-              + "\n"
-              + "Allow PSYNC and REPLCONF. Or stop the writers, and pass --scan or exported RDB"
-              + " files");
+          e.getMessage().strip() + side.withoutPsync());
     } catch (IOException e) {
       throw side.at(address(), e);
     }
@@ -84,11 +80,11 @@ final class Feed implements Closeable {
     synchronized (this) {
       connection = opened;
     }
-    NodeView now = NodeView.of(checked(opened.call("INFO", "server", "replication")));
+    NodeView now = NodeView.of(checked(opened.call("INFO")));
     if (!now.isPrimary() || isShuttingDown(now) || failure != null) {
       throw new IOException("it is no longer a primary");
     }
-    SyncLink started = new SyncLink(opened);
+    SyncLink started = SyncLink.toAnyVersion(opened);
     SyncLink.Start start =
         history != null
             ? started.stream(history, received)
@@ -142,7 +138,7 @@ final class Feed implements Closeable {
       spool.add(bytes);
       received += bytes.length;
     } catch (IOException e) {
-      fail(e.getMessage());
+      fail(new Refused(e.getMessage() + ". Choose a larger --spool"));
     }
   }
 
@@ -235,10 +231,9 @@ final class Feed implements Closeable {
     require(octet() == wanted);
   }
 
-  private void require(boolean wellFormed) throws ProtocolException {
+  private void require(boolean wellFormed) throws Refused {
     if (!wellFormed) {
-      throw new ProtocolException(
-          "the stream of " + address() + " is malformed at offset " + position);
+      throw new Refused("the stream of " + address() + " is malformed at offset " + position);
     }
   }
 
@@ -275,9 +270,13 @@ final class Feed implements Closeable {
   }
 
   /** Ends the stream. Its reader gets the first reason. */
-  synchronized void fail(String reason) {
+  void fail(String reason) {
+    fail(new IOException(reason));
+  }
+
+  private synchronized void fail(IOException reason) {
     if (failure == null) {
-      failure = new IOException(reason);
+      failure = reason;
     }
     disconnect();
     spool.finish();

@@ -3,18 +3,20 @@ package io.vigil.backup.importer;
 import static io.vigil.admin.discovery.Connector.checked;
 
 import io.vigil.admin.client.Address;
+import io.vigil.admin.client.Pause;
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.client.Replies;
-import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.NodeLine;
 import io.vigil.admin.discovery.NodeView;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
 import io.vigil.admin.discovery.Watch;
+import io.vigil.core.env.IoError;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
-import java.net.ConnectException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,88 +24,87 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Closes the source to writes, with a {@code min-replicas-to-write} that no node can meet. CLIENT
  * PAUSE would not do, because the writes that it holds run when it ends.
- *
- * <p>The value is 1TTTTTTNNN: the import's tag, which the target stores, and the earlier value. So
- * a later run can undo it, and never reopens a source that another import has closed.
  */
 final class Fence implements AutoCloseable {
-  private static final String REPLICAS = "min-replicas-to-write";
-  private static final String LAG = "min-replicas-max-lag";
+  private static final String REPLICAS = WriteLimits.REPLICAS;
   static final String HOW_TO_REOPEN =
       "To reopen the source, run CONFIG SET " + REPLICAS + " 0 and CONFIG REWRITE on each node.";
   private static final String TWO_PRIMARIES = "the source is failing over, or has a second primary";
-  private static final long BASE = 1_000_000_000;
-  private static final int EARLIER_VALUES = 1000;
   private static final int AT_ONCE = 32;
+  private static final long RETRY_MS = 200;
+
+  /**
+   * How long a node that this process has closed is tried, and one that an earlier run may have.
+   */
+  private static final long UNDO_TIMEOUT_MS = 600_000;
+
+  private static final long LIFT_TIMEOUT_MS = 20_000;
 
   private final Side source;
   private final Report report;
-  private final Map<Address, RedisConnection> connections = new ConcurrentHashMap<>();
+  private final Map<Address, FenceLink> connections = new ConcurrentHashMap<>();
+  private final Set<FenceLink.Unanswered> unanswered = ConcurrentHashMap.newKeySet();
+
+  /** Where reopening may have stopped short of CONFIG REWRITE. */
+  private final Set<Address> unsaved = ConcurrentHashMap.newKeySet();
 
   /** The nodes that this process may have closed, with the command that reopens each. */
   private final Map<Address, String> closed = new ConcurrentHashMap<>();
 
   private final List<String> warnings = new CopyOnWriteArrayList<>();
 
-  private record Limits(long replicas, long lag) {
-    boolean isFence() {
-      return replicas >= BASE;
-    }
-
-    boolean hasTag(int tag) {
-      return isFence() && (replicas - BASE) / EARLIER_VALUES == tag;
-    }
-
-    /** A lag of 0 turns the check off. */
-    Limits fenced(int tag) {
-      return new Limits(
-          BASE + (long) tag * EARLIER_VALUES + replicas % EARLIER_VALUES, lag == 0 ? BASE : lag);
-    }
-
-    Limits earlier() {
-      return new Limits(replicas % EARLIER_VALUES, lag == BASE ? 0 : lag);
-    }
-
-    String command() {
-      return "CONFIG SET " + REPLICAS + " " + replicas + " " + LAG + " " + lag;
-    }
-  }
-
   Fence(Side source, Report report) {
     this.source = source;
     this.report = report;
   }
 
-  static int newTag() {
-    return ThreadLocalRandom.current().nextInt(1_000_000);
-  }
-
-  /** Why a primary could not be closed, or null. The value that it tries is invalid. */
-  String denial(List<Primary> primaries, int tag) throws IOException {
-    for (Primary primary : primaries) {
-      Address node = primary.address();
-      String error = source.call(node, "CONFIG", "SET", REPLICAS, "?").asText();
-      if (!error.contains("integer")) {
-        return source.describe(node) + " refuses CONFIG SET (" + error.strip() + ")";
-      }
-      try (RedisConnection connection = open(node)) {
-        Limits limits = read(node, connection);
-        if (limits.isFence() && !limits.hasTag(tag)) {
-          throw new Refused(
-              source.describe(node)
+  /** Returns why nodes could not be closed; empty if all can. Changes nothing. */
+  List<String> denials(int tag, Findings findings) throws IOException {
+    List<String> denials = new ArrayList<>();
+    for (Map.Entry<Address, Boolean> each : nodes().entrySet()) {
+      String node = source.describe(each.getKey());
+      try (FenceLink link = open(each.getKey())) {
+        WriteLimits limits = link.read();
+        if (!limits.isFence()) {
+          link.tryWrite(limits);
+        } else if (!limits.isOfImport(tag)) {
+          findings.add(
+              node
                   + " was closed by another import, whose target may have newer data. To copy it"
-                  + " anyway, pass --writers-stopped.\nIf that import was given up: "
+                  + " anyway, pass --writers-stopped.\n"
+                  + "If that import was given up: "
                   + HOW_TO_REOPEN);
         }
+      } catch (Refused e) {
+        denials.add(e.getMessage().strip());
+      } catch (IOException e) {
+        report.sayOnce(
+            "Warning: cannot check "
+                + node
+                + " ("
+                + e.getMessage()
+                + "). The cut-over "
+                + (isDown(e) && !each.getValue() ? "would not close it." : "would wait for it."));
       }
     }
-    return null;
+    return denials;
+  }
+
+  String nodeNames() throws IOException {
+    return nodes().keySet().stream()
+        .map(Address::toString)
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+
+  private static boolean isDown(IOException failure) {
+    return SystemErrors.classify(failure) == IoError.REFUSED;
   }
 
   /** Every data node that the source names, and whether it is known to be running. */
@@ -145,11 +146,9 @@ final class Fence implements AutoCloseable {
         node -> {
           try {
             connections.put(node, open(node));
-            read(node, connections.get(node));
+            connections.get(node).read();
           } catch (IOException e) {
-            if (e instanceof ConnectException
-                && e.getMessage().contains("refused")
-                && !nodes.get(node)) {
+            if (isDown(e) && !nodes.get(node)) {
               warnings.add(
                   source.describe(node) + " is down and was not closed. Do not start it again.");
             } else {
@@ -174,12 +173,12 @@ final class Fence implements AutoCloseable {
   void raise(int tag) throws IOException {
     onEach(
         node -> {
-          Limits limits = read(node, connections.get(node));
-          if (limits.isFence() && !limits.hasTag(tag)) {
+          WriteLimits limits = connections.get(node).read();
+          if (limits.isFence() && !limits.isOfImport(tag)) {
             throw new Refused(source.describe(node) + " was closed by another import");
           }
-          closed.put(node, limits.earlier().command());
-          if (write(node, connections.get(node), limits.fenced(tag))
+          closed.put(node, limits.fenced(tag).howToReopen());
+          if (connections.get(node).write(limits, limits.fenced(tag))
               instanceof Reply.Failure failure) {
             warnings.add(
                 source.describe(node)
@@ -195,7 +194,7 @@ final class Fence implements AutoCloseable {
 
     onEach(
         node -> {
-          if (!read(node, connections.get(node)).hasTag(tag)) {
+          if (!connections.get(node).read().hasTag(tag)) {
             throw new Refused("somebody has changed " + REPLICAS + " on " + source.describe(node));
           }
         });
@@ -208,9 +207,8 @@ final class Fence implements AutoCloseable {
     Set<String> leaders = ConcurrentHashMap.newKeySet();
     onEach(
         node -> {
-          RedisConnection connection = connections.get(node);
-          NodeView view =
-              NodeView.of(checked(connection.call("INFO", "server", "replication", "cluster")));
+          RedisConnection connection = connections.get(node).connection;
+          NodeView view = NodeView.of(checked(connection.call("INFO")));
           if (!view.isReplica() && (!view.isClustered() || hasSlots(node, connection))) {
             leaders.add(view.runId());
           }
@@ -237,44 +235,107 @@ final class Fence implements AutoCloseable {
         .anyMatch(line -> line.isMyself() && !line.slots().isEmpty());
   }
 
-  /** Call only once the target has confirmed that it is closed. False if a node is missed. */
-  boolean lift(int tag) throws IOException {
-    Map<Address, Boolean> reopened = new ConcurrentHashMap<>();
-    Set<Address> nodes = new LinkedHashSet<>(nodes().keySet());
+  /** Reopens what {@link #raise} has closed. A run that has taken over since uses another tag. */
+  void undo(int tag) throws IOException {
+    Map<Address, IOException> missed =
+        reopen(Set.copyOf(closed.keySet()), limits -> limits.hasTag(tag));
+    for (long startMs = Report.nowMs(); !missed.isEmpty() && !worksWithout(missed); ) {
+      boolean allDown = missed.values().stream().allMatch(Fence::isDown);
+      pause(startMs + (allDown ? Side.TIMEOUT_MS : UNDO_TIMEOUT_MS), missed);
+      missed = reopen(missed.keySet(), limits -> limits.hasTag(tag));
+    }
+  }
+
+  /**
+   * Reopens every node that this import has closed, or throws. Call only once the target has
+   * confirmed that it is closed. Returns the nodes that are down, none of which is a primary.
+   */
+  Set<Address> lift(int tag) throws IOException {
+    long deadlineMs = Report.nowMs() + (isRaised() ? Side.TIMEOUT_MS : LIFT_TIMEOUT_MS);
+    while (true) {
+      boolean knowsAllNodes = !source.answeringPrimaries().isEmpty();
+      Map<Address, IOException> missed = liftOnce(tag);
+      if (knowsAllNodes && worksWithout(missed)) {
+        closed.clear();
+        return missed.keySet();
+      }
+      pause(deadlineMs, missed);
+    }
+  }
+
+  /** As {@link #lift}, but tries each node once, and returns the failures. */
+  Map<Address, IOException> liftOnce(int tag) throws IOException {
+    Set<Address> nodes = new LinkedHashSet<>();
+    source.answeringPrimaries().forEach(each -> nodes.add(each.address()));
+    nodes.addAll(nodes().keySet());
     nodes.addAll(closed.keySet());
+    return reopen(nodes, limits -> limits.isOfImport(tag));
+  }
+
+  private boolean worksWithout(Map<Address, IOException> missed) throws IOException {
+    List<Primary> primaries = source.answeringPrimaries();
+    return !primaries.isEmpty()
+        && primaries.stream().map(Primary::address).noneMatch(missed::containsKey)
+        && missed.values().stream().allMatch(Fence::isDown);
+  }
+
+  private void pause(long deadlineMs, Map<Address, IOException> missed) throws IOException {
+    if (Report.nowMs() > deadlineMs) {
+      throw new Refused(
+          "cannot confirm that the source takes writes: "
+              + (missed.isEmpty()
+                  ? source.failures()
+                  : "see the warnings about " + missed.keySet()));
+    }
+    Pause.forMs(RETRY_MS);
+  }
+
+  private Map<Address, IOException> reopen(Set<Address> nodes, Predicate<WriteLimits> isOwn)
+      throws IOException {
+    Map<Address, IOException> missed = new ConcurrentHashMap<>();
     Parallel.forEach(
         nodes,
         AT_ONCE,
         node -> {
-          try (RedisConnection connection = open(node)) {
-            Limits limits = read(node, connection);
-            if (limits.hasTag(tag)) {
-              Reply saved = write(node, connection, limits.earlier());
-              reopened.put(node, true);
+          try (FenceLink link = open(node)) {
+            WriteLimits limits = link.read();
+            if (isOwn.test(limits) || (unsaved.contains(node) && !limits.isFence())) {
+              unsaved.add(node);
+              Reply saved = link.write(limits, limits.earlier());
+              unsaved.remove(node);
               report.say(
                   "Reopened "
                       + source.describe(node)
-                      + (saved.asText().matches("OK|.*without a config file")
-                          ? "."
-                          : ", but CONFIG REWRITE has failed: " + saved.asText()));
+                      + (saved instanceof Reply.Failure && link.hasConfigFile()
+                          ? ", but CONFIG REWRITE has failed: " + saved.asText()
+                          : "."));
             }
+            closed.remove(node);
           } catch (IOException e) {
-            reopened.put(node, false);
-            report.say(
-                "Warning: "
-                    + source.describe(node)
-                    + " may still refuse writes ("
-                    + e.getMessage()
-                    + "). To reopen it, run "
-                    + closed.getOrDefault(node, "CONFIG SET " + REPLICAS + " 0")
-                    + " and CONFIG REWRITE.");
+            missed.put(node, e);
+            report.sayOnce(
+                "Warning: %s may still refuse writes (%s). To reopen it yourself, run %s and CONFIG REWRITE."
+                    .formatted(
+                        source.describe(node),
+                        e.getMessage(),
+                        closed.getOrDefault(node, "CONFIG SET " + REPLICAS + " 0")));
           }
         });
-    closed.clear();
-    if (reopened.isEmpty() && connections.isEmpty()) {
-      report.say("No node of this source was closed. If another was: " + HOW_TO_REOPEN);
+    return missed;
+  }
+
+  /** Throws if any import has closed a primary. One that hides the setting cannot have been. */
+  void requireOpen() throws IOException {
+    for (Primary primary : source.primaries()) {
+      Reply value = source.call(primary.address(), "CONFIG", "GET", REPLICAS);
+      if (new WriteLimits(Replies.fields(value).number(REPLICAS), 0).isFence()) {
+        throw new Refused(
+            source.describe(primary.address())
+                + " still refuses writes: an import that this target does not know has closed it.\n"
+                + "If that import was given up: "
+                + HOW_TO_REOPEN);
+      }
     }
-    return !reopened.containsValue(false);
   }
 
   boolean isRaised() {
@@ -292,31 +353,13 @@ final class Fence implements AutoCloseable {
         .forEach(report::say);
   }
 
-  /** With a short timeout, since the application may be waiting. */
-  private RedisConnection open(Address node) throws IOException {
-    return source.connector.access().get().open(node, false);
-  }
-
-  private Limits read(Address node, RedisConnection connection) throws IOException {
-    InfoFields values =
-        Replies.fields(
-            Refused.ifError(
-                source.describe(node) + " refuses CONFIG GET",
-                connection.call("CONFIG", "GET", REPLICAS, LAG)));
-    return new Limits(values.number(REPLICAS), values.number(LAG));
-  }
-
-  /** Returns the reply to CONFIG REWRITE, which fails without a writable file. */
-  private Reply write(Address node, RedisConnection connection, Limits limits) throws IOException {
-    Refused.ifError(
-        source.describe(node) + " refuses CONFIG SET",
-        connection.call(limits.command().split(" ")));
-    return connection.call("CONFIG", "REWRITE");
+  private FenceLink open(Address node) throws IOException {
+    return new FenceLink(source, node, unanswered);
   }
 
   @Override
   public void close() {
-    connections.values().forEach(Connector::closeQuietly);
+    connections.values().forEach(FenceLink::close);
     connections.clear();
   }
 }

@@ -5,6 +5,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.capture.Spool;
 import io.vigil.backup.capture.SyncLink;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbVisitor;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Set;
 
 /** The data of one shard, as an RDB file. */
 final class Image implements Closeable {
@@ -34,20 +36,19 @@ final class Image implements Closeable {
   /** Its place in the replication stream, if it came by PSYNC. */
   SyncLink.Start start;
 
+  /** The names of the keys that count; null for all data. */
+  Set<ByteString> selection;
+
   /** Only while it is read. */
   private RdbReader reader;
 
   private byte[] chunk = {};
   private long chunkOffset;
 
-  Image(Path path) throws IOException {
+  Image(Path path, Path spool) throws IOException {
     name = path.toString();
     primary = null;
-    try {
-      file = FileChannel.open(path);
-    } catch (IOException e) {
-      throw new Refused(name + ": " + SystemErrors.reason(e));
-    }
+    file = ExportedFile.open(path, spool);
   }
 
   /** An empty one. Its file has no name, so a crash leaves nothing behind. */
@@ -57,15 +58,28 @@ final class Image implements Closeable {
     file = Spool.newFile(spool);
   }
 
+  /** Takes only some keys: by DUMP, or from a snapshot if the node is too full or denies that. */
+  void fetch(Side side, Set<ByteString> names, Report report) throws IOException {
+    selection = names;
+    try {
+      Dumper.dump(side, this, report);
+    } catch (Refused e) {
+      report.say("Taking a snapshot instead of single keys: " + e.getMessage());
+      file.truncate(0);
+      download(side, report);
+    }
+  }
+
   void download(Side side, Report report) throws IOException {
     String node = side.describe(primary.address());
     try (RedisConnection connection = side.connector.open(primary.address());
         OutputStream out = output(report)) {
-      SyncLink link = new SyncLink(connection);
+      SyncLink link = SyncLink.toAnyVersion(connection);
       start = link.snapshot();
       link.copyPayload(out);
     } catch (Connector.Refusal e) {
-      throw Refused.unlessPassing(node + " refuses PSYNC", e.getMessage());
+      throw Refused.unlessPassing(
+          node + " refuses PSYNC", e.getMessage().strip() + side.withoutPsync());
     } catch (IOException e) {
       throw side.at(primary.address(), e);
     }
@@ -110,7 +124,12 @@ final class Image implements Closeable {
 
   /** The visitor may throw an {@link UncheckedIOException}. */
   void read(RdbVisitor visitor, boolean checksum, Report report) throws IOException {
-    reader = new RdbReader(BuiltinTypes.ALL, visitor, Integer.MAX_VALUE, checksum);
+    reader =
+        new RdbReader(
+            BuiltinTypes.ALL,
+            selection == null ? visitor : new Selection(selection, visitor),
+            Integer.MAX_VALUE,
+            checksum);
     try {
       long size = size();
       for (long at = 0; at < size && !reader.isDone(); at += chunk.length) {
@@ -120,8 +139,11 @@ final class Image implements Closeable {
         report.advance(chunk.length);
       }
       reader.end();
-      if (reader.offset() < size) {
-        throw new Refused(name + " goes on after its RDB data, as an AOF does");
+      if (!ExportedFile.endsAt(file, reader.offset())) {
+        throw new Refused(
+            name
+                + " goes on after its RDB data, as an AOF does. Start a server on a copy of it, and"
+                + " import that server");
       }
     } catch (RdbException e) {
       throw new Refused("cannot import " + name + ": " + e.getMessage());

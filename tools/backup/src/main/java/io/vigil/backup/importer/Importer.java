@@ -1,5 +1,6 @@
 package io.vigil.backup.importer;
 
+import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
@@ -10,14 +11,22 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs an import: check, copy, verify, follow, cut over. It keeps no state of its own, and resolves
  * every doubt by starting over.
  */
 public final class Importer implements AutoCloseable {
-  /** In a row, without a verified copy that was then followed for a while. */
-  private static final int MOST_ATTEMPTS = 10;
+  /** The source is reopened if its last writes take longer than this to reach the target. */
+  private static final long STALL_MS = 10_000;
+
+  /** How long the process outlives a signal, to reopen the source. */
+  private static final long EXIT_MS = 15_000;
 
   private static final long STABLE_MS = 60_000;
   private static final long RETRY_MS = 500;
@@ -40,6 +49,8 @@ public final class Importer implements AutoCloseable {
       Connector to,
       boolean scans,
       boolean writersStopped,
+      boolean withUsers,
+      boolean checksOnly,
       Path cutoverFile,
       Path spool) {
     boolean isLive() {
@@ -57,30 +68,51 @@ public final class Importer implements AutoCloseable {
   private final Fence fence;
   private final SourceChecks checks;
 
-  private Signal signal;
+  private final Signal signal;
+  private final Retries retries = new Retries();
   private boolean fences;
-  private boolean missedNodes;
-  private int attempts;
   private long stoppedMs;
-  private String users = "";
+
+  /** The latest that closes the source; null before the first. */
+  private volatile Cutover cutover;
 
   public Importer(Request request, InputStream in, PrintStream out, boolean terminal) {
     this.request = request;
     this.in = in;
     report = new Report(out, terminal);
     target = new Target(request.to, report);
+    signal = new Signal(request.cutoverFile, request.isLive(), report, Report::nowMs);
     side = request.from == null ? null : new Side("the source", request.from, request.groupName);
     fence = side == null ? null : new Fence(side, report);
     checks = side == null ? null : new SourceChecks(side, target.side, report);
   }
 
+  /** Throws unless an import could begin. Changes neither side. */
+  public void check() throws IOException {
+    target.connect();
+    Preflight preflight = preflight();
+    if (target.isIn(Phase.CUTOVER)) {
+      preflight.findings.add(
+          "a cut-over is running or was interrupted, so the source may refuse writes. If no import"
+              + " is running, run it again, or with --abort");
+    } else if (target.isClosed()) {
+      report.say("Warning: the target has an unfinished import, which a new one would replace.");
+    }
+    preflight.findings.check(
+        () -> {
+          try (Source source = openSource(preflight.primaries);
+              Images images = new Images()) {
+            preflight.checkData(source, images);
+          }
+        });
+    preflight.findings.requireNone();
+    report.say("The check has passed. Nothing was changed.");
+  }
+
   /** Returns only once the target is open and has the source's data. */
   public void run() throws IOException {
-    signal = new Signal(request.cutoverFile, request.isLive() ? in : null, report);
-    if (checks != null) {
-      checks.requireDistinct();
-    }
-    recover();
+    signal.listen(in);
+    recoverOrExplain();
     if (target.isClosed()) {
       report.say("Starting over: the target has an unfinished import.");
     }
@@ -121,11 +153,11 @@ public final class Importer implements AutoCloseable {
     }
     if (isDone()) {
       report.say("Going on: the target had opened before this failure: " + reason);
-    } else if (failure instanceof Refused || ++attempts == MOST_ATTEMPTS) {
+    } else if (!retries.allowsAnother(failure)) {
       throw new IOException(reason + "\n" + outcome(), failure);
     } else {
       report.say("Starting over: " + reason);
-      Pause.forMs(RETRY_MS * attempts);
+      Pause.forMs(retries.delayMs());
     }
   }
 
@@ -134,7 +166,7 @@ public final class Importer implements AutoCloseable {
     if (isRaised) {
       fence.explain();
     }
-    if (isRaised || target.isIn(Phase.CUTOVER) || isDone()) {
+    if (isRaised || isDone() || (target.isIn(Phase.CUTOVER) && cutover == null)) {
       return "The cut-over was interrupted, and both sides may refuse writes. Run the import again,"
           + " or with --abort: either tells whether the target has opened. Reopen the source"
           + " yourself only if the target is lost.";
@@ -143,7 +175,17 @@ public final class Importer implements AutoCloseable {
         ? "The target stays closed. Run the import again, or with --abort; either deletes its"
             + " copy.\n"
             + target.howToKeepCopy()
-        : "The source's data were not changed.";
+        : "Nothing was written to either side.";
+  }
+
+  private void recoverOrExplain() throws IOException {
+    try {
+      recover();
+    } catch (IOException e) {
+      throw target.isIn(Phase.CUTOVER) && fence != null
+          ? new IOException(e.getMessage() + "\n" + outcome() + "\n" + target.howToKeepCopy(), e)
+          : e;
+    }
   }
 
   /**
@@ -163,8 +205,11 @@ public final class Importer implements AutoCloseable {
                     + target.howToKeepCopy());
           }
           target.enter(Phase.CUTOVER); // No earlier attempt can open the target after this.
-          missedNodes |= !fence.lift(target.state.fence());
+          fence.lift(target.state.fence());
           target.enter(Phase.COPYING);
+        } else if (target.mayHaveClosedSource() && fence != null) {
+          target.enter(Phase.COPYING);
+          fence.liftOnce(target.state.fence()); // A node that was down may be back.
         }
         return;
       } catch (IOException e) {
@@ -176,17 +221,33 @@ public final class Importer implements AutoCloseable {
     }
   }
 
+  private Preflight preflight() throws IOException {
+    Preflight preflight = new Preflight(request, target, report);
+    if (side == null) {
+      preflight.checkTarget();
+    } else {
+      checks.requireDistinct();
+      preflight.checkServers(side, checks, fence);
+    }
+    return preflight;
+  }
+
   private void attempt() throws IOException {
-    target.requireEmpty();
+    if (target.isIn(Phase.DONE)) {
+      target.requireEmpty(false); // This explains the closed source too.
+    }
+    Preflight preflight = preflight();
+    preflight.findings.requireNone();
+    fences = preflight.fences;
     target.awaitBalance();
-    try (Source source = openSource()) {
-      signal.requirePossible();
-      report.sayOnce(
-          "Not copied: users"
-              + users
-              + ", settings, cached scripts, subscriptions, and the keys' LRU and LFU data.");
-      copy(source);
+    signal.beginAttempt();
+    retries.beforeReading(
+        Stream.concat(preflight.primaries.stream(), target.side.primaries().stream())
+            .map(each -> each.sample().runId() + each.slots().hashCode())
+            .collect(Collectors.toSet()));
+    try (Source source = openSource(preflight.primaries)) {
       try {
+        copy(source, preflight);
         verify(source);
         follow(source);
       } catch (Refused e) {
@@ -197,51 +258,28 @@ public final class Importer implements AutoCloseable {
     }
   }
 
-  private Source openSource() throws IOException {
+  private Source openSource(List<Primary> primaries) throws IOException {
     if (side == null) {
-      return new Source.Exports(request.files);
+      return new Source.Exports(request.files, request.spool);
     }
-    List<Primary> primaries = checks.awaitLayout();
-    checks.check(primaries);
-    users = checks.users(primaries.getFirst());
-    String denial =
-        request.writersStopped
-            ? null
-            : fence.denial(primaries, target.isClosed() ? target.state.fence() : -1);
-    if (denial != null && request.isLive()) {
-      throw new Refused(
-          denial
-              + ", so its writes cannot be stopped.\n"
-              + "Pass --writers-stopped, and stop them yourself before the cut-over. If it refuses"
-              + " PSYNC too, stop them now and pass --scan");
-    }
-    fences = !request.writersStopped && denial == null;
     return request.scans
         ? new ScannedSource(
-            side, primaries, new WriteWatch(side, primaries, target), request.spool, report)
+            side, primaries, checks, new WriteWatch(side, primaries, target), request.spool, report)
         : new LiveSource(side, primaries, target, request.spool, report);
   }
 
-  private void copy(Source source) throws IOException {
+  private void copy(Source source, Preflight preflight) throws IOException {
     long startMs = Report.nowMs();
     try (Images images = new Images()) {
-      report.begin("Reading the source", 0);
-      source.read(images);
-      report.begin("Checking the data", images.size());
-      Inventory inventory = new Inventory(images, report);
-      target.check(inventory);
-      target.requireNoLastCopy(images, inventory.keys);
-      if (side == null && inventory.gap() != null) {
-        report.sayOnce(
-            "Warning: no key is in the slots " + inventory.gap() + ". Is a shard's file missing?");
-      }
+      Inventory inventory = preflight.checkData(source, images);
+      preflight.findings.requireNone();
       target.claim();
       report.begin("Copying", images.size());
       for (List<String> command : inventory.definitions.commands.values()) {
         target.writer.call(command.toArray(String[]::new));
       }
       for (Image image : images.all) {
-        Copier.copy(image, target.writer, report);
+        Copier.copy(image, target, report);
       }
       target.settle();
       source.copied(images, inventory.definitions);
@@ -266,12 +304,8 @@ public final class Importer implements AutoCloseable {
       report.begin("Comparing", theirs.size() + ours.size());
       List<String> differences = comparison.differences(theirs, ours, report);
       target.settle();
-      if (!differences.isEmpty()) {
-        throw new Refused(
-            "the copy differs from the source in\n  "
-                + String.join("\n  ", differences)
-                + (request.files.size() > 1 ? "\nNo key may be in two files." : ""));
-      }
+      Comparison.requireNone(
+          differences, request.files.size() > 1 ? "\nNo key may be in two files." : "");
     }
     report.say("Verified: no differences.");
   }
@@ -283,12 +317,16 @@ public final class Importer implements AutoCloseable {
     boolean hasAsked = false;
     while (true) {
       long lagMs = source.catchUp();
+      if (lagMs <= CAUGHT_UP_MS) {
+        signal.ready();
+      }
       boolean given = signal.isGiven();
+      hasAsked &= !given;
       String lag = request.isLive() ? "At most " + Report.seconds(lagMs) + " behind. " : "";
       if (lagMs > CAUGHT_UP_MS) {
         report.status(lag + "Catching up.");
       } else if (given && Report.nowMs() >= nextTryMs) {
-        if (!fences || fence.prepare()) {
+        if ((!fences || fence.prepare()) && signal.isGiven()) {
           return;
         }
         nextTryMs = Report.nowMs() + 2 * RETRY_MS;
@@ -298,7 +336,9 @@ public final class Importer implements AutoCloseable {
       } else if (request.isLive()) {
         report.status(lag.strip());
       }
-      attempts = Report.nowMs() - startMs > STABLE_MS ? 0 : attempts;
+      if (Report.nowMs() - startMs > STABLE_MS) {
+        retries.reset();
+      }
       Pause.forMs(FOLLOW_MS);
     }
   }
@@ -306,44 +346,122 @@ public final class Importer implements AutoCloseable {
   private void cutOver(Source source) throws IOException {
     report.begin("Cutting over", 0);
     target.settle();
-    if (fences) {
-      target.enter(Phase.CUTOVER);
-      List<Primary> primaries = side.primaries();
-      source.catchUp();
-      stoppedMs = Report.nowMs();
-      fence.raise(target.state.fence());
-      report.say("The source is closed to writes.");
-      source.finish();
-      fence.confirm(target.state.fence(), primaries);
-    } else if (request.isLive()) {
-      WriteWatch watch = new WriteWatch(side, side.primaries(), target);
-      Pause.forMs(QUIET_MS);
-      source.finish();
-      watch.requireNoWrites();
-    } else {
-      source.finish();
+    if (request.withUsers) {
+      new Users(side, target, report).copy();
     }
-
+    if (fences) {
+      closeAndFinish(source);
+    } else {
+      WriteWatch watch = request.isLive() ? awaitQuiet() : null;
+      source.finish();
+      source.copyInexact();
+      if (watch != null) {
+        watch.requireNoWrites();
+      }
+    }
     report.say("Opening the target.");
     target.enter(Phase.DONE);
   }
 
+  private WriteWatch awaitQuiet() throws IOException {
+    WriteWatch watch = new WriteWatch(side, side.primaries(), target);
+    Pause.forMs(QUIET_MS);
+    return watch;
+  }
+
+  /** Returns if the target may open. Otherwise it reopens the source before anything else. */
+  private void closeAndFinish(Source source) throws IOException {
+    List<Primary> primaries = side.primaries();
+    requireNoLeak(primaries);
+    int tag = target.beginCutover();
+    cutover = new Cutover(() -> fence.undo(tag));
+    source.catchUp();
+    if (!signal.isGiven()) {
+      throw new IOException("the request to cut over no longer holds");
+    }
+
+    try {
+      stoppedMs = Report.nowMs();
+      cutover.closeSource(() -> fence.raise(tag));
+      report.say("The source is closed to writes.");
+      // Older versions still run a transaction that was queued before they were closed.
+      boolean mayLeak = primaries.stream().anyMatch(each -> each.sample().isBeforeRedis7());
+      WriteWatch watch = mayLeak && request.isLive() ? awaitQuiet() : null;
+      cutover.within(STALL_MS, report::doneBytes, source::finish);
+      cutover.within(Side.TIMEOUT_MS, report::doneBytes, source::copyInexact);
+      if (watch != null) {
+        watch.requireNoWrites();
+      }
+      fence.confirm(tag, primaries);
+      cutover.commit();
+    } catch (IOException e) {
+      throw cutover.cancel(e);
+    }
+  }
+
+  private void requireNoLeak(List<Primary> primaries) throws IOException {
+    List<String> leaks = checks.fenceLeaks(primaries);
+    if (!leaks.isEmpty()) {
+      throw new Refused(
+          leaks.getFirst()
+              + ". Pass --writers-stopped, and stop the writers yourself before the cut-over");
+    }
+  }
+
+  /** For a shutdown hook: reopens the source if a cut-over can still be cancelled. */
+  public void onExit() {
+    Cutover latest = cutover;
+    if (latest != null) {
+      CompletableFuture.runAsync(
+              () -> latest.cancel(new Refused("the import was interrupted")),
+              Thread::startVirtualThread)
+          .completeOnTimeout(null, EXIT_MS, TimeUnit.MILLISECONDS)
+          .join();
+    }
+  }
+
   /** Undoes an import that has not been cut over. */
   public void abort() throws IOException {
-    recover();
+    try {
+      target.side.primaries();
+    } catch (Refused e) {
+      throw new Refused(
+          e.getMessage()
+              + "\n"
+              + "Only the target knows whether it has opened, so the source was left as it is. If"
+              + " the target is lost: "
+              + Fence.HOW_TO_REOPEN);
+    }
+    recoverOrExplain();
     if (target.isIn(Phase.DONE)) {
       throw new Refused(
           "the import has been cut over: the target is open. Nothing was changed.\n"
               + Fence.HOW_TO_REOPEN);
     }
-    if (!target.isClosed()) {
+    if (target.isClosed()) {
+      deleteCopy();
+    } else {
       report.say("The target has no unfinished import. Nothing was changed.");
-      return;
     }
+    if (fence != null) {
+      fence.requireOpen();
+    }
+  }
+
+  /** The target forgets the tag, so the source must be confirmed open first. */
+  private void deleteCopy() throws IOException {
     if (target.holdsCopy()) {
       try {
         if (side != null) {
           side.primaries();
+          Set<Address> down =
+              target.mayHaveClosedSource() ? fence.lift(target.state.fence()) : Set.of();
+          if (!down.isEmpty()) {
+            throw new Refused(
+                "the source takes writes, but these nodes are down and may come back closed: "
+                    + down
+                    + ". Start them, and abort again");
+          }
         }
       } catch (Refused e) {
         throw new Refused(
@@ -356,14 +474,12 @@ public final class Importer implements AutoCloseable {
     }
     target.enter(null);
     report.say("Aborted: the copy is deleted, and the target is open.");
-    if (missedNodes) {
-      throw new Refused("a node of the source may still refuse writes: see the warning");
-    }
   }
 
   @Override
   public void close() {
     report.erase();
+    signal.close();
     target.close();
     if (side != null) {
       fence.close();

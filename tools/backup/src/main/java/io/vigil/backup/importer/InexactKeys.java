@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * The keys whose writes may replay differently, and those computed from them. They are left out of
- * the comparison, and copied again once the source's writes have stopped.
+ * the comparison, and copied again and compared once the source's writes have stopped.
  */
 final class InexactKeys {
   private static final int SEVERAL = -1;
@@ -40,7 +40,19 @@ final class InexactKeys {
           }
         }
       }
-      case "GEOSEARCHSTORE", "ZUNIONSTORE", "ZINTERSTORE" -> add(command.get(1), database);
+      case "GEOSEARCHSTORE", "ZUNIONSTORE", "ZINTERSTORE", "VADD" -> add(command.get(1), database);
+      // Before 7.0, Redis propagates a TTL as the client gave it, so the lag would lengthen it.
+      case "EXPIRE", "PEXPIRE", "SETEX", "PSETEX" -> add(command.get(1), database);
+      case "SET" -> {
+        if (hasOption(command, 3, "EX") || hasOption(command, 3, "PX")) {
+          add(command.get(1), database);
+        }
+      }
+      case "RESTORE" -> {
+        if (command.get(2)[0] != '0' && !hasOption(command, 4, "ABSTTL")) {
+          add(command.get(1), database);
+        }
+      }
       // Along with a field that has changed, these may name one that had expired, and revive it.
       case "HPERSIST", "HPEXPIREAT" -> {
         if (name.equals("HPERSIST") ? command.size() > 5 : fromValkey && command.size() > 6) {
@@ -51,14 +63,28 @@ final class InexactKeys {
         // Top-K draws random numbers, and reads change a t-digest without being replicated.
         if (name.startsWith("TOPK.") || name.startsWith("TDIGEST.")) {
           add(command.get(1), database);
-        } else if (!keys.isEmpty()) {
-          spread(name, command.subList(1, command.size()), database);
+        } else {
+          spread(name, command, database);
         }
       }
     }
   }
 
-  private void spread(String name, List<byte[]> arguments, int database) {
+  private static boolean hasOption(List<byte[]> command, int from, String option) {
+    for (int i = from; i < command.size(); i++) {
+      if (new String(command.get(i), ISO_8859_1).equalsIgnoreCase(option)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Follows the keys through a command that deletes, moves or combines them. */
+  void spread(String name, List<byte[]> command, int database) {
+    if (keys.isEmpty()) {
+      return;
+    }
+    List<byte[]> arguments = command.subList(1, command.size());
     switch (name) {
       case "DEL", "UNLINK" -> arguments.forEach(key -> keys.remove(ByteString.wrap(key), database));
       case "SWAPDB" -> keys.replaceAll((key, any) -> SEVERAL);
@@ -81,7 +107,11 @@ final class InexactKeys {
     return names.stream().map(ByteString::wrap).anyMatch(keys::containsKey);
   }
 
-  private void add(byte[] key, int database) {
+  void addAll(InexactKeys other) {
+    other.keys.forEach((key, database) -> add(key.array(), database));
+  }
+
+  void add(byte[] key, int database) {
     keys.merge(ByteString.wrap(key), database, (one, other) -> one.equals(other) ? one : SEVERAL);
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.backup.importer;
 
 import io.vigil.admin.discovery.Primary;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
@@ -30,13 +31,15 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   private final Map<Integer, long[]> bytesByDatabase = new TreeMap<>();
   private final long[] largestBySlot = new long[KeySlot.COUNT];
   private final BitSet usedSlots = new BitSet();
+  private final Source source;
   private Image image;
   private long[] slotBytes;
   private int slot;
   private RdbEntry current;
   private long elementBytes;
 
-  Inventory(Images images, Report report) throws IOException {
+  Inventory(Source source, Images images, Report report) throws IOException {
+    this.source = source;
     for (Image each : images.all) {
       image = each;
       database(0);
@@ -47,6 +50,13 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   @Override
   public boolean takesStringParts() {
     return true;
+  }
+
+  @Override
+  public void aux(String name, String value) {
+    if (image.primary == null && name.equals("aof-base") && value.equals("1")) {
+      throw new UncheckedIOException(ExportedFile.partOfAof(image.name));
+    }
   }
 
   @Override
@@ -68,9 +78,10 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   public ValueVisitor entry(RdbEntry entry) {
     slot = KeySlot.of(entry.keyArray(), entry.keyOffset(), entry.keyLength());
     if (image.primary != null && !image.primary.slots().get(slot)) {
-      throw new UncheckedIOException(
-          new IOException(
-              image.name + " has the key " + Report.key(entry.key()) + " of another node's slot"));
+      throw new UncheckedIOException(stray(image.primary, entry.key()));
+    }
+    if (entry.value() instanceof ModuleValue module) {
+      source.foundModuleValue(ModuleId.name(module.id()), entry.key(), entry.database());
     }
     keys++;
     usedSlots.set(slot);
@@ -83,6 +94,26 @@ final class Inventory implements RdbVisitor, ValueVisitor {
     current = entry;
     elementBytes = entry.value() instanceof RdbValue.Packed packed ? packed.length() : 0;
     return elementBytes > 0 ? SKIP : this;
+  }
+
+  static void requireOwned(Primary primary, byte[] key) throws Refused {
+    if (!primary.routes() && !primary.slots().get(KeySlot.of(key, 0, key.length))) {
+      throw stray(primary, key);
+    }
+  }
+
+  /** It may be the only copy of a value, so the operator decides. */
+  private static Refused stray(Primary primary, byte[] key) {
+    return new Refused(
+        """
+        the source's node %1$s has the key %2$s of slot %3$d, which it does not own. An unfinished slot move has left it, and no client can reach it.
+        CLUSTER GETKEYSINSLOT %3$d 100 on that node lists such keys. To delete one, send it these on one connection:
+          CLUSTER SETSLOT %3$d IMPORTING <id of the slot's owner>
+          ASKING
+          DEL %2$s
+          CLUSTER SETSLOT %3$d STABLE\
+        """
+            .formatted(primary.address(), Report.key(key), KeySlot.of(key, 0, key.length)));
   }
 
   /** Numbers and JSON take less memory than their text. */

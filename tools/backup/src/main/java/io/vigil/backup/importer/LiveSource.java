@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -44,6 +45,12 @@ final class LiveSource implements Source {
   private final Report report;
   private final Map<BitSet, Feed> feeds = new LinkedHashMap<>();
   private final InexactKeys inexact;
+  private final List<SilentChanges> silent = SilentChanges.ofEachType();
+
+  /** By shard, INFO all from before the first snapshot. */
+  private final Map<BitSet, InfoFields> statistics = new LinkedHashMap<>();
+
+  private List<Integer> databases = List.of();
   private Definitions definitions;
   private long currentMs = Report.nowMs();
 
@@ -61,6 +68,9 @@ final class LiveSource implements Source {
   @Override
   public void read(Images into) throws IOException {
     if (feeds.isEmpty()) {
+      for (Primary primary : layout) {
+        statistics.put(primary.slots(), statisticsOf(primary));
+      }
       Spool.Space space = new Spool.Space(spool, Files.getFileStore(spool).getUsableSpace() / 2);
       layout.forEach(each -> feeds.put(each.slots(), new Feed(side, each, space, report)));
       side.listener = this::observe;
@@ -73,6 +83,35 @@ final class LiveSource implements Source {
           image.download(side, report);
           feedOf(image.primary).await(image.start.history(), image.start.offset(), Side.TIMEOUT_MS);
         });
+  }
+
+  @Override
+  public void preview(Images into) throws IOException {
+    into.take(layout, spool, image -> image.download(side, report));
+  }
+
+  @Override
+  public void foundModuleValue(String type, byte[] key, int database) {
+    silent.forEach(each -> each.found(type, key, database));
+  }
+
+  private InfoFields statisticsOf(Primary primary) throws IOException {
+    return NodeView.of(side.call(primary.address(), "INFO", "all")).info();
+  }
+
+  private void noteSilentChanges() throws IOException {
+    for (SilentChanges changes : silent) {
+      for (Primary primary : changes.keys.names().isEmpty() ? List.<Primary>of() : primaries()) {
+        if (changes.arePossible(statistics.get(primary.slots()), statisticsOf(primary))) {
+          report.sayOnce(
+              "The source does not replicate every change to its "
+                  + changes.description
+                  + ", so the cut-over copies them again.");
+          inexact.addAll(changes.keys);
+          break;
+        }
+      }
+    }
   }
 
   private Feed feedOf(Primary primary) {
@@ -119,6 +158,7 @@ final class LiveSource implements Source {
     for (Image image : images.all) {
       apply(feedOf(image.primary), image.start.offset());
     }
+    noteSilentChanges();
     return new Comparison(0, inexact.names());
   }
 
@@ -152,6 +192,7 @@ final class LiveSource implements Source {
   private void apply(Feed feed, List<byte[]> command) throws IOException {
     String name = text(command.getFirst()).toUpperCase(Locale.ROOT);
     inexact.note(name, command, feed.database);
+    silent.forEach(each -> each.note(name, command, feed.database));
     switch (name) {
       case "MULTI", "EXEC", "REPLCONF", "PUBLISH", "SPUBLISH", "SCRIPT" -> {}
       case "PING" ->
@@ -173,10 +214,15 @@ final class LiveSource implements Source {
           startOverIf(!definitions.hasLibrary(text(command.getLast())), name);
         }
       }
-      case "EVAL" -> {
+      case "EVAL", "EVALSHA" -> {
         // Vigil's wrapper for a newer command would hide that command's error.
         int inner = ScriptWrapper.unwrap(Arguments.of(command.toArray(byte[][]::new))).count();
-        startOverIf(inner == command.size(), name);
+        if (inner == command.size()) {
+          throw new Refused(
+              "the source replicates scripts instead of their effects, which cannot be replayed"
+                  + " exactly. Set lua-replicate-commands yes on it, or stop its writers and pass"
+                  + " --scan");
+        }
         apply(feed, command.subList(command.size() - inner, command.size()));
       }
       default -> {
@@ -217,29 +263,37 @@ final class LiveSource implements Source {
     if (!copied.equals(counts)) {
       throw new Refused("the source has " + counts + ", but the target " + copied);
     }
-    if (!inexact.names().isEmpty()) {
-      copyInexact(
-          primaries,
-          counts.keySet().stream()
-              .map(each -> (int) Numbers.leadingLong(each.substring(2)))
-              .distinct()
-              .toList());
-    }
+    databases =
+        counts.keySet().stream()
+            .map(each -> (int) Numbers.leadingLong(each.substring(2)))
+            .distinct()
+            .toList();
+    noteSilentChanges();
   }
 
-  private void copyInexact(List<Primary> primaries, List<Integer> databases) throws IOException {
+  @Override
+  public void copyInexact() throws IOException {
+    Set<ByteString> names = inexact.names();
+    if (names.isEmpty()) {
+      return;
+    }
+    List<Primary> primaries = primaries();
     for (int database : databases) {
-      for (ByteString key : inexact.names()) {
+      for (ByteString key : names) {
         target.writer.send(database, List.of(Ascii.bytes("DEL"), key.array()));
       }
     }
-    try (Images images = new Images()) {
-      images.take(primaries, spool, image -> Dumper.dump(side, image, inexact.names(), report));
-      for (Image image : images.all) {
-        Copier.copy(image, target.writer, report);
+    try (Images theirs = new Images();
+        Images ours = new Images()) {
+      theirs.take(primaries, spool, image -> image.fetch(side, names, report));
+      for (Image image : theirs.all) {
+        Copier.copy(image, target, report);
       }
+      target.settle();
+      ours.take(target.side.primaries(), spool, image -> image.fetch(target.side, names, report));
+      Comparison comparison = new Comparison(SourceChecks.latestTimeMs(side, primaries), Set.of());
+      Comparison.requireNone(comparison.differences(theirs, ours, report), "");
     }
-    target.settle();
   }
 
   @Override

@@ -88,6 +88,10 @@ final class Report {
     }
   }
 
+  synchronized long doneBytes() {
+    return done;
+  }
+
   private boolean isDue() {
     return nowMs() - shownMs >= (redraws ? 250 : 5000);
   }

@@ -4,6 +4,7 @@ import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.LoginFailure;
 import io.vigil.admin.discovery.Monitor;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
@@ -33,6 +34,9 @@ final class Side implements AutoCloseable {
   /** Gets the primaries after each poll, on another thread. */
   volatile Consumer<List<Primary>> listener = primaries -> {};
 
+  /** The commands that admit a connection to the data of a closed target. */
+  volatile List<List<byte[]>> admission = List.of();
+
   Side(String name, Connector connector, String groupName) {
     this.name = name;
     this.connector = connector;
@@ -41,6 +45,7 @@ final class Side implements AutoCloseable {
 
   /** Waits until every shard has a primary that has replied since this call. */
   List<Primary> primaries() throws IOException {
+    start();
     long startMs = Report.nowMs();
     while (true) {
       List<Primary> primaries = poll();
@@ -56,7 +61,25 @@ final class Side implements AutoCloseable {
     }
   }
 
-  private synchronized String failures() {
+  /** The primaries if all of them answer now, and otherwise none. */
+  List<Primary> answeringPrimaries() throws IOException {
+    List<Primary> primaries = poll();
+    return primaries.stream().allMatch(each -> each.sample() != null) ? primaries : List.of();
+  }
+
+  /** Fails at once if the first contact does. */
+  private synchronized void start() throws Refused {
+    if (poller == null && !closed) {
+      try {
+        monitor.awaitPrimaries(TIMEOUT_MS);
+      } catch (IOException e) {
+        throw explained(e);
+      }
+      poller = Thread.ofPlatform().daemon().start(this::watch);
+    }
+  }
+
+  synchronized String failures() {
     return monitor.failures();
   }
 
@@ -65,10 +88,7 @@ final class Side implements AutoCloseable {
       return List.of();
     }
     try {
-      if (poller == null) {
-        monitor.awaitPrimaries(TIMEOUT_MS);
-        poller = Thread.ofPlatform().daemon().start(this::watch);
-      }
+
       List<Primary> primaries = monitor.poll().stream().filter(Primary::required).toList();
       primaries.stream()
           .limit(1)
@@ -77,13 +97,17 @@ final class Side implements AutoCloseable {
           .forEach(each -> seen.add(each.address()));
       return primaries;
     } catch (IOException e) {
-      String side = name.endsWith("source") ? "from" : "to";
-      String hint =
-          e.getMessage().contains("NOAUTH")
-              ? " Check VIGIL_" + side.toUpperCase(Locale.ROOT) + "_AUTH and --" + side + "-user."
-              : "";
-      throw new Refused(name + ": " + e.getMessage().replace("--tls", "rediss://") + hint);
+      throw explained(e);
     }
+  }
+
+  private Refused explained(IOException e) {
+    String side = isSource() ? "from" : "to";
+    String hint =
+        e instanceof LoginFailure
+            ? ". Check VIGIL_" + side.toUpperCase(Locale.ROOT) + "_AUTH and --" + side + "-user."
+            : "";
+    return new Refused(name + ": " + e.getMessage().replace("--tls", "rediss://") + hint);
   }
 
   private void watch() {
@@ -121,6 +145,19 @@ final class Side implements AutoCloseable {
     }
   }
 
+  RedisConnection openForData(Address node) throws IOException {
+    RedisConnection connection = connector.open(node);
+    try {
+      for (List<byte[]> command : admission) {
+        Refused.ifError(describe(node) + " refuses CLIENT", connection.call(command));
+      }
+      return connection;
+    } catch (IOException e) {
+      Connector.closeQuietly(connection);
+      throw e;
+    }
+  }
+
   Reply require(Address node, String... command) throws IOException {
     return Refused.ifError(describe(node) + " refuses " + command[0], call(node, command));
   }
@@ -132,6 +169,16 @@ final class Side implements AutoCloseable {
   /** Names the node in a failure of its connection. */
   IOException at(Address node, IOException e) {
     return e instanceof Refused ? e : new IOException(describe(node) + ": " + e.getMessage(), e);
+  }
+
+  /** The line that follows a refusal to replicate. */
+  String withoutPsync() {
+    return "\nAllow PSYNC and REPLCONF"
+        + (isSource() ? ". Or stop the writers, and pass --scan or exported RDB files" : "");
+  }
+
+  private boolean isSource() {
+    return name.endsWith("source");
   }
 
   String describe(Address node) {

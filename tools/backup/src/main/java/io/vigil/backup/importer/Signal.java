@@ -2,58 +2,132 @@ package io.vigil.backup.importer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.vigil.admin.client.Pause;
 import io.vigil.admin.tool.InputLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 
-/** The operator's word to cut over: a file, or a line of input. It holds for later attempts too. */
-final class Signal {
+/**
+ * The operator's request to cut over: a file, or a line of input. It lapses unless the cut-over
+ * begins soon, so that writes never stop when nobody expects it. A request that is made in advance
+ * counts from when the copy is first ready.
+ */
+final class Signal implements AutoCloseable {
+  static final long LAPSE_MS = 30_000;
+  private static final long POLL_MS = 20;
+
   private final Path file;
-  private volatile boolean given;
-  private volatile String inputEnd;
+  private final boolean isAutomatic;
+  private final Report report;
+  private final LongSupplier clock;
+  private boolean given;
+  private boolean wasReady;
+  private long sinceMs;
+  private String inputEnd;
+  private volatile boolean closed;
 
-  /** Without a {@code file} or an input, the word counts as given. */
-  Signal(Path file, InputStream in, Report report) {
+  /** Without a {@code file} or {@code asks}, each attempt cuts over by itself. */
+  Signal(Path file, boolean asks, Report report, LongSupplier clock) {
     this.file = file;
-    given = file == null && in == null;
+    this.report = report;
+    this.clock = clock;
+    isAutomatic = file == null && !asks;
+    given = isAutomatic;
+  }
+
+  /** Watches the file or the input, on another thread. */
+  void listen(InputStream in) {
     if (file != null && Files.exists(file)) {
       report.say("Warning: " + file + " exists, so the cut-over follows the verification at once.");
     }
-    if (file == null && in != null) {
-      Thread.ofPlatform().daemon().start(() -> read(in, report));
+    if (!isAutomatic) {
+      Thread.ofPlatform().daemon().start(() -> watch(in));
     }
   }
 
-  private void read(InputStream in, Report report) {
+  private void watch(InputStream in) {
     try {
-      for (byte[] line = InputLine.read(in); line != null; line = InputLine.read(in)) {
-        if (new String(line, UTF_8).strip().equalsIgnoreCase("cutover")) {
-          given = true;
-          return;
-        }
+      if (file == null) {
+        read(in);
+      } else {
+        poll();
+      }
+      end("the input has ended");
+    } catch (IOException e) {
+      end("the input has failed (" + e.getMessage() + ")");
+    }
+  }
+
+  private void read(InputStream in) throws IOException {
+    for (byte[] line = InputLine.read(in); line != null; line = InputLine.read(in)) {
+      if (new String(line, UTF_8).strip().equalsIgnoreCase("cutover")) {
+        set(true);
+      } else {
         report.say(prompt());
       }
-      inputEnd = "the input has ended";
-    } catch (IOException e) {
-      inputEnd = "the input has failed (" + e.getMessage() + ")";
     }
+  }
+
+  private void poll() throws IOException {
+    for (long seenMs = -1; !closed; Pause.forMs(POLL_MS)) {
+      long modifiedMs = Files.exists(file) ? file.toFile().lastModified() : -1;
+      if (modifiedMs != seenMs) {
+        seenMs = modifiedMs;
+        set(modifiedMs != -1);
+      }
+    }
+  }
+
+  synchronized void set(boolean requested) {
+    given = requested;
+    sinceMs = clock.getAsLong();
+  }
+
+  synchronized void end(String reason) {
+    inputEnd = reason;
   }
 
   String prompt() {
-    return (file == null ? "Type cutover" : "Create " + file) + " to cut over.";
+    String action =
+        file == null ? "Type cutover" : (Files.exists(file) ? "Touch " : "Create ") + file;
+    return action + " to cut over.";
   }
 
-  void requirePossible() throws Refused {
-    if (inputEnd != null) {
-      throw new Refused(
-          inputEnd + " without the word cutover. A script can pass --cutover-when FILE");
+  /** Throws if no request can come any more. */
+  synchronized void beginAttempt() throws Refused {
+    wasReady &= !isAutomatic;
+    isGiven();
+  }
+
+  /** The copy is verified and has caught up. */
+  synchronized void ready() {
+    if (!wasReady) {
+      wasReady = true;
+      sinceMs = clock.getAsLong();
     }
   }
 
-  boolean isGiven() throws Refused {
-    requirePossible();
-    return given || (file != null && Files.exists(file));
+  synchronized boolean isGiven() throws Refused {
+    if (given && wasReady && clock.getAsLong() - sinceMs > LAPSE_MS) {
+      given = false;
+      String lapse = "cut-over could not begin within " + LAPSE_MS / 1000 + " s, and has lapsed";
+      if (isAutomatic || inputEnd != null) {
+        throw new Refused("the " + lapse);
+      }
+      report.say("The " + lapse + ".");
+    }
+    if (!given && inputEnd != null) {
+      throw new Refused(
+          inputEnd + " without the word cutover. A script can pass --cutover-when FILE");
+    }
+    return given;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
   }
 }

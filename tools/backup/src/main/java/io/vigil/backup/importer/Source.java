@@ -4,11 +4,20 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /** One attempt's way to the source's data. */
 interface Source extends Closeable {
   /** Adds the present data of each shard. */
   void read(Images into) throws IOException;
+
+  /** As {@link #read}, when nothing will be copied. */
+  default void preview(Images into) throws IOException {
+    read(into);
+  }
+
+  /** The first images have a key of this module type. */
+  default void foundModuleValue(String type, byte[] key, int database) {}
 
   /** The first images have been copied. */
   default void copied(Images images, Definitions definitions) throws IOException {}
@@ -24,6 +33,9 @@ interface Source extends Closeable {
   /** Once writes have stopped: passes on the last, and throws unless the target has them all. */
   default void finish() throws IOException {}
 
+  /** After {@link #finish}: copies and compares the keys whose writes could not be replayed. */
+  default void copyInexact() throws IOException {}
+
   /** Throws if the source has changed in a way that may have caused another failure. */
   default void requireSameLayout() throws IOException {}
 
@@ -31,17 +43,17 @@ interface Source extends Closeable {
   default void close() throws IOException {}
 
   /** Exported RDB files. */
-  record Exports(List<Path> files) implements Source {
+  record Exports(List<Path> files, Path spool) implements Source {
     @Override
     public void read(Images into) throws IOException {
       for (Path file : files) {
-        into.all.add(new Image(file));
+        into.all.add(new Image(file, spool));
       }
     }
 
     @Override
     public Comparison advanceTo(Images images) {
-      return new Comparison(0, null);
+      return new Comparison(0, Set.of());
     }
   }
 }

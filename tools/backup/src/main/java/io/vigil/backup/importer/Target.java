@@ -2,6 +2,7 @@ package io.vigil.backup.importer;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
+import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
@@ -13,9 +14,13 @@ import io.vigil.core.shared.ImportState;
 import io.vigil.core.shared.ImportState.Phase;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The group or shards that receive the data, and the {@link ImportState} that they keep. */
 final class Target implements AutoCloseable {
@@ -123,15 +128,50 @@ final class Target implements AutoCloseable {
    * @param phase null for no import
    */
   void enter(Phase phase) throws IOException {
-    int fence = isClosed() || isOwn() ? state.fence() : Fence.newTag();
+    setState(phase, isClosed() || isOwn() ? state.fence() : WriteLimits.newTag());
+  }
+
+  /** Returns the tag with which to close the source. */
+  int beginCutover() throws IOException {
+    setState(Phase.CUTOVER, WriteLimits.nextTag(state.fence()));
+    return state.fence();
+  }
+
+  /** True if an unfinished import has begun a cut-over, now or earlier. */
+  boolean mayHaveClosedSource() {
+    return isIn(Phase.CUTOVER) || (holdsCopy() && WriteLimits.hasBegunCutover(state.fence()));
+  }
+
+  /** True if all nodes are known to have RESTORE-BATCH. */
+  boolean takesBatches() throws IOException {
+    return primaries().stream()
+        .allMatch(primary -> primary.allNodes(node -> node.info().has(ImportState.CLOSED_FIELD)));
+  }
+
+  /** The names in COMMAND LIST, in lower case. */
+  Set<String> commands(String... filter) throws IOException {
+    String[] command =
+        Stream.concat(Stream.of("COMMAND", "LIST"), Stream.of(filter)).toArray(String[]::new);
+    return side.require(writer.address, command).elements().stream()
+        .map(each -> each.asText().toLowerCase(Locale.ROOT))
+        .collect(Collectors.toSet());
+  }
+
+  private void setState(Phase phase, int fence) throws IOException {
     ImportState next = phase == null ? null : new ImportState(idPrefix + connections, phase, fence);
     writer.call("IMPORT-RUN", ImportState.text(state), ImportState.text(next));
     state = next;
     hasClaimed = next != null;
     awaitShards();
     if (isClosed()) {
-      writer.call("CLIENT", "SETNAME", state.clientName());
-      writer.call("CLIENT", "IMPORT-SOURCE", "ON");
+      side.admission =
+          List.of(
+              RedisConnection.words("CLIENT", "SETNAME", state.clientName()),
+              RedisConnection.words("CLIENT", "IMPORT-SOURCE", "ON"));
+      for (List<byte[]> command : side.admission) {
+        writer.send(0, command);
+      }
+      writer.sync();
     }
   }
 
@@ -174,9 +214,10 @@ final class Target implements AutoCloseable {
     return null;
   }
 
-  void requireEmpty() throws IOException {
+  /** With {@code releases}, a claim on a target that turns out to have data is given up. */
+  void requireEmpty(boolean releases) throws IOException {
     String contents = holdsCopy() ? null : contents();
-    if (contents != null && isIn(Phase.CLAIMED)) {
+    if (contents != null && releases && isIn(Phase.CLAIMED)) {
       enter(null);
     }
     if (contents != null) {
@@ -188,24 +229,33 @@ final class Target implements AutoCloseable {
     }
   }
 
-  /** Throws unless the data can go here. Changes nothing. */
-  void check(Inventory inventory) throws IOException {
+  /** Checks that the data can go here. Changes nothing. */
+  void check(Inventory inventory, Findings findings) throws IOException {
     List<Primary> primaries = primaries();
-    if (side.call(writer.address, "SELECT", "" + inventory.lastDatabase)
-        instanceof Reply.Failure failure) {
-      throw Refused.unlessPassing(
-          "the target refuses the database " + inventory.lastDatabase, failure.text());
-    }
+    findings.check(
+        () ->
+            Refused.ifError(
+                "the target refuses the database " + inventory.lastDatabase,
+                side.call(writer.address, "SELECT", "" + inventory.lastDatabase)));
     if (inventory.definitions.hasIndexes()
         && primaries.getFirst().sample().info().is("vigil_shards_database", "0")) {
-      throw new Refused(
+      findings.add(
           "the source has search indexes, which need a group, or another vigil-shards-database than"
               + " 0");
     }
     for (Primary primary : primaries) {
       long need = inventory.bytesFor(primary);
       for (Sample node : primary.members()) {
-        requireRoom(node.address(), side.info(node.address(), "memory"), need);
+        InfoFields memory = side.info(node.address(), "memory");
+        if (findings.check(() -> requireRoom(node.address(), memory, need))
+            && node.address().equals(primary.address())) {
+          report.say(
+              "The data fit: they need at least %s on %s, whose limit is %s."
+                  .formatted(
+                      Units.size(need),
+                      side.describe(node.address()),
+                      Units.size(memory.number("vigil_maxmemory_effective"))));
+        }
       }
     }
   }
@@ -252,7 +302,7 @@ final class Target implements AutoCloseable {
   void claim() throws IOException {
     if (!holdsCopy()) {
       enter(Phase.CLAIMED);
-      requireEmpty(); // A client may have written since the first check.
+      requireEmpty(true); // A client may have written since the first check.
     }
     enter(Phase.COPYING);
     lossEpochs = lossEpochs();

@@ -3,7 +3,6 @@ package io.vigil.backup.importer;
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.core.observe.InfoFields;
-import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,18 +23,13 @@ final class WriteWatch {
   /** The target tells which commands write: a managed source may refuse COMMAND. */
   WriteWatch(Side source, List<Primary> primaries, Target target) throws IOException {
     this.source = source;
-    for (Reply name :
-        target.writer.call("COMMAND", "LIST", "FILTERBY", "ACLCAT", "write").elements()) {
-      writes.add(name.asText().toLowerCase(Locale.ROOT));
+    for (String name : target.commands("FILTERBY", "ACLCAT", "write")) {
+      writes.add(name);
+      writes.add(name.replaceFirst("\\|.*", "")); // Redis 6 counts no subcommands.
     }
     this.primaries = primaries;
     for (Primary primary : primaries) {
       before.add(source.info(primary.address(), "all"));
-      if (!before.getLast().has("cmdstat_info")) {
-        throw new Refused(
-            source.describe(primary.address())
-                + " has no INFO commandstats, which would show writes. Import its RDB files");
-      }
     }
   }
 
@@ -49,8 +43,7 @@ final class WriteWatch {
       InfoFields now = source.info(node, "all");
       if (!now.is("role", "master")
           || !now.is("master_replid", then.text("master_replid"))
-          || !now.is("cmdstat_config|resetstat", then.text("cmdstat_config|resetstat"))
-          || calls(now, "cmdstat_info") <= calls(then, "cmdstat_info")) {
+          || !continues(then, now)) {
         throw new IOException(source.describe(node) + " has failed over, or reset its statistics");
       }
       for (String field : now.all().keySet()) {
@@ -66,7 +59,14 @@ final class WriteWatch {
     }
   }
 
-  private static long calls(InfoFields info, String field) {
+  /** True if both replies to INFO all have statistics, of one process and without a reset. */
+  static boolean continues(InfoFields then, InfoFields now) {
+    return now.is("run_id", then.text("run_id"))
+        && now.is("cmdstat_config|resetstat", then.text("cmdstat_config|resetstat"))
+        && calls(now, "cmdstat_info") > calls(then, "cmdstat_info");
+  }
+
+  static long calls(InfoFields info, String field) {
     return info.parts(field).number("calls");
   }
 }

@@ -6,7 +6,6 @@ import static io.vigil.backup.restore.LargeValue.bytes;
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
-import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Units;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.resp.Reply;
@@ -124,17 +123,11 @@ final class Preflight {
 
   /** Replicas run RESTORE-PARTS too, so each must be known to have it. */
   private boolean allJoinParts() {
-    for (Primary primary : router.primaries()) {
-      Sample own = primary.sample();
-      List<Sample> nodes = primary.members();
-      if (nodes.size() < Math.max(own.replicas().size() + 1, own.info().number("vigil_voters"))
-          || nodes.stream()
-              .map(each -> each.info().text("vigil_version"))
-              .anyMatch(WITHOUT_PARTS::contains)) {
-        return false;
-      }
-    }
-    return true;
+    return router.primaries().stream()
+        .allMatch(
+            primary ->
+                primary.allNodes(
+                    node -> !WITHOUT_PARTS.contains(node.info().text("vigil_version"))));
   }
 
   private String denial(Address address, List<List<byte[]>> commands) throws IOException {

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Restores users, scripts and settings on a running deployment. */
-final class SharedTarget {
+public final class SharedTarget {
   private final Router router;
   private final Consumer<String> notes;
 
@@ -29,6 +29,20 @@ final class SharedTarget {
   SharedTarget(Router router, Consumer<String> notes) {
     this.router = router;
     this.notes = notes;
+  }
+
+  /** Writes only these values, or with {@code checksOnly} throws if that would be denied. */
+  public static void restore(
+      Connector connector, SharedValues values, boolean checksOnly, Consumer<String> notes)
+      throws IOException {
+    try (Router router = new Router(connector, null)) {
+      SharedTarget target = new SharedTarget(router, notes);
+      router.discover();
+      router.retry(() -> target.check(values));
+      if (!checksOnly) {
+        router.retry(target::write);
+      }
+    }
   }
 
   /** Works out the commands, and throws if they would be denied. */

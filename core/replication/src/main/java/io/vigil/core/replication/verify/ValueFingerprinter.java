@@ -23,7 +23,7 @@ public final class ValueFingerprinter {
   private final DataTypes types;
   private final Host host;
   private final Fingerprint fingerprint;
-  private final boolean skipsDigests;
+
   private final ValueVisitor[] fingerprinters = new ValueVisitor[ValueType.CODES];
 
   /** Holds one module value at a time; null before the first. */
@@ -32,13 +32,11 @@ public final class ValueFingerprinter {
   private int type;
   private CollectionBuilder module;
 
-  /** With {@code skipsDigests}, only the type of a t-digest counts. */
-  public ValueFingerprinter(
-      DataTypes types, Host host, Fingerprint fingerprint, boolean skipsDigests) {
+  public ValueFingerprinter(DataTypes types, Host host, Fingerprint fingerprint) {
     this.types = types;
     this.host = host;
     this.fingerprint = fingerprint;
-    this.skipsDigests = skipsDigests;
+
     for (DataType each : types.all()) {
       fingerprinters[each.valueType().code()] = each.fingerprinter(fingerprint);
     }
@@ -77,9 +75,7 @@ public final class ValueFingerprinter {
   /** Servers encode these differently, so each is loaded. */
   private ValueVisitor beginModule(DataType collection) {
     fingerprint.integer(type);
-    if (skipsDigests && collection.valueType().redisName().equals("TDIS-TYPE")) {
-      return ValueVisitor.SKIP; // Even a read changes how it is stored.
-    }
+
     if (scratch == null) {
       scratch =
           new Keyspace(

@@ -77,16 +77,22 @@ final class VectorSetValues extends CollectionValues {
     }
   }
 
-  /** Leaves out the graph, the order, and the vectors, which servers round differently. */
+  /** Leaves out the graph and the order, which each server builds in its own way. */
   @Override
   protected void digestContent(long record, Digest digest) {
     VectorSet set = set(record);
     digest.mix(set.shape.toString());
+    if (set.shape.isReduced()) {
+      digest.mix(set.elements.item(set.elements.matrix()));
+    }
     for (int node = 0; node < set.count(); node++) {
+      byte[] vector = set.graph.vector(node).bytes();
       digest.combine(
           digest
               .nested()
               .mix(set.elements.name(node))
+              .mix(item.text(vector, 0, vector.length))
+              .mix(item.integer(Float.floatToIntBits(set.elements.norm(node))))
               .mix(set.elements.item(set.elements.attributes(node))));
     }
   }

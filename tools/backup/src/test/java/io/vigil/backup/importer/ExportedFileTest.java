@@ -1,0 +1,66 @@
+package io.vigil.backup.importer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ExportedFileTest {
+  private static final String KEY_AND_END = "\0\1k\1v\377" + "\0".repeat(8);
+  private static final String RDB = "REDIS0015" + KEY_AND_END;
+
+  @TempDir Path folder;
+
+  private long keysIn(String name, String content) throws IOException {
+    Path file = folder.resolve(name);
+    try (OutputStream plain = Files.newOutputStream(file);
+        OutputStream out = name.endsWith(".gz") ? new GZIPOutputStream(plain) : plain) {
+      out.write(content.getBytes(ISO_8859_1));
+    }
+    try (Source source = new Source.Exports(List.of(file), folder);
+        Images images = new Images()) {
+      source.read(images);
+      return new Inventory(
+              source,
+              images,
+              new Report(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), false))
+          .keys;
+    }
+  }
+
+  @Test
+  void aMarkPaddingAndGzipAreAccepted() throws IOException {
+    for (String tail :
+        List.of("", "\0", "\0".repeat(200_000), "a1".repeat(20), "a1".repeat(20) + "\0")) {
+      assertThat(keysIn("dump.rdb", RDB + tail)).isOne();
+      assertThat(keysIn("dump.rdb.gz", RDB + tail)).isOne();
+    }
+  }
+
+  @Test
+  void dataAfterTheEndAreRefused() {
+    for (String tail :
+        List.of("*1\r\n$8\r\nFLUSHALL\r\n", "\0".repeat(512) + RDB, "a1".repeat(20) + RDB)) {
+      assertThatThrownBy(() -> keysIn("dump.rdb", RDB + tail))
+          .hasMessageContaining("goes on after");
+    }
+  }
+
+  @Test
+  void theBaseOfAnAofIsRefused() {
+    assertThatThrownBy(() -> keysIn("renamed.rdb", "REDIS0010\372\10aof-base\300\1" + KEY_AND_END))
+        .hasMessageContaining("incomplete");
+    assertThatThrownBy(() -> keysIn("appendonly.aof.2.base.rdb", RDB))
+        .hasMessageContaining("incomplete");
+  }
+}
