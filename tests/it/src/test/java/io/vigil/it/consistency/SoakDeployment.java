@@ -127,6 +127,8 @@ final class SoakDeployment implements AutoCloseable {
     lines.add("dir \"" + Files.createDirectories(node.directory.resolve("data")) + '"');
     // Keeps the AOF's sawtooth within the tolerance for disk use.
     lines.add("auto-aof-rewrite-min-size 256kb");
+    // This light load would fill the automatic backlog so slowly that it looked like a leak.
+    lines.add("repl-backlog-size 1mb");
     if (options.sites()) {
       lines.add("vigil-group-site " + (node == shard.getLast() ? "west" : "east"));
     }
