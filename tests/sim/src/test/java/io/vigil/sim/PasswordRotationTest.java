@@ -106,6 +106,18 @@ class PasswordRotationTest {
     assertThat(group.primary().call("AUTH", "later", "word")).isEqualTo("OK");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {OLD, NEW})
+  void bothPasswordsWorkWhileANodeLoads(String inFile) {
+    SimMachine node = startGroup().node(0);
+    run(OLD, node, "ACL SETUSER default >" + NEW);
+
+    node.kill().config(node.config().replace(OLD, inFile)).start();
+
+    assertThat(node.node().group().isLoading()).isTrue();
+    assertValid(OLD, NEW);
+  }
+
   @Test
   void aFileCanUndoOneNodesEditButNotThatOfTwo() {
     SimMachine node = startGroup().node(0);

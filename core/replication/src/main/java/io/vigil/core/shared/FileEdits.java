@@ -79,10 +79,19 @@ final class FileEdits {
       pending.put(PASSWORD, new SharedRecord(PASSWORD, values.get(PASSWORD)));
       live.requirePassword(values.get(PASSWORD));
     }
+    if (settings.vigilGroup.isSet()) {
+      resumeOverlaps();
+    }
     if (!pending.isEmpty()) {
       log.notice("Proposing edits of this node's files: " + String.join(", ", pending.keySet()));
     }
     file.save();
+  }
+
+  private void resumeOverlaps() {
+    Map<String, String> users = live.users();
+    users.keySet().removeAll(pending.keySet());
+    users.forEach((user, rules) -> live.apply(user, PasswordOverlaps.complete(file, user, rules)));
   }
 
   /** A backup's old password must not lock the operator out of a new machine. */
