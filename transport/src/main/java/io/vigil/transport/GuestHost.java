@@ -82,6 +82,11 @@ public final class GuestHost implements Host {
   }
 
   @Override
+  public long workMicros() {
+    return process.workMicros();
+  }
+
+  @Override
   public String bootId() {
     return process.bootId();
   }

@@ -35,6 +35,7 @@ public final class SystemHost implements Host {
   private static final String COLLECTS_BESIDE = "vigil.heap.collectsBeside";
 
   private final IntConsumer exit;
+  private long stalledMicros;
   private final HeapWatch heap =
       Boolean.getBoolean(COLLECTS_BESIDE) ? HeapWatch.ofThisProcess() : null;
   private final SpareArray spare = new SpareArray();
@@ -211,7 +212,13 @@ public final class SystemHost implements Host {
   }
 
   @Override
+  public long workMicros() {
+    return Host.super.workMicros() + stalledMicros;
+  }
+
+  @Override
   public void stall(long micros) {
+    stalledMicros += micros;
     long end = System.nanoTime() + micros * 1000;
     for (long left = micros * 1000; left > 0; left = end - System.nanoTime()) {
       LockSupport.parkNanos(this, left);

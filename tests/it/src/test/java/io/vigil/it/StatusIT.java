@@ -67,7 +67,11 @@ class StatusIT {
       assertThat(await(1, second.port(), ""))
           .containsPattern(first.address() + " +unreachable +yes .* ago")
           .contains("Can lose a node now: no\n", "1 of 3 voters remain");
+      assertThat(status(second.port(), "--wait 3").expect(1)).contains("Can lose a node now: no");
+      first.restart();
+      assertThat(status(first.port(), "--wait --json").expect(0)).contains("\"canLoseNode\":true");
 
+      first.kill();
       second.kill();
       JSONObject json = new JSONObject(await(2, primary.port(), "--json"));
       assertThat(json.toMap()).containsEntry("status", "down").containsEntry("canLoseNode", false);
@@ -150,6 +154,7 @@ class StatusIT {
   void whatCannotBeExaminedIsUnknown() throws IOException {
     assertThat(status(Ports.block(1), "").expect(3)).contains("unknown", "Connection refused");
     assertThat(status(1, "--jsn").expect(3)).contains("--jsn");
+    assertThat(status(1, "--wait soon").expect(3)).contains("--wait requires a number");
     assertThat(status(1, "db1").expect(3)).contains("-h and -p");
     assertThat(status(1, "--help").expect(0)).startsWith("Usage: vigil status");
     try (VigilServer server = VigilServer.builder().set("requirepass", "right").start()) {

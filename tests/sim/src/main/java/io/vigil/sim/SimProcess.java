@@ -46,6 +46,7 @@ final class SimProcess {
   private int clockPercent = 100;
   private long jobDelayNanos;
   private long wallSkewMicros;
+  private long computedMicros;
   private long stalledUntilNanos;
   private final Set<SimNetwork.SimConnection> connections = new LinkedHashSet<>();
   private final Map<String, Lane> lanes = new LinkedHashMap<>();
@@ -145,6 +146,7 @@ final class SimProcess {
   void compute(long durationMs) {
     run(
         () -> {
+          computedMicros += durationMs * 1_000;
           loop.block(durationMs * 1_000_000);
           signalBusyUntil(loop.nowNanos());
         });
@@ -444,7 +446,7 @@ final class SimProcess {
 
     @Override
     public long[] processorMicros() {
-      return new long[2];
+      return new long[] {computedMicros, 0};
     }
 
     @Override

@@ -90,8 +90,8 @@ class GroupDiscoveryTest {
     assertThat(successor.call("SENTINEL", "REPLICAS", "mymaster"))
         .containsOnlyOnce("s_down,slave,disconnected");
     assertThat(successor.call("SENTINEL", "CKQUORUM", "mymaster"))
-        .startsWith("OK 2 usable")
-        .endsWith("have no majority");
+        .startsWith("NOQUORUM 2 usable")
+        .endsWith("does not reply");
   }
 
   @Test

@@ -167,11 +167,6 @@ class GroupElectionTest {
       assertThat(admin.call("CONFIG", "SET", "maxclients", "100")).isEqualTo("OK");
     }
 
-    primary.slowFsync(3_000);
-    for (int i = 0; i < 10; i++) {
-      primary.require("SET", "key", "v" + i);
-      scenario.run(1_000);
-    }
     assertThat(group.awaitWhole().primary()).isSameAs(primary);
     assertThat(epoch(primary)).isEqualTo(before);
   }

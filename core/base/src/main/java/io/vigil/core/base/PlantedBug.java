@@ -131,6 +131,10 @@ public enum PlantedBug {
   FORCE_SKIPS_CATCH_UP,
   /** Slots move before the target's standby site has their keys. */
   MOVE_IGNORES_STANDBY,
+  /** A primary that answers heartbeats keeps its role, whether or not it can work. */
+  SICK_PRIMARY_KEEPS_ROLE,
+  /** Every voter that answers heartbeats counts as healthy. */
+  HEARTBEATS_PROVE_HEALTH,
   /** An ordinary election can outbid CONSISTENCY ACCEPT-LOSS. */
   FORCED_PROMOTION_OUTBID;
 

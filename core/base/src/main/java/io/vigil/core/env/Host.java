@@ -73,6 +73,12 @@ public interface Host {
   /** Processor time used so far: user, then system, in microseconds. */
   long[] processorMicros();
 
+  /** Processor time used so far, and that of {@link #stall}, which stands for a slow command. */
+  default long workMicros() {
+    long[] micros = processorMicros();
+    return micros[0] + micros[1];
+  }
+
   /** Operating system name, release and machine, as uname prints them. */
   String operatingSystem();
 

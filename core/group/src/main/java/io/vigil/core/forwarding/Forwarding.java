@@ -140,6 +140,7 @@ public final class Forwarding
     own = new OwnClients(this);
     watchers = new Watchers(this, settings);
     relay = new Relay(env, sessions, this, parts.secret);
+    parts.group.health().bindForwarding(relay::replyDelayMs);
     scripts = parts.scripts;
     scripts.watch(this);
     parts.shared.relayRecords(table);

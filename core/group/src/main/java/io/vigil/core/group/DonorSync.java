@@ -2,6 +2,7 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.group.health.SpareVerdict;
 import io.vigil.core.replication.replica.ReplicaSide;
 import java.util.Comparator;
 import java.util.List;
@@ -55,7 +56,7 @@ final class DonorSync {
 
   /** After an outage of the link, the other standbys need a full sync too. */
   private boolean isCurrent(Peer peer) {
-    return group.sites.lagMs(peer.id()) <= GroupSites.IN_SYNC_MS;
+    return group.sites.lagMs(peer.id()) <= SpareVerdict.MAX_LAG_MS;
   }
 
   private boolean copiesOtherSite(ReplicaSide replica) {

@@ -42,6 +42,8 @@ public final class Group {
   final OutsidePrimary outside;
   final DonorSync donors;
   final GroupSites sites;
+  final GroupHealth health;
+  final SickPrimary sickPrimary = new SickPrimary(this);
   final SiteSwitch siteSwitch = new SiteSwitch(this);
   final GroupMemory memory = new GroupMemory(this);
   final OwnCopy copy = new OwnCopy(this);
@@ -71,6 +73,8 @@ public final class Group {
     this.outside = new OutsidePrimary(this);
     this.donors = new DonorSync(this);
     this.sites = new GroupSites(this);
+    this.health = new GroupHealth(this);
+    replication.service.bindSickness(health::problem);
     replication.entry(outside);
   }
 
@@ -81,6 +85,10 @@ public final class Group {
 
   public GroupSharding sharding() {
     return sharding;
+  }
+
+  public GroupHealth health() {
+    return health;
   }
 
   public OwnCopy copy() {
@@ -212,6 +220,7 @@ public final class Group {
       String node = "addr=" + each.getKey().joined() + ",offset_ms=" + each.getValue();
       out.field("vigil_group_clock" + index++, node);
     }
+    health.writeInfo(out);
     sites.writeInfo(out);
   }
 

@@ -54,6 +54,7 @@ final class GroupManager implements Manager {
     group.outside.step();
     group.copy.step();
     group.sites.step();
+    group.health.step(mayAct);
     if (mayAct) {
       if (!group.donors.step()) {
         group.watch.follow();
@@ -71,10 +72,10 @@ final class GroupManager implements Manager {
 
   private void wakeAt(long wakeMs, long nowMs) {
     if (wakeMs - nowMs >= Consensus.TICK_MS) {
-      stop(); // The next tick comes first.
+      cancelTimer(); // The next tick comes first.
       dueMs = wakeMs;
     } else if (wakeMs < dueMs || dueMs <= nowMs) {
-      stop();
+      cancelTimer();
       dueMs = wakeMs;
       timer =
           group
@@ -91,6 +92,11 @@ final class GroupManager implements Manager {
 
   @Override
   public void stop() {
+    group.health.stop();
+    cancelTimer();
+  }
+
+  private void cancelTimer() {
     if (timer != null) {
       timer.cancel();
     }
@@ -190,7 +196,8 @@ final class GroupManager implements Manager {
         group.sharding.line(),
         group.readPort(),
         site(),
-        group.siteSwitch.requested());
+        group.siteSwitch.requested(),
+        group.health.vitals());
   }
 
   @Override
@@ -263,7 +270,9 @@ final class GroupManager implements Manager {
     boolean withholds =
         group.watch.withholdsVote() && !group.env.hasBug(PlantedBug.VOTE_NOT_WITHHELD);
     return (withholds ? "" + Status.WITHHOLDS : "")
-        + (group.consensus().isServing() ? Status.SERVING : "");
+        + (group.consensus().isServing() ? Status.SERVING : "")
+        + (group.health.isUnfitToLead() ? Status.UNFIT : "")
+        + (group.sickPrimary.hasAbdicated() ? Status.ABDICATED : "");
   }
 
   @Override
@@ -294,6 +303,11 @@ final class GroupManager implements Manager {
   }
 
   // ---- members
+
+  @Override
+  public boolean keepsUp(String id) {
+    return group.health.keepsUp(id);
+  }
 
   @Override
   public List<Address> peers() {

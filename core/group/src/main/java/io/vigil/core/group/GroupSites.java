@@ -13,8 +13,6 @@ import java.util.TreeSet;
 
 /** What this node knows of its group's active and standby sites (ADR 34). */
 public final class GroupSites {
-  /** A node that lags by more is fit neither to take over nor to be copied. */
-  static final long IN_SYNC_MS = 2_000;
 
   private static final long WARN_EVERY_MS = 60_000;
 
@@ -265,7 +263,7 @@ public final class GroupSites {
     }
   }
 
-  private static String seconds(long ms) {
+  static String seconds(long ms) {
     return String.format(Locale.ROOT, "%.3f", ms / 1000.0);
   }
 

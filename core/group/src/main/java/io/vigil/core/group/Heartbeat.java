@@ -3,6 +3,7 @@ package io.vigil.core.group;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.SiteName;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.group.health.Vitals;
 import io.vigil.core.propagation.Position;
 import java.util.Collections;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.List;
  * @param readPort 0 for none
  * @param site its {@code vigil-group-site}, or empty
  * @param requestedSwitch see {@link SiteSwitch#requested}
+ * @param vitals unknown up to release 0.5.0
  */
 record Heartbeat(
     String runId,
@@ -37,7 +39,8 @@ record Heartbeat(
     String shards,
     int readPort,
     String site,
-    long requestedSwitch) {
+    long requestedSwitch,
+    Vitals vitals) {
   private static final int FIELDS = 9;
   private static final int MAX_PORT = 65_535;
   private static final String NO_DATA = "-";
@@ -108,7 +111,8 @@ record Heartbeat(
         fields.length > FIELDS + 5 && SiteName.isValid(fields[FIELDS + 4])
             ? fields[FIELDS + 4]
             : "",
-        fields.length > FIELDS + 5 ? Position.number(fields[FIELDS + 5]) : 0);
+        fields.length > FIELDS + 5 ? Position.number(fields[FIELDS + 5]) : 0,
+        fields.length > FIELDS + 6 ? Vitals.parse(fields[FIELDS + 6]) : Vitals.UNKNOWN);
   }
 
   private static int port(String text) {
@@ -128,6 +132,7 @@ record Heartbeat(
         time.encode(),
         limits.encode(),
         shards,
-        readPort + (site.isEmpty() ? "" : ";" + site + ";" + requestedSwitch));
+        readPort + ";" + site + ";" + requestedSwitch,
+        vitals.encode());
   }
 }

@@ -24,10 +24,16 @@ final class Nomination {
   private static final long NEVER = Long.MAX_VALUE;
 
   private record Rival(
-      boolean complete, boolean wanted, int priority, LogPosition position, String name) {
+      boolean complete,
+      boolean fit,
+      boolean wanted,
+      int priority,
+      LogPosition position,
+      String name) {
     static Rival of(Status status, Sites sites, int priority, LogPosition position) {
       return new Rival(
           status.has(Status.COMPLETE),
+          !status.has(Status.UNFIT) && !status.has(Status.ABDICATED),
           sites.wants(status.id()),
           priority,
           position,
@@ -37,6 +43,7 @@ final class Nomination {
 
   private static final Comparator<Rival> ORDER =
       Comparator.comparing((Rival each) -> !each.complete())
+          .thenComparing(each -> !each.fit())
           .thenComparing(each -> !each.wanted())
           .thenComparingLong(each -> preference(each.priority()))
           .thenComparingLong(each -> -each.position().epoch())
@@ -114,6 +121,9 @@ final class Nomination {
     }
     if (!recovers && !group.consensus().isVoter()) {
       return "this node has no vote, and waits for the voters to elect a primary";
+    }
+    if (group.sickPrimary.hasAbdicated()) {
+      return "this node could not commit, and waits for another to become the primary";
     }
     return group.priority() == 0
         ? "this node has replica-priority 0, and waits for another to become the primary"
@@ -260,6 +270,7 @@ final class Nomination {
   /** In a switch of sites any node of the wanted one will do, and heartbeats get there first. */
   private boolean awaitsSuccessor() {
     return group.watch.hasSteppedDown()
+        && !group.roster.any(peer -> peer.isMember() && peer.status().has(Status.ABDICATED))
         && !(group.consensus().view().isSwitching()
             && group.sites.stored().wants(group.controls().id()));
   }

@@ -2,12 +2,15 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
+import io.vigil.core.group.health.PrimaryVerdict;
+import io.vigil.core.group.health.Vitals;
+import io.vigil.core.group.health.Voter;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
-import io.vigil.core.role.Fitness;
 import io.vigil.core.role.HandOver;
 import io.vigil.core.role.HandOver.Successor;
 import io.vigil.core.spec.CommandError;
@@ -48,7 +51,7 @@ public final class PlannedFailover {
   PlannedFailover(Group group) {
     this.group = group;
     this.handOver = group.replication.handOver;
-    handOver.bind(this::successor);
+    handOver.bind(this::successor, group.sickPrimary::abdicatesOnRequest);
   }
 
   private boolean mayLead(Member member) {
@@ -72,9 +75,25 @@ public final class PlannedFailover {
   private Successor successor(String voterId) {
     return group.members().stream()
         .filter(each -> each.voterId().equals(voterId))
-        .map(each -> new Successor(each.address(), mayLead(each) ? each.priority() : 0))
+        .map(each -> new Successor(each.address(), priorityOf(each)))
         .findFirst()
         .orElse(null);
+  }
+
+  /** A sick node leads only if no other can. */
+  private int priorityOf(Member member) {
+    boolean unfit =
+        group.roster.any(
+            peer ->
+                peer.isMember()
+                    && peer.id().equals(member.voterId())
+                    && peer.status().has(Status.UNFIT));
+    return !mayLead(member) ? 0 : unfit ? Integer.MAX_VALUE : member.priority();
+  }
+
+  private boolean isQuarantined(Successor node) {
+    Peer peer = group.roster.at(node.address());
+    return peer != null && peer.isMember() && peer.heartbeat().vitals().has(Vitals.QUARANTINED);
   }
 
   // ---- on request
@@ -161,7 +180,9 @@ public final class PlannedFailover {
   void step() {
     long nowMs = group.nowMs();
     sendClientsOn();
-    if (relay != null && nowMs - relay.startedMs > RELAY_TIMEOUT_MS) {
+    if (relay != null && group.primary() != null && !relay.primary.equals(group.primary())) {
+      relay.end(null); // A primary that cannot be dialed may give way by itself.
+    } else if (relay != null && nowMs - relay.startedMs > RELAY_TIMEOUT_MS) {
       relay.closed("no reply");
     }
     Member self = group.roster.selfMember();
@@ -182,7 +203,7 @@ public final class PlannedFailover {
     } else if (group.settings.vigilGroupFailback.get()) {
       List<Successor> better =
           handOver.successorsAt(inSyncOffset).stream()
-              .filter(each -> each.priority() < self.priority())
+              .filter(each -> each.priority() < self.priority() && !isQuarantined(each))
               .toList();
       giveWay(failback.due(better, nowMs), "that node has a better replica-priority");
     } else {
@@ -228,11 +249,18 @@ public final class PlannedFailover {
     }
   }
 
-  /** This primary's disk keeps it from its job. */
-  public void unfit(Fitness.Verdict verdict) {
-    if (group.consensus().isServing()
-        && verdict.forMs() >= group.settings.vigilGroupTimeoutMs.get()) {
-      giveWay(best(handOver.successorsAt(inSyncOffset)), verdict.trouble().text());
+  /** Hands over to one of the verdict's successors, if any is in sync. */
+  void unfit(PrimaryVerdict verdict) {
+    if (group.consensus().isServing() && !handOver.isActive()) {
+      List<String> names = verdict.successors().stream().map(Voter::name).toList();
+      List<Successor> better =
+          handOver.successorsAt(inSyncOffset).stream()
+              .filter(each -> names.contains(each.address().joined()))
+              .toList();
+      // Each step of the hand-over takes a starved node a stall.
+      long timeoutMs =
+          verdict.trouble() == PrimaryVerdict.Trouble.SLOW_CPU ? 0 : AUTOMATIC_TIMEOUT_MS;
+      giveWay(best(better), verdict.trouble().text, timeoutMs);
     }
   }
 
@@ -244,13 +272,17 @@ public final class PlannedFailover {
   }
 
   private void giveWay(Address successor, String reason) {
+    giveWay(successor, reason, AUTOMATIC_TIMEOUT_MS);
+  }
+
+  private void giveWay(Address successor, String reason, long timeoutMs) {
     long nowMs = group.nowMs();
     if (successor == null || !attempts.mayTry(nowMs)) {
       return;
     }
     attempts.failed(nowMs); // If it succeeds, this node has nothing to hand over.
     group.log().notice("This primary hands over to " + successor + ": " + reason + ".");
-    String error = begin(successor, AUTOMATIC_TIMEOUT_MS);
+    String error = begin(successor, timeoutMs);
     if (error != null) {
       group.log().warning("The hand-over has not begun: " + error);
     }

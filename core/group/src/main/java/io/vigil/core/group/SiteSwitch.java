@@ -6,6 +6,7 @@ import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Sites;
+import io.vigil.core.group.health.SpareVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +151,7 @@ public final class SiteSwitch {
                 each ->
                     sites().siteOf(each.voterId()).equals(site)
                         && each.isReachable()
-                        && group.sites.lagMs(each) <= GroupSites.IN_SYNC_MS)
+                        && group.sites.lagMs(each) <= SpareVerdict.MAX_LAG_MS)
             .toList();
     if (inSync.size() <= sites().nodesOf(site).size() / 2) {
       return "TRYAGAIN No majority of the site " + site + " is online and in sync";

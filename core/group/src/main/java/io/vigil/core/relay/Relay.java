@@ -560,6 +560,12 @@ public final class Relay implements CommandRunner {
     unavailableSinceMs = nowMs();
   }
 
+  /** For how long the primary has owed a welcome, or the reply to a ping. */
+  public long replyDelayMs() {
+    long sinceMs = welcome() == null ? unavailableSinceMs : link.pingedMs();
+    return nowMs() - Math.min(sinceMs, nowMs());
+  }
+
   /** True once clients have waited for a primary for as long as they should. */
   public boolean hasTimedOut() {
     return unavailableSinceMs != AVAILABLE && nowMs() - unavailableSinceMs >= site.timeoutMs();

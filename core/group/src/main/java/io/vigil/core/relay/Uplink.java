@@ -18,6 +18,7 @@ final class Uplink extends Link implements Framing.Receiver {
   private final Framing framing = new Framing();
   private boolean heardFrames;
   private boolean awaitsPong;
+  private long pingedMs;
 
   /** Null until the primary has sent it. */
   private Welcome welcome;
@@ -61,11 +62,17 @@ final class Uplink extends Link implements Framing.Receiver {
   void ping() {
     if (welcome != null && !awaitsPong) {
       awaitsPong = true;
+      pingedMs = relay.nowMs();
       // A quarter is left for the difference between the rates of the two clocks.
       begin().number(reportedAgeMs).number((relay.promise() - reportedAtMs) * 3 / 4);
       send(Frame.PING);
       expectBytes();
     }
+  }
+
+  /** When the unanswered ping was sent; {@link Long#MAX_VALUE} if there is none. */
+  long pingedMs() {
+    return awaitsPong ? pingedMs : Long.MAX_VALUE;
   }
 
   /** About how old the primary takes the link to be at this time of our clock. */

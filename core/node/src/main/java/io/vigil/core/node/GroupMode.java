@@ -157,7 +157,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public void unfit(Fitness.Verdict verdict) {
-    group.plannedFailover().unfit(verdict);
+    // A group decides from its heartbeats, which tell more and sooner.
   }
 
   @Override

@@ -479,8 +479,22 @@ final class Candidate implements State {
       rankUnseenRival();
       withdraw(node.manager.nominatesItself());
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
-      catchUp(furthestAhead());
+      catchUp(sourceOfLog(own));
     }
+  }
+
+  /**
+   * The log of a primary that has abdicated would not arrive, so other votes are awaited instead.
+   */
+  private Peers.Peer sourceOfLog(Status own) {
+    Peers.Peer best = furthestAhead();
+    boolean avoids =
+        best != null
+            && best.status.has(Status.ABDICATED)
+            && recovery == null
+            && own.has(Status.COMPLETE)
+            && node.view().hasMajority(id -> !id.equals(best.status.id()) && node.canVote(id));
+    return avoids ? node.peers.furthestAhead(peer -> !peer.has(Status.ABDICATED)) : best;
   }
 
   private View wonView() {

@@ -22,14 +22,13 @@ public final class ConsensusInfo {
     out.accept("vigil_voter_durable", node.voter.isDurable() ? 1 : 0);
     Leadership leadership = node.leadership();
     if (leadership != null) {
-      out.accept(
-          "vigil_voters_online", view.count(id -> leadership.isOnline(id) && !node.isAmnesic(id)));
+      out.accept("vigil_voters_online", view.count(leadership::isInSync));
       out.accept("vigil_committed_offset", leadership.committedOffset());
     }
     int number = 0;
     for (View.Voter voter : view.voters()) {
       String online =
-          leadership == null ? "" : ",online=" + (leadership.isOnline(voter.id()) ? 1 : 0);
+          leadership == null ? "" : ",online=" + (leadership.isInSync(voter.id()) ? 1 : 0);
       out.accept("vigil_voter" + number++, "id=" + voter.id() + ",name=" + voter.name() + online);
     }
   }

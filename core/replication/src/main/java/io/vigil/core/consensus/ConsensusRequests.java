@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  * REPLCONF VOTER status ELECT id EPOCH n       first votes, if this node has that id
  * REPLCONF VOTER status FOLLOW id AT address   first follows the sender, which was elected
  * REPLCONF VOTER status STATE id               replies with the {@link LatestSharedState}
+ * REPLCONF VOTER status ECHO id TEXT text      replies with the text, to test the path
  * REPLCONF PEERS|NOMINATE ...                  passed to the manager
  * </pre>
  */
@@ -86,6 +87,8 @@ public final class ConsensusRequests {
       reply(in, sender);
     } else if (wantsState) {
       node.sharedState.writeTo(in.reply());
+    } else if (in.is(3, "ECHO")) {
+      in.reply().bulk(option(in, 5, "TEXT"));
     } else if (in.is(3, "ELECT")) {
       long epoch = number(option(in, 5, "EPOCH"));
       // Only a later epoch waits, so two candidates never wait for each other.

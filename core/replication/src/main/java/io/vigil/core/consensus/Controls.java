@@ -140,6 +140,24 @@ public final class Controls {
     return node.log.connect(peer, policy, events);
   }
 
+  /** Has the voter with that id send {@code text} back; any other node replies with its status. */
+  public void echo(RespLink link, String id, String text, RespLink.ReplyHandler handler) {
+    String status = node.manager.annotate(node.status(), null).encode();
+    link.send(handler, "REPLCONF", "VOTER", status, "ECHO", id, "TEXT", text);
+  }
+
+  /** True if this node takes part in commits, and has yet to store its log up to that offset. */
+  public boolean owesAcknowledgement(long offset) {
+    return node.leadership() != null
+        ? node.leadership().acknowledgedOffset(id()) < offset
+        : node.handshakes().isVoting() && node.handshakes().acknowledgedOffset() < offset;
+  }
+
+  /** Where this node saves its votes; null if it takes part without a disk. */
+  public String voterFile() {
+    return node.voter.hasNoFile() ? null : node.storage.voterFile();
+  }
+
   public void stepDown(String reason) {
     node.stepDown(reason);
     node.refresh();

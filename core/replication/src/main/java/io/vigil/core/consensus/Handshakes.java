@@ -175,6 +175,10 @@ public final class Handshakes {
     }
   }
 
+  long acknowledgedOffset() {
+    return acknowledged;
+  }
+
   long leaderEpoch() {
     return leaderEpoch;
   }

@@ -27,6 +27,7 @@ public final class Leadership {
   private final ReadLease lease = new ReadLease();
   private final UncommittedKeys uncommitted;
   private final Map<String, AttachedReplica> followers = new LinkedHashMap<>();
+  private final Map<String, Long> committedAtAttach = new LinkedHashMap<>();
   private final long epoch;
   private final long electedMs;
 
@@ -253,7 +254,7 @@ public final class Leadership {
   }
 
   /** True just after the election, while the voters reconnect. */
-  boolean isTakingOffice() {
+  public boolean isTakingOffice() {
     return !established && node.nowMs() - electedMs < node.timing.takeOfficeMs();
   }
 
@@ -291,6 +292,8 @@ public final class Leadership {
         .values()
         .removeIf(each -> !each.link().isOpen() && !node.view().contains(each.status().id()));
     followers.put(id, follower);
+    committedAtAttach.put(id, committed);
+    committedAtAttach.keySet().retainAll(followers.keySet());
     indexVoters();
     if (isResignedPredecessor(follower.status())) {
       leaseEndsMs = electedMs;
@@ -343,6 +346,26 @@ public final class Leadership {
     return isAttached(id)
         && keepsUp(id, followers.get(id).link().acknowledgedOffset())
         && isHeardWithin(node.timing.silenceMs(), id);
+  }
+
+  /** What that voter, which may be this node, has acknowledged on its latest link. */
+  public long acknowledgedOffset(String id) {
+    if (id.equals(node.voter.id())) {
+      return ownOffset;
+    }
+    return followers.containsKey(id) ? followers.get(id).link().acknowledgedOffset() : 0;
+  }
+
+  /** True once a voter has all that was committed when it attached. */
+  public boolean hasCaughtUp(String id) {
+    return id.equals(node.voter.id())
+        || (isAttached(id)
+            && acknowledgedOffset(id) >= Math.max(markerOffset, committedAtAttach.get(id)));
+  }
+
+  /** True for an online voter that has the data, so that an operator may count on it. */
+  boolean isInSync(String id) {
+    return isOnline(id) && !node.isAmnesic(id) && hasCaughtUp(id) && node.manager.keepsUp(id);
   }
 
   /** A voter that is busy may be applying a slow write. */

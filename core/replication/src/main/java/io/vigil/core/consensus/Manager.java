@@ -178,4 +178,9 @@ public interface Manager {
   default void switchSite(Invocation in, String site, boolean force) {
     throw new CommandError("ERR This node has no vigil-group");
   }
+
+  /** On the primary: false for a voter that is known to be far behind. */
+  default boolean keepsUp(String id) {
+    return true;
+  }
 }

@@ -385,6 +385,10 @@ final class Peers {
 
   /** The peer with the latest log that this node lacks, or null. */
   Peer furthestAhead() {
+    return furthestAhead(any -> true);
+  }
+
+  Peer furthestAhead(Predicate<Status> eligible) {
     Status own = node.status();
     Peer best = null;
     for (Peer peer : members()) {
@@ -394,7 +398,7 @@ final class Peers {
               && own.objectionTo(peer.status) == null;
       boolean better =
           best == null ? repairs || peer.status.isAheadOf(own) : peer.status.isAheadOf(best.status);
-      best = better && peer.status.has(Status.COMPLETE) ? peer : best;
+      best = better && peer.status.has(Status.COMPLETE) && eligible.test(peer.status) ? peer : best;
     }
     return best;
   }

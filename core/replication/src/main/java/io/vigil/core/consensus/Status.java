@@ -65,6 +65,12 @@ public record Status(
   /** In a self-managed group: it leads and serves clients. */
   public static final char SERVING = 'v';
 
+  /** In a self-managed group: its disk, CPU or links would make it a bad primary. */
+  public static final char UNFIT = 'u';
+
+  /** In a self-managed group: it has just stepped down, because its log reached no majority. */
+  public static final char ABDICATED = 'q';
+
   /** It requests votes by the rules of {@link Recovery}. */
   static final char RECOVERS = 'y';
 

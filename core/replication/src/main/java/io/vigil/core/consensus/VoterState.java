@@ -411,7 +411,7 @@ final class VoterState {
   }
 
   /** A node without a disk may take part, since it returns under a new id. */
-  private boolean hasNoFile() {
+  boolean hasNoFile() {
     return savedMode == null
         && storage.durability() == Durability.MEMORY
         && !env.disk().exists(path);

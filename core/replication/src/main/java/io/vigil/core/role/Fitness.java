@@ -39,10 +39,11 @@ public final class Fitness {
   private static final long HUNG_MS = 5_000;
 
   private static final long REPORT_VALID_MS = 1_500;
+  private static final long RECENT_MS = 200;
   private static final long SAMPLES_VALID_MS = 10_000;
 
   /** If it is the role that slows a disk, the role must not go round and round. */
-  private static final long QUARANTINE_MS = 600_000;
+  public static final long QUARANTINE_MS = 600_000;
 
   private static final long LAG_CHECK_MS = 20;
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -105,6 +106,30 @@ public final class Fitness {
     manager = value;
   }
 
+  // ---- on any node
+
+  public boolean hasDiskError() {
+    return node.service.applies(Obstacle.DISK_ERROR);
+  }
+
+  /** How long the AOF's current or recent fsync takes; 0 if the node is idle. */
+  public long fsyncMs() {
+    FsyncLatency fsyncs = node.aof.fsyncLatency();
+    return fsyncs.idleMs() < RECENT_MS ? latestMs(fsyncs) : 0;
+  }
+
+  /** True under CLIENT PAUSE. */
+  public boolean isPaused() {
+    return node.service.applies(Obstacle.PAUSED);
+  }
+
+  /** True while this node's own work keeps it from applying its primary's stream. */
+  public boolean isHeldUp() {
+    return node.service.isLoading()
+        || node.sessions.exclusive().isActive()
+        || node.replica.isHeldUp();
+  }
+
   // ---- on a replica
 
   /** The arguments to append to REPLCONF ACK. */
@@ -113,7 +138,7 @@ public final class Fitness {
   }
 
   private String diskState() {
-    if (node.service.applies(Obstacle.DISK_ERROR)) {
+    if (hasDiskError()) {
       return FAILING;
     }
     if (!node.aof.syncsAlways()
@@ -152,7 +177,7 @@ public final class Fitness {
   }
 
   private Trouble currentTrouble() {
-    if (node.service.applies(Obstacle.DISK_ERROR)) {
+    if (hasDiskError()) {
       return Trouble.FAILING_DISK;
     }
     // In strong mode a write commits without the primary's disk.
@@ -165,7 +190,8 @@ public final class Fitness {
     return slow ? Trouble.SLOW_DISK : null;
   }
 
-  private long slowMs() {
+  /** Faster fsyncs are no reason to move the role. */
+  public long slowMs() {
     return node.persistence.isRunning() ? SLOW_IN_SNAPSHOT_MS : SLOW_MS;
   }
 

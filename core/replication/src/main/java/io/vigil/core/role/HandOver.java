@@ -10,6 +10,7 @@ import io.vigil.core.session.ClientPause;
 import io.vigil.core.spec.CommandError;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -50,6 +51,8 @@ public final class HandOver {
   /** Null outside a self-managed group. */
   private Function<String, Successor> successors;
 
+  private BooleanSupplier abdicates = () -> false;
+
   /** Writes are paused, or about to be, until a replica has everything. */
   private boolean waiting;
 
@@ -65,9 +68,15 @@ public final class HandOver {
     this.node = node;
   }
 
-  /** Once, in a self-managed group. Maps a voter id to null if that node has not replied yet. */
-  public void bind(Function<String, Successor> byVoterId) {
+  /**
+   * Once, in a self-managed group.
+   *
+   * @param byVoterId gives null if that node has not replied yet
+   * @param abdication has a primary that cannot commit step down instead; false if it can
+   */
+  public void bind(Function<String, Successor> byVoterId, BooleanSupplier abdication) {
     successors = byVoterId;
+    abdicates = abdication;
   }
 
   public boolean isActive() {
@@ -138,6 +147,9 @@ public final class HandOver {
     }
     if (node.role.isReplica()) {
       throw new CommandError("ERR FAILOVER is not valid when server is a replica.");
+    }
+    if (targetHost == null && !byForce && abdicates.getAsBoolean()) {
+      return;
     }
     if (node.primary.replicaCount() == 0) {
       throw new CommandError("ERR FAILOVER requires connected replicas.");
@@ -313,6 +325,13 @@ public final class HandOver {
       node.env.log().notice("FAILOVER aborted: a Sentinel has chosen the primary");
       clear();
       node.roleSwitch.cancel();
+    }
+  }
+
+  /** Stops waiting for a successor to catch up. */
+  public void abandon(String reason) {
+    if (waiting) {
+      abort(reason);
     }
   }
 

@@ -27,6 +27,7 @@ public final class ServiceState implements Obstacle.Source {
   private BooleanSupplier inClusterMinority = () -> false;
   private BooleanSupplier shuttingDown = () -> false;
   private Supplier<String> groupProblem = () -> null;
+  private Supplier<String> sickness = () -> null;
   private Runnable onImportChange = () -> {};
 
   /** The name of the only connection that may use the data; null outside {@code vigil import}. */
@@ -55,6 +56,11 @@ public final class ServiceState implements Obstacle.Source {
   /** For a group that may be no member of its deployment; supplies why it is none, or null. */
   public void bindMembership(Supplier<String> problem) {
     groupProblem = problem;
+  }
+
+  /** For a replica of a group; supplies why its health makes it unready, or null. */
+  public void bindSickness(Supplier<String> problem) {
+    sickness = problem;
   }
 
   // ---- the verdict
@@ -96,6 +102,7 @@ public final class ServiceState implements Obstacle.Source {
       return "it is shutting down";
     }
     String own = nodeProblem();
+    own = own == null && node.role.isReplica() ? sickness.get() : own;
     return own == null ? groupProblem.get() : own;
   }
 

@@ -84,6 +84,17 @@ enum Check {
   GROUP_LINK_DOWN(
       "Check that it resolves and reaches that address, and that both have the same password and"
           + " TLS settings."),
+  NO_SPARE("Stop no node until vigil status --wait succeeds."),
+  SLOW_DISK("Find what else uses that disk, raise its IOPS limit, or replace the node."),
+  NODE_STALLS("Check its CPU limit, swapping, and the other processes on its machine."),
+  NEW_CONNECTIONS_FAIL(
+      "Check DNS, firewalls, certificates, passwords and file limits. The log of the node that"
+          + " dials has the error."),
+  LARGE_PACKETS_LOST(
+      "Give both machines the MTU of the path between them, and check that link for congestion."),
+  COMMITS_STALLED(
+      "Fix the other findings. Otherwise look for slow commands, or a write rate that the links or"
+          + " disks cannot carry."),
   NO_READ_PORT("Add vigil-group-read-port to its configuration, and restart it."),
   STALE_GROUP_LIST("List the current nodes in its configuration file, for its next start."),
   TWO_PRIMARIES(

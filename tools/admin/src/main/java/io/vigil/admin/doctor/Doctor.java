@@ -80,6 +80,7 @@ public final class Doctor {
       new DurabilityChecks(group, report).run();
       new AccessChecks(group, report).run();
       DifferenceChecks.within(group, report);
+      new HealthChecks(group, report).run();
       report.guarantee(group, Guarantee.of(group));
     }
     report.sites.forEach(

@@ -147,6 +147,11 @@ public final class Status {
     return verdict.exitCode;
   }
 
+  /** Why it cannot lose a node, one reason to a line. */
+  public String reasons() {
+    return Report.printable(reasons);
+  }
+
   public String text() {
     List<List<String>> table = new ArrayList<>();
     table.add(new ArrayList<>(StatusRow.HEADINGS));

@@ -6,7 +6,6 @@ import io.vigil.core.env.Clock;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupSites;
 import io.vigil.core.group.Member;
-import io.vigil.core.group.Quorum;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +79,7 @@ final class Descriptions {
     fields.put("config-epoch", group.epoch());
     fields.put("num-slaves", group.sites().active().isEmpty() ? others : replicaMembers().size());
     fields.put("num-other-sentinels", others);
-    fields.put("quorum", Quorum.of(group).needed());
+    fields.put("quorum", group.health().verdict().majority());
     fields.put("failover-timeout", settings.vigilGroupTimeoutMs.get());
     fields.put("parallel-syncs", others);
     return fields;

@@ -16,7 +16,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.group.Group;
-import io.vigil.core.group.Quorum;
+import io.vigil.core.group.health.SpareVerdict;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.AclCategory;
@@ -48,7 +48,7 @@ public final class SentinelFacade {
           "SENTINELS <name>",
           "    Describe the other nodes, which answer these commands too.",
           "CKQUORUM <name>",
-          "    Check that this node reaches a majority of the voters.",
+          "    Check that the group can lose any one node now.",
           "MYID",
           "    Return the run id of this node.",
           "FAILOVER <name> [COORDINATED]",
@@ -122,7 +122,7 @@ public final class SentinelFacade {
         lookup("replicas", 3, replicas, this::replicas),
         lookup("slaves", 3, replicas, this::replicas),
         lookup("sentinels", 3, "Describes the other nodes as Sentinels.", this::sentinels),
-        lookup("ckquorum", 3, "Checks that a majority of the voters reply.", this::checkQuorum),
+        lookup("ckquorum", 3, "Checks that the group can lose a node.", this::checkQuorum),
         lookup("myid", 2, "Returns the run id.", in -> in.reply().bulk(in.services().runId())),
         lookup("help", 2, "Lists the subcommands.", in -> Help.reply(in, HELP)));
   }
@@ -204,7 +204,9 @@ public final class SentinelFacade {
   private void primary(Invocation in) {
     checkName(in);
     Map<String, Object> fields = descriptions.primary();
-    if (fields == null || (group.primaryForClients() == null && !Quorum.of(group).isReached())) {
+    if (fields == null
+        || (group.primaryForClients() == null
+            && group.health().verdict().outcome() == SpareVerdict.Outcome.NO_MAJORITY)) {
       throw new CommandError("NOQUORUM This node knows of no primary: ask another one");
     }
     write(fields, in.reply());
@@ -228,14 +230,12 @@ public final class SentinelFacade {
 
   private void checkQuorum(Invocation in) {
     checkName(in);
-    Quorum quorum = Quorum.of(group);
-    String usable = quorum.reachable() + " usable Sentinels. ";
-    String obstacle = quorum.obstacle();
-    if (!quorum.isReached()) {
-      throw new CommandError("NOQUORUM " + usable + obstacle);
+    SpareVerdict verdict = group.health().verdict();
+    String usable = verdict.spares() + " usable Sentinels. ";
+    if (!verdict.canLoseNode()) {
+      throw new CommandError("NOQUORUM " + usable + verdict.obstacle());
     }
-    String note = obstacle == null ? "" : ". " + obstacle;
-    in.reply().simple("OK " + usable + "Quorum and failover authorization can be reached" + note);
+    in.reply().simple("OK " + usable + "Quorum and failover authorization can be reached");
   }
 
   private void failover(Invocation in) {

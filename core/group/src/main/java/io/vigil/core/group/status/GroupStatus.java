@@ -7,7 +7,7 @@ import io.vigil.core.env.Clock;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupSites;
 import io.vigil.core.group.Member;
-import io.vigil.core.group.Quorum;
+import io.vigil.core.group.health.SpareVerdict;
 import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.Metrics;
@@ -42,7 +42,7 @@ public final class GroupStatus implements DeploymentStatus {
 
   @Override
   public void addMetrics(Metrics out) {
-    Quorum quorum = Quorum.of(group);
+    SpareVerdict verdict = group.health().verdict();
     String[] name = {"master_name", group.name()};
     out.gauge(
         "vigil_group_has_primary",
@@ -52,18 +52,19 @@ public final class GroupStatus implements DeploymentStatus {
     out.gauge(
         "vigil_group_reachable_voters",
         "Voters that reply to this node, itself included.",
-        quorum.reachable(),
+        verdict.reachable(),
         name);
     out.gauge(
         "vigil_group_failover_possible",
-        "1 if the nodes that this one reaches could replace the primary.",
-        quorum.obstacle() == null ? 1 : 0,
+        "1 if the group can lose any one node now.",
+        verdict.canLoseNode() ? 1 : 0,
         name);
     out.gauge(
         "vigil_group_clock_offset_seconds",
         "How far this node's clock is ahead of the group's time; negative if it is behind.",
         group.clockOffsetMs() / 1000.0,
         name);
+    group.health().addMetrics(out);
     recorder.history.addMetrics(out, name);
   }
 
@@ -97,7 +98,7 @@ public final class GroupStatus implements DeploymentStatus {
 
   @Override
   public void write(JsonObject out, InfoFields info) {
-    Quorum quorum = Quorum.of(group);
+    SpareVerdict verdict = group.health().verdict();
     List<Member> members = new ArrayList<>(group.members());
     if (group.outsidePrimary() != null) {
       members.add(group.outsidePrimary());
@@ -109,12 +110,14 @@ public final class GroupStatus implements DeploymentStatus {
     activity.otherShards().forEach(shard -> describe(shard, nodes));
     out.put("mode", "group")
         .putBytes("group", group.name())
-        .put("quorum", quorum.needed())
-        .putBytes("obstacle", quorum.obstacle())
+        .put("quorum", verdict.majority())
+        .putBytes("obstacle", verdict.obstacle())
         .put("nodes", nodes)
         .put(
             "consensus",
-            new JsonObject().put("voters", quorum.voters()).put("online", quorum.reachable()));
+            new JsonObject()
+                .put("voters", verdict.voters().size())
+                .put("online", verdict.reachable()));
     GroupSites sites = group.sites();
     if (!sites.active().isEmpty()) {
       out.put(

@@ -575,6 +575,10 @@ final class PrimaryLink extends Link implements SyncSource {
     send(command.toArray(String[]::new));
   }
 
+  boolean isHeldUp() {
+    return phase == Phase.LOADING || (phase == Phase.STREAM && applier.isHeldUp());
+  }
+
   /** Bytes received of the stream, applied or not. */
   long readOffset() {
     return side.stream.offset() + (applier == null ? 0 : applier.unappliedBytes());

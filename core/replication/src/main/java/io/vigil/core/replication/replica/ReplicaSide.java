@@ -422,6 +422,11 @@ public final class ReplicaSide implements SyncTarget {
     }
   }
 
+  /** True while this node could not use more of the stream, if it came. */
+  public boolean isHeldUp() {
+    return rewind.isRunning() || (link != null && link.isHeldUp());
+  }
+
   /** True while the offset cannot move. */
   public boolean isSuspended() {
     return !holds.isEmpty() && link == null;

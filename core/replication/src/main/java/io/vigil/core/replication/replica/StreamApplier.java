@@ -169,6 +169,11 @@ final class StreamApplier {
     return full;
   }
 
+  /** True while received commands wait for this node, rather than for more bytes. */
+  boolean isHeldUp() {
+    return full || retries || session.isBlocked();
+  }
+
   /** Goes on with what came while the stream was held back. */
   void goOn() {
     if (parser.pendingBytes() > 0) {
