@@ -52,7 +52,15 @@ final class BestCopyWorld {
     Scenario scenario = new Scenario(seed, bug, loud);
     BestCopyWorld world = new BestCopyWorld(scenario);
     Kind kind = Kind.values()[(int) (seed % Kind.values().length)];
-    String violation = Violation.foundBy(() -> kind.script.accept(world));
+    String violation =
+        Violation.foundBy(
+            () -> {
+              kind.script.accept(world);
+              // With all copies damaged, the group rightly stays down.
+              if (world.group.primary() != null) {
+                AvailabilityCheck.sample(scenario, world.group.nodes());
+              }
+            });
     return new Outcome<>(
         seed, scenario.trace.hash(), scenario.scheduler.executed(), world.counts, violation);
   }

@@ -166,7 +166,7 @@ record LivenessPlan(
 
   /** Writes must succeed again this long after the failure, or after the healing. */
   long boundMs() {
-    long slownessMs = slownessMs();
+    long slownessMs = slownessMs(fsyncMs, lagMs);
     if (topology == Topology.GROUP) {
       return groupBoundMs() + slownessMs;
     }
@@ -177,10 +177,11 @@ record LivenessPlan(
 
   /** How much longer than that a client of a surviving node may wait. */
   long relayBoundMs() {
-    return RELAY_MS + slownessMs();
+    return RELAY_MS + slownessMs(fsyncMs, lagMs);
   }
 
-  private long slownessMs() {
+  /** How much longer a failover may take on such machines. */
+  static long slownessMs(long fsyncMs, long lagMs) {
     return FSYNCS * fsyncMs + ITERATIONS * lagMs;
   }
 

@@ -148,6 +148,7 @@ final class LivenessWorld {
       probe.stop();
       steady.finish(START_MS);
       RelayMemoryCheck.run((SelfManagedGroup) deployment);
+      AvailabilityCheck.sample(scenario, shard);
     }
   }
 

@@ -63,6 +63,10 @@ final class OneLineGroup {
 
   /** The running node that serves in the latest epoch, or null. */
   SimMachine primary() {
+    return primaryOf(nodes);
+  }
+
+  static SimMachine primaryOf(List<SimMachine> nodes) {
     SimMachine best = null;
     for (SimMachine node : nodes) {
       if (node.isAlive()

@@ -100,6 +100,7 @@ final class RecoveryWorld {
       disturb();
       verify(user, lossBefore);
     }
+    AvailabilityCheck.sample(scenario, group.nodes());
   }
 
   private void disturb() {

@@ -57,7 +57,12 @@ final class RestartWorld {
     Scenario scenario = new Scenario(seed, bug, loud);
     RestartWorld world = new RestartWorld(scenario);
     Kind kind = Kind.values()[(int) (seed % Kind.values().length)];
-    String violation = Violation.foundBy(() -> kind.script.accept(world));
+    String violation =
+        Violation.foundBy(
+            () -> {
+              kind.script.accept(world);
+              AvailabilityCheck.sample(scenario, world.group.nodes());
+            });
     return new Outcome<>(
         seed, scenario.trace.hash(), scenario.scheduler.executed(), world.counts, violation);
   }

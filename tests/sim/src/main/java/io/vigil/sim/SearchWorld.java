@@ -132,6 +132,7 @@ final class SearchWorld {
       }
       check();
     }
+    AvailabilityCheck.sample(scenario, group.nodes());
   }
 
   private void disturbCopy() {

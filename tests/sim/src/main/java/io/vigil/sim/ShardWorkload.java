@@ -149,7 +149,7 @@ final class ShardWorkload {
         expect("OK", "SELECT", "1");
         consumer.send(reply -> {}, "SELECT", "1");
       }
-      pop();
+      pop(other);
       scenario.after(1, this::burst);
     }
 
@@ -214,14 +214,21 @@ final class ShardWorkload {
           command);
     }
 
-    private void pop() {
+    private void pop(SimMachine endpoint) {
       consumer.send(
           reply -> {
             String text = SimClient.text(reply);
+            // A shard that is removed just as it joins refuses the commands that have waited for
+            // it.
+            if (popped == 0 && draining.contains(endpoint) && text.startsWith("MASTERDOWN")) {
+              lost = true;
+              close();
+              return;
+            }
             check(
                 text.equals("[" + name + "queue, " + ++popped + "]"),
                 "element " + popped + " is " + text);
-            pop();
+            pop(endpoint);
           },
           "BLPOP",
           name + "queue",

@@ -172,6 +172,8 @@ final class ShardWorld {
       RelayMemoryCheck.awaitNoConnections(
           scenario, groups.nodes().subList(0, SHARDS * ShardedGroups.NODES));
     }
+    faultsLeft = 0;
+    AvailabilityCheck.sample(scenario, groups.shard(groups.ownerOf(AvailabilityCheck.KEY)));
   }
 
   /** Returns how many shards are left. */

@@ -95,16 +95,7 @@ final class ShardedGroups {
 
   /** The running node that serves in the latest epoch, or null. */
   SimMachine primary(int shard) {
-    SimMachine best = null;
-    for (SimMachine node : shards.get(shard)) {
-      if (node.isAlive()
-          && !node.isPaused()
-          && consensus(node).isServing()
-          && (best == null || consensus(node).view().epoch() > consensus(best).view().epoch())) {
-        best = node;
-      }
-    }
-    return best;
+    return OneLineGroup.primaryOf(shards.get(shard));
   }
 
   SimMachine awaitPrimary(int shard) {

@@ -45,14 +45,25 @@ final class SimDisk implements Disk {
   private static final class Content {
     byte[] bytes = new byte[0];
     int length;
-    byte[] durable = new byte[0];
+    int syncedLength;
+
+    /** Null while that prefix of the bytes is unchanged, which spares a copy at each fsync. */
+    private byte[] durable;
 
     /** Bytes that a failed fsync has dropped: readers see them, but no later fsync writes them. */
     final BitSet dropped = new BitSet();
 
     void sync() {
-      durable = Arrays.copyOf(bytes, length);
-      dropped.stream().filter(at -> at < length).forEach(at -> durable[at] = 0);
+      syncedLength = length;
+      durable = null;
+      dropped.stream().filter(at -> at < length).forEach(at -> durable()[at] = 0);
+    }
+
+    byte[] durable() {
+      if (durable == null) {
+        durable = Arrays.copyOf(bytes, syncedLength);
+      }
+      return durable;
     }
   }
 
@@ -156,10 +167,10 @@ final class SimDisk implements Disk {
 
   private Content torn(Content content, Rng rng) {
     Content survivor = new Content();
-    int synced = content.durable.length;
+    int synced = content.syncedLength;
     boolean extended =
         content.length > synced
-            && Arrays.equals(content.bytes, 0, synced, content.durable, 0, synced);
+            && Arrays.equals(content.bytes, 0, synced, content.durable(), 0, synced);
     if (extended) {
       int kept = synced + rng.nextInt(content.length - synced + 1);
       tornBytes += content.length - kept;
@@ -168,10 +179,10 @@ final class SimDisk implements Disk {
       loseSomeSectors(survivor.bytes, synced, rng);
     } else {
       tornBytes += Math.abs(content.length - synced);
-      survivor.bytes = content.durable;
+      survivor.bytes = content.durable();
     }
     survivor.length = survivor.bytes.length;
-    survivor.durable = survivor.bytes.clone();
+    survivor.sync();
     return survivor;
   }
 
@@ -302,7 +313,7 @@ final class SimDisk implements Disk {
     Content content = new Content();
     content.bytes = bytes.clone();
     content.length = bytes.length;
-    content.durable = bytes.clone();
+    content.sync();
     names.put(normal(path), content);
     durableNames.put(normal(path), content);
   }
@@ -345,6 +356,9 @@ final class SimDisk implements Disk {
     }
 
     private void put(byte[] source, int offset, int length) {
+      if (position < content.syncedLength) {
+        content.durable(); // Copies what this write would change.
+      }
       int end = position + length;
       if (end > content.bytes.length) {
         content.bytes = Arrays.copyOf(content.bytes, Math.max(end, content.bytes.length * 2));
@@ -362,8 +376,8 @@ final class SimDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      if (failingSyncs > 0 && content.length > content.durable.length) {
-        content.dropped.set(content.durable.length, content.length);
+      if (failingSyncs > 0 && content.length > content.syncedLength) {
+        content.dropped.set(content.syncedLength, content.length);
       }
       requireSync();
       content.sync();

@@ -29,6 +29,8 @@ import java.util.function.LongFunction;
  * <p>{@code --relaxed} runs groups at the durability levels everysec and memory ({@link
  * RelaxedSeeds}).
  *
+ * <p>{@code --sick} has nodes that answer heartbeats but cannot work ({@link SickWorld}).
+ *
  * <p>{@code --restarts} restarts groups as a supervisor does ({@link RestartWorld}).
  *
  * <p>{@code --copies} loses a majority while a copy survives ({@link BestCopyWorld}).
@@ -55,7 +57,7 @@ public final class SimMain {
           "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
               + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]"
               + " | --restarts [--bug NAME] | --copies [--bug NAME] | --sites [--bug NAME]"
-              + " | --shards [--bug NAME] | --search [--bug NAME]]"
+              + " | --shards [--bug NAME] | --search [--bug NAME] | --sick [--bug NAME]]"
               + " --seeds FIRST..LAST | --hashes FIRST..LAST"
               + " | --seed N [--loud]");
       System.exit(2);
@@ -70,6 +72,8 @@ public final class SimMain {
       summary = relaxed(range[0], range[1], words);
     } else if (words.contains("--restarts")) {
       summary = restarts(range[0], range[1], words);
+    } else if (words.contains("--sick")) {
+      summary = sick(range[0], range[1], words);
     } else if (words.contains("--copies")) {
       summary = copies(range[0], range[1], words);
     } else if (words.contains("--sites")) {
@@ -201,6 +205,11 @@ public final class SimMain {
   /** Runs seeds of supervised restarts, small disks and garbage tails. */
   static Summary<RestartWorld.Counts> restarts(long first, long last, List<String> options) {
     return seeds("--restarts ", first, last, options, new RestartWorld.Counts(), RestartWorld::run);
+  }
+
+  /** Runs seeds of groups with sick nodes. */
+  static Summary<SickWorld.Counts> sick(long first, long last, List<String> options) {
+    return seeds("--sick ", first, last, options, new SickWorld.Counts(), SickWorld::run);
   }
 
   /** Runs seeds in which a copy outlasts the majority. */

@@ -141,6 +141,7 @@ final class SiteWorld {
     Violation.check(
         consensus(sites.nodes().getFirst()).view().loss().epoch() == 0,
         "A planned switch reports a loss");
+    AvailabilityCheck.sample(scenario, sites.nodes());
   }
 
   private TwoSites start(Durability at) {
@@ -158,7 +159,9 @@ final class SiteWorld {
   }
 
   private void forced() {
-    new SiteDisaster(start(level), level, counts).run();
+    TwoSites sites = start(level);
+    new SiteDisaster(sites, level, counts).run();
+    AvailabilityCheck.sample(scenario, sites.nodes());
   }
 
   /** Writes on the primary, which must not wait for the other site. */
@@ -192,6 +195,7 @@ final class SiteWorld {
     scenario.network.heal();
     sites.awaitEqualData();
     Violation.check(sites.primary().call("GET", "late").equals("1"), "The standby's copy is lost");
+    AvailabilityCheck.sample(scenario, sites.nodes());
   }
 
   /** Each shard has one node in each site, since a move concerns only primaries and majorities. */

@@ -122,6 +122,8 @@ final class StrongWorld {
       expiry.verify(deployment.primary(deployment.activeShard()));
       totals.count(Counter.SHARED_CHANGES, shared.acknowledged());
       RelayMemoryCheck.run((SelfManagedGroup) deployment);
+      round = null; // Its supervisor would restart the node that the check kills.
+      AvailabilityCheck.sample(scenario, deployment.servers());
     }
   }
 

@@ -1,0 +1,45 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.sim.Sickness.Kind;
+import io.vigil.sim.Sickness.Target;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Groups with sick nodes pass {@link AvailabilityCheck}, and each control fails it. */
+@Tag("extended")
+final class SickSimulatorTest {
+  private static final int SEARCHED_SEEDS = 20;
+
+  @ParameterizedTest
+  @CsvSource({
+    "SICK_PRIMARY_KEEPS_ROLE, PRIMARY, '" + AvailabilityCheck.NO_SERVICE + "'",
+    "HEARTBEATS_PROVE_HEALTH, REPLICA, '" + AvailabilityCheck.FALSE_VERDICT + "'"
+  })
+  void eachPropertyNeedsItsSafeguard(PlantedBug bug, Target target, String violation) {
+    Sickness sickness = new Sickness(Kind.BLACK_HOLE, target);
+    long seed =
+        LongStream.rangeClosed(1, SEARCHED_SEEDS)
+            .filter(
+                each ->
+                    String.valueOf(SickWorld.run(each, sickness, bug, false).violation())
+                        .contains(violation))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("No seed shows " + bug));
+    assertThat(SickWorld.run(seed, sickness, PlantedBug.NONE, false).violation()).isNull();
+  }
+
+  @Test
+  @Tag("slow")
+  void everySicknessHolds() {
+    var summary = SimMain.sick(1, 4L * Sickness.all().size(), List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+    assertThat(summary.totals().missing()).isEmpty();
+  }
+}
