@@ -193,7 +193,11 @@ final class RestartWorld {
     for (SimMachine node : group.nodes()) {
       if (node.isAlive()) {
         boolean inMemory = node.node().replication().settings.isMemoryOnly();
-        node.slowDisk(rng.nextInt(inMemory ? 20_000 : 50));
+        if (inMemory) {
+          node.process().delaySnapshots(rng.nextInt(20_000));
+        } else {
+          node.slowDisk(rng.nextInt(50));
+        }
       }
     }
   }
@@ -219,6 +223,7 @@ final class RestartWorld {
 
   private void verify() {
     group.nodes().forEach(node -> node.slowDisk(0));
+    group.nodes().forEach(node -> node.process().delaySnapshots(0));
     SimMachine primary = group.awaitWhole().primary();
     List<String> exists = new ArrayList<>(List.of("EXISTS", "no such key"));
     exists.addAll(kept);

@@ -10,6 +10,7 @@ import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Offload;
 import io.vigil.core.env.Timers;
+import io.vigil.core.persist.store.Persistence;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -44,6 +45,7 @@ final class SimProcess {
   private final SimScripts scripts;
   private final long driftPerMillion;
   private int clockPercent = 100;
+  private long snapshotDelayNanos;
   private long jobDelayNanos;
   private long wallSkewMicros;
   private long computedMicros;
@@ -191,6 +193,11 @@ final class SimProcess {
   /** Makes each background job take so much longer. */
   void delayJobs(long delayMs) {
     jobDelayNanos = delayMs * 1_000_000;
+  }
+
+  /** The same for only the jobs that encode and write snapshots. */
+  void delaySnapshots(long delayMs) {
+    snapshotDelayNanos = delayMs * 1_000_000;
   }
 
   /** Sets the speed of both clocks; only before they are first read. */
@@ -349,7 +356,9 @@ final class SimProcess {
     }
 
     private void plan(Job<?> job) {
-      scheduler.after(jobDelayNanos + 20_000 + rng.nextLong(2_000_000), () -> start(job));
+      long delayNanos =
+          jobDelayNanos + (this == lanes.get(Persistence.LANE) ? snapshotDelayNanos : 0);
+      scheduler.after(delayNanos + 20_000 + rng.nextLong(2_000_000), () -> start(job));
     }
 
     /** A job has a thread of its own, so a blocked event loop does not delay it. */
