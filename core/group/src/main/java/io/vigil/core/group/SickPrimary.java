@@ -20,6 +20,7 @@ final class SickPrimary {
   /** Slowness that begins this soon after a slow primary has given way has come with the role. */
   private static final long INHERITED_MS = 6_000;
 
+  private static final long DISTANCE_WINDOW_MS = 5_000;
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private final Group group;
@@ -27,6 +28,9 @@ final class SickPrimary {
   private long troubleMs;
   private boolean requested;
   private long epoch;
+  private long distanceMs;
+  private long shortestMs = Long.MAX_VALUE;
+  private long measuredMs = NEVER;
   private long inheritedUntilMs = NEVER;
   private long slowMs = NEVER;
   private long abdicatedMs = NEVER;
@@ -41,13 +45,23 @@ final class SickPrimary {
 
   /** Distance delays heartbeats as much as it delays work, and is the operator's choice. */
   boolean isOverdue(long delayMs) {
+    return delayMs >= suspicionMs() + 2 * distanceMs;
+  }
+
+  /** The shortest recent round trip, because a congested link also delays heartbeats. */
+  private void measureDistance() {
     long roundTripMs = 0;
     for (Peer peer : group.roster.peers()) {
       if (peer.isMember() && !group.sites.isRemote(peer)) {
         roundTripMs = Math.max(roundTripMs, peer.contact().heardMs() - peer.contact().askedMs());
       }
     }
-    return delayMs >= suspicionMs() + 2 * roundTripMs;
+    shortestMs = Math.min(shortestMs, roundTripMs);
+    if (group.nowMs() - measuredMs >= DISTANCE_WINDOW_MS) {
+      distanceMs = shortestMs;
+      shortestMs = roundTripMs;
+      measuredMs = group.nowMs();
+    }
   }
 
   boolean isQuarantined() {
@@ -60,6 +74,7 @@ final class SickPrimary {
   }
 
   void step(SpareVerdict health, boolean mayAct) {
+    measureDistance();
     Leadership leadership = group.consensus().leadership();
     Voter self = leadership == null ? null : health.primary();
     if (self == null || !mayAct || group.env.hasBug(PlantedBug.SICK_PRIMARY_KEEPS_ROLE)) {

@@ -92,6 +92,7 @@ enum Check {
           + " dials has the error."),
   LARGE_PACKETS_LOST(
       "Give both machines the MTU of the path between them, and check that link for congestion."),
+  SLOW_LINK("Check the bandwidth and packet loss between these nodes."),
   COMMITS_STALLED(
       "Fix the other findings. Otherwise look for slow commands, or a write rate that the links or"
           + " disks cannot carry."),

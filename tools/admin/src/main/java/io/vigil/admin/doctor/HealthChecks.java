@@ -37,6 +37,7 @@ record HealthChecks(Group group, Report report) {
       case "stalling" -> Check.NODE_STALLS;
       case "cannot-connect", "takes-no-connections", "login-refused" -> Check.NEW_CONNECTIONS_FAIL;
       case "loses-packets" -> Check.LARGE_PACKETS_LOST;
+      case "slow-link" -> Check.SLOW_LINK;
       case "not-committing" -> Check.COMMITS_STALLED;
       case "lagging" -> Check.LAG;
       default -> null;

@@ -19,6 +19,7 @@ public record Defect(Voter voter, Kind kind, long ms, String peer) {
     TAKES_NO_CONNECTIONS,
     LOGIN_REFUSED,
     LOSES_PACKETS,
+    SLOW_LINK,
     NOT_COMMITTING,
     CATCHING_UP,
     LAGGING,
@@ -54,6 +55,7 @@ public record Defect(Voter voter, Kind kind, long ms, String peer) {
       case TAKES_NO_CONNECTIONS -> "takes no new connection from " + peer;
       case LOGIN_REFUSED -> "fails the login on a new connection with " + peer;
       case LOSES_PACKETS -> "cannot exchange large packets with " + peer;
+      case SLOW_LINK -> "has a slow link to " + peer + ": an echo takes " + seconds();
       case NOT_COMMITTING -> "has waited " + seconds() + " for a commit";
       case CATCHING_UP -> "has not caught up with the primary";
       case LAGGING -> "is " + seconds() + " behind the primary";

@@ -136,6 +136,9 @@ public record SpareVerdict(Outcome outcome, List<Voter> voters, int needed, List
   private static Defect ofLinks(Voter voter, List<Voter> voters) {
     Defect untested = null;
     for (Voter other : voters) {
+      if (voter.hasSlowLinkTo(other) && slowLinks(voter, voters) >= slowLinks(other, voters)) {
+        return new Defect(voter, Kind.SLOW_LINK, voter.echoMs(other), other.name());
+      }
       if (other.state() == Voter.State.SILENT || voter.isLinkedWith(other)) {
         continue;
       }
@@ -154,6 +157,10 @@ public record SpareVerdict(Outcome outcome, List<Voter> voters, int needed, List
       }
     }
     return untested;
+  }
+
+  private static long slowLinks(Voter voter, List<Voter> voters) {
+    return voters.stream().filter(voter::hasSlowLinkTo).count();
   }
 
   private static long brokenLinks(Voter voter, List<Voter> voters) {

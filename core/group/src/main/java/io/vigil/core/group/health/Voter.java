@@ -10,6 +10,9 @@ package io.vigil.core.group.health;
  */
 public record Voter(
     String key, String name, State state, boolean mayLead, boolean busy, Vitals vitals) {
+  /** More than the few round trips that an echo takes between continents. */
+  private static final long MAX_ECHO_MS = 1_000;
+
   /** What its heartbeats say. */
   public enum State {
     SILENT,
@@ -42,7 +45,17 @@ public record Voter(
 
   /** A follower dials its primary, and a candidate the voter from which it catches up. */
   boolean isLinkedWith(Voter other) {
-    return key.equals(other.key) || (pathTo(other).works() && other.pathTo(this).works());
+    return key.equals(other.key)
+        || (pathTo(other).works() && other.pathTo(this).works() && !hasSlowLinkTo(other));
+  }
+
+  long echoMs(Voter other) {
+    return Math.max(pathTo(other).echoMs(), other.pathTo(this).echoMs());
+  }
+
+  /** An echo waits for a few event-loop iterations at each end, which is no fault of the link. */
+  boolean hasSlowLinkTo(Voter other) {
+    return echoMs(other) > MAX_ECHO_MS + 4 * (vitals.stallMs() + other.vitals.stallMs());
   }
 
   boolean isCutOffFrom(Voter other) {

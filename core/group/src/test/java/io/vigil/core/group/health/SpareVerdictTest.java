@@ -33,6 +33,8 @@ class SpareVerdictTest {
           pab,   b.delay=50,                   TOO_FEW_SPARES, b:stalling
           pab,   pab.delay=50,                 YES,            ''
           pab,   a.>b=UNTESTED,                TOO_FEW_SPARES, a:untested
+          pab,   pa.>b=1500,                   TOO_FEW_SPARES, b:slow-link
+          pab,   pa.>b=1500 b.stall=400,       YES,            ''
           pab,   a.>b=NO_ECHO,                 TOO_FEW_SPARES, a:loses-packets b:loses-packets
           pab,   pa.>b=NO_CONNECTION,          TOO_FEW_SPARES, b:takes-no-connections
           pab,   pa.>b=REFUSED b.lag=9000,     TOO_FEW_SPARES, b:login-refused
