@@ -28,6 +28,7 @@ final class SickPrimary {
   private long troubleMs;
   private boolean requested;
   private long epoch;
+  private long roundTripMs;
   private long distanceMs;
   private long shortestMs = Long.MAX_VALUE;
   private long measuredMs = NEVER;
@@ -45,12 +46,12 @@ final class SickPrimary {
 
   /** Distance delays heartbeats as much as it delays work, and is the operator's choice. */
   boolean isOverdue(long delayMs) {
-    return delayMs >= suspicionMs() + 2 * distanceMs;
+    return delayMs >= Math.max(suspicionMs() + 2 * distanceMs, 2 * roundTripMs);
   }
 
   /** The shortest recent round trip, because a congested link also delays heartbeats. */
   private void measureDistance() {
-    long roundTripMs = 0;
+    roundTripMs = 0;
     for (Peer peer : group.roster.peers()) {
       if (peer.isMember() && !group.sites.isRemote(peer)) {
         roundTripMs = Math.max(roundTripMs, peer.contact().heardMs() - peer.contact().askedMs());
