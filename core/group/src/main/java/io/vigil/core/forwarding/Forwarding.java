@@ -489,7 +489,7 @@ public final class Forwarding
 
   @Override
   public Address primary() {
-    Address primary = group.primary();
+    Address primary = group.primaryToForwardTo();
     return leads() || (primary != null && primary.equals(group.self())) ? null : primary;
   }
 
@@ -520,7 +520,13 @@ public final class Forwarding
 
   @Override
   public Route route(Session session, Arguments command) {
-    return routes.of(session, command);
+    Route route = routes.of(session, command);
+    // Until the load ends, this node knows only the users of its configuration.
+    boolean needsPrimary =
+        route == Route.EITHER
+            && group.isLoading()
+            && Routes.failsToLogIn(session.lastCommand(), command, services.access());
+    return needsPrimary ? Route.READ : route;
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.acl.AccessControl;
+import io.vigil.core.acl.User;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Glob;
@@ -78,6 +80,26 @@ final class Routes {
     return command.fullName().equals("auth")
         || (command.fullName().equals("hello")
             && IntStream.range(2, arguments.count()).anyMatch(i -> arguments.is(i, "AUTH")));
+  }
+
+  /** True for an AUTH or HELLO whose password these users do not have. */
+  static boolean failsToLogIn(Command command, Arguments arguments, AccessControl users) {
+    if (!logsIn(command, arguments)) {
+      return false;
+    }
+    int password =
+        command.fullName().equals("auth")
+            ? arguments.count() - 1
+            : IntStream.range(2, arguments.count())
+                    .filter(i -> arguments.is(i, "AUTH"))
+                    .findFirst()
+                    .orElseThrow()
+                + 2;
+    if (password == 0 || password >= arguments.count()) {
+      return false;
+    }
+    User user = users.user(password == 1 ? "default" : arguments.text(password - 1));
+    return user == null || user.hasNoPassword() || !user.accepts(arguments.text(password));
   }
 
   private Route byDirective(Session session, Command command, Arguments arguments) {

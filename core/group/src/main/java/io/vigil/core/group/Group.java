@@ -117,6 +117,11 @@ public final class Group {
     return controls().isRunning() ? watch.primary() : hearsay.primary();
   }
 
+  /** As {@link #primary}, without a gap between the end of the load and the first replies. */
+  public Address primaryToForwardTo() {
+    return watch.isLooking() ? hearsay.primary() : primary();
+  }
+
   /** True until this node has loaded its files. Meanwhile {@link #self} is null. */
   public boolean isLoading() {
     return !controls().isRunning();
@@ -152,9 +157,13 @@ public final class Group {
     return controls().isRunning() ? roster.members() : hearsay.members();
   }
 
-  /** True for a member's process, and for that of a removed node while it replicates from here. */
+  /**
+   * True for a member's process, also while it loads, and for that of a removed node while it
+   * replicates from here.
+   */
   public boolean knowsProcess(String id) {
     return members().stream().anyMatch(each -> each.runId().equals(id))
+        || controls().isLoading(id)
         || consensus().view().removed().stream()
             .map(controls()::replicating)
             .map(status -> status == null ? null : Heartbeat.of(status))

@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The group as a node knows it while it loads its files: it dials nobody yet, but receives the
@@ -36,7 +38,22 @@ final class Hearsay {
         .filter(each -> isRecent(each) && each.status.has(Status.LEADING))
         .max(Comparator.comparingLong(each -> each.status.position().epoch()))
         .map(Heard::address)
+        .or(this::namedByOthers)
         .orElse(null);
+  }
+
+  /** A primary that this node's list lacks, or that sends no heartbeats during a slow command. */
+  private Optional<Address> namedByOthers() {
+    return heard.values().stream()
+        .filter(this::isRecent)
+        .map(each -> each.heartbeat.primary())
+        .filter(Objects::nonNull)
+        .filter(
+            named ->
+                heard.containsKey(named)
+                    ? heard.get(named).status.has(Status.LEADING)
+                    : !listed().contains(named))
+        .findFirst();
   }
 
   /** This node has yet to find itself in the list, so it appears as one that does not reply. */

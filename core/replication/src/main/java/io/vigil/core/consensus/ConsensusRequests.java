@@ -47,7 +47,8 @@ public final class ConsensusRequests {
     }
     if (!node.isRunning()) {
       overhear(in);
-      throw new CommandError("LOADING Redis is loading the dataset in memory");
+      String process = node.manager.nominatesItself() ? Peers.PROCESS + in.services().runId() : "";
+      throw new CommandError("LOADING Redis is loading the dataset in memory" + process);
     }
     if (in.arguments().totalBytes() > MAX_ARGUMENT_BYTES) {
       throw CommandError.SYNTAX;

@@ -31,6 +31,11 @@ public final class Controls {
     return node.status();
   }
 
+  /** True if the process with this run id loads its files at the address of a peer. */
+  public boolean isLoading(String runId) {
+    return node.peers.isLoading(runId);
+  }
+
   public List<Contact> contacts() {
     return node.peers.contacts();
   }

@@ -35,6 +35,9 @@ final class Peers {
   /** In the form of a Pub/Sub message, which a link takes at any time and release 0.3.0 ignores. */
   static final byte[] BUSY_SIGNAL = Ascii.bytes("*3\r\n$7\r\nmessage\r\n$4\r\nbusy\r\n$0\r\n\r\n");
 
+  /** Precedes the run id in the error with which a loading node answers a heartbeat. */
+  static final String PROCESS = "; run_id=";
+
   private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
   private final Consensus node;
@@ -55,6 +58,9 @@ final class Peers {
     private long heardMs = node.nowMs();
     private boolean gone;
     private String failure = "";
+
+    /** The run id in its last reply, if it was loading; otherwise null. */
+    private String loadingAs;
 
     // Only in a self-managed group.
     private boolean accepted = true;
@@ -199,7 +205,9 @@ final class Peers {
     }
 
     private void remember(Reply reply) {
-      failure = reply instanceof Reply.Failure error ? error.text() : "";
+      String[] parts = (reply instanceof Reply.Failure error ? error.text() : "").split(PROCESS, 2);
+      failure = parts[0];
+      loadingAs = parts.length == 2 ? parts[1] : null;
       gone = unsupported || failure.startsWith("LOADING");
       if (status == null) {
         return;
@@ -431,6 +439,10 @@ final class Peers {
         peer.lastStatus == null || (peer.accepted && peer.lastStatus.isRelatedTo(node.status()));
     return (peer.refuses && peer.failure.startsWith("LOADING"))
         || (wasMember && peer.heardMs > timeMs);
+  }
+
+  boolean isLoading(String runId) {
+    return peers.values().stream().anyMatch(peer -> runId.equals(peer.loadingAs));
   }
 
   /** True if the last connection to that address was refused. */
