@@ -187,6 +187,17 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_group_node_health{instance="good", state="ok"}', values: 1x30}
+      - {series: 'vigil_group_node_health{instance="bad", state="slow-disk"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilGroupNodeSick
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, state: slow-disk}
+            exp_annotations: {summary: "The group cannot rely on bad: slow-disk. Run vigil-cli --doctor."}
+
+  - interval: 1m
+    input_series:
       - {series: 'vigil_group_clock_offset_seconds{instance="good", master_name="g"}', values: 0.2+0x30}
       - {series: 'vigil_group_clock_offset_seconds{instance="bad", master_name="g"}', values: -600+0x30}
     alert_rule_test:

@@ -109,6 +109,13 @@ groups:
         annotations:
           summary: "{{ $labels.master_name }} would not survive the loss of its primary. Run vigil-cli --doctor."
 
+      - alert: VigilGroupNodeSick
+        expr: vigil_group_node_health{state!~"ok|catching-up"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The group cannot rely on {{ $labels.instance }}: {{ $labels.state }}. Run vigil-cli --doctor."
+
       - alert: VigilGroupClockDiffers
         expr: abs(vigil_group_clock_offset_seconds) > 1
         for: 5m

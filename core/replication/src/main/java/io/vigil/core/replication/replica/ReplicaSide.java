@@ -242,7 +242,7 @@ public final class ReplicaSide implements SyncTarget {
     }
   }
 
-  /** Saves the data set as before a full sync, and runs {@code then} even if that has failed. */
+  /** Saves the data set as before a full sync, and then runs {@code then}. */
   public void saveGivenUp(Runnable then) {
     diverged.saveGivenUp(then);
   }
