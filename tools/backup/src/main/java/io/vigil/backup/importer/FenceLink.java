@@ -30,7 +30,7 @@ final class FenceLink implements AutoCloseable {
     try {
       server = InfoFields.parse(require("INFO server").utf8());
       clientId = connection.call("CLIENT", "ID");
-      for (Unanswered each : unanswered) {
+      for (Unanswered each : Set.copyOf(unanswered)) {
         if (server.is("run_id", each.runId)) {
           connection.call("CLIENT", "KILL", "ID", each.clientId); // A service may deny it.
           unanswered.remove(each);
