@@ -52,12 +52,11 @@ class PagesIT {
       mount --bind hosts /etc/hosts
       export machines=$PWD
       scp() { cp -a "$2" "$machines/${3%:}"; }
-      export -f scp
+      vigil() { "$bin/launch" "$@"; }
+      export -f scp vigil
       on() { (cd $1 && HOME=$PWD nsenter --net=/run/netns/$1 bash -e ../$2); }
       trap 'tail -n 15 db?/vigil/vigil.log >&2' EXIT
       """;
-
-  private static final String VIGIL = "vigil() { \"$bin/launch\" \"$@\"; }\n";
 
   /** Follows the page's last block. The primary is never the machine that runs it. */
   private static final String CHECKS =
@@ -171,8 +170,7 @@ class PagesIT {
     Files.writeString(folder.resolve("vigil.conf"), page.block("NAT and mapped ports", "text"));
     String clean = "\"findings\":[],\"unchecked\":[]";
 
-    assertThat(run(NETWORK + VIGIL + NAT))
-        .containsExactly("1", "OK", "2", "3", clean, clean, clean);
+    assertThat(run(NETWORK + NAT)).containsExactly("1", "OK", "2", "3", clean, clean, clean);
   }
 
   @Test
@@ -184,8 +182,7 @@ class PagesIT {
             + page.block("IPv6", "text")
             + "END\nvigil-server vigil.conf --daemonize yes --logfile vigil.log\n");
 
-    assertThat(run(NETWORK + VIGIL + IPV6 + page.block("IPv6", "sh")))
-        .containsExactly("OK", "hello");
+    assertThat(run(NETWORK + IPV6 + page.block("IPv6", "sh"))).containsExactly("OK", "hello");
   }
 
   @Test

@@ -96,7 +96,7 @@ class ModuleTypesTest {
   @Test
   void conversionKeepsEveryFieldOrReportsTheKey() throws Exception {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    RdbWriter writer = new RdbWriter(file::write, false, true, RdbFormat.NEWEST_VERSION);
+    RdbWriter writer = new RdbWriter(file::write, false, true, RdbFormat.ALL_TYPES_VERSION);
     writer.begin(Map.of());
     writer.database(0, 0, 0);
     RdbEncoder out = writer.entry();
