@@ -4,11 +4,11 @@ import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.View;
 import io.vigil.core.group.health.DiskProbe;
-import io.vigil.core.group.health.EchoProbe;
 import io.vigil.core.group.health.Path;
 import io.vigil.core.group.health.SpeedMonitor;
 import io.vigil.core.group.health.Vitals;
 import io.vigil.core.role.Fitness;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -27,7 +27,7 @@ final class OwnVitals {
   private final DiskProbe disk;
 
   /** By run id, so that a result never outlives the process that it describes. */
-  private Map<String, EchoProbe> probes = Map.of();
+  private Map<String, EchoProbe> probes = Collections.emptyMap();
 
   private LogTimeline timeline;
   private long timelineEpoch;
@@ -55,7 +55,7 @@ final class OwnVitals {
     }
     measureRate();
     Leadership leadership = group.consensus().leadership();
-    Map<String, Long> lagsMs = leadership == null ? Map.of() : lagsMs(leadership);
+    Map<String, Long> lagsMs = leadership == null ? Collections.emptyMap() : lagsMs(leadership);
     long commitDelayMs = leadership == null ? 0 : ageMs(leadership.committedOffset());
     boolean occupied = fitness.isHeldUp() || group.controls().owesAcknowledgement(lastOffset);
     lastOffset = group.offset();

@@ -1,11 +1,14 @@
 package io.vigil.core.group.health;
 
 /**
- * The outcome of an {@link EchoProbe} from one node to another.
+ * The outcome of an echo over a new connection from one node to another.
  *
  * @param echoMs how long the last echo took; during an alarm, the current wait if that is longer
  */
 public record Path(Result result, long echoMs) {
+  /** More than a jumbo frame, and less than a server takes from a client whose login has failed. */
+  public static final int ECHO_BYTES = 16_000;
+
   public static final Path UNTESTED = new Path(Result.UNTESTED, 0);
 
   /** How far the test came. */
@@ -35,16 +38,16 @@ public record Path(Result result, long echoMs) {
     }
   }
 
-  boolean works() {
+  public boolean works() {
     return result == Result.PASSED || result == Result.CONFIRMED;
   }
 
-  boolean fails() {
+  public boolean fails() {
     return !works() && result != Result.UNTESTED;
   }
 
   /** A lower bound of the bandwidth, in bytes per second. */
   long rate() {
-    return EchoProbe.ECHO_BYTES * 1000L / Math.max(1, echoMs);
+    return ECHO_BYTES * 1000L / Math.max(1, echoMs);
   }
 }

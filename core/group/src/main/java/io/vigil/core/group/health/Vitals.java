@@ -1,5 +1,6 @@
 package io.vigil.core.group.health;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -42,11 +43,13 @@ public record Vitals(
 
   /** Before the first measurement. */
   public static final Vitals NONE =
-      new Vitals("", Delay.NONE, Delay.NONE, 0, 0, Map.of(), 0, Map.of());
+      new Vitals(
+          "", Delay.NONE, Delay.NONE, 0, 0, Collections.emptyMap(), 0, Collections.emptyMap());
 
   /** Stands for a node of release 0.5.0 or earlier, which measures nothing. */
   public static final Vitals UNKNOWN =
-      new Vitals("?", Delay.NONE, Delay.NONE, 0, 0, Map.of(), 0, Map.of());
+      new Vitals(
+          "?", Delay.NONE, Delay.NONE, 0, 0, Collections.emptyMap(), 0, Collections.emptyMap());
 
   private static final int FIELDS = 10;
   private static final int KEY_LENGTH = 8;

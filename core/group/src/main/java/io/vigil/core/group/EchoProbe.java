@@ -1,9 +1,13 @@
-package io.vigil.core.group.health;
+package io.vigil.core.group;
+
+import static io.vigil.core.group.health.Path.ECHO_BYTES;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.env.Env;
+import io.vigil.core.group.health.Path;
 import io.vigil.core.group.health.Path.Result;
+import io.vigil.core.group.health.Vitals;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
@@ -12,9 +16,7 @@ import io.vigil.core.resp.Reply;
  * Repeats with one peer what a failover would need, and heartbeats do not show: resolving its name,
  * a new connection, the TLS handshake, the login, and full-size packets in both directions.
  */
-public final class EchoProbe implements RespLink.Events {
-  /** More than a jumbo frame, and less than a server takes from a client whose login has failed. */
-  static final int ECHO_BYTES = 16_000;
+final class EchoProbe implements RespLink.Events {
 
   private static final String PADDING = "x".repeat(ECHO_BYTES);
   private static final long PERIOD_MS = 5_000;
@@ -38,7 +40,7 @@ public final class EchoProbe implements RespLink.Events {
   private int alarms;
   private boolean failedOnce;
 
-  public EchoProbe(Env env, Controls controls, Address address) {
+  EchoProbe(Env env, Controls controls, Address address) {
     this.env = env;
     this.controls = controls;
     this.address = address;
@@ -50,7 +52,7 @@ public final class EchoProbe implements RespLink.Events {
    * @param groupAlarms the sum of all members' {@link Vitals#alarms}
    * @param paused whether the peer is {@link Vitals#PAUSED}, so that a timeout says nothing
    */
-  public Path step(String voterId, int groupAlarms, boolean paused) {
+  Path step(String voterId, int groupAlarms, boolean paused) {
     peerId = voterId;
     if (groupAlarms > alarms) {
       dueMs = nowMs();
@@ -143,7 +145,7 @@ public final class EchoProbe implements RespLink.Events {
     dueMs = nowMs() + pauseMs;
   }
 
-  public void stop() {
+  void stop() {
     if (link != null) {
       link.close();
       link = null;
