@@ -483,13 +483,12 @@ class RouterTest extends ShardFixture {
   }
 
   @Test
-  void aFirstGroupThatNamesItselfByAnAliasSaysWhatToChange() {
+  void aFirstGroupThatNamesItselfByAnAliasServes() {
     scenario.network.name("alias", "10.1.1.1");
     groups = new ShardedGroups(scenario, "vigil-group-client-timeout 300");
     groups.add("vigil-shards alias:6379");
 
-    assertThat(groups.awaitPrimary(0).call("SET", "k", "v"))
-        .contains("MASTERDOWN", "spelled as in its vigil-group");
+    assertThat(groups.awaitPrimary(0).call("SET", "k", "v")).isEqualTo("OK");
   }
 
   /** Its files have no map of the shards yet. */
