@@ -33,7 +33,8 @@ final class AvailabilityCheck {
   private static final long VERDICT_MS = 15_000;
   private static final long RECOVERY_MS = 60_000;
   private static final long POLL_MS = 10;
-  private static final String VALUE = "v".repeat(4_000);
+  static final int VALUE_BYTES = 4_000;
+  private static final String VALUE = "v".repeat(VALUE_BYTES);
 
   /** The check costs more than most worlds, so only one of their seeds in so many ends with it. */
   private static final int SAMPLE = 8;

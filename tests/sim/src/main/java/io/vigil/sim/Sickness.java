@@ -11,6 +11,12 @@ record Sickness(Kind kind, Target target) {
   private static final int NARROW_BYTES_PER_SECOND = 20_000;
   private static final long SLOW_FSYNC_MS = 2_000;
 
+  /**
+   * The alarm, the peers' reports and the abdication each queue behind a write on a narrow link.
+   */
+  private static final long NARROW_NEWS_MS =
+      3 * AvailabilityCheck.VALUE_BYTES * 1000L / NARROW_BYTES_PER_SECOND;
+
   enum Kind {
     BLACK_HOLE,
     NARROW_LINK,
@@ -70,8 +76,11 @@ record Sickness(Kind kind, Target target) {
     }
   }
 
-  /** What a write or an election may take longer when there is no faster node to turn to. */
+  /** What a write or an election may take longer, because it cannot avoid the slow part. */
   long allowanceMs(long timeoutMs) {
+    if (kind == Kind.NARROW_LINK) {
+      return NARROW_NEWS_MS;
+    }
     return target == Target.ALL ? LivenessPlan.slownessMs(fsyncMs(timeoutMs), lagMs(timeoutMs)) : 0;
   }
 

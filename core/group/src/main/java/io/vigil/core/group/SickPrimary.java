@@ -115,8 +115,8 @@ final class SickPrimary {
               && (requested
                   || group.replication.handOver.isActive()
                   || hasPassed(timeoutMs * 3 / 4, troubleMs)
- // The evidence crosses the same slow links, and may arrive late.
- || own.commitDelayMs() >= timeoutMs * 3 / 2);
+                  // The evidence crosses the same slow links, and may arrive late.
+                  || own.commitDelayMs() >= timeoutMs * 3 / 2);
       case FAILING_DISK -> hasPassed(timeoutMs, troubleMs);
       case SLOW_DISK -> lasts && own.fsync().sustainedMs() >= group.replication.fitness.slowMs();
       case SLOW_CPU, CUT_OFF -> lasts;
