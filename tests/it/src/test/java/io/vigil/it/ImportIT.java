@@ -285,6 +285,8 @@ class ImportIT {
             + "ACL SETUSER default -pexpiretime");
     leaveFree(3_000_000);
     assertThat(tool.expect(1, source, "--scan")).contains("reading \"list\" could evict");
+    write("ACL SETUSER default -memory");
+    assertThat(tool.expect(1, source, "--scan")).contains("allow MEMORY USAGE");
     write("DEL list");
     leaveFree(3_000_000);
     tool.expect(0, source, "--scan");

@@ -116,9 +116,15 @@ final class Dumper {
   private void scan() throws IOException {
     SequencedSet<ByteString> recent = new LinkedHashSet<>();
     String cursor = "0";
+    int count = 1;
+    int longestKeyBytes = 0;
     do {
-      List<Reply> page = call("SCAN", cursor, "COUNT", Integer.toString(PAGE_KEYS)).elements();
+      List<Reply> page = call("SCAN", cursor, "COUNT", Integer.toString(count)).elements();
       cursor = page.getFirst().asText();
+      for (Reply key : page.get(1).elements()) {
+        longestKeyBytes = Math.max(longestKeyBytes, key.bytes().length);
+      }
+      count = first.pageKeys(Math.min(PAGE_KEYS, 2 * count), longestKeyBytes);
       values(
           page.get(1).elements().stream()
               .map(Reply::bytes)
@@ -199,7 +205,12 @@ final class Dumper {
             instanceof Reply.Int(long length))) {
       throw new Refused(
           "%s has only %s free, so reading %s could evict keys. %s"
-              .formatted(node, Units.size(room.freeBytes()), Report.key(key), Headroom.REMEDY));
+              .formatted(
+                  node,
+                  Units.size(room.freeBytes()),
+                  Report.key(key),
+                  Headroom.REMEDY
+                      + (tellsUsage ? "" : ". Or allow MEMORY USAGE, which tells its size")));
     }
     if (length == 0 || expiryMs < RdbEntry.NONE) {
       return; // It has expired since its size was read.

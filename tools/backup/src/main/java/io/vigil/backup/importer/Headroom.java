@@ -52,7 +52,8 @@ record Headroom(long freeBytes, long usedBytes, boolean evicts, long evictedKeys
 
   /** How many of these values to request at once; 0 if the first is too large even alone. */
   int batchLength(List<Long> sizes) {
-    long unknownBytes = holds(usedBytes) ? ASSUMED_VALUE_BYTES : batchBytes();
+    // A value of unknown size may be nearly all of the data.
+    long unknownBytes = holds(usedBytes) ? ASSUMED_VALUE_BYTES : usedBytes;
     long bytes = 0;
     int count = 0;
     for (long size : sizes) {
@@ -63,6 +64,11 @@ record Headroom(long freeBytes, long usedBytes, boolean evicts, long evictedKeys
       count++;
     }
     return count;
+  }
+
+  /** The COUNT for a SCAN, whose reply takes memory too. */
+  int pageKeys(int most, int longestKeyBytes) {
+    return Math.clamp(batchBytes() / Math.max(1, longestKeyBytes), 1, most);
   }
 
   void requireNoEvictionSince(Headroom earlier, String node) throws Refused {

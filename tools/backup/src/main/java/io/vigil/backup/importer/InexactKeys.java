@@ -18,10 +18,16 @@ final class InexactKeys {
   /** The database of each, which a deletion must match. */
   private final Map<ByteString, Integer> keys = new LinkedHashMap<>();
 
-  private final boolean fromValkey;
+  private final Set<Dialect> dialects;
 
-  InexactKeys(boolean fromValkey) {
-    this.fromValkey = fromValkey;
+  /** Servers whose streams differ from that of Redis 7. A cluster may mix them. */
+  enum Dialect {
+    BEFORE_REDIS_7,
+    VALKEY
+  }
+
+  InexactKeys(Set<Dialect> dialects) {
+    this.dialects = dialects;
   }
 
   /** They count in every database. */
@@ -53,9 +59,17 @@ final class InexactKeys {
           add(command.get(1), database);
         }
       }
+      // Before 7.0, a deleted entry stays pending when it is claimed. Since then it is dropped.
+      case "XCLAIM" -> {
+        if (dialects.contains(Dialect.BEFORE_REDIS_7)) {
+          add(command.get(1), database);
+        }
+      }
       // Along with a field that has changed, these may name one that had expired, and revive it.
       case "HPERSIST", "HPEXPIREAT" -> {
-        if (name.equals("HPERSIST") ? command.size() > 5 : fromValkey && command.size() > 6) {
+        if (name.equals("HPERSIST")
+            ? command.size() > 5
+            : dialects.contains(Dialect.VALKEY) && command.size() > 6) {
           add(command.get(1), database);
         }
       }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -60,9 +61,15 @@ final class LiveSource implements Source {
     this.target = target;
     this.spool = spool;
     this.report = report;
-    inexact =
-        new InexactKeys(
-            layout.stream().anyMatch(each -> each.sample().info().has("valkey_version")));
+    Set<InexactKeys.Dialect> dialects = EnumSet.noneOf(InexactKeys.Dialect.class);
+    for (Primary primary : layout) {
+      if (primary.sample().info().has("valkey_version")) {
+        dialects.add(InexactKeys.Dialect.VALKEY);
+      } else if (primary.sample().isBeforeRedis7()) {
+        dialects.add(InexactKeys.Dialect.BEFORE_REDIS_7);
+      }
+    }
+    inexact = new InexactKeys(dialects);
   }
 
   @Override

@@ -107,7 +107,13 @@ final class Side implements AutoCloseable {
         e instanceof LoginFailure
             ? ". Check VIGIL_" + side.toUpperCase(Locale.ROOT) + "_AUTH and --" + side + "-user."
             : "";
-    return new Refused(name + ": " + e.getMessage().replace("--tls", "rediss://") + hint);
+    return new Refused(
+        name
+            + ": "
+            + e.getMessage()
+                .replace("--tls", "rediss://")
+                .replace("--cacert", "--" + side + "-cacert")
+            + hint);
   }
 
   private void watch() {

@@ -3,6 +3,7 @@ package io.vigil.backup.importer;
 import io.vigil.core.observe.InfoFields;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * The values of one type that can change without a trace in the replication stream. Only the
@@ -10,7 +11,7 @@ import java.util.Locale;
  */
 final class SilentChanges {
   final String description;
-  final InexactKeys keys = new InexactKeys(false);
+  final InexactKeys keys = new InexactKeys(Set.of());
   private final String type;
   private final String statisticsPrefix;
 

@@ -49,12 +49,7 @@ record SourceRights(Side source, Primary primary, Findings findings, Report repo
     if (info.all().keySet().stream().anyMatch(field -> field.matches("db[1-9]\\d*"))) {
       require("SELECT", "0");
     }
-    Headroom room = Headroom.of(info);
-    if (!room.holds(room.usedBytes()) && refuses("MEMORY", "USAGE", key)) {
-      warn(
-          "refuses MEMORY USAGE, so collections are read one at a time. One that exceeds its free"
-              + " memory would evict keys.");
-    }
+
     if (info.number("number_of_libraries") > 0) {
       require("FUNCTION", "DUMP");
     } else if (!info.has("number_of_libraries")

@@ -71,6 +71,20 @@ record Users(Side source, Target target, Report report) {
         .toList();
   }
 
+  /**
+   * Redis 6 lists rules for commands that 7.0 has removed, even if they were only given as part of
+   * a category. 6.0 has no rules for channels, and allows all.
+   */
+  static String upgraded(String rules, String version) {
+    if (!version.startsWith("6.")) {
+      return rules;
+    }
+    return rules
+            .replaceAll(" [+-](host:|post)(?= |$)", "")
+            .replaceAll("(?<= [+-])stralgo[^ ]*", "lcs")
+        + (version.startsWith("6.0.") ? " allchannels" : "");
+  }
+
   /** Nodes may list the same rules in different orders. */
   private static Set<String> words(String rules) {
     return new TreeSet<>(List.of(rules.split("\\)?( \\(?|$)")));
@@ -85,8 +99,7 @@ record Users(Side source, Target target, Report report) {
       }
       for (Reply line : source.require(primary.address(), "ACL", "LIST").elements()) {
         String[] parts = line.asText().split(" ", 3);
-        // Redis 6.0 has no rules for channels, and allows all.
-        String rules = parts[2] + (version.startsWith("6.0.") ? " allchannels" : "");
+        String rules = upgraded(parts[2], version);
         if (parts[1].equals("default")) {
           // Its old password would lock out the operator and the other nodes.
           report.sayOnce(

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Detects writes on a source whose writers should have stopped. It counts commands, since expiry
@@ -16,17 +15,14 @@ import java.util.TreeSet;
  */
 final class WriteWatch {
   private final Side source;
-  private final Set<String> writes = new TreeSet<>();
+  private final Set<String> writes;
   private final List<Primary> primaries;
   private final List<InfoFields> before = new ArrayList<>();
 
   /** The target tells which commands write: a managed source may refuse COMMAND. */
   WriteWatch(Side source, List<Primary> primaries, Target target) throws IOException {
     this.source = source;
-    for (String name : target.commands("FILTERBY", "ACLCAT", "write")) {
-      writes.add(name);
-      writes.add(name.replaceFirst("\\|.*", "")); // Redis 6 counts no subcommands.
-    }
+    writes = target.commands("FILTERBY", "ACLCAT", "write");
     this.primaries = primaries;
     for (Primary primary : primaries) {
       before.add(source.info(primary.address(), "all"));
@@ -48,7 +44,7 @@ final class WriteWatch {
       }
       for (String field : now.all().keySet()) {
         String command = field.replaceFirst("^cmdstat_", "").toLowerCase(Locale.ROOT);
-        if (writes.contains(command) && calls(now, field) != calls(then, field)) {
+        if (isWrite(command, writes) && calls(now, field) != calls(then, field)) {
           throw new Refused(
               "the writers have not stopped: "
                   + source.describe(node)
@@ -57,6 +53,13 @@ final class WriteWatch {
         }
       }
     }
+  }
+
+  /**
+   * Redis 6 counts no subcommands. Those of XGROUP write, and those of CLUSTER are mostly polls.
+   */
+  static boolean isWrite(String counted, Set<String> writes) {
+    return writes.contains(counted) || counted.equals("xgroup");
   }
 
   /** True if both replies to INFO all have statistics, of one process and without a reset. */

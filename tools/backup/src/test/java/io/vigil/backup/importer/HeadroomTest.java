@@ -25,10 +25,18 @@ class HeadroomTest {
   @Test
   void aLargeOrUnknownValueGoesAloneOrNotAtAll() {
     assertThat(of(NEARLY_FULL).batchLength(List.of(600_000L, 1L))).isOne();
-    assertThat(of(NEARLY_FULL).batchLength(List.of(Headroom.UNKNOWN, 1L))).isOne();
+    assertThat(of(NEARLY_FULL).batchLength(List.of(Headroom.UNKNOWN, 1L))).isZero();
+    assertThat(of("maxmemory:9000000 used_memory:2000000").batchLength(List.of(Headroom.UNKNOWN)))
+        .isOne();
     assertThat(of(NEARLY_FULL).batchLength(List.of(900_000L))).isZero();
     assertThat(of(NEARLY_FULL + "maxmemory_policy:noeviction").batchLength(List.of(9_000_000L)))
         .isOne();
+  }
+
+  @Test
+  void longKeysShortenAPage() {
+    assertThat(of(NEARLY_FULL).pageKeys(200, 40)).isEqualTo(200);
+    assertThat(of(NEARLY_FULL).pageKeys(200, 50_000)).isEqualTo(5);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.observe.InfoFields;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class InexactKeysTest {
@@ -15,7 +16,7 @@ class InexactKeysTest {
 
   @Test
   void relativeTtlsAndVectorsAreCopiedAgain() {
-    InexactKeys keys = new InexactKeys(false);
+    InexactKeys keys = new InexactKeys(Set.of());
     for (String command :
         List.of(
             "SET a v NX ex 5",
@@ -25,6 +26,7 @@ class InexactKeysTest {
             "RESTORE b 5 p",
             "SETEX gone 5 v",
             "DEL gone",
+            "XCLAIM exact g c 0 2-0",
             "VADD c VALUES 1 1 e",
             "COPY c d")) {
       keys.note(command.split(" ", 2)[0], words(command), 0);
@@ -41,6 +43,13 @@ class InexactKeysTest {
     assertThat(vectors.arePossible(before, statistics("a", 6, 4))).isTrue();
     assertThat(vectors.arePossible(before, statistics("b", 6, 3))).isTrue();
     assertThat(vectors.arePossible(InfoFields.parse(""), InfoFields.parse(""))).isTrue();
+  }
+
+  @Test
+  void aClaimOfRedis6IsCopiedAgain() {
+    InexactKeys keys = new InexactKeys(Set.of(InexactKeys.Dialect.BEFORE_REDIS_7));
+    keys.note("XCLAIM", words("XCLAIM s g c 0 2-0"), 0);
+    assertThat(keys.names()).containsExactly(ByteString.wrap(new byte[] {'s'}));
   }
 
   private static InfoFields statistics(String runId, int infos, int additions) {
