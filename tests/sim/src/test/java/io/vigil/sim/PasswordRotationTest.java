@@ -2,6 +2,7 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.Address;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,7 @@ class PasswordRotationTest {
       strings = {
         "CONFIG SET requirepass " + NEW,
         "ACL SETUSER app <app-1 >app-2",
+        "ACL SETUSER app off",
         "ACL DELUSER app"
       })
   void filesFromBeforeARewriteChangeNoUser(String change) {
@@ -116,6 +118,87 @@ class PasswordRotationTest {
 
     assertThat(node.node().group().isLoading()).isTrue();
     assertValid(OLD, NEW);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLoadingNodeAcceptsNoOutdatedLogin(boolean rewritten) {
+    SimMachine node = startGroup().node(0);
+    String original = node.config();
+    run(OLD, node, "ACL DELUSER app");
+    run(OLD, node, "CONFIG SET requirepass " + NEW);
+    if (rewritten) {
+      run(NEW, node, "CONFIG REWRITE");
+    }
+    node.kill().config(original).start();
+
+    assertThat(node.node().group().isLoading()).isTrue();
+    assertValid(NEW);
+    assertThat(node.node().services().access().user("app")).isNull();
+  }
+
+  @Test
+  void anEditedPasswordLeavesTheDefaultUsersRightsAlone() {
+    OneLineGroup group = startGroup();
+    run(OLD, group.primary(), "ACL SETUSER default -flushall");
+    nodes.forEach(SimMachine::kill);
+    nodes.forEach(node -> node.config(node.config().replace(OLD, NEW)).start());
+    group.awaitWhole();
+    scenario.run(2_000);
+
+    SimClient client = group.primary().connect();
+    assertThat(client.call("AUTH", NEW)).isEqualTo("OK");
+    assertThat(client.call("FLUSHALL")).startsWith("NOPERM");
+  }
+
+  @Test
+  void filesCanEnableAUserThatFilesHaveDisabled() {
+    SimMachine first = startGroup().node(0);
+    nodes.forEach(node -> restart(node, node.config().replace("app on", "app off")));
+    assertThat(first.call("AUTH", "app", "app-1")).startsWith("WRONGPASS");
+    restart(first, first.config().replace("app off", "app on"));
+    assertThat(first.call("AUTH", "app", "app-1")).isEqualTo("OK");
+  }
+
+  @Test
+  void aProxysClientsOutlastTheRotation() {
+    OneLineGroup group = startGroup();
+    SimMachine proxy =
+        scenario.proxy(
+            "10.0.1.1",
+            nodes.stream().map(node -> new Address(node.address(), node.port())).toList());
+    SimClient early = proxy.connect();
+    assertThat(early.call("AUTH", OLD)).isEqualTo("OK");
+    run(OLD, proxy, "ACL SETUSER default >" + NEW);
+    for (SimMachine node : nodes) {
+      restart(node, node.config().replace(OLD, NEW));
+      assertThat(early.call("SET", "a", "1")).isEqualTo("OK");
+    }
+    SimClient moved = proxy.connect();
+    assertThat(moved.call("AUTH", NEW)).isEqualTo("OK");
+    run(NEW, proxy, "CONFIG SET requirepass " + NEW);
+    restart(group.primary(), group.primary().config());
+
+    assertThat(moved.call("INCR", "a")).isEqualTo("2");
+    assertThat(proxy.call("AUTH", OLD)).startsWith("WRONGPASS");
+  }
+
+  @Test
+  void aClusterStillFailsOver() {
+    ClusterDeployment cluster = new ClusterDeployment(scenario, 1);
+    nodes = cluster.nodes();
+    nodes.forEach(node -> node.require("CONFIG", "SET", "masterauth", OLD, "requirepass", OLD));
+    for (String step :
+        List.of("ACL SETUSER default >", "CONFIG SET masterauth ", "CONFIG SET requirepass ")) {
+      nodes.forEach(node -> run(OLD, node, step + NEW));
+    }
+    nodes.forEach(node -> run(NEW, node, "CONFIG REWRITE"));
+    SimMachine replica = cluster.replicas().getFirst();
+    SimMachine former = cluster.primary().kill();
+    scenario.await("a failover", 30_000, replica::isPrimary);
+    former.start();
+    scenario.await("its return", 30_000, () -> former.node().replication().replica.isConnected());
+    assertValid(NEW);
   }
 
   @Test

@@ -80,7 +80,7 @@ final class FileEdits {
       live.requirePassword(values.get(PASSWORD));
     }
     if (settings.vigilGroup.isSet()) {
-      resumeOverlaps();
+      resumeUsers(NotedUsers.read(file));
     }
     if (!pending.isEmpty()) {
       log.notice("Proposing edits of this node's files: " + String.join(", ", pending.keySet()));
@@ -88,10 +88,31 @@ final class FileEdits {
     file.save();
   }
 
-  private void resumeOverlaps() {
-    Map<String, String> users = live.users();
-    users.keySet().removeAll(pending.keySet());
-    users.forEach((user, rules) -> live.apply(user, PasswordOverlaps.complete(file, user, rules)));
+  private void resumeUsers(Map<String, String> noted) {
+    if (noted.isEmpty()) {
+      return;
+    }
+    dropOutdated(new RetiredPasswords(noted::get));
+    Set<String> names = new TreeSet<>(noted.keySet());
+    names.addAll(live.users().keySet());
+    names.removeIf(name -> !Kind.USER.includes(name) || holds(name));
+    names.forEach(name -> live.apply(name, noted.get(name)));
+    applyPasswordTo(noted.get(LiveState.DEFAULT_USER));
+  }
+
+  /**
+   * A pending {@code requirepass} changes only the password of the group's default user, which may
+   * be disabled or restricted. {@code rules} is null if that user is unknown.
+   */
+  void applyPasswordTo(String rules) {
+    SharedRecord edit = pending.get(PASSWORD);
+    if (edit != null
+        && rules != null
+        && !restoring
+        && !pending.containsKey(LiveState.DEFAULT_USER)) {
+      String password = edit.value().isEmpty() ? " nopass" : " resetpass #" + edit.value();
+      live.apply(LiveState.DEFAULT_USER, rules + password);
+    }
   }
 
   /** A backup's old password must not lock the operator out of a new machine. */
@@ -171,7 +192,8 @@ final class FileEdits {
           all().stream()
               .filter(edit -> Kind.USER.includes(entryOf(edit)))
               .filter(
-                  edit -> retired.isRevivedBy(edit) || retired.entries().get(entryOf(edit)) != null)
+                  edit ->
+                      retired.isRevivedBy(edit) || retired.entries().apply(entryOf(edit)) != null)
               .toList();
       warnOfRetired("this node", dropped);
       settle(dropped);
@@ -183,7 +205,8 @@ final class FileEdits {
     log.warning(
         "The configuration of "
             + node
-            + " would bring back a retired password, or access without one. Ignoring its edits of "
+            + " would bring back a retired password, a disabled user or access without a password."
+            + " Ignoring its edits of "
             + String.join(", ", ignored.stream().map(SharedRecord::name).toList())
             + ". Update the file. To go back on purpose, use CONFIG SET requirepass or ACL"
             + " SETUSER.");

@@ -16,7 +16,7 @@ final class GroupAuth {
   final NodeLogins logins;
 
   private final NodeProver prover;
-  private final PasswordOverlaps overlaps;
+
   private final AccessControl access;
   private final Replication node;
 
@@ -27,7 +27,7 @@ final class GroupAuth {
     keys = new VoterKeys(file, entries, access, node, services.env().entropy());
     prover = new NodeProver(keys, file, services, settings, node);
     logins = new NodeLogins(keys, prover, services, node);
-    overlaps = new PasswordOverlaps(file, entries);
+
     node.links.prover = prover;
   }
 
@@ -66,7 +66,7 @@ final class GroupAuth {
   /** {@code inEffect}: the shared entries are complete and loaded. */
   void tick(boolean inEffect) {
     if (inEffect) {
-      overlaps.note();
+
       keys.step(access.user(prover.user()));
     }
     if (node.role.isReplica()) {

@@ -104,7 +104,7 @@ public final class SharedState implements SharedStore {
     this.node = node;
     this.data = data;
     entries = new Entries(services.sessions().budget());
-    retired = new RetiredPasswords(entries);
+    retired = new RetiredPasswords(entries::get);
     live = new LiveState(services.access(), config, scripts, services.env().log());
     file = new NodeFile(services.env(), config.settings());
     node.links.nodeKey = file.key();
@@ -337,7 +337,11 @@ public final class SharedState implements SharedStore {
                       || Kind.IMPORT.includes(each.name()))) {
         node.requireFsync();
       }
-      level.changed(changes.stream().allMatch(each -> Kind.SCRIPT.includes(each.name())));
+      boolean onlyScripts = changes.stream().allMatch(each -> Kind.SCRIPT.includes(each.name()));
+      if (!onlyScripts && entries.isComplete()) {
+        NotedUsers.write(file, entries);
+      }
+      level.changed(onlyScripts);
     }
   }
 
@@ -370,6 +374,8 @@ public final class SharedState implements SharedStore {
       keys.refresh();
     } else if (!edits.holds(record.name())) {
       live.apply(record.name(), record.value());
+    } else if (record.name().equals(LiveState.DEFAULT_USER)) {
+      edits.applyPasswordTo(record.value());
     }
     keep(List.of(record));
   }
@@ -405,6 +411,7 @@ public final class SharedState implements SharedStore {
       return;
     }
     edits.dropOutdated(retired);
+    edits.applyPasswordTo(entries.get(LiveState.DEFAULT_USER));
     live.match(entries, edits::holds);
     if (entries.isComplete()) {
       keys.refresh();
