@@ -87,6 +87,7 @@ class ShardBalanceTest {
 
     fill(TAGS.subList(0, 1), 170);
     groups.awaitStatus("waiting_for:more memory or smaller hash tags");
+    assertThat(first.info("vigil_shard_waiting_for")).doesNotContain(TAGS.getFirst());
   }
 
   @Test

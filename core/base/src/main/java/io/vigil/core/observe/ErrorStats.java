@@ -1,5 +1,6 @@
 package io.vigil.core.observe;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -7,6 +8,18 @@ import java.util.TreeMap;
 public final class ErrorStats {
   /** Scripts can invent any number of codes. */
   private static final int MAX_CODES = 1024;
+
+  private static final List<String> SERVER_CODES =
+      List.of(
+"""
+ASK BUSY BUSYGROUP BUSYKEY CLUSTERDOWN CROSSSLOT DENIED ERR EXECABORT FENCED
+INDEX_CURSOR_LIMIT INPROG INVALIDOBJ IOERR LOADING MASTERDOWN MISCONF MOVED NOAUTH
+NOGOODSLAVE NOGROUP NOMASTERLINK NOPERM NOPROTO NOQUORUM NOREPLICAS NOSCRIPT NOTBUSY
+OOM PAUSED READONLY REDIRECT SEARCH_INDEX_EXISTS SEARCH_INDEX_NOT_FOUND
+SEARCH_PARSE_ARGS STALE TRYAGAIN UNBLOCKED UNKILLABLE WRONGPASS WRONGTYPE
+"""
+              .strip()
+              .split("\\s"));
 
   private final Map<String, Long> counts = new TreeMap<>();
   private long total;
@@ -17,6 +30,11 @@ public final class ErrorStats {
     if (counts.size() < MAX_CODES || counts.containsKey(code)) {
       counts.merge(code, 1L, Long::sum);
     }
+  }
+
+  /** False for a code that a script may have made up from its keys or values. */
+  static boolean isServerCode(String code) {
+    return SERVER_CODES.contains(code);
   }
 
   public long countOf(String code) {

@@ -21,7 +21,7 @@ public final class Exposition {
 
   private static final String PERCENTILES = "latency_percentiles_usec_";
   private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
-  private static final Pattern ERROR_CODE = Pattern.compile("[A-Z_]+");
+
   private static final Pattern DATABASE = Pattern.compile("db\\d+");
   private static final Pattern OWN_FIELD = Pattern.compile("vigil_\\w+");
 
@@ -65,7 +65,7 @@ public final class Exposition {
 
   /** A script's error has its first word as the code, which may be a key or a value. */
   private void error(String code, long count) {
-    boolean isCode = ERROR_CODE.matcher(code).matches();
+    boolean isCode = ErrorStats.isServerCode(code);
     otherErrors += isCode ? 0 : count;
     out.counter(
         "redis_errors_total",

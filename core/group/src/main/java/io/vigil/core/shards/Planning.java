@@ -33,8 +33,13 @@ final class Planning {
   /** True while the shards are asked for the sizes of their slots. */
   boolean wantsSizes;
 
-  /** Names the slot that keeps two shards apart; otherwise empty. */
+  /**
+   * Names the slot that keeps two shards apart or holds up a drain, and its key; otherwise empty.
+   */
   String tooLarge = "";
+
+  /** Why the last move has failed, which may name a key; empty once one has succeeded. */
+  String lastFailure = "";
 
   /** What remains of it; null if there is none. */
   private Plan plan;
@@ -84,12 +89,14 @@ final class Planning {
 
   void succeeded(BitSet slots) {
     backoff.succeeded(slots);
+    lastFailure = "";
     restMs = FIRST_REST_MS;
     restedMs = Long.MIN_VALUE;
   }
 
   void failed(BitSet slots, int culprit, String reason) {
     backoff.failed(slots, culprit, reason, node.nowMs());
+    lastFailure = reason;
     plan = null;
     restedMs = Long.MIN_VALUE;
   }
@@ -193,9 +200,13 @@ final class Planning {
       obstacle =
           "free memory: the other shards lack " + lacking + " bytes to drain " + shard + remedy;
     } else if (!cannotMove().isEmpty()) {
-      obstacle = "another attempt to move " + cannotMove() + remedy;
+      obstacle = anotherAttempt() + remedy;
     } else {
-      obstacle = "free memory: no shard has room for " + describeLargest(planner, leaving) + remedy;
+      tooLarge = describeLargest(planner, leaving);
+      obstacle =
+          "free memory: no shard has room for "
+              + refer(planner.largest(leaving), "too_large")
+              + remedy;
     }
   }
 
@@ -218,15 +229,26 @@ final class Planning {
     Holder full = planner.unbalanced();
     tooLarge = full == null ? "" : describeLargest(planner, full);
     if (!cannotMove().isEmpty()) {
-      obstacle = "another attempt to move " + cannotMove();
+      obstacle = anotherAttempt();
       return;
     }
     if (full != null && planner.fill(full) >= NEARLY_FULL) {
-      obstacle = "more memory or smaller hash tags: balancing cannot split " + tooLarge;
+      obstacle =
+          "more memory or smaller hash tags: balancing cannot split "
+              + refer(planner.largest(full), "too_large");
     }
     if (isOffShare(map)) {
       Shares.keepAsTheyAre(node, links());
     }
+  }
+
+  private String anotherAttempt() {
+    return "another attempt to move "
+        + refer(backoff.excluded(node.nowMs()).nextSetBit(0), "cannot_move");
+  }
+
+  private static String refer(int slot, String field) {
+    return "slot " + slot + " (see " + field + " in SHARDS STATUS)";
   }
 
   private String describeLargest(Planner planner, Holder shard) {

@@ -20,10 +20,7 @@ final class Rebalancer {
   /** A full cache evicts for at most this part of its limit at once. */
   private static final int CACHE_STEP = 8;
 
-  /**
-   * Empty unless something holds the next step up. A key may be named only after its slot, in
-   * parentheses or after a colon: the console cuts the text there.
-   */
+  /** Empty unless something holds the next step up. The console shows it, so it names no key. */
   String waitingFor = "";
 
   /** The move that was last ordered, until it has ended; otherwise null. */
@@ -107,7 +104,7 @@ final class Rebalancer {
       waitingFor =
           "another attempt to move slots from "
               + name(move.source)
-              + (failure.isEmpty() ? "" : ": " + failure);
+              + (failure.isEmpty() ? "" : " (see last_failure in SHARDS STATUS)");
       planning.failed(move.slots, move.source.report.failedSlot(), failure);
     }
     move = null;

@@ -207,7 +207,8 @@ record ShardsCommand(Shards node) {
                     + ranges(move.slots())),
         "paused:" + (Rebalancer.isPaused(node) ? 1 : 0),
         "cannot_move:" + coordinator.rebalancer.planning.cannotMove(),
-        "too_large:" + coordinator.rebalancer.planning.tooLarge);
+        "too_large:" + coordinator.rebalancer.planning.tooLarge,
+        "last_failure:" + coordinator.rebalancer.planning.lastFailure);
   }
 
   private static String stateOf(Shard shard, ShardLink link, Map<String, Integer> shares) {

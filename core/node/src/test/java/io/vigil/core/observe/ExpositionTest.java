@@ -31,10 +31,9 @@ class ExpositionTest {
 
   @Test
   void wordsThatAreNoErrorCodesAreOnlyCounted() {
-    assertThat(
-            exposed("errorstat_cart_7:count=4", "errorstat_ERR:count=1", "errorstat_x@y:count=2"))
+    assertThat(exposed("errorstat_CART:count=4", "errorstat_ERR:count=1", "errorstat_x@y:count=2"))
         .contains("{err=\"other\"} 6\n", "{err=\"ERR\"} 1\n")
-        .doesNotContain("cart", "x@y");
+        .doesNotContain("CART", "x@y");
   }
 
   @Test

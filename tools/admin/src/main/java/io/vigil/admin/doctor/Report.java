@@ -59,16 +59,6 @@ public final class Report {
     return forConsole ? gap.replaceFirst("(?s)(failed: [A-Z]+).*", "$1.") : gap;
   }
 
-  /**
-   * A shard's reason for waiting or for an imbalance. What it says about a slot, in parentheses or
-   * after a colon, can name a key, so the console gets the text only up to there.
-   */
-  String shardText(String reason) {
-    return forConsole
-        ? reason.replaceFirst("(?s)(\\bslots? .*?)(: | \\().*", "$1 (see SHARDS STATUS)")
-        : reason;
-  }
-
   /** The console's reader cannot choose its login, so there a gap is no finding. */
   void unchecked(boolean critical, Member member, String gap) {
     if (forConsole) {

@@ -7,9 +7,7 @@ import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.observe.InfoFields;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** What {@code vigil-shards} adds to the checks of each group. */
 record ShardChecks(Discovery found, Report report) {
@@ -53,10 +51,7 @@ record ShardChecks(Discovery found, Report report) {
             .filter(each -> each.isPrimary() && each.info.has("vigil_shards_state"))
             .findFirst()
             .orElse(null);
-    String reply = asked == null ? "" : asked.askText("SHARDS", "STATUS");
-    Map<String, String> fields = new LinkedHashMap<>(InfoFields.parse(reply).all());
-    fields.computeIfPresent("waiting_for", (name, reason) -> report.shardText(reason));
-    InfoFields status = new InfoFields(fields);
+    InfoFields status = InfoFields.parse(asked == null ? "" : asked.askText("SHARDS", "STATUS"));
     return new ShardTable(
         status,
         status.has("state")
@@ -68,17 +63,19 @@ record ShardChecks(Discovery found, Report report) {
   }
 
   private void check(Member node) {
-    String awaited = report.shardText(node.info.text("vigil_shard_waiting_for"));
+    String awaited = node.info.text("vigil_shard_waiting_for");
     if (!awaited.isEmpty()) {
       report.warning(Check.SHARD_WAITING, node, "Its shard waits for " + awaited + ".");
     }
     if (!node.info.is("vigil_shard_is_first", "1") || !node.isPrimary()) {
       return;
     }
-    String tooLarge = report.shardText(node.info.text("vigil_shards_too_large"));
+    String tooLarge = node.info.text("vigil_shards_too_large");
     if (!tooLarge.isEmpty()) {
+      String cause =
+          report.isForConsole() ? "one large slot (see too_large in SHARDS STATUS)" : tooLarge;
       report.warning(
-          Check.SHARD_UNBALANCED, node, "Memory cannot be balanced because of " + tooLarge + ".");
+          Check.SHARD_UNBALANCED, node, "Memory cannot be balanced because of " + cause + ".");
     }
     String commands = node.info.text("vigil_shards_cross_slot_commands");
     if (!commands.isEmpty() && node.info.is("vigil_shards_spread", "0")) {

@@ -124,9 +124,9 @@ public final class Status {
   }
 
   /** A group that waits to join or has been removed is unready as a whole. */
-  private String whyUnready(StatusRow row) {
+  private static String whyUnready(StatusRow row) {
     InfoFields primary = (row.group() == null ? row.member() : row.group().primary()).info;
-    String awaited = report.shardText(primary.text("vigil_shard_waiting_for"));
+    String awaited = primary.text("vigil_shard_waiting_for");
     return primary.is("vigil_ready", "0") && !awaited.isEmpty()
         ? "Its shard waits for " + awaited + "."
         : "It is still catching up, or is shutting down.";
