@@ -45,7 +45,7 @@ class MavenTest(InstallTest):
             self.assertIn("index.html", zipfile.ZipFile(jar(module, "-javadoc")).namelist())
 
     def test_an_embedded_group_runs_on_the_module_path(self):
-        (self.scratch / "module-info.java").write_text("module app { requires embed; requires core; requires jdk.net; }")
+        (self.scratch / "module-info.java").write_text("module app { requires embed; requires core; }")
         (self.scratch / "App.java").write_text(MODULAR_APP)
         path = ":".join(str(jar(module)) for module in MODULES if module != "junit")
         run(JAVA_21 / "bin/javac", "-p", path, "-d", "app", "module-info.java", "App.java", cwd=self.scratch)

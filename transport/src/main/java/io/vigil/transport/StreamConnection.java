@@ -859,7 +859,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       return;
     }
     set(StandardSocketOptions.SO_KEEPALIVE, seconds > 0);
-    if (seconds > 0) {
+    // An application on the module path may lack jdk.net. The system's intervals apply then.
+    if (seconds > 0 && ModuleLayer.boot().findModule("jdk.net").isPresent()) {
       // As Redis: probe after the interval, then three times in as long again.
       set(ExtendedSocketOptions.TCP_KEEPIDLE, seconds);
       set(ExtendedSocketOptions.TCP_KEEPINTERVAL, Math.max(seconds / 3, 1));

@@ -14,7 +14,8 @@ public abstract class EpollProvider extends SelectorProvider {
     String processor = System.getProperty("os.arch");
     boolean known = processor.equals("amd64") || processor.equals("aarch64");
     boolean linux = System.getProperty("os.name").equals("Linux");
-    if (!known || !linux || Runtime.version().feature() < 25) {
+    boolean hasOptions = ModuleLayer.boot().findModule("jdk.net").isPresent();
+    if (!known || !linux || !hasOptions || Runtime.version().feature() < 25) {
       return null;
     }
     try {
