@@ -2,6 +2,7 @@ package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.tool.CliExit;
+import io.vigil.core.env.IoError;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.io.InputStream;
@@ -95,7 +96,9 @@ final class PipeMode {
     } catch (IOException e) {
       if (!answered) {
         broken = true;
-        err.println("Error reading replies from server");
+        err.println(
+            "Error reading replies from server"
+                + (IoError.of(e) == IoError.TLS ? ": " + e.getMessage() : ""));
       }
     }
   }

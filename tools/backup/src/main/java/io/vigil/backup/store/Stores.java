@@ -1,6 +1,7 @@
 package io.vigil.backup.store;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -10,6 +11,9 @@ import java.util.regex.Pattern;
 public final class Stores {
   /** As scp and rsync write it. A name with a time of day, such as at-12:30, is local. */
   private static final Pattern REMOTE = Pattern.compile("[^/]+@[^/]+:.*|[^/]+:([/~].*)?");
+
+  /** Such as nas:backups, which is local only if that directory exists. */
+  private static final Pattern PERHAPS_REMOTE = Pattern.compile("[^/:]+:[A-Za-z.].*");
 
   private Stores() {}
 
@@ -37,7 +41,9 @@ public final class Stores {
     if (destination.isEmpty() || destination.contains("://")) {
       throw new IOException("the destination must be a directory or s3://BUCKET[/PREFIX]");
     }
-    if (REMOTE.matcher(destination).matches()) {
+    if (REMOTE.matcher(destination).matches()
+        || (PERHAPS_REMOTE.matcher(destination).matches()
+            && !Files.exists(Path.of(destination.split("/", 2)[0])))) {
       throw new IOException(
           "the destination looks like a path on another machine, and SSH is not supported. Mount"
               + " that directory here, or use s3://BUCKET[/PREFIX]. For a local directory of this"

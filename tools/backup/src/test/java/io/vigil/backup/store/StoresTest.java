@@ -28,6 +28,7 @@ class StoresTest {
     assertRefused("gs://bucket", "must be a directory or s3://");
     assertRefused("me@host:backups", "Mount that directory");
     assertRefused("host:/srv/backups", "Mount that directory");
+    assertRefused("nas:backups/vigil", "Mount that directory");
     assertRefused("s3:/bucket", "s3://BUCKET[/PREFIX]");
     assertRefused("s3://key:hunter2@bucket", "s3://BUCKET[/PREFIX]");
   }
