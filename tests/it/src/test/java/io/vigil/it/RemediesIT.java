@@ -60,14 +60,12 @@ class RemediesIT {
       String hint = "127.0.0.1:" + port + " requires TLS. Add --tls";
       for (String mode :
           List.of(
-              "ping",
-              "-a x ping",
-              "--bigkeys",
-              "--rdb f",
-              "--pipe",
-              "--cluster check 127.0.0.1:" + port)) {
+              "ping", "-a x ping", "--bigkeys", "--rdb f", "--cluster check 127.0.0.1:" + port)) {
+
         assertThat(run(Programs.cli() + " -p " + port + " " + mode).expect(1)).contains(hint);
       }
+      String pipe = Programs.cli() + " --pipe -p " + port + " </dev/null";
+      assertThat(Tool.run(folder, "sh", "-c", pipe).expect(1)).contains(hint);
       assertThat(run(Programs.cli() + " --doctor -p " + port).expect(2))
           .contains(hint)
           .doesNotContain("would fail");
