@@ -18,6 +18,7 @@ final class TlsReload {
   /** Refused files are tried again, because a certificate may become valid. */
   private final Backoff retries = new Backoff();
 
+  private final ExpiryWarning expiry = new ExpiryWarning();
   private String lastDigest;
   private boolean reported;
   private boolean reading;
@@ -31,6 +32,14 @@ final class TlsReload {
   /** Starts, restarts or stops the checks according to the configured interval. */
   void schedule() {
     checkIn(settings.tlsAutoReloadSeconds.get() * 1000);
+    LoadedTls loaded = env.network().tls();
+    String warning =
+        loaded == null
+            ? null
+            : expiry.next(loaded.certificates().ownExpiryMs() - env.clock().wallMs());
+    if (warning != null) {
+      env.log().warning(warning);
+    }
   }
 
   private void checkIn(long delayMs) {
