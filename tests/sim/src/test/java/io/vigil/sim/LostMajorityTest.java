@@ -132,6 +132,22 @@ class LostMajorityTest {
   }
 
   @Test
+  void changesAreRefusedUntilAFailedSaveHasBeenRepeated() {
+    start("memory");
+    String library = "#!lua name=lib\nredis.register_function('f', function() return 1 end)";
+    group.nodes().forEach(node -> node.disk().failSyncs(1_000));
+    assertThat(first.call("SCRIPT", "LOAD", "return 1")).hasSize(40);
+    scenario.run(500);
+    assertThat(first.call("ACL", "SETUSER", "app", "on")).startsWith("MISCONF");
+    assertThat(first.call("FUNCTION", "LOAD", library)).startsWith("MISCONF");
+    group.nodes().forEach(node -> node.disk().failSyncs(0));
+    scenario.run(6_000);
+    assertThat(first.call("FUNCTION", "LOAD", library)).isEqualTo("lib");
+    scenario.run(500);
+    assertThat(group.primary().disk().paths()).noneMatch(path -> path.endsWith(".trial"));
+  }
+
+  @Test
   void theOperatorCanEndTheWait() {
     start("memory");
     isolate(primary);

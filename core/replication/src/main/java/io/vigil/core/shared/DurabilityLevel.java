@@ -6,6 +6,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.role.Replication;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ final class DurabilityLevel {
   private long savedMs = Long.MIN_VALUE / 2;
   private long retryMs = Long.MIN_VALUE;
   private boolean failed;
+  private Exception saveFailure;
   private boolean saving;
   private boolean deleting;
 
@@ -59,6 +61,27 @@ final class DurabilityLevel {
     outdated = true;
     if (needsFile() && !(onlyScripts && nowMs() - savedMs < SCRIPT_DELAY_MS)) {
       save();
+    }
+  }
+
+  /** Throws if the last save has failed, or the disk has no room for {@code moreBytes}. */
+  void checkWritable(long moreBytes) throws IOException {
+    if (saveFailure != null) {
+      throw new IOException(saveFailure.getMessage(), saveFailure);
+    }
+    String trial = file.path() + ".trial";
+    try {
+      file.writeTrial(trial, moreBytes);
+    } finally {
+      env.offload()
+          .run(
+              StateFile.LANE,
+              () -> env.disk().delete(trial),
+              failure -> {
+                if (failure != null) {
+                  env.log().warning("Cannot delete " + trial + ": " + failure.getMessage());
+                }
+              });
     }
   }
 
@@ -180,6 +203,7 @@ final class DurabilityLevel {
   }
 
   private void saved(Exception failure) {
+    saveFailure = failure;
     saving = false;
     if (failure == null) {
       failed = false;

@@ -61,7 +61,7 @@ final class SharedCommands {
 
   private CommandSpec adapt(String name, CommandSpec spec) {
     return switch (name) {
-      case "acl", "config", "ft.config", "script" ->
+      case "acl", "config", "ft.config", "function", "script" ->
           spec.withSubcommands(each -> adapt(name + "|" + each.name(), each));
       case "acl|setuser" -> write(spec, words -> true, this::setUser);
       case "acl|deluser" -> write(spec, words -> true, this::deleteUsers);
@@ -71,6 +71,8 @@ final class SharedCommands {
       case "ft.config|set" -> write(spec, this::setsGroupWideSearch, this::configureSearch);
       case "script|load" -> write(spec, words -> true, this::loadScript);
       case "script|flush" -> write(spec, words -> true, this::flushScripts);
+      case "function|load", "function|delete", "function|flush", "function|restore" ->
+          wrap(spec, this::changeFunctions);
       case "auth" -> wrap(spec, this::auth);
       case "ping" -> wrap(spec, this::ping);
       default -> spec;
@@ -115,15 +117,23 @@ final class SharedCommands {
     StateFile file = new StateFile(services.env().disk(), config.settings());
     try {
       // Twice the arguments covers their encoding.
-      file.checkWritable(2L * IntStream.range(0, in.count()).map(in.arguments()::length).sum());
+      state.level.checkWritable(
+          2L * IntStream.range(0, in.count()).map(in.arguments()::length).sum());
     } catch (IOException e) {
       redactArguments(in);
       throw new CommandError(
-          "MISCONF The primary cannot save users and settings to "
+          "MISCONF The primary cannot save users, functions and settings to "
               + file.path()
               + ": "
               + e.getMessage());
     }
+  }
+
+  private void changeFunctions(Invocation in, Runnable plain) {
+    if (!in.origin().mustObey()) {
+      requireStateFile(in);
+    }
+    plain.run();
   }
 
   /** Runs the command on a replica whose primary shares nothing, and otherwise refuses it. */

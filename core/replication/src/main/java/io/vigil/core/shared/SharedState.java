@@ -53,7 +53,7 @@ public final class SharedState implements SharedStore {
   final GroupAuth auth;
 
   /** Null outside a group. */
-  private final DurabilityLevel level;
+  final DurabilityLevel level;
 
   private final Services services;
   private final ConfigRegistry config;

@@ -54,23 +54,21 @@ public record StateFile(Disk disk, Settings settings) {
 
   /**
    * Throws unless the disk takes a replacement that is {@code moreBytes} longer. It waits for no
-   * fsync, and leaves an empty file.
+   * fsync, and the caller deletes {@code trial}.
    */
-  public void checkWritable(long moreBytes) throws IOException {
+  public void writeTrial(String trial, long moreBytes) throws IOException {
     long bytes = moreBytes;
     if (exists()) {
       try (DiskFile present = disk.open(path())) {
         bytes += present.size();
       }
     }
-    String trial = path() + ".trial";
+
     byte[] block = new byte[4096];
     try (DiskFile file = disk.create(trial)) {
       for (long written = 0; written <= bytes; written += block.length) {
         file.write(block, 0, block.length);
       }
-    } finally {
-      disk.create(trial).close();
     }
   }
 
