@@ -117,6 +117,79 @@ class SupervisedRestartTest {
   }
 
   @Test
+  void aReplacedMachineDoesNotTakeSilenceForAColdStart() {
+    SimMachine node = replicaOf(start("memory")).kill().wipe();
+    scenario.partition(List.of(node), group.others(node), 600_000);
+    assertThat(scenario.runUntil(25_000, node.start()::hasStarted)).isFalse();
+  }
+
+  @Test
+  void aFirstStartGoesOnWhileTheOtherNamesDoNotExist() {
+    SimMachine node = new OneLineGroup(scenario).add(OneLineGroup.line(3));
+    scenario.await("a cold start", 20_000, node::hasStarted);
+  }
+
+  private void refuseConnections(SimMachine node, boolean outgoing) {
+    List<String> others = group.others(node).stream().map(SimMachine::id).toList();
+    scenario.network.failNewConnections(
+        SimNetwork.ways(node.id(), others, outgoing, !outgoing), SimNetwork.DialFailure.REFUSED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFirewallThatRejectsOneDirectionStopsARollingRestart(boolean outgoing) {
+    SimMachine node = replicaOf(start("memory")).kill();
+    refuseConnections(node, outgoing);
+    assertThat(scenario.runUntil(20_000, node.start()::hasStarted)).isFalse();
+    scenario.network.heal();
+    scenario.await("readiness", 10_000, node::hasStarted);
+  }
+
+  @Test
+  void theLastHolderOutwaitsNodesThatItCannotDial() {
+    SimMachine holder = replicaOf(start("memory"));
+    refuseConnections(holder, true);
+    group.others(holder).forEach(node -> node.kill().start());
+    holder.terminate();
+    scenario.run(20_000);
+    scenario.network.heal();
+    awaitEnd(holder, 30_000);
+    assertThat(group.others(holder)).anyMatch(node -> node.node().keyspace().size() == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "masterauth wrong"})
+  void aPlainReplicaThatIsTurnedAwayStopsARollingRestart(String login) {
+    SimMachine primary = scenario.server("10.0.0.1", "requirepass right");
+    SimMachine replica = scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379", login);
+    assertThat(scenario.runUntil(30_000, replica::hasStarted)).isFalse();
+    primary.kill();
+    scenario.await("a cold start", 10_000, replica::hasStarted);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"yes", "no"})
+  void aChainOfReplicasStartsBeforeItsPrimary(String stale) {
+    scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379", "replica-serve-stale-data " + stale);
+    SimMachine last = scenario.server("10.0.0.3", "replicaof 10.0.0.2 6379");
+    scenario.run(3_500);
+    scenario.await("a cold start", 2_000, last::hasStarted);
+  }
+
+  @Test
+  void aSignalWaitsForWritesThatTheAofLacks() {
+    SimMachine node = scenario.server("10.0.0.1", "save \"\"", "appendonly yes");
+    node.require("SET", "key", "old");
+    node.disk().full(true);
+    node.require("SET", "key", "new");
+    node.terminate();
+    scenario.run(5_000);
+    node.disk().full(false);
+    awaitEnd(node, 20_000);
+    assertThat(node.start().call("GET", "key")).isEqualTo("new");
+  }
+
+  @Test
   void theLastHolderOutwaitsNodesThatCannotRejoin() {
     SimMachine holder = start("memory");
     List<SimMachine> others = group.others(holder);

@@ -34,6 +34,7 @@ public final class Group {
   final PrimaryWatch watch = new PrimaryWatch(this);
   final Nomination nomination = new Nomination(this);
   final Hearsay hearsay = new Hearsay(this);
+  final Callers callers = new Callers(this);
   final ClockWatch clocks;
   final Identities identities = new Identities(this);
   final Provenance provenance = new Provenance(this);

@@ -172,6 +172,9 @@ public final class GroupHealth {
    * while it is sick. Later, one unready node holds a rollout, so all others keep their clients.
    */
   public String problem() {
+    if (!group.callers.any() && group.watch.leader() != null && group.consensus().isVoter()) {
+      return "no other node has connected to this one";
+    }
     return problem;
   }
 

@@ -231,6 +231,7 @@ final class GroupManager implements Manager {
     boolean accepted = admitted && accepts(peer);
     session.markGroupPeer();
     if (admitted) {
+      group.callers.heard(peer);
       group.roster.askedBy(peer);
       group.founding.askedBy(peer);
     }

@@ -67,6 +67,9 @@ public final class LastCopy {
       progressMs = nowMs;
       return REASON;
     }
+    if (isLast) {
+      progressMs = Math.max(progressMs, group.callers.lastMs());
+    }
     if (nowMs - progressMs < (isLast ? timeoutMs() : ATTACH_MS)) {
       return REASON;
     }

@@ -2,6 +2,7 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.consensus.View;
+import io.vigil.core.env.IoError;
 import java.util.List;
 
 /**
@@ -50,7 +51,7 @@ public final class Startup {
     if (evidence == Evidence.NONE) {
       progressMs = group.nowMs();
     }
-    return group.nowMs() - progressMs >= evidence.waitMs;
+    return group.nowMs() - Math.max(progressMs, group.callers.primaryMs()) >= evidence.waitMs;
   }
 
   static Evidence evidence(List<Presence> others, boolean unreachableMayServe) {
@@ -63,15 +64,27 @@ public final class Startup {
     return others.contains(Presence.STOPPED) ? Evidence.STOPPED : Evidence.NONE;
   }
 
-  /** False at a node's first start, when the other machines may not exist yet. */
   private boolean unreachableMayServe() {
     View view = group.consensus().view();
     if (!view.isActive()) {
-      return !group.controls().rememberedGroup().isEmpty();
+      return !group.controls().rememberedGroup().isEmpty() || isMajoritySilent();
     }
     return group
         .controls()
         .hasMajority(id -> !id.equals(group.controls().id()) && isUnreachable(view.addressOf(id)));
+  }
+
+  /**
+   * A node without files may replace a machine in a group that serves. Names that do not resolve
+   * are left out, since a new group's containers get theirs only when they start.
+   */
+  private boolean isMajoritySilent() {
+    long silent =
+        group.roster.peers().stream()
+            .filter(peer -> Presence.of(peer) == Presence.UNREACHABLE)
+            .filter(peer -> peer.contact().dialError() != IoError.UNKNOWN_HOST)
+            .count();
+    return 2 * silent > group.settings.vigilGroup.get().size();
   }
 
   private boolean isUnreachable(Address address) {

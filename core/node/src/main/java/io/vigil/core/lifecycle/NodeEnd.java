@@ -96,6 +96,14 @@ public record NodeEnd(
     return appendOnlyFile.finish(force);
   }
 
+  /** A replica's writes are on its primary, and a group has its own guard for the last copy. */
+  @Override
+  public boolean hasUnsavedWrites() {
+    return appendOnlyFile.failure() != null
+        && !replication.role.isReplica()
+        && !settings.vigilGroup.isSet();
+  }
+
   @Override
   public boolean saveFinally() {
     persistence.cancel();

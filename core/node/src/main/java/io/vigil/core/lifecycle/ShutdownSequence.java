@@ -134,6 +134,11 @@ public final class ShutdownSequence {
       return true;
     }
 
+    /** True if the AOF lacks acknowledged writes, which a restart would therefore lose. */
+    default boolean hasUnsavedWrites() {
+      return false;
+    }
+
     /** Saves the data set, blocking; false when it failed, which has been logged. */
     default boolean saveFinally() {
       return true;
@@ -351,6 +356,11 @@ public final class ShutdownSequence {
     }
     owner.reportReplicas();
     if (!owner.finishFile(options.force())) {
+      fail();
+      return;
+    }
+    if (!options.force() && !options.noSave() && owner.hasUnsavedWrites()) {
+      log().warning("The AOF lacks writes, can't exit. SHUTDOWN FORCE gives them up.");
       fail();
       return;
     }

@@ -122,7 +122,9 @@ public abstract class NodeMode implements Mode {
     long handshakeMs =
         (node.settings.replDisklessSyncDelaySeconds.get() + HANDSHAKE_SECONDS) * 1000;
     boolean connects = link == LinkState.CONNECTING || link == LinkState.HANDSHAKE;
-    return link != LinkState.TRANSFER && !(connects && sinceLoadMs < handshakeMs);
+    return link != LinkState.TRANSFER
+        && !node.replication.replica.isTurnedAway()
+        && !(connects && sinceLoadMs < handshakeMs);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Entropy;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Log;
 import io.vigil.core.link.Link;
 import io.vigil.core.persist.store.FileFacts;
@@ -56,6 +57,7 @@ final class PrimaryLink extends Link implements SyncSource {
   private String id = ReplicationStream.NO_ID;
   private long initialOffset = -1;
   private boolean isOldPrimary;
+  private boolean needsOthers;
   private boolean getsKeepalives;
   private RedialCheck redialCheck;
 
@@ -256,6 +258,7 @@ final class PrimaryLink extends Link implements SyncSource {
         && !text.startsWith("-NOAUTH")
         && !text.startsWith("-NOPERM")
         && !text.startsWith("-ERR operation not permitted")) {
+      needsOthers = text.startsWith("-MASTERDOWN");
       log().warning("Error reply to PING from master: '" + text + "'");
       fail(false);
       return;
@@ -346,6 +349,7 @@ final class PrimaryLink extends Link implements SyncSource {
     boolean referred = text.equals("-" + SyncOffer.USE_DONOR);
     if ((accepted || diverged || referred || text.startsWith("-ERR"))
         && !side.group.mayCopy(offer, !text.startsWith("+CONTINUE"))) {
+      needsOthers = true;
       fail(false);
       return;
     }
@@ -361,6 +365,7 @@ final class PrimaryLink extends Link implements SyncSource {
       partialResynchronization(text);
     } else if (text.startsWith("-NOMASTERLINK") || text.startsWith("-LOADING")) {
       log().notice("Master is currently unable to PSYNC but should be in the future: " + text);
+      needsOthers = text.startsWith("-NOMASTERLINK");
       side.syncRefused(text.substring(1));
       fail(false);
     } else if (text.startsWith("-ERR")) {
@@ -496,6 +501,11 @@ final class PrimaryLink extends Link implements SyncSource {
   /** True while dropping this link would leave the node without any data. */
   boolean loadsOnlyCopy() {
     return (phase == Phase.LOADING || phase == Phase.LOADING_UNCONNECTED) && payload.isAllThereIs();
+  }
+
+  /** True if the source has accepted the connection, and does not itself wait for other nodes. */
+  boolean foundSource() {
+    return !needsOthers && (wasOpened() || error() == IoError.TLS);
   }
 
   boolean isUnconnected() {

@@ -74,6 +74,7 @@ public final class ReplicaSide implements SyncTarget {
   private final PrimarySide primarySide;
   private LinkState state = LinkState.NONE;
   private PrimaryLink link;
+  private boolean turnedAway;
   private boolean resumable;
   private boolean holdsOtherData;
 
@@ -648,6 +649,11 @@ public final class ReplicaSide implements SyncTarget {
     }
   }
 
+  /** True if the last attempt to sync has failed although the primary runs. */
+  public boolean isTurnedAway() {
+    return turnedAway && role.isReplica() && state != LinkState.CONNECTED;
+  }
+
   private boolean hasJustLoggedFailedDial() {
     return undialable != null
         && undialable.equals(role.primary())
@@ -712,6 +718,7 @@ public final class ReplicaSide implements SyncTarget {
     }
     boolean wasConnected = state == LinkState.CONNECTED;
     PrimaryLink old = link;
+    turnedAway = !wasConnected && old.foundSource();
     database = old.database();
     link = null;
     state = LinkState.CONNECT;
