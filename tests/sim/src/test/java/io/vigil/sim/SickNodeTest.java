@@ -116,6 +116,27 @@ class SickNodeTest {
     assertElections(1);
   }
 
+  @Test
+  void anElectionDoesNotWaitForASickPrimaryThatStallsInItsHandOver() {
+    start(3, "vigil-group-timeout 20000", "vigil-group-durability memory");
+    sicken(primary, "no dial");
+    awaitVerdict("NOQUORUM", 15_000);
+    scenario.run(6_000);
+    primary.require("FAILOVER");
+    scenario.await(
+        "the end of the epoch",
+        2_000,
+        () ->
+            group.others(primary).stream()
+                .allMatch(
+                    node ->
+                        node.log().stream()
+                            .anyMatch(line -> line.contains("its epoch has ended"))));
+    scenario.partition(List.of(primary), group.others(primary), 60_000);
+    group.awaitSuccessor(primary, 5_000);
+    assertElections(1);
+  }
+
   private void sicken(SimMachine node, String fault) {
     switch (fault) {
       case "slow disk" -> node.slowFsync(2_000);

@@ -181,19 +181,25 @@ final class Nomination {
       rank = current;
       dueMs = readyMs + group.controls().turnMs(rank) + (awaitsSuccessor() ? handOverMs() : 0);
     }
-    if (group.nowMs() >= dueMs && (rank == 0 || !anyFellSilent())) {
+    if (group.nowMs() >= dueMs && (rank == 0 || !anyFellSilent(own))) {
       dueMs = NEVER;
       hasTried = true;
       group.consensus().nominate();
     }
   }
 
-  /** A node whose turn came earlier may be blocked in saving its own vote. */
-  private boolean anyFellSilent() {
+  /**
+   * A node whose turn came earlier may be blocked in saving its own vote. A sick node has a later
+   * turn, and waiting for it would make the others stand at the same moment.
+   */
+  private boolean anyFellSilent(Status own) {
     long sinceMs = dueMs - group.manager.heartbeatMs();
     return group.roster.any(
         peer ->
-            peer.isMember() && peer.contact().askedMs() < sinceMs && !group.sites.isRemote(peer));
+            peer.isMember()
+                && peer.contact().askedMs() < sinceMs
+                && !group.sites.isRemote(peer)
+                && (own.has(Status.UNFIT) || !peer.status().has(Status.UNFIT)));
   }
 
   private void reportElection(Status own) {
