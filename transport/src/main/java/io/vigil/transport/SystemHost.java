@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 
@@ -39,9 +40,31 @@ public final class SystemHost implements Host {
   private final HeapWatch heap =
       Boolean.getBoolean(COLLECTS_BESIDE) ? HeapWatch.ofThisProcess() : null;
   private final SpareArray spare = new SpareArray();
+  private final Sampled<Long> resident = new Sampled<>(SystemHost::readResidentBytes);
+  private final Sampled<long[]> processor = new Sampled<>(SystemHost::readProcessorMicros);
   private final Kernels kernels = new AdaptiveKernels();
   private volatile long physicalMemoryBytes;
   private volatile String workingDirectory = Platform.corePath(System.getProperty("user.dir"));
+
+  /** Reads a figure at most once per clock tick: {@code /proc} costs more than the rest of INFO. */
+  private static final class Sampled<T> {
+    private final Supplier<T> source;
+    private T value;
+    private long readNanos;
+
+    Sampled(Supplier<T> source) {
+      this.source = source;
+    }
+
+    synchronized T get() {
+      long now = System.nanoTime();
+      if (value == null || now - readNanos > 1_000_000_000 / TICKS_PER_SECOND) {
+        value = source.get();
+        readNanos = now;
+      }
+      return value;
+    }
+  }
 
   /** {@code exit} ends the process with a status. */
   public SystemHost(IntConsumer exit) {
@@ -140,6 +163,10 @@ public final class SystemHost implements Host {
 
   @Override
   public long residentBytes() {
+    return resident.get();
+  }
+
+  private static long readResidentBytes() {
     // Without /proc, the committed heap is the closest figure.
     long bytes = numberAfter(read("/proc/self/status"), "VmRSS:") * 1024;
     return bytes > 0 ? bytes : Runtime.getRuntime().totalMemory();
@@ -158,6 +185,10 @@ public final class SystemHost implements Host {
 
   @Override
   public long[] processorMicros() {
+    return processor.get().clone();
+  }
+
+  private static long[] readProcessorMicros() {
     String stat = read("/proc/self/stat");
     if (stat.isEmpty()) {
       return new long[] {askJdk(UnixOperatingSystemMXBean::getProcessCpuTime) / 1000, 0};

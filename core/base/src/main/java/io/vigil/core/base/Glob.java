@@ -51,6 +51,10 @@ public final class Glob {
       return patternLength == 0 && textLength == 0;
     }
     while (true) {
+      while (p < patternEnd && t < textEnd && pattern[p] == text[t] && isLiteral(pattern[p])) {
+        p++;
+        t++;
+      }
       if (p < patternEnd && pattern[p] == '*') {
         p = skipStars(pattern, p, patternEnd);
         if (p == patternEnd) {
@@ -74,10 +78,20 @@ public final class Glob {
           return false;
         } else {
           p = starPattern;
-          t = ++starText;
+          t = starText + 1;
+          if (!ignoreCase && isLiteral(pattern[p])) {
+            while (t < textEnd && text[t] != pattern[p]) {
+              t++;
+            }
+          }
+          starText = t;
         }
       }
     }
+  }
+
+  private static boolean isLiteral(byte b) {
+    return b > '\\' || (b != '*' && b != '?' && b < '[');
   }
 
   private static int skipStars(byte[] pattern, int from, int end) {

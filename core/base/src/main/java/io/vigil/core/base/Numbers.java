@@ -17,18 +17,20 @@ public final class Numbers {
   private static final byte[] DIGIT_PAIRS = digitPairs();
   private static final byte[] MIN_LONG = "-9223372036854775808".getBytes(StandardCharsets.US_ASCII);
 
-  /** One digit more, and the number is still below 2^53: a double holds it exactly. */
-  private static final long MAX_EXACT_DIGITS = 900_000_000_000_000L;
-
-  /** Those that a double holds exactly. */
-  private static final double[] POWERS_OF_TEN = {
-    1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15, 1e16,
-    1e17, 1e18, 1e19, 1e20, 1e21, 1e22
-  };
+  private static final long[] POWERS_OF_TEN = powers(10, 18);
 
   private static final MathContext SEVENTEEN_DIGITS = new MathContext(17, RoundingMode.HALF_EVEN);
 
   private Numbers() {}
+
+  static long[] powers(int base, int highest) {
+    long[] powers = new long[highest + 1];
+    powers[0] = 1;
+    for (int i = 1; i <= highest; i++) {
+      powers[i] = powers[i - 1] * base;
+    }
+    return powers;
+  }
 
   private static byte[] digitPairs() {
     byte[] pairs = new byte[200];
@@ -102,11 +104,8 @@ public final class Numbers {
     if (value < 0) {
       return value == Long.MIN_VALUE ? MIN_LONG.length : 1 + longLength(-value);
     }
-    int length = 1;
-    for (long limit = 10; length < 19 && value >= limit; limit *= 10) {
-      length++;
-    }
-    return length;
+    int guess = ((Long.SIZE - Long.numberOfLeadingZeros(value)) * 1233) >>> 12; // times log10(2)
+    return (value | 1) >= POWERS_OF_TEN[guess] ? guess + 1 : guess;
   }
 
   /** Writes the decimal text of {@code value} at {@code at}; returns the index after it. */
@@ -116,23 +115,26 @@ public final class Numbers {
       return at + MIN_LONG.length;
     }
     int end = at + longLength(value);
-    int position = end;
-    long left = value;
-    if (left < 0) {
-      target[at] = '-';
-      left = -left;
-    }
-    while (left >= 100) {
-      int pair = (int) (left % 100) * 2;
-      left /= 100;
-      target[--position] = DIGIT_PAIRS[pair + 1];
-      target[--position] = DIGIT_PAIRS[pair];
-    }
-    target[--position] = DIGIT_PAIRS[(int) left * 2 + 1];
-    if (left >= 10) {
-      target[--position] = DIGIT_PAIRS[(int) left * 2];
-    }
+    target[at] = '-';
+    writeDigits(Math.abs(value), target, value < 0 ? at + 1 : at, end);
     return end;
+  }
+
+  /** Fills a range with the digits of a number that is not negative, after leading zeros. */
+  static void writeDigits(long value, byte[] target, int from, int end) {
+    long left = value;
+    int at = end;
+    while (at - from >= 2) {
+      long rest = left / 100;
+      int pair = 2 * (int) (left - rest * 100);
+      at -= 2;
+      target[at] = DIGIT_PAIRS[pair];
+      target[at + 1] = DIGIT_PAIRS[pair + 1];
+      left = rest;
+    }
+    if (at > from) {
+      target[from] = (byte) ('0' + left);
+    }
   }
 
   public static byte[] longBytes(long value) {
@@ -148,38 +150,8 @@ public final class Numbers {
    * when it spells none, overflows, or is not zero but rounds to zero.
    */
   public static double parseDouble(byte[] array, int offset, int length) {
-    double simple = parseSimpleDouble(array, offset, length);
+    double simple = PlainDouble.parse(array, offset, length);
     return Double.isNaN(simple) ? parseAnyDouble(array, offset, length) : simple;
-  }
-
-  /**
-   * The double of digits with at most one point among them, which most scores are; NaN for any
-   * other text. Digits and a power of ten that are both exact as doubles give, divided, the nearest
-   * double (W. D. Clinger, How to read floating point numbers accurately, 1990).
-   */
-  private static double parseSimpleDouble(byte[] array, int offset, int length) {
-    int end = offset + length;
-    boolean negative = length > 0 && array[offset] == '-';
-    int first = negative ? offset + 1 : offset;
-    long digits = 0;
-    int point = -1;
-    for (int at = first; at < end; at++) {
-      int digit = array[at] - '0';
-      if (digit >= 0 && digit <= 9 && digits < MAX_EXACT_DIGITS) {
-        digits = digits * 10 + digit;
-      } else if (array[at] == '.' && point < 0) {
-        point = at;
-      } else {
-        return Double.NaN;
-      }
-    }
-    int decimals = point < 0 ? 0 : end - point - 1;
-    boolean anyDigit = end - first > (point < 0 ? 0 : 1);
-    if (!anyDigit || decimals >= POWERS_OF_TEN.length) {
-      return Double.NaN;
-    }
-    double value = digits / POWERS_OF_TEN[decimals];
-    return negative ? -value : value;
   }
 
   private static double parseAnyDouble(byte[] array, int offset, int length) {
@@ -220,6 +192,10 @@ public final class Numbers {
   }
 
   private static double scanDouble(byte[] array, int offset, int length, boolean anyRange) {
+    double plain = PlainDouble.parse(array, offset, length);
+    if (!Double.isNaN(plain)) {
+      return plain;
+    }
     int from = offset;
     int end = offset;
     while (end < offset + length && array[end] != 0) {
@@ -269,8 +245,9 @@ public final class Numbers {
     if (value == 0) {
       return 1 / value < 0 ? "-0" : "0";
     }
-    if (value == (long) value && Math.abs(value) < 1e17) {
-      return Long.toString((long) value);
+    if (PlainDouble.isPlain(value)) {
+      byte[] text = new byte[PlainDouble.MAX_CHARS];
+      return new String(text, 0, PlainDouble.write(value, text, 0), StandardCharsets.ISO_8859_1);
     }
     return seventeenDigits(new BigDecimal(value));
   }

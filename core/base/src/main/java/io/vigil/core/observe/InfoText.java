@@ -2,7 +2,7 @@ package io.vigil.core.observe;
 
 /** The text of INFO under way: one {@code name:value} per line. */
 public final class InfoText {
-  private final StringBuilder text = new StringBuilder();
+  private final StringBuilder text = new StringBuilder(8192);
 
   public void field(String name, String value) {
     text.append(name).append(':').append(value).append("\r\n");

@@ -3,6 +3,11 @@ package io.vigil.core.resp;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.PlainDouble;
+import io.vigil.core.base.RedisVersion;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -29,6 +34,20 @@ public final class ReplyWriter {
 
   /** Strings up to this length are placed beside their header with one bounds check. */
   private static final int SHORT_BULK = 1024;
+
+  /** For each small number, the length of its line, above the line's first four bytes. */
+  private static final long[] SHORT_LINES = new long[1000];
+
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
+  static {
+    byte[] line = new byte[HEADER_BYTES];
+    for (int i = 0; i < SHORT_LINES.length; i++) {
+      long length = end(line, Numbers.writeLong(i, line, 0));
+      SHORT_LINES[i] = (length << 32) | (int) INT.get(line, 0);
+    }
+  }
 
   private OutputBuffer output;
   private int protocol = DEFAULT_PROTOCOL;
@@ -153,12 +172,10 @@ public final class ReplyWriter {
     output.advanceTo(end(array, at));
   }
 
+  @SuppressWarnings("deprecation") // It takes each character's low byte, with one array copy.
   private static int copy(String text, byte[] array, int at) {
-    int length = text.length();
-    for (int i = 0; i < length; i++) {
-      array[at + i] = (byte) text.charAt(i);
-    }
-    return at + length;
+    text.getBytes(0, text.length(), array, at);
+    return at + text.length();
   }
 
   private static int end(byte[] array, int at) {
@@ -177,14 +194,15 @@ public final class ReplyWriter {
   }
 
   private static int header(char mark, long value, byte[] array, int from) {
-    int at = from;
-    array[at++] = (byte) mark;
-    if (value >= 0 && value < 10) {
-      array[at++] = (byte) ('0' + value);
-    } else {
-      at = Numbers.writeLong(value, array, at);
+    array[from] = (byte) mark;
+    if (value < 0 || value >= SHORT_LINES.length) {
+      return end(array, Numbers.writeLong(value, array, from + 1));
     }
-    return end(array, at);
+    long line = SHORT_LINES[(int) value];
+    INT.set(array, from + 1, (int) line);
+    int end = from + 1 + (int) (line >>> 32);
+    array[end - 1] = '\n';
+    return end;
   }
 
   // ---- strings
@@ -283,7 +301,33 @@ public final class ReplyWriter {
   }
 
   public void doubleValue(double value) {
-    doubleText(Numbers.doubleText(value));
+    if (!PlainDouble.isPlain(value)) {
+      doubleText(Numbers.doubleText(value));
+      return;
+    }
+    byte[] array = output.reserve(HEADER_BYTES + PlainDouble.MAX_CHARS);
+    int at = output.tailPosition();
+    if (protocol != 2) {
+      array[at] = ',';
+      output.advanceTo(end(array, PlainDouble.write(value, array, at + 1)));
+      return;
+    }
+    int from = at + "$10\r\n".length();
+    int length = PlainDouble.write(value, array, from) - from;
+    at = header('$', length, array, at);
+    if (at < from) {
+      System.arraycopy(array, from, array, at, length);
+    }
+    output.advanceTo(end(array, at + length));
+  }
+
+  /** A double in the format of that version. */
+  public void doubleValue(double value, RedisVersion version) {
+    if (version == RedisVersion.V7 || (value == (long) value && PlainDouble.isPlain(value))) {
+      doubleValue(value);
+    } else {
+      doubleText(version.doubleText(value));
+    }
   }
 
   /** A number of type double that has been printed already. */

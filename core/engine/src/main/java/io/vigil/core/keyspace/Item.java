@@ -21,7 +21,9 @@ public final class Item {
   private long value;
 
   public Item text(byte[] bytes, int from, int size) {
-    array = bytes;
+    if (array != bytes) { // To compare is cheaper than the collector's write barrier.
+      array = bytes;
+    }
     offset = from;
     length = size;
     root = 0;
@@ -33,7 +35,9 @@ public final class Item {
     integer = true;
     value = number;
     root = 0;
-    array = digits;
+    if (array != digits) {
+      array = digits;
+    }
     offset = 0;
     length = -1;
     return this;
@@ -46,6 +50,11 @@ public final class Item {
   }
 
   public Item entry(byte[] bytes, int entry) {
+    int size = Listpack.shortTextLength(bytes, entry);
+    return size >= 0 ? text(bytes, entry + 1, size) : otherEntry(bytes, entry);
+  }
+
+  private Item otherEntry(byte[] bytes, int entry) {
     return Listpack.isInteger(bytes, entry)
         ? integer(Listpack.integer(bytes, entry))
         : text(bytes, Listpack.textOffset(bytes, entry), Listpack.textLength(bytes, entry));

@@ -1,6 +1,8 @@
 package io.vigil.core.keyspace;
 
+import io.vigil.core.base.Glob;
 import io.vigil.core.base.Rng;
+import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Table;
 import java.util.List;
 
@@ -97,7 +99,38 @@ public final class KeyOperations {
    * @return the next cursor, below 2^53; 0 at the end
    */
   public long scan(long cursor, int count, List<byte[]> keys) {
-    return database.table().scan(cursor, count, record -> keys.add(database.key(record)));
+    return scan(cursor, count, null, keys);
+  }
+
+  /** The same, but copies only the keys that match a pattern, unless that is null. */
+  public long scan(long cursor, int count, byte[] pattern, List<byte[]> keys) {
+    return database
+        .table()
+        .scan(
+            cursor,
+            count,
+            record -> {
+              if (pattern == null || matches(record, pattern)) {
+                keys.add(database.key(record));
+              }
+            });
+  }
+
+  /** Matches a record's key against a glob pattern, in place. */
+  public boolean matches(long record, byte[] pattern) {
+    Records records = database.records();
+    if (records.keyRoot(record) != 0) {
+      return Glob.matches(pattern, records.key(record));
+    }
+    long key = records.keyAddress(record);
+    return Glob.matches(
+        pattern,
+        0,
+        pattern.length,
+        records.pages.array(key),
+        Pages.index(key),
+        records.keyLength(record),
+        false);
   }
 
   /** Shows every record, due ones included, to a visitor that must not change the database. */

@@ -7,6 +7,7 @@ import io.vigil.core.base.Rng;
 import io.vigil.core.config.Settings;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.SlabPool;
+import io.vigil.core.structure.HyperLogLogUnion;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -77,6 +78,8 @@ public final class Keyspace {
 
   /** Made when a list first packs a node: its table is a quarter of a megabyte. */
   private Lzf lzf;
+
+  private HyperLogLogUnion union;
 
   private final BlockedKeys blockedKeys = new BlockedKeys();
   private Effects effects = Effects.NONE;
@@ -212,7 +215,16 @@ public final class Keyspace {
     return settings;
   }
 
-  /** Packs nodes of lists. */
+  /** An empty union, valid until the next call. */
+  public HyperLogLogUnion emptyUnion() {
+    if (union == null) {
+      union = new HyperLogLogUnion();
+    }
+    union.clear();
+    return union;
+  }
+
+  /** Packs nodes of lists, and DUMP payloads. */
   public Lzf lzf() {
     if (lzf == null) {
       lzf = new Lzf();

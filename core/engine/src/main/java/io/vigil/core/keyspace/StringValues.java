@@ -5,6 +5,7 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.memory.BigBytes;
+import io.vigil.core.memory.Pages;
 
 /**
  * Strings of one database. A string is an int (what prints as itself as a 64-bit number), embstr
@@ -64,6 +65,28 @@ public final class StringValues {
     } else {
       records.pages.copyOut(records.value(record) + 2 + from, target, offset, length);
     }
+  }
+
+  /** A view of the value from a position within it, up to its end or that of a chunk. */
+  public Item piece(long record, long from) {
+    Records records = records();
+    long length = length(record) - from;
+    if (isInteger(record)) {
+      return new Item().text(bytes(record), (int) from, (int) length);
+    }
+    long address = records.value(record) + 2 + from;
+    if (records.hasLongValue(record)) {
+      address = records.big.address(StringHandler.root(records, record), from);
+      length = Math.min(length, BigBytes.CHUNK_BYTES - from % BigBytes.CHUNK_BYTES);
+    }
+    return new Item().text(records.pages.array(address), Pages.index(address), (int) length);
+  }
+
+  /** A view through which the key's string may be changed. It must fit into its record. */
+  public Item writable(Arguments words, int key) {
+    long record = makeRaw(words, key);
+    Invariant.check(!records().hasLongValue(record), "a string in chunks is changed in place");
+    return piece(record, 0);
   }
 
   /** A copy of the whole value, which must be shorter than 2 GiB. */
@@ -272,7 +295,7 @@ public final class StringValues {
       return;
     }
     BigBytes big = records().big;
-    long root = big.create(length);
+    long root = big.createUnfilled(length);
     for (long at = 0; at < length; at += piece.length) {
       int bytes = (int) Math.min(piece.length, length - at);
       source.read(at, piece, bytes);
@@ -408,14 +431,14 @@ public final class StringValues {
 
   /**
    * Makes the string at a key that has one raw, as commands leave it that work on bits, even if
-   * they change none.
+   * they change none. Returns its record.
    */
-  public void makeRaw(Arguments words, int key) {
+  public long makeRaw(Arguments words, int key) {
     byte[] array = words.array(key);
     int offset = words.offset(key);
     int length = words.length(key);
     long record = database.findForWriting(array, offset, length);
-    resize(record, array, offset, length, length(record));
+    return resize(record, array, offset, length, length(record));
   }
 
   /**

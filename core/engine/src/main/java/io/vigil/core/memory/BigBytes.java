@@ -42,6 +42,11 @@ public final class BigBytes {
     return create(length, 0, true);
   }
 
+  /** The same, for a caller that writes every byte. */
+  public long createUnfilled(long length) {
+    return create(length, 0, false);
+  }
+
   /** The same for a value that is transferred whole, as an element is. */
   public long createWhole(long length) {
     return create(length, 1, true);

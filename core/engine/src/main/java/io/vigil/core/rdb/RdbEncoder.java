@@ -32,6 +32,11 @@ public final class RdbEncoder {
     this.packs = packs;
   }
 
+  /** Borrows a compressor, whose table costs more to create than most values do to encode. */
+  public void packWith(Lzf shared) {
+    packer = shared;
+  }
+
   public byte[] array() {
     return buffer;
   }

@@ -70,14 +70,14 @@ public final class HyperLogLog {
     return new HyperLogLog(bytes, bytes.length);
   }
 
-  /** True when a string of {@code length} bytes that begins with {@code header} may be one. */
-  public static boolean looksLike(byte[] header, long length) {
+  /** True when a string of {@code length} bytes that begins at {@code at} may be one. */
+  public static boolean looksLike(byte[] array, int at, long length) {
     return length >= HEADER_BYTES
-        && header[0] == 'H'
-        && header[1] == 'Y'
-        && header[2] == 'L'
-        && header[3] == 'L'
-        && (header[ENCODING_AT] == SPARSE || header[ENCODING_AT] == DENSE && length == DENSE_BYTES);
+        && array[at] == 'H'
+        && array[at + 1] == 'Y'
+        && array[at + 2] == 'L'
+        && array[at + 3] == 'L'
+        && (isDense(array, at) ? length == DENSE_BYTES : array[at + ENCODING_AT] == SPARSE);
   }
 
   /** The one in {@code bytes}, which {@link #looksLike} accepts and which it takes over. */
@@ -95,7 +95,11 @@ public final class HyperLogLog {
   }
 
   public boolean isDense() {
-    return bytes[ENCODING_AT] == DENSE;
+    return isDense(bytes, 0);
+  }
+
+  public static boolean isDense(byte[] array, int at) {
+    return array[at + ENCODING_AT] == DENSE;
   }
 
   // ---- elements
@@ -141,29 +145,7 @@ public final class HyperLogLog {
   }
 
   private boolean raiseDense(int register, int value) {
-    int at = HEADER_BYTES + denseByte(register);
-    if (value <= denseValue(register)) {
-      return false;
-    }
-    int shift = register * 6 & 7;
-    int pair = bytes[at] & 0xff | (shift > 2 ? (bytes[at + 1] & 0xff) << 8 : 0);
-    pair = pair & ~(REGISTER_MASK << shift) | value << shift;
-    bytes[at] = (byte) pair;
-    if (shift > 2) {
-      bytes[at + 1] = (byte) (pair >>> 8);
-    }
-    return true;
-  }
-
-  private static int denseByte(int register) {
-    return register * 6 >>> 3;
-  }
-
-  private int denseValue(int register) {
-    int at = HEADER_BYTES + denseByte(register);
-    int shift = register * 6 & 7;
-    int pair = bytes[at] & 0xff | (shift > 2 ? (bytes[at + 1] & 0xff) << 8 : 0);
-    return pair >>> shift & REGISTER_MASK;
+    return DenseRegisters.raise(bytes, 0, register, value);
   }
 
   /** Makes it dense if it is not; the cached count stays as it was. */
@@ -171,49 +153,25 @@ public final class HyperLogLog {
     if (isDense()) {
       return;
     }
-    byte[] values = new byte[REGISTERS];
-    mergeInto(values);
+    bytes = denseCopy();
+    length = DENSE_BYTES;
+  }
+
+  private byte[] denseCopy() {
     byte[] dense = Arrays.copyOf(Arrays.copyOf(bytes, HEADER_BYTES), DENSE_BYTES);
     dense[ENCODING_AT] = DENSE;
-    bytes = dense;
-    length = DENSE_BYTES;
-    for (int register = 0; register < REGISTERS; register++) {
-      if (values[register] != 0) {
-        raiseDense(register, values[register]);
-      }
-    }
+    SparseRuns.raiseDense(bytes, 0, length, dense);
+    return dense;
   }
 
   /** Value of every register, in order. */
   public byte[] values() {
+    byte[] dense = isDense() ? bytes : denseCopy();
     byte[] values = new byte[REGISTERS];
-    mergeInto(values);
+    for (int register = 0; register < REGISTERS; register++) {
+      values[register] = (byte) DenseRegisters.get(dense, 0, register);
+    }
     return values;
-  }
-
-  /** Raises each of the values given to the one here. */
-  public void mergeInto(byte[] values) {
-    if (isDense()) {
-      for (int register = 0; register < REGISTERS; register++) {
-        values[register] = (byte) Math.max(values[register], denseValue(register));
-      }
-      return;
-    }
-    int register = 0;
-    for (int at = HEADER_BYTES; at < length; at += SparseRuns.bytesOfRun(bytes, at)) {
-      int run = SparseRuns.runLength(bytes, at, length);
-      if (register + run > REGISTERS) {
-        throw new Corrupted();
-      }
-      int value = SparseRuns.runValue(bytes, at);
-      for (int i = register; value > 0 && i < register + run; i++) {
-        values[i] = (byte) Math.max(values[i], value);
-      }
-      register += run;
-    }
-    if (register != REGISTERS) {
-      throw new Corrupted();
-    }
   }
 
   /** The runs of a sparse one, as text: {@code z:n} and {@code Z:n} zeros, {@code v:value,n}. */
@@ -231,13 +189,13 @@ public final class HyperLogLog {
 
   // ---- count
 
-  public boolean hasCount() {
-    return bytes[VALIDITY_AT] >= 0;
-  }
-
   /** Marks the cached count as not valid. */
   public void forgetCount() {
-    bytes[VALIDITY_AT] |= (byte) 0x80;
+    forgetCount(bytes, 0);
+  }
+
+  public static void forgetCount(byte[] array, int at) {
+    array[at + VALIDITY_AT] |= (byte) 0x80;
   }
 
   /** A copy of the string with a zeroed cached count; null if it is no HyperLogLog. */
@@ -247,14 +205,14 @@ public final class HyperLogLog {
     }
     byte[] copy = Arrays.copyOfRange(array, offset, offset + length);
     Arrays.fill(copy, COUNT_AT, VALIDITY_AT + 1, (byte) 0);
-    return looksLike(copy, length) ? copy : null;
+    return looksLike(copy, 0, length) ? copy : null;
   }
 
-  /** The count when it was computed last. */
-  public long cachedCount() {
+  /** The count when it was computed last; negative if it is not valid. */
+  public static long cachedCount(byte[] array, int at) {
     long count = 0;
     for (int i = 7; i >= 0; i--) {
-      count = count << 8 | bytes[COUNT_AT + i] & 0xff;
+      count = count << 8 | array[at + COUNT_AT + i] & 0xff;
     }
     return count;
   }
@@ -270,11 +228,7 @@ public final class HyperLogLog {
 
   private int[] histogram() {
     if (isDense()) {
-      int[] histogram = new int[REGISTER_MASK + 1];
-      for (int register = 0; register < REGISTERS; register++) {
-        histogram[denseValue(register)]++;
-      }
-      return histogram;
+      return DenseRegisters.histogram(bytes);
     }
     int[] histogram = new int[REGISTER_MASK + 1];
     int registers = 0;
@@ -292,16 +246,7 @@ public final class HyperLogLog {
     return histogram;
   }
 
-  /** The estimate from the values of all registers. */
-  public static long countOfValues(byte[] values) {
-    int[] histogram = new int[REGISTER_MASK + 1];
-    for (byte value : values) {
-      histogram[value]++;
-    }
-    return countOf(histogram);
-  }
-
-  private static long countOf(int[] histogram) {
+  static long countOf(int[] histogram) {
     double registers = REGISTERS;
     double sum = registers * tau((registers - histogram[HASH_BITS + 1]) / registers);
     for (int value = HASH_BITS; value >= 1; value--) {

@@ -1,6 +1,9 @@
 package io.vigil.core.structure;
 
 import io.vigil.core.base.Numbers;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * Redis's listpack, byte for byte: a row of short strings and integers without gaps, walked in both
@@ -43,6 +46,9 @@ public final class Listpack {
   private static final int INT_32 = 0xF3;
   private static final int INT_64 = 0xF4;
 
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+
   private Listpack() {}
 
   // ---- The whole ----
@@ -55,7 +61,7 @@ public final class Listpack {
 
   /** Bytes of the whole listpack, its end included. */
   public static int bytes(byte[] array, int at) {
-    return (int) littleEndian(array, at, 4);
+    return (int) INT.get(array, at);
   }
 
   /** Number of entries. */
@@ -72,7 +78,7 @@ public final class Listpack {
   }
 
   private static void setHeader(byte[] array, int at, int bytes, int count) {
-    putLittleEndian(array, at, bytes, 4);
+    INT.set(array, at, bytes);
     putLittleEndian(array, at + 4, Math.min(count, UNKNOWN_COUNT), 2);
   }
 
@@ -145,6 +151,9 @@ public final class Listpack {
     if (entry == at + HEADER_BYTES) {
       return NONE;
     }
+    if (array[entry - 1] >= 0) {
+      return entry - array[entry - 1] - 1;
+    }
     int body = (int) bodyBefore(array, entry);
     return entry - body - backBytes(body);
   }
@@ -175,6 +184,19 @@ public final class Listpack {
 
   /** Where the entry ends: the position of the next one, or of the end mark. */
   public static int end(byte[] array, int entry) {
+    int head = array[entry];
+    if (head < (byte) INT_13) {
+      return entry + head + (0x80 + 2);
+    }
+    return head >= 0 ? entry + 2 : longEnd(array, entry);
+  }
+
+  /** The length of a text of up to 63 bytes, which follows the first byte; -1 for other entries. */
+  public static int shortTextLength(byte[] array, int entry) {
+    return array[entry] < (byte) INT_13 ? array[entry] & 0x3F : -1;
+  }
+
+  private static int longEnd(byte[] array, int entry) {
     int head = array[entry] & 0xFF;
     int body = headBytes(head) + (int) payloadBytes(array, entry, head);
     return entry + body + backBytes(body);
@@ -299,9 +321,15 @@ public final class Listpack {
       long value = integer(array, entry);
       return Numbers.parseLong(text, offset, length, ~value) == value;
     }
-    int from = textOffset(array, entry);
     return textLength(array, entry) == length
-        && java.util.Arrays.equals(array, from, from + length, text, offset, offset + length);
+        && sameBytes(array, textOffset(array, entry), text, offset, length);
+  }
+
+  /** Names often share a prefix, so the last byte decides first. */
+  private static boolean sameBytes(byte[] array, int from, byte[] text, int offset, int length) {
+    return length == 0
+        || (array[from + length - 1] == text[offset + length - 1]
+            && java.util.Arrays.equals(array, from, from + length, text, offset, offset + length));
   }
 
   /**
@@ -315,10 +343,15 @@ public final class Listpack {
     long value = asInteger ? Numbers.parseLong(text, offset, length, 0) : 0;
     int current = entry;
     while (current != NONE) {
-      boolean found =
-          asInteger
-              ? isInteger(array, current) && integer(array, current) == value
-              : !isInteger(array, current) && equal(array, current, text, offset, length);
+      int size = shortTextLength(array, current);
+      boolean found;
+      if (asInteger) {
+        found = isInteger(array, current) && integer(array, current) == value;
+      } else if (size >= 0) {
+        found = size == length && sameBytes(array, current + 1, text, offset, length);
+      } else {
+        found = !isInteger(array, current) && equal(array, current, text, offset, length);
+      }
       if (found) {
         return current;
       }

@@ -91,6 +91,25 @@ final class SparseRuns {
 
   // ---- raising
 
+  /** Raises the registers of a dense value to those of the sparse one at {@code from}. */
+  static void raiseDense(byte[] bytes, int from, int length, byte[] dense) {
+    int register = 0;
+    int end = from + length;
+    for (int at = from + HyperLogLog.HEADER_BYTES; at < end; at += bytesOfRun(bytes, at)) {
+      int next = register + runLength(bytes, at, end);
+      if (next > HyperLogLog.REGISTERS) {
+        throw new HyperLogLog.Corrupted();
+      }
+      for (int value = runValue(bytes, at); value > 0 && register < next; register++) {
+        DenseRegisters.raise(dense, 0, register, value);
+      }
+      register = next;
+    }
+    if (register != HyperLogLog.REGISTERS) {
+      throw new HyperLogLog.Corrupted();
+    }
+  }
+
   Outcome raise(int register, int value, int maxBytes) {
     int previous = HyperLogLog.HEADER_BYTES;
     int at = previous;

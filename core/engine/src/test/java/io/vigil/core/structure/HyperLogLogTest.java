@@ -37,9 +37,9 @@ class HyperLogLogTest {
     value.verify();
     assertThat(value.describeRuns())
         .isEqualTo("Z:7348 v:5,1 Z:1087 v:1,1 Z:1570 v:1,1 Z:2703 v:2,1 Z:3068 v:1,1 Z:603");
-    assertThat(value.hasCount()).isFalse();
+    assertThat(HyperLogLog.cachedCount(value.bytes(), 0)).isNegative();
     assertThat(value.count()).isEqualTo(5);
-    assertThat(value.cachedCount()).isEqualTo(5);
+    assertThat(HyperLogLog.cachedCount(value.bytes(), 0)).isEqualTo(5);
   }
 
   @Test
@@ -58,11 +58,43 @@ class HyperLogLogTest {
       sparse.verify();
       assertThat(sparse.values()).as("seed %d", seed).isEqualTo(dense.values());
       assertThat(sparse.count()).isEqualTo(dense.count());
-      assertThat(HyperLogLog.countOfValues(dense.values())).isEqualTo(dense.count());
+
       assertThat(sparse.isDense()).isEqualTo(sparse.length() == HyperLogLog.DENSE_BYTES);
       sparse.makeDense();
       assertThat(Arrays.copyOf(sparse.bytes(), HyperLogLog.DENSE_BYTES)).hasSize(sparse.length());
       assertThat(sparse.values()).isEqualTo(dense.values());
+    }
+  }
+
+  @Test
+  void aUnionHasTheHighestOfEachRegister() {
+    Rng rng = new Rng(1);
+    HyperLogLogUnion union = new HyperLogLogUnion();
+    for (int round = 0; round < 100; round++) {
+      union.clear();
+      byte[] expected = new byte[HyperLogLog.REGISTERS];
+      for (int part = 0; part < 3; part++) {
+        HyperLogLog value = HyperLogLog.empty();
+        boolean dense = rng.nextInt(3) > 0;
+        for (int register = 0;
+            register < expected.length;
+            register += dense ? 1 : 1 + rng.nextInt(200)) {
+          int height = 1 + rng.nextInt(dense ? 63 : 32);
+          value.raise(register, height, MAX_SPARSE);
+          expected[register] = (byte) Math.max(expected[register], height);
+        }
+        byte[] shifted = new byte[round + value.length()];
+        System.arraycopy(value.bytes(), 0, shifted, round, value.length());
+        union.add(shifted, round, value.length());
+      }
+      HyperLogLog merged = HyperLogLog.empty();
+      union.raise(merged, MAX_SPARSE);
+      assertThat(Arrays.mismatch(merged.values(), expected)).isNegative();
+      int[] histogram = new int[64];
+      for (byte each : expected) {
+        histogram[each]++;
+      }
+      assertThat(union.count()).isEqualTo(HyperLogLog.countOf(histogram));
     }
   }
 

@@ -224,7 +224,9 @@ public final class SortCommands {
     if (!options.unsorted) {
       // Weights that are no numbers are an error even where nothing of the order is wanted.
       List<Element> all =
-          record == 0 ? List.of() : call.beside(() -> sorted(call, record, type, options));
+          record == 0
+              ? List.of()
+              : call.beside(() -> sorted(call, record, type, options, (int) end));
       elements = all.subList((int) start, (int) Math.max(start, end));
     } else if (start < end) {
       elements = call.beside(() -> unsorted(call, record, type, options.descending, start, end));
@@ -279,8 +281,9 @@ public final class SortCommands {
     return elements;
   }
 
+  /** At least the first {@code needed} elements, in order. */
   private static List<Element> sorted(
-      DataInvocation call, long record, ValueType type, Options options) {
+      DataInvocation call, long record, ValueType type, Options options, int needed) {
     List<Element> elements = all(call, record, type);
     for (Element element : elements) {
       element.weight = options.by == null ? element.text : options.by.valueOf(call, element.text);
@@ -292,8 +295,8 @@ public final class SortCommands {
       }
     }
     boolean stores = options.target > 0;
-    elements.sort(
-        new SortOrder(options.alpha, stores, type != ListValues.TYPE, options.descending));
+    new SortOrder(options.alpha, stores, type != ListValues.TYPE, options.descending)
+        .sort(elements, needed);
     return elements;
   }
 

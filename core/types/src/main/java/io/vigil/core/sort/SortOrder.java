@@ -3,6 +3,8 @@ package io.vigil.core.sort;
 import io.vigil.core.base.Numbers;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
 
 /**
  * How SORT compares. The order never depends on where elements lie in a table, so a replica that is
@@ -54,6 +56,25 @@ final class SortOrder implements Comparator<SortOrder.Element> {
     this.wholeTexts = wholeTexts;
     this.unordered = unordered;
     this.sign = descending ? -1 : 1;
+  }
+
+  /** Sorts the list, and may drop elements that come after the first {@code needed}. */
+  void sort(List<Element> elements, int needed) {
+    if (needed > 0 && needed < elements.size() / 4) {
+      PriorityQueue<Element> least = new PriorityQueue<>(needed, reversed());
+      for (Element each : elements) {
+        if (least.size() == needed && compare(each, least.peek()) < 0) {
+          least.poll();
+        }
+        if (least.size() < needed) {
+          least.add(each);
+        }
+      }
+      // Filtering the list keeps equal elements in their order, which the heap does not.
+      Element last = least.peek();
+      elements.removeIf(each -> compare(each, last) > 0);
+    }
+    elements.sort(this);
   }
 
   @Override

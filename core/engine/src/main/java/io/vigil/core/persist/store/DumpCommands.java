@@ -98,6 +98,7 @@ public final class DumpCommands {
     } else {
       OutputBuffer payload =
           payload(
+              in.reply().output().newStaging(),
               in.database(),
               record,
               persistence,
@@ -125,7 +126,17 @@ public final class DumpCommands {
       FieldTtlFormat ttls,
       long mostBytes,
       boolean migrates) {
-    OutputBuffer payload = new OutputBuffer();
+    return payload(new OutputBuffer(), database, record, persistence, ttls, mostBytes, migrates);
+  }
+
+  private static OutputBuffer payload(
+      OutputBuffer payload,
+      Database database,
+      long record,
+      Persistence persistence,
+      FieldTtlFormat ttls,
+      long mostBytes,
+      boolean migrates) {
     payload.bound(() -> mostBytes);
     RdbEncoder out = streaming(persistence.settings().rdbCompression.get(), mostBytes, payload);
     DumpPayload.finish(out, encode(out, persistence.types(), database, record, ttls, migrates));
@@ -171,6 +182,7 @@ public final class DumpCommands {
       long record,
       FieldTtlFormat ttls,
       boolean migrates) {
+    out.packWith(database.keyspace().lzf());
     DataType type = types.ofCode(database.type(record).code());
     if (type == null) {
       out.octet(RdbFormat.TYPE_STRING);

@@ -368,10 +368,13 @@ final class GeoSearch {
   }
 
   /** A distance with four digits behind the point. */
-  static String distanceText(double distance) {
+  static byte[] distanceText(double distance) {
     long scaled = (long) StrictMath.rint(distance * 10_000);
-    String fraction = Long.toString(10_000 + scaled % 10_000).substring(1);
-    return scaled / 10_000 + "." + fraction;
+    byte[] text = new byte[Numbers.longLength(scaled / 10_000) + 5];
+    int point = Numbers.writeLong(scaled / 10_000, text, 0);
+    Numbers.writeLong(10_000 + scaled % 10_000, text, point);
+    text[point] = '.';
+    return text;
   }
 
   private double preciseDistance(Place place) {

@@ -16,8 +16,9 @@ import java.util.List;
  * @param width of half a box, in units
  * @param height of half a box, in units
  * @param unit metres
+ * @param cosine of the center's latitude
  */
-record GeoShape(Point center, boolean box, double width, double height, double unit)
+record GeoShape(Point center, boolean box, double width, double height, double unit, double cosine)
     implements GeoArea {
   private static final double EARTH_RADIUS_M = Earth.RADIUS_M;
   private static final double MERCATOR_MAX_M = 20037726.37;
@@ -25,6 +26,10 @@ record GeoShape(Point center, boolean box, double width, double height, double u
   private static final int[][] NEIGHBORS = {
     {0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}
   };
+
+  GeoShape(Point center, boolean box, double width, double height, double unit) {
+    this(center, box, width, height, unit, StrictMath.cos(center.latitude() * DEGREE));
+  }
 
   /** Metres between two places along a great circle. */
   static double distance(Point one, Point other) {
@@ -54,9 +59,25 @@ record GeoShape(Point center, boolean box, double width, double height, double u
     return EARTH_RADIUS_M * StrictMath.abs(other * DEGREE - one * DEGREE);
   }
 
+  /** Rules most candidates out by a lower bound of the haversine, without trigonometry. */
+  private boolean isFarOutsideCircle(Point place) {
+    double north = Math.abs(place.latitude() - center.latitude()) * DEGREE;
+    double up = sineAtLeast(north / 2);
+    double across = sineAtLeast(Math.abs(place.longitude() - center.longitude()) * DEGREE / 2);
+    double limit = (width * unit + 1) * (0.5 / EARTH_RADIUS_M); // A metre covers any rounding.
+    return up * up + cosine * Math.max(0, cosine - north) * across * across > limit * limit;
+  }
+
+  private static double sineAtLeast(double angle) {
+    return Math.max(0, angle - angle * angle * angle * (1.0 / 6));
+  }
+
   @Override
   public double distanceWithin(Point place) {
     if (!box) {
+      if (isFarOutsideCircle(place)) {
+        return -1;
+      }
       double distance = distance(center, place);
       return distance > width * unit ? -1 : distance;
     }

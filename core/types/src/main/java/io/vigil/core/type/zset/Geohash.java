@@ -70,26 +70,26 @@ record Geohash(long bits, int step) {
   }
 
   Area area() {
-    double cells = 1L << step;
     long row = gather(bits);
     long column = gather(bits >>> 1);
-    double height = MAX_LATITUDE + MAX_LATITUDE;
-    double width = MAX_LONGITUDE + MAX_LONGITUDE;
     return new Area(
-        -MAX_LONGITUDE + column / cells * width,
-        -MAX_LONGITUDE + (column + 1) / cells * width,
-        -MAX_LATITUDE + row / cells * height,
-        -MAX_LATITUDE + (row + 1) / cells * height);
+        edge(column, MAX_LONGITUDE),
+        edge(column + 1, MAX_LONGITUDE),
+        edge(row, MAX_LATITUDE),
+        edge(row + 1, MAX_LATITUDE));
+  }
+
+  private double edge(long index, double limit) {
+    return -limit + (index << (PLACE_STEP - step)) * (1.0 / (1 << PLACE_STEP)) * (limit + limit);
   }
 
   /** The middle of the cell. */
   Point center() {
-    Area area = area();
-    double longitude = (area.west + area.east) / 2;
-    double latitude = (area.south + area.north) / 2;
-    return new Point(
-        Math.clamp(longitude, -MAX_LONGITUDE, MAX_LONGITUDE),
-        Math.clamp(latitude, -MAX_LATITUDE, MAX_LATITUDE));
+    return new Point(middle(gather(bits >>> 1), MAX_LONGITUDE), middle(gather(bits), MAX_LATITUDE));
+  }
+
+  private double middle(long index, double limit) {
+    return Math.min(limit, (edge(index, limit) + edge(index + 1, limit)) / 2);
   }
 
   /** The score of the first place in the cell. */

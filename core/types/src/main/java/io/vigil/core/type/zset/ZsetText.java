@@ -1,6 +1,7 @@
 package io.vigil.core.type.zset;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.PlainDouble;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.structure.Listpack;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,13 @@ final class ZsetText {
     }
     int from = Listpack.textOffset(array, entry);
     int length = Listpack.textLength(array, entry);
-    String text = new String(array, from, length, StandardCharsets.ISO_8859_1);
+    double plain = PlainDouble.parse(array, from, length);
+    return Double.isNaN(plain)
+        ? parse(new String(array, from, length, StandardCharsets.ISO_8859_1))
+        : plain;
+  }
+
+  private static double parse(String text) {
     return switch (text) {
       case "inf" -> Double.POSITIVE_INFINITY;
       case "-inf" -> Double.NEGATIVE_INFINITY;

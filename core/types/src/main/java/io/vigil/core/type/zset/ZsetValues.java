@@ -271,7 +271,7 @@ public final class ZsetValues extends CollectionValues {
   private int placeOf(long record, byte[] member, int offset, int length, double score) {
     byte[] array = array(record);
     int start = start(record);
-    int entry = Listpack.first(array, start);
+    int entry = skipLowerScores(array, Listpack.first(array, start), score);
     while (entry != Listpack.NONE) {
       int scoreEntry = Listpack.end(array, entry);
       double other = ZsetText.read(array, scoreEntry);
@@ -281,6 +281,22 @@ public final class ZsetValues extends CollectionValues {
       entry = Listpack.next(array, scoreEntry);
     }
     return start + Listpack.bytes(array, start) - 1;
+  }
+
+  /** Skips most elements below a score. Parsing costs more than walking, so it parses few. */
+  private static int skipLowerScores(byte[] array, int first, double score) {
+    int passed = first;
+    for (int entry = first, seen = 1; entry != Listpack.NONE; seen++) {
+      int scoreEntry = Listpack.end(array, entry);
+      entry = Listpack.next(array, scoreEntry);
+      if (seen % 8 == 0) {
+        if (ZsetText.read(array, scoreEntry) >= score) {
+          break;
+        }
+        passed = entry;
+      }
+    }
+    return passed;
   }
 
   private int compare(byte[] array, int entry, byte[] member, int offset, int length) {

@@ -149,6 +149,6 @@ public final class Zsets {
   }
 
   static void replyScore(DataInvocation call, double score) {
-    call.reply().doubleText(call.redisVersion().doubleText(score));
+    call.reply().doubleValue(score, call.redisVersion());
   }
 }

@@ -12,6 +12,7 @@ import static io.vigil.core.spec.KeySpec.key;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.AclCategory;
@@ -27,6 +28,10 @@ import java.util.List;
 public final class BitCommands {
   private static final byte[] SET = ascii("SET");
   private static final byte[] DEL = ascii("DEL");
+  private static final CommandError BAD_BIT =
+      new CommandError("ERR bit is not an integer or out of range");
+  private static final CommandError BAD_OFFSET =
+      new CommandError("ERR bit offset is not an integer or out of range");
 
   private BitCommands() {}
 
@@ -51,9 +56,9 @@ public final class BitCommands {
 
   static void setBit(DataInvocation call) {
     long offset = bitOffset(call);
-    long bit = call.integer(3, new CommandError("ERR bit is not an integer or out of range"));
+    long bit = call.integer(3, BAD_BIT);
     if (bit != 0 && bit != 1) {
-      throw new CommandError("ERR bit is not an integer or out of range");
+      throw BAD_BIT;
     }
     Arguments words = call.arguments();
     long record = call.database().lookupWrite(words, 1);
@@ -69,7 +74,7 @@ public final class BitCommands {
       call.modified(1);
       call.event(NotifyClass.STRING, "setbit", 1);
       call.dirty(1);
-    } else {
+    } else if (call.database().encoding(record) != Encoding.RAW) {
       call.strings().makeRaw(words, 1);
     }
     call.reply().integer(old);
@@ -96,9 +101,8 @@ public final class BitCommands {
   }
 
   private static long bitOffset(DataInvocation call) {
-    CommandError error = new CommandError("ERR bit offset is not an integer or out of range");
-    long offset = call.integer(2, error);
-    requireBitOffset(call, offset, error);
+    long offset = call.integer(2, BAD_OFFSET);
+    requireBitOffset(call, offset, BAD_OFFSET);
     return offset;
   }
 

@@ -1,12 +1,13 @@
 package io.vigil.core.command.data.bitmap;
 
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.StringValues;
-import io.vigil.core.memory.BigBytes;
 import io.vigil.core.spec.CommandError;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /**
  * Counting and finding bits in a part of a string, piece by piece. Bits are numbered from the
@@ -14,17 +15,15 @@ import java.nio.ByteOrder;
  */
 final class BitScan {
   private static final VarHandle WORD =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final StringValues strings;
   private final long record;
-  private final byte[] piece;
 
   /** Of the string in {@code record}, which must stay where it is meanwhile. */
   BitScan(StringValues strings, long record) {
     this.strings = strings;
     this.record = record;
-    this.piece = new byte[(int) Math.min(strings.length(record), BigBytes.CHUNK_BYTES)];
   }
 
   /**
@@ -59,70 +58,49 @@ final class BitScan {
   /** Bits that are set in a range that is not empty. */
   long count(Range range) {
     long count = 0;
-    long lastByte = range.last >>> 3;
-    for (long at = range.first >>> 3; at <= lastByte; at += piece.length) {
-      int length = read(at, lastByte);
-      maskEdges(range, at, length, 0);
-      count += ones(length);
+    long end = (range.last >>> 3) + 1;
+    for (long at = range.first >>> 3; at < end; ) {
+      Item piece = strings.piece(record, at);
+      int length = (int) Math.min(piece.length(), end - at);
+      count += ones(piece.array(), piece.offset(), length);
+      at += length;
     }
-    return count;
+    int before = strings.byteAt(record, range.first >>> 3) >>> (8 - (int) (range.first & 7));
+    int after = strings.byteAt(record, end - 1) & (0x7f >>> (int) (range.last & 7));
+    return count - Integer.bitCount(before) - Integer.bitCount(after);
   }
 
   /** The first bit in a range that is not empty that is {@code bit}, or -1. */
   long find(Range range, int bit) {
-    long lastByte = range.last >>> 3;
     int dull = bit == 1 ? 0 : 0xff;
-    for (long at = range.first >>> 3; at <= lastByte; at += piece.length) {
-      int length = read(at, lastByte);
-      maskEdges(range, at, length, dull);
-      int found = firstUnlike(length, dull);
-      if (found < length) {
-        int different = (piece[found] ^ dull) & 0xff;
-        return (at + found) * 8 + Integer.numberOfLeadingZeros(different) - 24;
+    long lastByte = range.last >>> 3;
+    long at = range.first >>> 3;
+    int different = (strings.byteAt(record, at) ^ dull) & (0xff >>> (int) (range.first & 7));
+    while (different == 0 && at < lastByte) {
+      Item piece = strings.piece(record, ++at);
+      int from = piece.offset();
+      int last = from + (int) Math.min(piece.length() - 1, lastByte - at);
+      if (piece.array()[from] == (byte) dull) {
+        // Comparing the bytes with their neighbours finds the end of a run with vector
+        // instructions.
+        int same = Arrays.mismatch(piece.array(), from, last, piece.array(), from + 1, last + 1);
+        at += same < 0 ? last - from : same + 1;
       }
+      different = strings.byteAt(record, at) ^ dull;
     }
-    return -1;
+    long found = at * 8 + Integer.numberOfLeadingZeros(different) - 24;
+    return found <= range.last ? found : -1;
   }
 
-  private int read(long at, long lastByte) {
-    int length = (int) Math.min(piece.length, lastByte - at + 1);
-    strings.copy(record, at, piece, 0, length);
-    return length;
-  }
-
-  /** Gives the bits of the piece that lie outside the range the value of {@code filler}'s. */
-  private void maskEdges(Range range, long at, int length, int filler) {
-    if (at == range.first >>> 3) {
-      int outside = 0xff00 >>> (int) (range.first & 7) & 0xff;
-      piece[0] = (byte) (piece[0] & ~outside | filler & outside);
+  private static int ones(byte[] array, int from, int length) {
+    int count = 0;
+    int whole = from + (length & -8);
+    for (int at = from; at < whole; at += 8) {
+      count += Long.bitCount((long) WORD.get(array, at));
     }
-    if (at + length - 1 == range.last >>> 3) {
-      int outside = 0x7f >>> (int) (range.last & 7);
-      piece[length - 1] = (byte) (piece[length - 1] & ~outside | filler & outside);
-    }
-  }
-
-  private long ones(int length) {
-    long count = 0;
-    int at = 0;
-    for (; at + 8 <= length; at += 8) {
-      count += Long.bitCount((long) WORD.get(piece, at));
-    }
-    for (; at < length; at++) {
-      count += Integer.bitCount(piece[at] & 0xff);
+    for (int at = whole; at < from + length; at++) {
+      count += Integer.bitCount(array[at] & 0xff);
     }
     return count;
-  }
-
-  private int firstUnlike(int length, int dull) {
-    long dullWord = dull == 0 ? 0 : -1;
-    int at = 0;
-    while (at + 8 <= length && (long) WORD.get(piece, at) == dullWord) {
-      at += 8;
-    }
-    while (at < length && (piece[at] & 0xff) == dull) {
-      at++;
-    }
-    return at;
   }
 }

@@ -4,7 +4,6 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
-import io.vigil.core.base.Glob;
 import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.KeyFilter;
@@ -62,12 +61,11 @@ public final class ScanCommands {
         .keys()
         .forEach(
             record -> {
-              if (!database.isHidden(record) && database.slotKeys().isServed(record)) {
-                byte[] key = database.key(record);
-                if (all || Glob.matches(pattern, key)) {
-                  call.reply().bulk(key);
-                  found[0]++;
-                }
+              if ((all || database.keys().matches(record, pattern))
+                  && !database.isHidden(record)
+                  && database.slotKeys().isServed(record)) {
+                call.reply().bulk(database.key(record));
+                found[0]++;
               }
             });
     call.reply().setArray(count, found[0]);
@@ -122,7 +120,7 @@ public final class ScanCommands {
       next =
           sharded
               ? database.slotKeys().scanServed(next, step, keys)
-              : database.keys().scan(next, step, keys);
+              : database.keys().scan(next, step, options.filter.pattern(), keys);
       left -= KEYS_PER_STEP;
       for (byte[] key : keys.subList(known, keys.size())) {
         room -= key.length + KEY_OBJECT_BYTES;

@@ -9,6 +9,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ExpiryMode;
+import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -17,7 +18,9 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
+import io.vigil.core.structure.DenseRegisters;
 import io.vigil.core.structure.HyperLogLog;
+import io.vigil.core.structure.HyperLogLogUnion;
 import java.util.List;
 import java.util.Locale;
 
@@ -37,18 +40,35 @@ public final class HyperLogLogCommands {
 
   /** The HyperLogLog in {@code record}, copied out of it, or an error. */
   private static HyperLogLog read(DataInvocation call, long record) {
+    return HyperLogLog.of(view(call, record).bytes());
+  }
+
+  /** The same in place, for reading. */
+  private static Item view(DataInvocation call, long record) {
     long length = call.strings().length(call.requireString(record));
-    byte[] header = new byte[HyperLogLog.HEADER_BYTES];
-    if (length >= header.length) {
-      call.strings().copy(record, 0, header, 0, header.length);
-    }
-    if (!HyperLogLog.looksLike(header, length)) {
+    Item value = call.strings().piece(record, 0);
+    if (!HyperLogLog.looksLike(value.array(), value.offset(), length)) {
       throw NO_HYPERLOGLOG;
     }
     if (length > HyperLogLog.MAX_BYTES) {
       throw CORRUPTED;
     }
-    return HyperLogLog.of(call.strings().bytes(record));
+    return value.length() == length
+        ? value
+        : value.text(call.strings().bytes(record), 0, (int) length);
+  }
+
+  /** Null if the key is missing or sparse. */
+  private static Item denseView(DataInvocation call, long record) {
+    Item value = record == 0 ? null : view(call, record);
+    return value != null && HyperLogLog.isDense(value.array(), value.offset()) ? value : null;
+  }
+
+  /** Prepares the first key's dense value for a change of its registers. */
+  private static Item beginChange(DataInvocation call) {
+    Item value = call.strings().writable(call.arguments(), 1);
+    HyperLogLog.forgetCount(value.array(), value.offset());
+    return value;
   }
 
   /** Gives the key at argument {@code index} these bytes; its deadline stays. */
@@ -75,8 +95,33 @@ public final class HyperLogLogCommands {
           .handler((DataInvocation call) -> add(call));
 
   static void add(DataInvocation call) {
+    long record = call.database().lookupWrite(call.arguments(), 1);
+    Item dense = denseView(call, record);
+    int changes = dense == null ? addToCopy(call, record) : addInPlace(call, dense);
+    if (changes > 0) {
+      call.modified(1);
+      call.event(NotifyClass.STRING, "pfadd", 1);
+      call.dirty(changes);
+    }
+    call.reply().integer(changes > 0 ? 1 : 0);
+  }
+
+  private static int addInPlace(DataInvocation call, Item dense) {
     Arguments words = call.arguments();
-    long record = call.database().lookupWrite(words, 1);
+    Item value = dense;
+    int changes = 0;
+    for (int i = 2; i < words.count(); i++) {
+      int place = HyperLogLog.place(words.array(i), words.offset(i), words.length(i));
+      if (DenseRegisters.get(value.array(), value.offset(), place / 64) < place % 64) {
+        value = changes++ == 0 ? beginChange(call) : value;
+        DenseRegisters.raise(value.array(), value.offset(), place / 64, place % 64);
+      }
+    }
+    return changes;
+  }
+
+  private static int addToCopy(DataInvocation call, long record) {
+    Arguments words = call.arguments();
     HyperLogLog value = record == 0 ? HyperLogLog.empty() : read(call, record);
     int before = record == 0 ? 0 : value.length();
     int changes = record == 0 ? 1 : 0;
@@ -94,11 +139,8 @@ public final class HyperLogLogCommands {
       call.requireRoom(value.length() - before);
       value.forgetCount();
       write(call, 1, value);
-      call.modified(1);
-      call.event(NotifyClass.STRING, "pfadd", 1);
-      call.dirty(changes);
     }
-    call.reply().integer(changes > 0 ? 1 : 0);
+    return changes;
   }
 
   static final CommandSpec PFCOUNT =
@@ -124,8 +166,7 @@ public final class HyperLogLogCommands {
 
   static void count(DataInvocation call) {
     try {
-      long count =
-          call.count() > 2 ? HyperLogLog.countOfValues(union(call).values()) : countOfOne(call);
+      long count = call.count() > 2 ? union(call).count() : countOfOne(call);
       call.reply().integer(count);
     } catch (HyperLogLog.Corrupted corrupted) {
       throw CORRUPTED;
@@ -137,10 +178,12 @@ public final class HyperLogLogCommands {
     if (record == 0) {
       return 0;
     }
-    HyperLogLog value = read(call, record);
-    if (value.hasCount()) {
-      return value.cachedCount();
+    Item stored = view(call, record);
+    long cached = HyperLogLog.cachedCount(stored.array(), stored.offset());
+    if (cached >= 0) {
+      return cached;
     }
+    HyperLogLog value = HyperLogLog.of(stored.bytes());
     long count = value.count();
     write(call, 1, value);
     // The cached count is replicated, but what a replica's own readers cache stays out of its log.
@@ -151,22 +194,17 @@ public final class HyperLogLogCommands {
     return count;
   }
 
-  /** The highest value of each register, and whether one of the values was dense. */
-  private record Union(byte[] values, boolean anyDense) {}
-
   /** Of all keys among the words; what is missing has seen nothing. */
-  private static Union union(DataInvocation call) {
-    byte[] values = new byte[HyperLogLog.REGISTERS];
-    boolean anyDense = false;
+  private static HyperLogLogUnion union(DataInvocation call) {
+    HyperLogLogUnion union = call.keyspace().emptyUnion();
     for (int i = 1; i < call.count(); i++) {
       long record = call.database().lookupRead(call.arguments(), i);
       if (record != 0) {
-        HyperLogLog value = read(call, record);
-        anyDense |= value.isDense();
-        value.mergeInto(values);
+        Item value = view(call, record);
+        union.add(value.array(), value.offset(), (int) value.length());
       }
     }
-    return new Union(values, anyDense);
+    return union;
   }
 
   static final CommandSpec PFMERGE =
@@ -184,27 +222,24 @@ public final class HyperLogLogCommands {
           .handler((DataInvocation call) -> merge(call));
 
   static void merge(DataInvocation call) {
-    HyperLogLog merged;
-    int before = 0;
+    HyperLogLogUnion union;
     try {
-      Union union = union(call);
-      long record = call.database().lookupWrite(call.arguments(), 1);
-      merged = record == 0 ? HyperLogLog.empty() : read(call, record);
-      before = record == 0 ? 0 : merged.length();
-      if (union.anyDense) {
-        merged.makeDense();
-      }
-      for (int register = 0; register < HyperLogLog.REGISTERS; register++) {
-        if (union.values[register] != 0) {
-          merged.raise(register, union.values[register], maxSparseBytes(call));
-        }
-      }
+      union = union(call);
     } catch (HyperLogLog.Corrupted corrupted) {
       throw CORRUPTED;
     }
-    call.requireRoom(merged.length() - before);
-    merged.forgetCount();
-    write(call, 1, merged);
+    long record = call.database().lookupWrite(call.arguments(), 1);
+    if (denseView(call, record) != null) {
+      Item target = beginChange(call);
+      union.copyTo(target.array(), target.offset());
+    } else {
+      HyperLogLog merged = record == 0 ? HyperLogLog.empty() : read(call, record);
+      int before = record == 0 ? 0 : merged.length();
+      union.raise(merged, maxSparseBytes(call));
+      call.requireRoom(merged.length() - before);
+      merged.forgetCount();
+      write(call, 1, merged);
+    }
     call.modified(1);
     call.event(NotifyClass.STRING, "pfadd", 1);
     call.dirty(1);
