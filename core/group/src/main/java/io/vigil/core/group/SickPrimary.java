@@ -100,7 +100,7 @@ final class SickPrimary {
     requested &= continues;
     verdict = next;
     if (isDue(self.vitals(), leadership)) {
-      giveWay();
+      giveWay(self.vitals());
     }
   }
 
@@ -132,10 +132,12 @@ final class SickPrimary {
     return group.controls().leftMs(durationMs, sinceMs) <= 0;
   }
 
-  private void giveWay() {
+  private void giveWay(Vitals own) {
     Trouble trouble = verdict.trouble();
     slowMs = trouble.isSlowness() ? group.nowMs() : slowMs;
-    if (trouble.needsElection()) {
+    // A hand-over pauses writes for about ten iterations of this node's event loop.
+    if (trouble.needsElection()
+        || (trouble == Trouble.SLOW_CPU && own.stallMs() >= group.timeoutMs() / 4)) {
       abdicatedMs = group.nowMs();
       verdict = PrimaryVerdict.FIT;
       group.log().warning("This primary steps down: " + trouble.text + ".");

@@ -89,7 +89,9 @@ public record PrimaryVerdict(Trouble trouble, List<Voter> successors) {
     boolean fit =
         its.isKnown()
             && !group.isUnfitToLead(candidate.key())
-            && primary.pathTo(candidate).works()
+
+            // The probes of a node that hardly runs time out by themselves.
+            && (trouble == Trouble.SLOW_CPU || primary.pathTo(candidate).works())
             && hasMajorityWithout(primary, candidate, group);
     return switch (trouble) {
       case NONE -> false;
