@@ -1,6 +1,7 @@
 package io.vigil.core.base;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Glob patterns as Redis matches them: {@code *}, {@code ?}, {@code [a-c]}, {@code [^x]} and {@code
@@ -63,6 +64,12 @@ public final class Glob {
         if (t == textEnd) {
           return false;
         }
+        if (!ignoreCase && areLiteral(pattern, p, patternEnd)) {
+          int tail = textEnd - (patternEnd - p);
+          return tail >= t
+              && text[tail] == pattern[p]
+              && Arrays.equals(pattern, p, patternEnd, text, tail, textEnd);
+        }
         starPattern = p;
         starText = t;
       } else if (p == patternEnd && t == textEnd) {
@@ -88,6 +95,23 @@ public final class Glob {
         }
       }
     }
+  }
+
+  /** What every match begins with. */
+  public static String literalPrefix(String pattern) {
+    int end = 0;
+    while (end < pattern.length() && isLiteral((byte) pattern.charAt(end))) {
+      end++;
+    }
+    return pattern.substring(0, end);
+  }
+
+  private static boolean areLiteral(byte[] pattern, int from, int end) {
+    int p = from;
+    while (p < end && isLiteral(pattern[p])) {
+      p++;
+    }
+    return p == end;
   }
 
   private static boolean isLiteral(byte b) {

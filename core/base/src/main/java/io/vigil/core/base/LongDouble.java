@@ -17,6 +17,7 @@ public final class LongDouble {
   private static final int MAX_EXPONENT = 16384;
   private static final int MIN_EXPONENT = -16445;
   private static final int DECIMALS = 17;
+  private static final long[] POWERS_OF_TEN = Numbers.powers(10, 18);
 
   public static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0, 0);
 
@@ -71,6 +72,12 @@ public final class LongDouble {
     return text.negative() ? value.negated() : value;
   }
 
+  private static BigInteger powerOfTen(int power) {
+    return power < POWERS_OF_TEN.length
+        ? BigInteger.valueOf(POWERS_OF_TEN[power])
+        : BigInteger.TEN.pow(power);
+  }
+
   private static LongDouble rounded(FloatText text) {
     BigInteger digits = text.significand();
     int power = (int) text.exponent();
@@ -78,9 +85,9 @@ public final class LongDouble {
       return round(digits, power, false);
     }
     if (power >= 0) {
-      return round(digits.multiply(BigInteger.TEN.pow(power)), 0, false);
+      return round(digits.multiply(powerOfTen(power)), 0, false);
     }
-    BigInteger divisor = BigInteger.TEN.pow(-power);
+    BigInteger divisor = powerOfTen(-power);
     // Enough bits that the quotient holds the mantissa and the bit that decides the rounding.
     int shift = Math.max(0, MANTISSA_BITS + 2 + divisor.bitLength() - digits.bitLength());
     BigInteger[] parts = digits.shiftLeft(shift).divideAndRemainder(divisor);
@@ -203,8 +210,10 @@ public final class LongDouble {
     if (exponent >= 0) {
       text.append(magnitude.shiftLeft(exponent));
     } else {
-      BigInteger scaled = magnitude.multiply(BigInteger.TEN.pow(DECIMALS));
-      text.append(divideByPowerOfTwo(scaled, -exponent, false));
+      BigInteger scaled = magnitude.multiply(powerOfTen(DECIMALS));
+      BigInteger digits = divideByPowerOfTwo(scaled, -exponent, false);
+      text.append(
+          digits.bitLength() < Long.SIZE ? Long.toString(digits.longValue()) : digits.toString());
       text.insert(0, "0".repeat(Math.max(0, DECIMALS + 1 - text.length())));
       text.insert(text.length() - DECIMALS, '.');
       int end = text.length();

@@ -1,5 +1,9 @@
 package io.vigil.core.base;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * The LZF packing of strings in RDB files, after the format of Marc Lehmann's LibLZF. The packed
  * bytes equal those of Redis, which compares DUMP payloads and snapshots only by bytes: same hash
@@ -25,6 +29,10 @@ public final class Lzf {
   /** Compares that Redis's encoder makes before it looks at the limit again. */
   private static final int UNBOUNDED_COMPARES = 16;
 
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private final byte[] scratch = new byte[16 * 1024];
   private final int[] positions = new int[HASH_MASK + 1];
 
   /** What a position of the current string is stored as, less that position. */
@@ -59,6 +67,11 @@ public final class Lzf {
     this.source = null;
     this.target = null;
     return fits ? out : 0;
+  }
+
+  /** A target for {@link #compress}. A small one is shared, so copy the result out at once. */
+  public byte[] scratch(int bytes) {
+    return bytes <= scratch.length ? scratch : new byte[bytes];
   }
 
   private void startNumbering(int length) {
@@ -166,23 +179,19 @@ public final class Lzf {
 
   private int matchLength(int match, int at) {
     int longest = Math.min(sourceEnd - at - 2, LONGEST_MATCH);
+    int limit = longest > UNBOUNDED_COMPARES ? Math.max(longest, 3 + UNBOUNDED_COMPARES) : longest;
     int length = 3;
-    if (longest > UNBOUNDED_COMPARES) {
-      int unbounded = length + UNBOUNDED_COMPARES;
-      while (length < unbounded) {
-        if (source[match + length] != source[at + length]) {
-          return length;
-        }
-        length++;
+    for (; length + Long.BYTES <= limit; length += Long.BYTES) {
+      long different =
+          (long) LONG.get(source, match + length) ^ (long) LONG.get(source, at + length);
+      if (different != 0) {
+        return length + (Long.numberOfTrailingZeros(different) >>> 3);
       }
     }
-    if (length >= longest) {
-      return length;
+    while (length < limit && source[match + length] == source[at + length]) {
+      length++;
     }
-    int same =
-        java.util.Arrays.mismatch(
-            source, match + length, match + longest, source, at + length, at + longest);
-    return same < 0 ? longest : length + same;
+    return length;
   }
 
   /**

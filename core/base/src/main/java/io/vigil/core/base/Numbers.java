@@ -104,6 +104,9 @@ public final class Numbers {
     if (value < 0) {
       return value == Long.MIN_VALUE ? MIN_LONG.length : 1 + longLength(-value);
     }
+    if (value < 10_000) {
+      return value < 100 ? (value < 10 ? 1 : 2) : (value < 1000 ? 3 : 4);
+    }
     int guess = ((Long.SIZE - Long.numberOfLeadingZeros(value)) * 1233) >>> 12; // times log10(2)
     return (value | 1) >= POWERS_OF_TEN[guess] ? guess + 1 : guess;
   }
@@ -116,7 +119,7 @@ public final class Numbers {
     }
     int end = at + longLength(value);
     target[at] = '-';
-    writeDigits(Math.abs(value), target, value < 0 ? at + 1 : at, end);
+    writeDigits(value < 0 ? -value : value, target, value < 0 ? at + 1 : at, end);
     return end;
   }
 
@@ -296,31 +299,23 @@ public final class Numbers {
   public static String fixed(double value, int decimals) {
     boolean negative = value < 0 || value == 0 && 1 / value < 0;
     double size = Math.abs(value);
-    String text =
-        size < 1L << 52 && decimals > 0 && decimals <= 3
-            ? briefFixed(size, decimals)
-            : new BigDecimal(size).setScale(decimals, RoundingMode.HALF_EVEN).toPlainString();
-    return negative ? "-" + text : text;
-  }
-
-  /**
-   * The same with one to three decimals, in exact arithmetic of longs: INFO has dozens of such
-   * numbers, and is asked for too rarely to be compiled.
-   */
-  private static String briefFixed(double value, int decimals) {
-    int unit = decimals == 1 ? 10 : decimals == 2 ? 100 : 1000;
-    long whole = (long) value;
-    double rest = value - whole;
-    long scaled = whole * unit;
-    int shift = 52 - Math.getExponent(rest);
-    if (shift < 64) { // Otherwise the rest is nothing, or less than half of the last decimal.
-      long mantissa = Double.doubleToRawLongBits(rest) & (1L << 52) - 1 | 1L << 52;
-      long product = mantissa * unit;
-      long odd = product >>> shift & 1;
-      scaled += product + (1L << (shift - 1)) - 1 + odd >>> shift; // half to even
+    long whole = (long) size;
+    double rest = size - (double) whole;
+    if (size >= 0x1p52
+        || decimals < 1
+        || decimals > 18
+        || (rest != 0 && Math.getExponent(rest) < -10 - decimals)) {
+      return (negative ? "-" : "")
+          + new BigDecimal(size).setScale(decimals, RoundingMode.HALF_EVEN).toPlainString();
     }
-    String digits = Long.toString(unit + scaled % unit);
-    return scaled / unit + "." + digits.substring(1);
+    long fraction = rest == 0 ? 0 : PlainDouble.scaled(rest, decimals);
+    boolean carries = fraction == POWERS_OF_TEN[decimals];
+    byte[] text = new byte[2 * MAX_LONG_CHARS];
+    text[0] = '-';
+    int point = writeLong(carries ? whole + 1 : whole, text, negative ? 1 : 0);
+    text[point] = '.';
+    writeDigits(carries ? 0 : fraction, text, point + 1, point + 1 + decimals);
+    return new String(text, 0, point + 1 + decimals, StandardCharsets.ISO_8859_1);
   }
 
   // ---- sizes

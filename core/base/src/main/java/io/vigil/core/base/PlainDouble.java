@@ -54,8 +54,11 @@ public final class PlainDouble {
     return end;
   }
 
-  /** The value times ten to the {@code decimals}, rounded half to even. */
-  private static long scaled(double size, int decimals) {
+  /**
+   * The value times ten to the {@code decimals}, rounded half to even. At most 62 bits may be
+   * dropped.
+   */
+  static long scaled(double size, int decimals) {
     long mantissa = mantissa(size);
     long low = mantissa * POWERS_OF_FIVE[decimals];
     int shift = FRACTION_BITS - Math.getExponent(size) - decimals;

@@ -119,16 +119,19 @@ public final class ConfigRegistry {
     Set<String> seen = new LinkedHashSet<>();
     for (String pattern : patterns) {
       String lower = pattern.toLowerCase(Locale.ROOT);
-      boolean isPattern = pattern.chars().anyMatch(c -> c == '[' || c == '*' || c == '?');
-      if (!isPattern) {
+      if (pattern.indexOf('*') < 0 && pattern.indexOf('?') < 0 && pattern.indexOf('[') < 0) {
         // An exact name is shown as it was asked for.
         if (entries.containsKey(lower) && seen.add(lower)) {
           found.put(pattern, entries.get(lower).directive().text());
         }
         continue;
       }
-      for (Entry entry : entries.values()) {
-        if (!entry.directive().has(Rule.HIDDEN)
+      String prefix = Glob.literalPrefix(lower);
+      for (Map.Entry<String, Entry> each : entries.entrySet()) {
+        Entry entry = each.getValue();
+        if ((prefix.isEmpty() || each.getKey().charAt(0) == prefix.charAt(0))
+            && each.getKey().startsWith(prefix)
+            && !entry.directive().has(Rule.HIDDEN)
             && Glob.matchesIgnoringCase(pattern, entry.name())
             && seen.add(entry.name())) {
           found.put(entry.name(), entry.directive().text());

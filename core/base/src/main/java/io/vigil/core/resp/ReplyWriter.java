@@ -396,6 +396,10 @@ public final class ReplyWriter {
     fill(deferred, protocol == 2 ? '*' : '%', protocol == 2 ? 2 * pairs : pairs);
   }
 
+  public void setBulk(Deferred deferred, String text) {
+    deferred.buffer.fill(deferred.gap, Ascii.bytes("$" + text.length() + "\r\n" + text + "\r\n"));
+  }
+
   public void setSet(Deferred deferred, long elements) {
     fill(deferred, protocol == 2 ? '*' : '~', elements);
   }

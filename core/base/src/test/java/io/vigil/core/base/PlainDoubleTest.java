@@ -3,6 +3,7 @@ package io.vigil.core.base;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import org.junit.jupiter.api.Test;
 
 /** Compares the conversions with exact arithmetic. */
@@ -25,6 +26,10 @@ class PlainDoubleTest {
     for (int i = 0; i < 50_000; i++) {
       double value = Math.scalb(1 + rng.nextDouble(), rng.nextInt(76) - 16);
       check(value);
+      int decimals = i % 20;
+      assertEquals(
+          new BigDecimal(value).setScale(decimals, RoundingMode.HALF_EVEN).toPlainString(),
+          Numbers.fixed(value, decimals));
       check(-Double.longBitsToDouble(Double.doubleToLongBits(value) & (-1L << rng.nextInt(52))));
       checkParse(
           BigDecimal.valueOf(rng.nextLong(1L << (50 + rng.nextInt(11))), rng.nextInt(24))
@@ -42,7 +47,7 @@ class PlainDoubleTest {
         }
         BigDecimal exact = new BigDecimal(center);
         BigDecimal rounded =
-            exact.setScale(exact.scale() + 18 - exact.precision(), java.math.RoundingMode.DOWN);
+            exact.setScale(exact.scale() + 18 - exact.precision(), RoundingMode.DOWN);
         for (int step = -300; step <= 300; step += 3) {
           checkParse(rounded.add(rounded.ulp().multiply(BigDecimal.valueOf(step))).toPlainString());
         }

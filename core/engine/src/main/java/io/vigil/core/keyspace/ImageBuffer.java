@@ -54,9 +54,10 @@ public final class ImageBuffer {
     CollectionValues values = database.collections(database.type(record));
     ImageBuffer image = new ImageBuffer(HEADER_BYTES + Long.BYTES);
     if (values.isSmall(record)) {
-      byte[] small = values.smallBytes(record);
-      image.open(0, 0, small.length, small.length);
-      System.arraycopy(small, 0, image.array, image.valueOffset(), small.length);
+      Records records = database.records();
+      int bytes = records.handler(record).valueBytes(records, record);
+      image.open(0, 0, bytes, bytes);
+      records.pages.copyOut(records.value(record), image.array, image.valueOffset(), bytes);
     } else {
       long earliestMs = database.expiry().earliestFieldMs(record);
       image.open(0, 0, values.parts(record), earliestMs == Long.MAX_VALUE ? 0 : Long.BYTES);

@@ -206,11 +206,11 @@ public final class RdbEncoder {
 
   private boolean packedString(byte[] source, int offset, int length) {
     int limit = length - RdbFormat.PACKING_SAVES_BYTES;
-    if (packed.length < limit) {
-      packed = new byte[Math.max(limit, 4096)];
-    }
     if (packer == null) {
       packer = new Lzf();
+    }
+    if (packed.length < limit) {
+      packed = packer.scratch(limit);
     }
     int packedLength = packer.compress(source, offset, length, packed, limit);
     if (packedLength == 0) {

@@ -1,6 +1,5 @@
 package io.vigil.core.structure;
 
-import static io.vigil.core.structure.HyperLogLog.DENSE_BYTES;
 import static io.vigil.core.structure.HyperLogLog.HEADER_BYTES;
 import static io.vigil.core.structure.HyperLogLog.REGISTERS;
 
@@ -12,19 +11,10 @@ import java.nio.ByteOrder;
  * Works on the packed registers of a dense {@link HyperLogLog} whose header begins at {@code at}.
  */
 public final class DenseRegisters {
-  private static final int BITS = 6;
+  static final int BITS = 6;
   private static final int MASK = (1 << BITS) - 1;
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-
-  /** Has the highest bit of every register set. */
-  private static final byte[] TOP_BITS = new byte[DENSE_BYTES];
-
-  static {
-    for (int bit = 8 * HEADER_BYTES + BITS - 1; bit < 8 * DENSE_BYTES; bit += BITS) {
-      TOP_BITS[bit >>> 3] |= (byte) (1 << (bit & 7));
-    }
-  }
 
   private DenseRegisters() {}
 
@@ -49,28 +39,6 @@ public final class DenseRegisters {
 
   private static int shiftOf(int register) {
     return 16 + (register & 7) * BITS;
-  }
-
-  /** Raises each register of the target to that of the source. Both begin at index 0. */
-  static void merge(byte[] target, byte[] source) {
-    // A register that spans two words in one pass lies within a word in the other.
-    mergeWords(target, source, HEADER_BYTES);
-    mergeWords(target, source, HEADER_BYTES - 4);
-  }
-
-  /** With one index for all arrays and no branch, the compiler turns this into vector code. */
-  private static void mergeWords(byte[] target, byte[] source, int from) {
-    for (int i = from; i < DENSE_BYTES - 7; i += 8) {
-      long a = (long) LONG.get(target, i);
-      long b = (long) LONG.get(source, i);
-      long tops = (long) LONG.get(TOP_BITS, i) & -(1L << (BITS - 1));
-      long different = a ^ b;
-      // The top bit survives where b's five low bits are at least a's. Unequal top bits overrule
-      // it.
-      long lows = (b | tops) - (a & (tops - (tops >>> (BITS - 1))));
-      long wins = (lows ^ ((lows ^ b) & different)) & tops;
-      LONG.set(target, i, a ^ (different & ((wins << 1) - (wins >>> (BITS - 1)))));
-    }
   }
 
   /** How many registers have each value. */

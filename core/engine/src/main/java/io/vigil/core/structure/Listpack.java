@@ -188,7 +188,10 @@ public final class Listpack {
     if (head < (byte) INT_13) {
       return entry + head + (0x80 + 2);
     }
-    return head >= 0 ? entry + 2 : longEnd(array, entry);
+    if (head < (byte) TEXT_12) {
+      return entry + 3;
+    }
+    return head >= 0 ? entry + 2 : head == (byte) INT_16 ? entry + 4 : longEnd(array, entry);
   }
 
   /** The length of a text of up to 63 bytes, which follows the first byte; -1 for other entries. */

@@ -4,7 +4,10 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Glob;
 import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.keyspace.Item;
+import io.vigil.core.keyspace.ItemVisitor;
+import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
+import java.util.function.ToLongFunction;
 
 /**
  * The arguments of HSCAN, SSCAN and ZSCAN; the cursor of SCAN too.
@@ -33,7 +36,28 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
 
   /** Writes the cursor with which to continue. */
   public static void replyCursor(DataInvocation call, long next) {
-    call.reply().bulk(Long.toUnsignedString(next == 0 ? 0 : next | tag(call)));
+    call.reply().bulk(cursorText(call, next));
+  }
+
+  private static String cursorText(DataInvocation call, long next) {
+    return Long.toUnsignedString(next == 0 ? 0 : next | tag(call));
+  }
+
+  /** Replies with the items that {@code step} visits, after the cursor that it returns. */
+  public static void reply(DataInvocation call, ToLongFunction<ItemVisitor> step) {
+    ReplyWriter reply = call.reply();
+    reply.array(2);
+    ReplyWriter.Deferred cursor = reply.deferred();
+    ReplyWriter.Deferred items = reply.deferred();
+    long[] count = {0};
+    long next =
+        step.applyAsLong(
+            item -> {
+              item.writeTo(reply);
+              count[0]++;
+            });
+    reply.setBulk(cursor, cursorText(call, next));
+    reply.setArray(items, count[0]);
   }
 
   private static long tag(DataInvocation call) {
@@ -102,7 +126,13 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
 
   /** True when the item is to be shown. */
   public boolean matches(Item item) {
-    return pattern == null || Glob.matches(pattern, item.bytes());
+    if (pattern == null) {
+      return true;
+    }
+    return item.root() == 0
+        ? Glob.matches(
+            pattern, 0, pattern.length, item.array(), item.offset(), (int) item.length(), false)
+        : Glob.matches(pattern, item.bytes());
   }
 
   /** Answers that there is nothing to walk through. */

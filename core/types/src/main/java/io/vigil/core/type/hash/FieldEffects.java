@@ -125,6 +125,9 @@ final class FieldEffects {
 
   /** Tells replicas that fields of the hash at the first key have this deadline from now on. */
   static void propagateDeadline(DataInvocation call, List<byte[]> fields, long deadlineMs) {
+    if (!call.keepsEffects()) {
+      return;
+    }
     byte[] key = call.arguments().copy(1);
     for (int from = 0; from < fields.size(); from += FIELDS_PER_SCRIPT) {
       int to = Math.min(fields.size(), from + FIELDS_PER_SCRIPT);

@@ -21,7 +21,6 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -62,27 +61,22 @@ final class HashWalkCommands {
       return;
     }
     ScanArguments options = ScanArguments.of(call, 3, "NOVALUES");
-    ReplyWriter reply = call.reply();
-    reply.array(2);
-    // The cursor stands before what it is known after.
-    List<byte[]> found = new ArrayList<>();
-    long next =
-        HashValues.of(call.database())
-            .scan(
+    HashValues hashes = HashValues.of(call.database());
+    ScanArguments.reply(
+        call,
+        out ->
+            hashes.scan(
                 record,
                 cursor,
                 options.count(),
                 (field, value) -> {
                   if (options.matches(field)) {
-                    found.add(call.copyOf(field));
+                    out.item(field);
                     if (!options.withoutValues()) {
-                      found.add(call.copyOf(value));
+                      out.item(value);
                     }
                   }
-                });
-    ScanArguments.replyCursor(call, next);
-    reply.array(found.size());
-    found.forEach(reply::bulk);
+                }));
   }
 
   static final CommandSpec HRANDFIELD =

@@ -15,7 +15,6 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Commands that add, remove and ask for members of one set. */
@@ -265,21 +264,18 @@ final class SetCommands {
       return;
     }
     ScanArguments options = ScanArguments.of(call, 3);
-    List<byte[]> found = new ArrayList<>();
-    long next =
-        SetValues.of(call.database())
-            .scan(
+    SetValues sets = SetValues.of(call.database());
+    ScanArguments.reply(
+        call,
+        out ->
+            sets.scan(
                 record,
                 cursor,
                 options.count(),
                 member -> {
                   if (options.matches(member)) {
-                    found.add(call.copyOf(member));
+                    out.item(member);
                   }
-                });
-    call.reply().array(2);
-    ScanArguments.replyCursor(call, next);
-    call.reply().array(found.size());
-    found.forEach(call.reply()::bulk);
+                }));
   }
 }

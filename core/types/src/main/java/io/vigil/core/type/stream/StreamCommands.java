@@ -113,6 +113,9 @@ final class StreamCommands {
 
   /** What replicas are told depends neither on their clock nor on their nodes. */
   private static void propagateAdded(DataInvocation call, TrimOptions options, StreamId id) {
+    if (!call.keepsEffects()) {
+      return;
+    }
     boolean makesId = options.id() == null || !options.id().hasSeq();
     if (options.references() != null) {
       call.rewrite(options.olderWords(call.arguments(), changed(call).length(), id));

@@ -94,10 +94,18 @@ final class BitScan {
 
   private static int ones(byte[] array, int from, int length) {
     int count = 0;
-    int whole = from + (length & -8);
-    for (int at = from; at < whole; at += 8) {
+    int second = 0;
+    int third = 0;
+    int fourth = 0;
+    int whole = from + (length & -32);
+    // Four independent sums keep up with the memory, so vector instructions would gain little.
+    for (int at = from; at < whole; at += 32) {
       count += Long.bitCount((long) WORD.get(array, at));
+      second += Long.bitCount((long) WORD.get(array, at + 8));
+      third += Long.bitCount((long) WORD.get(array, at + 16));
+      fourth += Long.bitCount((long) WORD.get(array, at + 24));
     }
+    count += second + third + fourth;
     for (int at = whole; at < from + length; at++) {
       count += Integer.bitCount(array[at] & 0xff);
     }
