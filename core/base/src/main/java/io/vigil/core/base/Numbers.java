@@ -113,6 +113,10 @@ public final class Numbers {
 
   /** Writes the decimal text of {@code value} at {@code at}; returns the index after it. */
   public static int writeLong(long value, byte[] target, int at) {
+    if (value >= 0 && value < 10) {
+      target[at] = (byte) ('0' + value);
+      return at + 1;
+    }
     if (value == Long.MIN_VALUE) {
       System.arraycopy(MIN_LONG, 0, target, at, MIN_LONG.length);
       return at + MIN_LONG.length;

@@ -52,10 +52,11 @@ public final class ImageBuffer {
   /** The first image of a live collection, without key and metadata. */
   public static ImageBuffer of(Database database, long record) {
     CollectionValues values = database.collections(database.type(record));
-    ImageBuffer image = new ImageBuffer(HEADER_BYTES + Long.BYTES);
+    Records records = database.records();
+    int bytes =
+        values.isSmall(record) ? records.handler(record).valueBytes(records, record) : Long.BYTES;
+    ImageBuffer image = new ImageBuffer(HEADER_BYTES + bytes);
     if (values.isSmall(record)) {
-      Records records = database.records();
-      int bytes = records.handler(record).valueBytes(records, record);
       image.open(0, 0, bytes, bytes);
       records.pages.copyOut(records.value(record), image.array, image.valueOffset(), bytes);
     } else {
