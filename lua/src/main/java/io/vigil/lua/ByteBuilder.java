@@ -9,6 +9,9 @@ import java.util.Arrays;
 public final class ByteBuilder {
   private static final int LONGEST = Integer.MAX_VALUE - 64;
 
+  /** Above this size it grows slowly, because unused capacity counts against the limit too. */
+  private static final int DOUBLED_BYTES = 1 << 20;
+
   private final Call call;
   private byte[] bytes;
   private int size;
@@ -16,6 +19,7 @@ public final class ByteBuilder {
   /** An empty builder for a result of the given call. */
   public ByteBuilder(Call call, int capacity) {
     this.call = call;
+    call.reserveMemory(capacity);
     this.bytes = new byte[capacity];
   }
 
@@ -25,7 +29,8 @@ public final class ByteBuilder {
       if (needed > LONGEST) {
         throw new LuaError("not enough memory");
       }
-      int capacity = (int) Math.min(LONGEST, Math.max(needed, 2L * bytes.length));
+      long spare = bytes.length < DOUBLED_BYTES ? bytes.length : bytes.length / 4;
+      int capacity = (int) Math.min(LONGEST, Math.max(needed, bytes.length + spare));
       call.reserveMemory(capacity - bytes.length);
       bytes = Arrays.copyOf(bytes, capacity);
     }
@@ -90,8 +95,9 @@ public final class ByteBuilder {
     bytes[index] = (byte) value;
   }
 
-  /** What was built, as a new string of Lua. */
+  /** What was built, as a new string of Lua, which replaces the builder in the account. */
   public LuaString toLuaString() {
+    call.engine.release(bytes.length);
     return call.newString(Arrays.copyOf(bytes, size));
   }
 

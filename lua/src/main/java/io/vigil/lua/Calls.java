@@ -6,6 +6,7 @@ import io.vigil.lua.LuaThread.Status;
 import io.vigil.lua.compiler.Op;
 import io.vigil.lua.compiler.Prototype;
 import io.vigil.lua.value.LuaError;
+import io.vigil.lua.value.LuaString;
 
 /** Calls and returns: of Lua functions, native ones, and between threads. */
 final class Calls {
@@ -177,7 +178,9 @@ final class Calls {
       int target) {
     Call call = interpreter.call;
     call.begin(t, slot + 1, count);
+    call.engine.memory.enterNative(0);
     int results = function.body.run(call);
+    call.engine.memory.leaveNative();
     if (results >= 0) {
       deliver(call.top - results, results, wanted, then, target);
       return;
@@ -221,11 +224,13 @@ final class Calls {
     call.resultsFrom = f.resultsFrom;
     call.top = f.top;
     t.ensure(f.top + 24);
+    call.engine.memory.enterNative(f.continuation.heldBytes());
     t.depth--;
     return call;
   }
 
   private void conclude(Frame f, Call call, int results) {
+    call.engine.memory.leaveNative();
     if (results >= 0) {
       f.continuation = null;
       deliver(call.top - results, results, f.wanted, f.then, f.target);
@@ -340,6 +345,7 @@ final class Calls {
     LuaError error = thrown;
     String position = "";
     for (; ; ) {
+      interpreter.engine.memory.leaveNative();
       LuaThread t = interpreter.thread;
       if (position.isEmpty() && t.depth >= 0) {
         position = Interpreter.position(t.frame());
@@ -368,6 +374,11 @@ final class Calls {
   }
 
   private void failed(Frame f, LuaError error) {
+    if (error.value() instanceof LuaString message) {
+      // It may be a new string that quotes a long argument, and the script may keep it.
+      interpreter.engine.memory.expect(LuaString.OVERHEAD_BYTES + (long) message.length());
+      interpreter.engine.memory.charge(0);
+    }
     Continuation.Guarded guard = (Continuation.Guarded) f.continuation;
     f.top = f.resultsFrom;
     Call call = wake(f);

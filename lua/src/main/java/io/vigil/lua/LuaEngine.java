@@ -182,7 +182,7 @@ public final class LuaEngine {
     if (strings.size() > MAX_KNOWN_STRINGS) {
       strings.clear();
     }
-    Prototype prototype = LuaCompiler.compile(source, name, strings, watched);
+    Prototype prototype = LuaCompiler.compile(source, name, strings, watched, memory::charge);
     return new LuaClosure(nextId(), translations.of(prototype), new Cell[0], globals);
   }
 
@@ -254,6 +254,11 @@ public final class LuaEngine {
     memory.charge(bytes);
   }
 
+  /** Says that bytes which the running native function reserved are no part of its result. */
+  public void release(long bytes) {
+    memory.release(bytes);
+  }
+
   /** Sets what the values of this engine may need. */
   public void setMemoryLimit(long bytes) {
     memory.setLimit(bytes);
@@ -299,7 +304,7 @@ public final class LuaEngine {
             bytes += LuaString.OVERHEAD_BYTES + string.length();
           }
         }
-        case Double number -> bytes += 16;
+        case Double number -> bytes += LuaTable.NUMBER_BYTES;
         case LuaTable table -> {
           if (table.countedIn != round) {
             table.countedIn = round;
@@ -366,13 +371,7 @@ public final class LuaEngine {
       bytes += table.ownBytes();
       visit(table.metatable);
       visitAll(table.arrayPart());
-      Object[] nodes = table.nodePart();
-      for (int i = 0; i < nodes.length; i += 2) {
-        if (nodes[i + 1] != null) {
-          visit(nodes[i]);
-          visit(nodes[i + 1]);
-        }
-      }
+      visitAll(table.nodePart()); // A removed entry still holds its key.
     }
 
     private void closure(LuaClosure closure) {

@@ -130,6 +130,7 @@ public final class LuaRun {
   }
 
   private void end() {
+    interpreter.engine.memory.leaveNative();
     thread.clear();
     interpreter.thread = before;
     interpreter.engine.ended(this);

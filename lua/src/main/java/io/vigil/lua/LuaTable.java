@@ -31,6 +31,9 @@ public final class LuaTable {
   /** Bytes of a table without entries, for the memory account. */
   static final int OVERHEAD_BYTES = 64;
 
+  /** Bytes of a number in a table. Storing one is not charged, so every new slot expects one. */
+  public static final int NUMBER_BYTES = 16;
+
   final int id;
   LuaTable metatable;
 
@@ -52,6 +55,7 @@ public final class LuaTable {
     this.engine = engine;
     engine.memory.charge(OVERHEAD_BYTES + 4L * arraySize);
     if (arraySize > 0) {
+      engine.memory.expect((long) NUMBER_BYTES * arraySize);
       array = new Object[arraySize];
     }
     if (hashSize > 0) {
@@ -548,6 +552,7 @@ public final class LuaTable {
     }
     int count = 1 << bits;
     engine.memory.charge(12L * count);
+    engine.memory.expect((long) NUMBER_BYTES * count);
     nodes = new Object[2 * count];
     links = new int[count];
     Arrays.fill(links, -1);
@@ -559,7 +564,10 @@ public final class LuaTable {
     Object[] oldNodes = nodes;
     if (arraySize > oldArray.length) {
       engine.memory.charge(4L * arraySize);
+      engine.memory.release(4L * oldArray.length);
+      engine.memory.expect((long) NUMBER_BYTES * (arraySize - oldArray.length));
     }
+    engine.memory.release(12L * links.length);
     if (hashSize == 0) {
       nodes = NOTHING;
       links = NO_LINKS;

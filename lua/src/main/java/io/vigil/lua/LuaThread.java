@@ -99,6 +99,8 @@ public final class LuaThread {
     int larger = Math.max(size, Math.max(FIRST_SIZE, values.length * 2));
     if (larger > FIRST_SIZE) {
       memory.charge(12L * larger);
+    } else {
+      memory.expect(12L * larger);
     }
     values = Arrays.copyOf(values, larger);
     numbers = Arrays.copyOf(numbers, larger);

@@ -7,6 +7,9 @@ import io.vigil.lua.value.LuaError;
  * garbage. So every time that a certain amount was allocated, the values that can still be reached
  * are counted anew, as a collector would mark them, and if they exceed the limit the script gets an
  * error. Between two counts the limit can be exceeded by a sixteenth.
+ *
+ * <p>A count cannot reach what a native function is still building. So all that it allocates counts
+ * as live until it returns, unless it is released.
  */
 final class MemoryAccount {
   private static final long SMALLEST_STEP = 1 << 20;
@@ -27,6 +30,8 @@ final class MemoryAccount {
   private long limitBytes;
   private long countedBytes;
   private long sinceBytes;
+  private boolean inNative;
+  private long nativeBytes;
   private long stepBytes = SMALLEST_STEP;
 
   MemoryAccount(Census census, long limitBytes) {
@@ -53,12 +58,33 @@ final class MemoryAccount {
     if (sinceBytes > stepBytes) {
       recount(bytes);
     }
+    nativeBytes += bytes;
+  }
+
+  /** Says that bytes which the running native function was charged for are garbage. */
+  void release(long bytes) {
+    nativeBytes = Math.max(0, nativeBytes - bytes);
+  }
+
+  /** Brings the next count closer, for bytes that may be allocated without a charge. */
+  void expect(long bytes) {
+    sinceBytes += bytes;
+  }
+
+  /** A native function begins, or resumes with the bytes that it held while it waited. */
+  void enterNative(long heldBytes) {
+    inNative = true;
+    nativeBytes = heldBytes;
+  }
+
+  void leaveNative() {
+    inNative = false;
   }
 
   private void recount(long bytes) {
     countedBytes = census.reachableBytes(sinceBytes);
     sinceBytes = bytes;
-    long room = limitBytes - countedBytes;
+    long room = limitBytes - countedBytes - (inNative ? nativeBytes : 0);
     if (bytes > room) {
       sinceBytes = 0;
       stepBytes = Math.max(SMALLEST_STEP, limitBytes / 64);

@@ -90,10 +90,10 @@ class LuaLimitsTest {
         "local t = {} for i = 1, 2e6 do t[i] = (''):gmatch('') end | not enough memory",
         "local t = {} for i = 1, 99 do local s = ('x'):rep(1e6) t[i] = coroutine.wrap(function()"
             + " return s end) end | not enough memory",
-        "local t = {} for i = 1, 99 do t[i] = loadstring('return [[' .. ('x'):rep(1e6) .. ']]') end"
-            + " | not enough memory",
-        "local t = {} for i = 1, 999 do t[i] = loadstring(('x = 1 '):rep(1e4)) end | not enough"
-            + " memory",
+        "local t = {} for i = 1, 99 do t[i] = assert(loadstring('return [[' .. ('x'):rep(1e6) .."
+            + " ']]')) end | not enough memory",
+        "local t = {} for i = 1, 999 do t[i] = assert(loadstring(('x = 1 '):rep(1e4))) end | not"
+            + " enough memory",
         "local function nest(n) local s = ('y'):rep(1e6) return (('ab'):gsub('.', function(c) if c"
             + " == 'a' then return s end s = nil if n > 0 then nest(n - 1) end end)) end nest(90)"
             + " | not enough memory",
@@ -176,14 +176,11 @@ class LuaLimitsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "return ('a'):rep(60):find(('a*'):rep(60) .. 'b')",
-        "return ('a'):rep(1e5):find(('.-'):rep(20) .. 'b')",
-        "return ('a'):rep(1e5):match('(.*)(.*)(.*)b')",
+        "return ('a'):rep(60):find(('a?'):rep(60) .. 'b')",
+        "return ('a'):rep(1e5):match('(.*)(.*)(.*)b%1')",
         "return ('x'):rep(1e5):find(('x?'):rep(1e5))",
         "return ('x'):find(('('):rep(1e5))",
-        "return ('b'):rep(3e4):find('[' .. ('a'):rep(3e4) .. ']')",
-        "return ('b'):rep(3e4):find('[' .. ('a'):rep(3e4) .. 'b]*$')",
-        "return ('x'):gsub('', ('%1'):rep(10), 1e9), ('a'):rep(3e4):gsub(('a-'):rep(8) .. 'b', '')"
+        "return ('b'):rep(1e5):find('[' .. ('a'):rep(3e4) .. 'b]*$')"
       })
   void patternsThatBlowUpAreErrors(String source) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();

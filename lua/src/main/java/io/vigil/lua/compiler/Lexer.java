@@ -7,9 +7,13 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /** Cuts a source into tokens. It holds the current token, and one more when asked to look ahead. */
 final class Lexer {
+  /** About what a token takes in the syntax tree and in the generated code. */
+  private static final int TOKEN_BYTES = 64;
+
   /** Lines above this are refused, as in the reference implementation. */
   private static final int MAX_LINES = Integer.MAX_VALUE - 2;
 
@@ -20,6 +24,7 @@ final class Lexer {
   private final byte[] source;
   private final String chunk;
   private final Map<LuaString, LuaString> strings;
+  private final LongConsumer memory;
 
   private int at;
 
@@ -48,10 +53,11 @@ final class Lexer {
    * @param chunk the name of the source as messages show it
    * @param strings equal strings of all programs of an engine, so that they are one object
    */
-  Lexer(byte[] source, String chunk, Map<LuaString, LuaString> strings) {
+  Lexer(byte[] source, String chunk, Map<LuaString, LuaString> strings, LongConsumer memory) {
     this.source = source;
     this.chunk = chunk;
     this.strings = strings;
+    this.memory = memory;
   }
 
   private static Map<String, Token> reserved() {
@@ -65,6 +71,7 @@ final class Lexer {
   }
 
   void next() {
+    memory.accept(TOKEN_BYTES);
     lastLine = line;
     if (ahead) {
       ahead = false;

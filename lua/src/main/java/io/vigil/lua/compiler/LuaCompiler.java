@@ -3,6 +3,7 @@ package io.vigil.lua.compiler;
 import io.vigil.lua.value.LuaError;
 import io.vigil.lua.value.LuaString;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /** From source text to code. */
 public final class LuaCompiler {
@@ -18,12 +19,23 @@ public final class LuaCompiler {
    *     the source itself and its beginning is shown
    * @param strings equal strings of all programs of an engine, so that they are one object
    * @param watched whether a debugger is to see each line begin
+   * @param memory is told the bytes that compiling is about to need, and may throw
    * @throws LuaError that tells where the source is wrong
    */
   public static Prototype compile(
-      byte[] source, LuaString name, Map<LuaString, LuaString> strings, boolean watched) {
+      byte[] source,
+      LuaString name,
+      Map<LuaString, LuaString> strings,
+      boolean watched,
+      LongConsumer memory) {
     String chunk = shownName(name);
-    return FunctionGenerator.generate(chunk, Parser.parse(source, chunk, strings), watched);
+    return FunctionGenerator.generate(chunk, Parser.parse(source, chunk, strings, memory), watched);
+  }
+
+  /** The same without a memory limit. */
+  public static Prototype compile(
+      byte[] source, LuaString name, Map<LuaString, LuaString> strings, boolean watched) {
+    return compile(source, name, strings, watched, bytes -> {});
   }
 
   /** The name of a source as messages show it. */

@@ -31,6 +31,7 @@ import io.vigil.lua.value.LuaString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * Statements: a recursive descent from tokens to the syntax tree. How deep it may go is bounded, so
@@ -56,8 +57,9 @@ final class Parser {
    *
    * @throws LuaError that tells where the source is wrong
    */
-  static FunctionBody parse(byte[] source, String chunk, Map<LuaString, LuaString> strings) {
-    Lexer lexer = new Lexer(source, chunk, strings);
+  static FunctionBody parse(
+      byte[] source, String chunk, Map<LuaString, LuaString> strings, LongConsumer memory) {
+    Lexer lexer = new Lexer(source, chunk, strings, memory);
     Parser parser = new Parser(lexer);
     FunctionBody main = new FunctionBody(0);
     main.vararg = true;

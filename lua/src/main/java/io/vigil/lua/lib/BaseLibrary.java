@@ -382,7 +382,7 @@ final class BaseLibrary {
       call.push(value);
       return call.invoke(1, then -> then.one(then.result(1)));
     }
-    return call.one((Object) text(value));
+    return value instanceof LuaString ? call.one(value) : call.one(text(value).sharedBytes());
   }
 
   /** What tostring makes of a value that has no metamethod for it. */

@@ -51,7 +51,7 @@ final class CoroutineLibrary {
     LuaThread thread = checkThread(call);
     LuaString obstacle = obstacle(thread);
     if (obstacle != null) {
-      return call.two(false, obstacle);
+      return call.two(false, call.newString(obstacle.sharedBytes()));
     }
     return BaseSupport.resume(
         call,

@@ -301,6 +301,7 @@ final class JsonDecoder {
     for (; end > at; end--) {
       Double number = NumberText.parse(text, at, end);
       if (number != null && !NumberText.isSpace(text[end - 1])) {
+        call.reserveMemory(LuaTable.NUMBER_BYTES);
         value = number;
         found(Kind.T_NUMBER);
         at = end;

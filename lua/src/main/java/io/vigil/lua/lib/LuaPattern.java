@@ -1,22 +1,28 @@
 package io.vigil.lua.lib;
 
 import io.vigil.lua.Call;
+import io.vigil.lua.Continuation;
 import io.vigil.lua.value.LuaError;
 import io.vigil.lua.value.LuaString;
 
 /**
- * Matches a Lua pattern by backtracking. How deep that goes and how many steps it takes in one call
- * of a library function are limited: patterns exist that would take longer than the universe.
+ * Matches a Lua pattern by backtracking. Each repetition remembers where it has failed, so the
+ * usual patterns take linear time. A search can rest between two starting positions. The attempt at
+ * one position cannot, and may be exponential, so its depth and its steps are limited.
  */
 final class LuaPattern {
   private static final int MAX_CAPTURES = 32;
   private static final int UNFINISHED = -1;
   private static final int POSITION = -2;
   private static final int MAX_DEPTH = 400;
-  private static final long FREE_STEPS = 10_000_000;
-  private static final int STEPS_PER_BYTE = 8;
+  private static final long FREE_STEPS = 50_000_000;
+  private static final int STEPS_PER_BYTE = 64;
+  private static final int STEPS_BEFORE_REST = 100_000;
+  private static final int STEPS_BEFORE_REMEMBERING = 500;
+  private static final int REMEMBERED_PATTERN_BYTES = 1024;
   private static final int STEPS_PER_LUA_STEP = 16;
-  private static final int SET_BYTES_PER_STEP = 32;
+  private static final int SET_BYTES_PER_STEP = 8;
+  private static final int[] NO_FAILURES = {};
 
   private final Call call;
   private final byte[] text;
@@ -28,6 +34,14 @@ final class LuaPattern {
   private int depth;
   private long stepsLeft;
   private final long allSteps;
+
+  /** By offset in the pattern: the repetition there fails from these positions, end excluded. */
+  private int[] failsFrom = NO_FAILURES;
+
+  private int[] failsUntil = NO_FAILURES;
+
+  /** Up to this offset, a failure also depends on the captures, and is not remembered. */
+  private int lastBackReference = -1;
 
   /** A pattern ends at its first zero byte, as it did for C. */
   LuaPattern(Call call, LuaString text, LuaString pattern) {
@@ -79,6 +93,16 @@ final class LuaPattern {
     long used = allSteps - stepsLeft;
     call.spend(used / STEPS_PER_LUA_STEP);
     stepsLeft = allSteps;
+  }
+
+  /** Whether it is time to return {@link #rest}. */
+  boolean isLong() {
+    return allSteps - stepsLeft > STEPS_BEFORE_REST;
+  }
+
+  int rest(Continuation next) {
+    account();
+    return call.rest(next);
   }
 
   private void step() {
@@ -257,30 +281,60 @@ final class LuaPattern {
     return result;
   }
 
-  private int longest(int s, int p, int end) {
-    int count = 0;
-    while (s + count < text.length && single(text[s + count] & 0xFF, p, end)) {
-      count++;
+  private int longest(int from, int p, int end) {
+    int bound = failureAhead(from, p);
+    if (bound <= from) {
+      return -1;
     }
-    stepsLeft -= count;
-    for (; count >= 0; count--) {
-      int result = match(s + count, end + 1);
+    int last = from;
+    while (last < bound && last < text.length && single(text[last] & 0xFF, p, end)) {
+      last++;
+    }
+    stepsLeft -= last - from;
+    for (int s = Math.min(last, bound - 1); s >= from; s--) {
+      int result = match(s, end + 1);
       if (result >= 0) {
         return result;
       }
     }
+    rememberFailure(p, from, last == bound ? failsUntil[p] : last + 1);
     return -1;
   }
 
   private int shortest(int from, int p, int end) {
-    for (int s = from; ; s++) {
+    int bound = failureAhead(from, p);
+    for (int s = from; s < bound; s++) {
       int result = match(s, end + 1);
       if (result >= 0) {
         return result;
       }
       if (s >= text.length || !single(text[s] & 0xFF, p, end)) {
+        rememberFailure(p, from, s + 1);
         return -1;
       }
+    }
+    rememberFailure(p, Math.min(from, bound), failsUntil[p]);
+    return -1;
+  }
+
+  /** The start of the range in which a repetition is known to fail, unless that ends before s. */
+  private int failureAhead(int s, int p) {
+    return p < failsUntil.length && s < failsUntil[p] ? failsFrom[p] : Integer.MAX_VALUE;
+  }
+
+  private void rememberFailure(int p, int from, int until) {
+    if (failsFrom.length == 0 && allSteps - stepsLeft > STEPS_BEFORE_REMEMBERING) {
+      failsFrom = new int[Math.min(patternEnd, REMEMBERED_PATTERN_BYTES)];
+      failsUntil = new int[failsFrom.length];
+      for (int i = 0; i < patternEnd; i++) {
+        if (at(i) == '%' && at(i + 1) >= '0' && at(i + 1) <= '9') {
+          lastBackReference = i;
+        }
+      }
+    }
+    if (p > lastBackReference && p < failsFrom.length) {
+      failsFrom[p] = from;
+      failsUntil[p] = until;
     }
   }
 
@@ -404,6 +458,9 @@ final class LuaPattern {
 
   private LuaString copy(int from, int length) {
     call.reserveMemory(40L + length);
+    stepsLeft -=
+        LuaString.OVERHEAD_BYTES + length / 4; // Until it rests, gsub pays for its garbage.
+
     return LuaString.copyOf(text, from, length);
   }
 

@@ -122,6 +122,7 @@ final class MessagePackDecoder {
       } else if (levels.isEmpty()) {
         return read;
       } else {
+        call.reserveMemory(read instanceof Double ? LuaTable.NUMBER_BYTES : 0);
         levels.getLast().add(read);
       }
       Level top = levels.getLast();

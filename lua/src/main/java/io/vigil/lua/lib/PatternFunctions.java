@@ -27,9 +27,18 @@ final class PatternFunctions {
           ? call.one((Object) null)
           : call.two(found + 1.0, (double) found + pattern.length());
     }
-    LuaPattern matcher = new LuaPattern(call, text, pattern);
+    return search(call, new LuaPattern(call, text, pattern), text, from, positions);
+  }
+
+  private static int search(
+      Call call, LuaPattern matcher, LuaString text, int start, boolean positions) {
     boolean anchored = matcher.isAnchored();
+    int from = start;
     do {
+      if (matcher.isLong()) {
+        int next = from;
+        return matcher.rest(then -> search(then, matcher, text, next, positions));
+      }
       int end = matcher.matchAt(from, anchored);
       if (end >= 0) {
         matcher.account();
@@ -49,13 +58,17 @@ final class PatternFunctions {
     LuaString text = call.checkString(1);
     LuaString pattern = call.checkString(2);
     int[] position = {0};
-    NativeFunction.Body step = inner -> next(inner, text, pattern, position);
+    NativeFunction.Body step =
+        inner -> next(inner, new LuaPattern(inner, text, pattern), text, position);
     return call.one((Object) call.engine().function("gmatch_step", step, text, pattern));
   }
 
-  private static int next(Call call, LuaString text, LuaString pattern, int[] position) {
-    LuaPattern matcher = new LuaPattern(call, text, pattern);
+  private static int next(Call call, LuaPattern matcher, LuaString text, int[] position) {
     for (int from = position[0]; from <= text.length(); from++) {
+      if (matcher.isLong()) {
+        position[0] = from;
+        return matcher.rest(then -> next(then, matcher, text, position));
+      }
       int end = matcher.matchAt(from, false);
       if (end >= 0) {
         position[0] = end == from ? end + 1 : end;
@@ -97,6 +110,7 @@ final class PatternFunctions {
     private int from;
     private int end;
     private int count;
+    private boolean resting;
 
     Substitution(Call call, LuaString text, LuaString pattern, Object replacement, int most) {
       this.text = text;
@@ -109,6 +123,10 @@ final class PatternFunctions {
 
     @Override
     public int resume(Call call) {
+      if (resting) {
+        resting = false;
+        return proceed(call);
+      }
       Object value = call.result(1);
       call.dropResults();
       add(call, value);
@@ -122,26 +140,20 @@ final class PatternFunctions {
 
     int proceed(Call call) {
       while (count < most) {
+        if (matcher.isLong()) {
+          resting = true;
+          return matcher.rest(this);
+        }
         end = matcher.matchAt(from, anchored);
         if (end >= 0) {
           count++;
           if (replacement instanceof LuaString pieces) {
-            expand(pieces);
-          } else {
-            Object method = null;
-            if (replacement instanceof LuaTable table) {
-              Object key = matcher.capture(0, from, end);
-              Object value = table.get(key);
-              method = value == null ? BaseSupport.indexMethod(call, table) : null;
-              if (method == null) {
-                add(call, value);
-              } else {
-                return lookUp(call, table, key, method);
-              }
-            } else {
-              call.push(replacement);
-              return call.invoke(matcher.pushCaptures(from, end, true), this);
-            }
+            expand(call, pieces);
+          } else if (!(replacement instanceof LuaTable table)) {
+            call.push(replacement);
+            return call.invoke(matcher.pushCaptures(from, end, true), this);
+          } else if (!lookUp(call, table, matcher.capture(0, from, end))) {
+            return call.invoke(2, this);
           }
         }
         if (!advance()) {
@@ -151,11 +163,11 @@ final class PatternFunctions {
       return finish(call);
     }
 
-    /** Follows a chain of __index to a value or to a function. */
-    private int lookUp(Call call, LuaTable table, Object key, Object first) {
-      Object method = first;
+    /** Follows a chain of __index and adds the value; false if it has pushed a call instead. */
+    private boolean lookUp(Call call, LuaTable table, Object key) {
+      Object method = table;
       Object owner = table;
-      for (int link = 0; link < 100 && !(method instanceof LuaFunction); link++) {
+      for (int link = 0; link <= 100 && !(method instanceof LuaFunction); link++) {
         if (!(method instanceof LuaTable next)) {
           throw call.error("attempt to index a " + LuaOperators.typeName(method) + " value");
         }
@@ -164,13 +176,13 @@ final class PatternFunctions {
         method = value == null ? BaseSupport.indexMethod(call, next) : null;
         if (method == null) {
           add(call, value);
-          return advance() ? proceed(call) : finish(call);
+          return true;
         }
       }
       call.push(method);
       call.push(owner);
       call.push(key);
-      return call.invoke(2, this);
+      return false;
     }
 
     private void add(Call call, Object value) {
@@ -181,7 +193,7 @@ final class PatternFunctions {
       }
     }
 
-    private void expand(LuaString pieces) {
+    private void expand(Call call, LuaString pieces) {
       int i = 0;
       while (i < pieces.length()) {
         int c = pieces.at(i++);
@@ -196,7 +208,11 @@ final class PatternFunctions {
         } else if (what == '0') {
           out.add(text.sharedBytes(), from, end - from);
         } else {
-          StringLibrary.append(out, matcher.capture(what - '1', from, end));
+          Object capture = matcher.capture(what - '1', from, end);
+          if (capture instanceof LuaString copy) {
+            call.engine().release(LuaString.OVERHEAD_BYTES + (long) copy.length());
+          }
+          StringLibrary.append(out, capture);
         }
       }
     }

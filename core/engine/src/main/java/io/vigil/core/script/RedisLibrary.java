@@ -29,6 +29,9 @@ final class RedisLibrary {
   /** Time of a command that counts as a step of the script: 2,000 are two milliseconds. */
   private static final int NANOS_PER_STEP = 1000;
 
+  /** How often a message is copied on its way into the log. */
+  private static final int LOG_COPIES = 4;
+
   private final ScriptMachine machine;
   private final LuaEngine lua;
   private final ReplyReading replies;
@@ -306,6 +309,7 @@ final class RedisLibrary {
     for (int i = 2; i <= call.argumentCount(); i++) {
       Object value = call.argument(i);
       if (value instanceof LuaString || value instanceof Double) {
+        call.reserveMemory(LOG_COPIES * (call.checkString(i).length() + 1L));
         message.append(i > 2 ? " " : "").append(call.checkString(i));
       }
     }

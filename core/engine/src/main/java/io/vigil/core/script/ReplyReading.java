@@ -46,6 +46,8 @@ final class ReplyReading {
           throw new LuaError("not enough memory");
         }
         engine.reserve(length);
+        engine.release(length); // The copy must fit, but only the values remain.
+
         bytes = new byte[(int) length];
         at = 0;
         output.peek(bytes, 0, bytes.length);
@@ -78,7 +80,10 @@ final class ReplyReading {
     return switch (mark) {
       case '$' -> bulk();
       case '+' -> field(ok, line());
-      case ':' -> (double) number();
+      case ':' -> {
+        engine.reserve(LuaTable.NUMBER_BYTES);
+        yield (double) number();
+      }
       case '-' -> failure();
       case '*' -> array();
       case '%' -> map();

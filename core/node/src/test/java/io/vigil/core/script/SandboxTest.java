@@ -81,7 +81,7 @@ class SandboxTest {
         "return loadstring('return ' .. string.rep('(', 100000) .. '1' .. string.rep(')',"
             + " 100000))()",
         "return cjson.decode(string.rep('[', 100000))",
-        "return (string.rep('a', 100)):find(string.rep('a*', 50) .. 'b')",
+        "return (string.rep('a', 100)):find(string.rep('a?', 50) .. 'b')",
         "return assert(loadstring('return [' .. string.rep('=', 1e6)))",
         "return assert(loadstring('return --[' .. string.rep('=', 1e6) .. '['))",
         "return bit.tohex(1, -2^31) + {}",
