@@ -39,7 +39,13 @@ public final class BlockedKeys {
   }
 
   /** A key of a database. */
-  public record Key(int database, ByteString name) {}
+  public record Key(int database, ByteString name) implements Comparable<Key> {
+    /** Lets a hash map stay fast for names with equal hash codes. */
+    @Override
+    public int compareTo(Key other) {
+      return database == other.database ? name.compareTo(other.name) : database - other.database;
+    }
+  }
 
   /** True when nobody waits for anything. */
   public boolean isEmpty() {
@@ -66,7 +72,8 @@ public final class BlockedKeys {
   /** {@code waiter} waits for a key; once, however often this is called. */
   public void add(Key key, Waiter waiter) {
     List<Waiter> row = waiters.computeIfAbsent(key, absent -> new ArrayList<>());
-    if (!row.contains(waiter)) {
+    // A command adds all its keys at once, so a repeated key finds it last.
+    if (row.isEmpty() || row.getLast() != waiter) {
       row.add(waiter);
       waitingForMore += waiter.need() == Need.MORE ? 1 : 0;
     }

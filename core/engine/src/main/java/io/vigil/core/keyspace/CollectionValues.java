@@ -2,6 +2,7 @@ package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Intset;
@@ -145,6 +146,33 @@ public abstract class CollectionValues {
       }
       index = index + 1 == entries ? 0 : index + 1;
     }
+  }
+
+  /** Identifies a member of a set or sorted set until that changes; 0 if it is not a member. */
+  public final long locate(long address, Item member) {
+    if (CollectionHandler.isIntset(records(), address)) {
+      if (!member.isInteger()
+          && (member.root() != 0
+              || !Numbers.isLong(member.array(), member.offset(), (int) member.length()))) {
+        return 0;
+      }
+      long value =
+          member.isInteger()
+              ? member.integer()
+              : Numbers.parseLong(member.array(), member.offset(), (int) member.length(), 0);
+      return Math.max(0, 1 + Intset.search(array(address), start(address), value));
+    }
+    Item text = member.contiguous();
+    int length = (int) text.length();
+    if (isBig(address)) {
+      return ((ElementTable) structure(address)).find(text.array(), text.offset(), length);
+    }
+    byte[] array = array(address);
+    int first = Listpack.first(array, start(address));
+    int entry =
+        Listpack.find(
+            array, first, text.array(), text.offset(), length, entriesPerElement(address) - 1);
+    return entry == Listpack.NONE ? 0 : entry;
   }
 
   // ---- Whole, for those who write it down ----

@@ -135,19 +135,18 @@ public class ElementTable extends Structure {
   final void walkWhile(BooleanSupplier goesOn, ItemParts parts, ItemVisitor visitor) {
     Item second = new Item();
     Item first = new Item();
+    Table.Visitor show =
+        element -> {
+          if (parts.hasFirst()) {
+            visitor.item(key(element, first));
+          }
+          if (parts.hasSecond() && payload != Payload.NONE) {
+            visitor.item(value(element, second));
+          }
+        };
     long cursor = 0;
     do {
-      cursor =
-          table.step(
-              cursor,
-              element -> {
-                if (parts.hasFirst()) {
-                  visitor.item(key(element, first));
-                }
-                if (parts.hasSecond() && payload != Payload.NONE) {
-                  visitor.item(value(element, second));
-                }
-              });
+      cursor = table.step(cursor, show);
     } while (cursor != 0 && goesOn.getAsBoolean());
   }
 
@@ -241,6 +240,16 @@ public class ElementTable extends Structure {
 
   // ---- Change ----
 
+  /** See {@link Table#reserve}. */
+  public final void reserve(long elements) {
+    table.reserve(elements);
+  }
+
+  /** See {@link Table#trim}. */
+  public final void trim() {
+    table.trim();
+  }
+
   /**
    * True when the last {@link #putMember}, {@link #putText} or {@link #putScore} added an element.
    */
@@ -250,12 +259,17 @@ public class ElementTable extends Structure {
 
   /** Adds a member that has no value; false if it is there. */
   public boolean putMember(byte[] key, int offset, int length) {
-    if (find(key, offset, length) != 0) {
-      added = false;
-      return false;
+    Records records = records();
+    long hash = records.hash(key, offset, length);
+    added = table.find(hash, key, offset, length) == 0;
+    if (added) {
+      preserves();
+      describe(Encoding.RAW, 0, 0);
+      long element = records.create(key, offset, length, shape);
+      table.insert(hash, element);
+      elementBytes += records.ownBytes(element);
     }
-    put(key, offset, length, Encoding.RAW, 0, 0);
-    return true;
+    return added;
   }
 
   /** Sets the value of a field to a string. */
@@ -287,12 +301,7 @@ public class ElementTable extends Structure {
       byte[] key, int offset, int length, Encoding encoding, int valueFlags, int valueBytes) {
     boolean preserve = preserves();
     Records records = records();
-    shape.type = ValueType.STRING.code();
-    shape.encoding = encoding.code();
-    shape.valueFlags = valueFlags;
-    shape.valueBytes = valueBytes;
-    shape.epoch = currentEpoch();
-    shape.deadlineMs = Database.NO_DEADLINE;
+    describe(encoding, valueFlags, valueBytes);
     long hash = records.hash(key, offset, length);
     long old = table.find(hash, key, offset, length);
     added = old == 0;
@@ -307,6 +316,15 @@ public class ElementTable extends Structure {
     // The value of a long one is not there yet: its maker counts it.
     elementBytes += records.ownBytes(element);
     return element;
+  }
+
+  private void describe(Encoding encoding, int valueFlags, int valueBytes) {
+    shape.type = ValueType.STRING.code();
+    shape.encoding = encoding.code();
+    shape.valueFlags = valueFlags;
+    shape.valueBytes = valueBytes;
+    shape.epoch = currentEpoch();
+    shape.deadlineMs = Database.NO_DEADLINE;
   }
 
   private long replace(long old, boolean preserve) {
@@ -488,6 +506,7 @@ public class ElementTable extends Structure {
   @Override
   public ElementTable copyTo(Contents other) {
     ElementTable copy = new ElementTable(other, payload);
+    copy.reserve(count());
     Item first = new Item();
     Item second = new Item();
     forEach(

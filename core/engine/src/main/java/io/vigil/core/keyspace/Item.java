@@ -139,6 +139,11 @@ public final class Item {
     return offset;
   }
 
+  /** This item if it has an {@link #array}; otherwise a copy that has one. */
+  public Item contiguous() {
+    return root == 0 ? this : new Item().text(bytes(), 0, (int) length());
+  }
+
   /** A copy of its bytes. */
   public byte[] bytes() {
     byte[] copy = new byte[Math.toIntExact(length())];

@@ -218,7 +218,7 @@ public final class Records implements KeyTable.Keys {
     return keyHash;
   }
 
-  long hash(byte[] key, int offset, int length) {
+  public long hash(byte[] key, int offset, int length) {
     return keyHash.hash(key, offset, length);
   }
 

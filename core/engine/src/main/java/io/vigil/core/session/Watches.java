@@ -3,6 +3,7 @@ package io.vigil.core.session;
 import io.vigil.core.base.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ObjIntConsumer;
@@ -13,9 +14,9 @@ import java.util.function.ObjIntConsumer;
  * removal changes nothing for its watcher.
  */
 public final class Watches {
-  private static final int OVERHEAD_BYTES = 160;
+  private static final int OVERHEAD_BYTES = 240;
 
-  private final List<Map<ByteString, List<Watched>>> databases = new ArrayList<>();
+  private final List<Map<ByteString, Map<ClientState, Watched>>> databases = new ArrayList<>();
   private int watched;
 
   /** One key of one client. */
@@ -52,7 +53,7 @@ public final class Watches {
     return watched.isEmpty() ? 0 : watched.getLast().bytesSoFar;
   }
 
-  private Map<ByteString, List<Watched>> of(int database) {
+  private Map<ByteString, Map<ClientState, Watched>> of(int database) {
     while (databases.size() <= database) {
       databases.add(new HashMap<>());
     }
@@ -61,14 +62,14 @@ public final class Watches {
 
   /** Lets {@code client} watch a key; {@code expired} says that its deadline has passed already. */
   public void watch(ClientState client, int database, ByteString key, boolean expired) {
-    for (Watched watch : client.watched()) {
-      if (watch.database == database && watch.key.equals(key)) {
-        return;
-      }
+    Map<ClientState, Watched> watchers =
+        of(database).computeIfAbsent(key, absent -> new LinkedHashMap<>(2));
+    if (watchers.containsKey(client)) {
+      return;
     }
     Watched watch = new Watched(database, key, client, expired);
     client.watched().add(watch);
-    of(database).computeIfAbsent(key, absent -> new ArrayList<>(1)).add(watch);
+    watchers.put(client, watch);
     watched++;
   }
 
@@ -78,9 +79,9 @@ public final class Watches {
       return;
     }
     for (Watched watch : client.watched()) {
-      Map<ByteString, List<Watched>> keys = of(watch.database);
-      List<Watched> watchers = keys.get(watch.key);
-      watchers.remove(watch);
+      Map<ByteString, Map<ClientState, Watched>> keys = of(watch.database);
+      Map<ClientState, Watched> watchers = keys.get(watch.key);
+      watchers.remove(client);
       if (watchers.isEmpty()) {
         keys.remove(watch.key);
       }
@@ -130,11 +131,11 @@ public final class Watches {
     if (watched == 0) {
       return;
     }
-    List<Watched> watchers = of(database).get(key);
+    Map<ClientState, Watched> watchers = of(database).get(key);
     if (watchers == null) {
       return;
     }
-    for (Watched watch : List.copyOf(watchers)) {
+    for (Watched watch : List.copyOf(watchers.values())) {
       if (watch.expired) {
         if (!keys.isStored(database, key)) {
           watch.expired = false;
@@ -155,13 +156,13 @@ public final class Watches {
     if (watched == 0) {
       return;
     }
-    for (Map.Entry<ByteString, List<Watched>> entry : of(database).entrySet()) {
+    for (Map.Entry<ByteString, Map<ClientState, Watched>> entry : of(database).entrySet()) {
       ByteString key = entry.getKey();
       boolean here = keys.isStored(database, key);
       boolean there = replacement >= 0 && keys.isStored(replacement, key);
       if (here || there) {
         boolean expiredThere = there && keys.isExpired(replacement, key);
-        for (Watched watch : entry.getValue()) {
+        for (Watched watch : entry.getValue().values()) {
           touchReplaced(watch, here, there, expiredThere);
         }
       }

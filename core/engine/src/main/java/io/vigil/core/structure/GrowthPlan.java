@@ -34,6 +34,10 @@ final class GrowthPlan {
     this.depth = needed;
   }
 
+  int depth() {
+    return depth;
+  }
+
   /** True while a full segment of this depth, in a table of so many elements, should be spread. */
   boolean spreads(int segmentDepth, long count) {
     return segmentDepth < depth && count < elements;

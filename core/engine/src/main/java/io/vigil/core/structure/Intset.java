@@ -1,5 +1,9 @@
 package io.vigil.core.structure;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * Redis's intset, byte for byte: integers in ascending order, all of the width that the widest of
  * them needs. Works on any array, like {@link Listpack}; only {@link #isIntact} checks bounds.
@@ -10,6 +14,13 @@ package io.vigil.core.structure;
  */
 public final class Intset {
   public static final int HEADER_BYTES = 8;
+
+  private static final VarHandle SHORT =
+      MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private Intset() {}
 
@@ -24,12 +35,12 @@ public final class Intset {
   }
 
   public static int count(byte[] array, int at) {
-    return (int) read(array, at + 4, 4);
+    return (int) INT.get(array, at + 4);
   }
 
   /** Bytes of each integer: 2, 4 or 8. */
   public static int width(byte[] array, int at) {
-    return (int) read(array, at, 4);
+    return (int) INT.get(array, at);
   }
 
   /** The width that an integer needs. */
@@ -43,7 +54,10 @@ public final class Intset {
   /** The integer with this index in ascending order. */
   public static long get(byte[] array, int at, int index) {
     int width = width(array, at);
-    return read(array, at + HEADER_BYTES + index * width, width);
+    int from = at + HEADER_BYTES + index * width;
+    return width == 2
+        ? (short) SHORT.get(array, from)
+        : width == 4 ? (int) INT.get(array, from) : (long) LONG.get(array, from);
   }
 
   /** The index of an integer; where it is not, {@code -1 - index} of where it belongs. */

@@ -382,6 +382,42 @@ public final class Table {
     plan = new GrowthPlan(elementCount);
   }
 
+  /**
+   * Gives a new table room for so many elements at once, if there is memory. Elements from another
+   * table arrive in hash order, and would make a growing table split the same end again and again.
+   */
+  public void reserve(long elementCount) {
+    GrowthPlan whole = new GrowthPlan(elementCount);
+    int lines = whole.lines(whole.depth());
+    if (elementCount == 0
+        || segments[0] != 0
+        || !allocator.canAllocate((long) lines * Segment.LINE_BYTES << whole.depth())) {
+      return;
+    }
+    depth = whole.depth();
+    segmentsAtDepth = 1 << depth;
+    segments = new long[segmentsAtDepth];
+    Arrays.setAll(segments, place -> blocks.create(depth, depth, lines));
+  }
+
+  /** Frees what {@link #reserve} took beyond the need. */
+  public void trim() {
+    long hash = 0;
+    while (segments[0] != 0) {
+      int place = place(hash);
+      long segment = segments[place];
+      if (Segment.countOf(segment) * 10 < Segment.slotsOf(segment) * 7) {
+        shrink(place);
+      }
+      if (segments[place(hash)] == segment) {
+        hash = Segment.firstHashOf(segment, firstHashOf(place), Segment.bucketsOf(segment));
+        if (hash == 0) {
+          return;
+        }
+      }
+    }
+  }
+
   /** As {@link #expect}, with a plan that several tables follow. */
   void follow(GrowthPlan common) {
     plan = common;

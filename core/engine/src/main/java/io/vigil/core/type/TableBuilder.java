@@ -4,6 +4,7 @@ import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ElementTable;
 import io.vigil.core.keyspace.Encoding;
+import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import java.util.Arrays;
@@ -15,6 +16,9 @@ public abstract class TableBuilder extends CollectionBuilder {
   protected ElementTable table;
   protected long count;
   protected long longest;
+
+  /** How many elements a table is made for; 0 if that is unknown. */
+  protected long expected;
 
   protected TableBuilder(Database database, ValueType type, boolean pairs) {
     super(database, type);
@@ -60,16 +64,18 @@ public abstract class TableBuilder extends CollectionBuilder {
     table =
         new ElementTable(
             database.contents(), pairs ? ElementTable.Payload.STRING : ElementTable.Payload.NONE);
+    table.reserve(expected);
+    Item key = new Item();
     for (int entry = Listpack.first(small, 0);
         entry != Listpack.NONE;
         entry = Listpack.next(small, entry)) {
-      byte[] key = Listpack.element(small, entry);
+      key.entry(small, entry);
       if (pairs) {
         entry = Listpack.end(small, entry);
         byte[] value = Listpack.element(small, entry);
-        table.putText(key, 0, key.length, value, 0, value.length);
+        table.putText(key.array(), key.offset(), (int) key.length(), value, 0, value.length);
       } else {
-        table.putMember(key, 0, key.length);
+        table.putMember(key.array(), key.offset(), (int) key.length());
       }
     }
   }

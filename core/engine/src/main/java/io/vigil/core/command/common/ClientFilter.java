@@ -15,11 +15,14 @@ import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Identity;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -137,7 +140,7 @@ final class ClientFilter {
       if (word.equals("ID")) {
         at = readIds(at, ids);
       } else if (word.equals(NEGATION + "ID")) {
-        List<Long> others = new ArrayList<>();
+        Set<Long> others = new HashSet<>();
         at = readIds(at, others);
         conditions.put(word, each -> !others.contains(each.id()));
       } else {
@@ -165,7 +168,7 @@ final class ClientFilter {
   }
 
   /** Reads the numbers from {@code first} on, at least one; says where they end. */
-  private int readIds(int first, List<Long> into) {
+  private int readIds(int first, Collection<Long> into) {
     int at = first;
     do {
       into.add(idAt(at++));

@@ -38,6 +38,16 @@ class QueryRepliesTest {
     };
   }
 
+  @Test
+  void aWideUnionScoresLikeANarrowOne() {
+    String absent = IntStream.range(0, 100).mapToObj(i -> "|w" + i).collect(joining());
+    for (String union : List.of("red|dogs|red", "big|do*", "(@n:[3^3])|cat")) {
+      assertThat(run("FT.SEARCH i " + union + absent + " WITHSCORES NOCONTENT"))
+          .contains(" a ", " c ")
+          .isEqualTo(run("FT.SEARCH i " + union + " WITHSCORES NOCONTENT"));
+    }
+  }
+
   @BeforeEach
   void fill() {
     run(

@@ -240,16 +240,7 @@ final class Evaluation {
 
   private Clause or(List<? extends Clause> parts) {
     long estimate = parts.stream().mapToLong(Clause::estimate).sum();
-    Scorer scorer =
-        (document, entry) -> {
-          double sum = Clause.NO_MATCH;
-          spend(parts.size());
-          for (Clause part : parts) {
-            double score = part.score(document, entry);
-            sum = score < 0 ? sum : Math.max(0, sum) + score;
-          }
-          return sum;
-        };
+    Scorer scorer = new Alternatives(this, parts)::score;
     return estimate > 4L * documentCount
         ? scanning(scorer)
         : new Composed(estimate, () -> Source.chain(parts, Clause::candidates), scorer);

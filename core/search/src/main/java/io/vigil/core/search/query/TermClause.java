@@ -45,7 +45,12 @@ class TermClause implements Clause {
     exact.add(Terms.term(termSpace, text));
   }
 
-  private int[] ids() {
+  /** Whether only documents with one of its {@link #ids} can match. */
+  final boolean isExact() {
+    return patterns.isEmpty();
+  }
+
+  final int[] ids() {
     if (version != terms.version()) {
       version = terms.version();
       ids = new int[exact.size()];

@@ -21,6 +21,7 @@ import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -116,10 +117,32 @@ final class HashWalkCommands {
     long record = HashCommands.lookup(call);
     if (record == 0 || count == 0 || HashValues.of(call.database()).liveCount(record) == 0) {
       call.reply().emptyArray();
+    } else if (count < 0 && isMostlyExpired(call, record)) {
+      fromCopies(call, record, -count, withValues);
     } else if (count < 0) {
       withRepeats(call, record, -count, withValues);
     } else {
       different(call, record, count, withValues);
+    }
+  }
+
+  /** Whether most draws would hit an expired field that is not yet deleted, and walk the hash. */
+  private static boolean isMostlyExpired(DataInvocation call, long record) {
+    HashValues hashes = HashValues.of(call.database());
+    return hashes.liveCount(record) < hashes.count(record) / 2;
+  }
+
+  private static void fromCopies(DataInvocation call, long record, long count, boolean withValues) {
+    List<Item> live = new ArrayList<>();
+    HashValues.of(call.database())
+        .walkLive(
+            record,
+            ItemParts.BOTH,
+            item -> live.add(new Item().text(call.copyOf(item), 0, (int) item.length())));
+    header(call, count, withValues);
+    for (long i = 0; i < count && !call.reply().output().isDiscarding(); i++) {
+      int field = 2 * call.rng().nextInt(live.size() / 2);
+      pair(call, withValues, live.get(field), live.get(field + 1));
     }
   }
 
@@ -154,6 +177,7 @@ final class HashWalkCommands {
     long wanted = Math.min(count, size);
     header(call, wanted, withValues);
     if (hashes.isSmall(record)
+        || isMostlyExpired(call, record)
         || RandomCount.isShare(wanted, size)
         || !call.canCopyElements(record, wanted, size)) {
       choose(call, record, new RandomChoice(call.rng(), wanted, size), withValues);

@@ -19,7 +19,9 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import io.vigil.core.type.CollectionBuilder;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Intersections, unions and differences of sets. */
 final class SetAlgebraCommands {
@@ -52,30 +54,33 @@ final class SetAlgebraCommands {
     return records;
   }
 
-  /** Shows the members of the result, each once but for those of a union. */
-  private static void compute(
-      DataInvocation call, Operation operation, long[] records, ItemVisitor result) {
+  /**
+   * Prepares a walk over the members of the result, each once but for those of a union. This may be
+   * refused; the walk is not.
+   */
+  private static Consumer<ItemVisitor> members(
+      DataInvocation call, Operation operation, long[] records) {
     SetValues sets = SetValues.of(call.database());
-    switch (operation) {
-      case UNION -> {
+    if (operation == Operation.UNION) {
+      return result -> {
         for (long record : records) {
           if (record != 0) {
             sets.walk(record, ItemParts.BOTH, result);
           }
         }
-      }
-      case DIFFERENCE -> {
-        if (records[0] != 0) {
-          walkIf(sets, records[0], member -> !isInAny(sets, records, member), result);
-        }
-      }
-      case INTERSECTION -> {
-        long smallest = smallest(sets, records);
-        if (smallest != 0) {
-          walkIf(sets, smallest, member -> isInAll(sets, records, smallest, member), result);
-        }
-      }
+      };
     }
+    if (operation == Operation.INTERSECTION) {
+      sortBySize(sets, records);
+    }
+    if (records[0] == 0) {
+      return result -> {};
+    }
+    Condition condition =
+        operation == Operation.DIFFERENCE
+            ? new Difference(call, records)::keeps
+            : member -> isInAll(sets, records, member);
+    return result -> walkIf(sets, records[0], condition, result);
   }
 
   interface Condition {
@@ -93,36 +98,46 @@ final class SetAlgebraCommands {
         });
   }
 
-  static boolean isInAny(SetValues sets, long[] records, Item member) {
-    for (int i = 1; i < records.length; i++) {
-      if (records[i] != 0 && (records[i] == records[0] || sets.contains(records[i], member))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  static boolean isInAll(SetValues sets, long[] records, long walked, Item member) {
+  /** Whether a member of the first set is in all others. */
+  static boolean isInAll(SetValues sets, long[] records, Item member) {
     for (long record : records) {
-      if (record != walked && !sets.contains(record, member)) {
+      if (record != records[0] && !sets.contains(record, member)) {
         return false;
       }
     }
     return true;
   }
 
-  /** The set with the fewest members, 0 if one is missing. */
-  static long smallest(SetValues sets, long[] records) {
-    long smallest = records[0];
+  /**
+   * Puts missing and small sets first, since they rule out the most members. The sort is stable.
+   */
+  static void sortBySize(SetValues sets, long[] records) {
+    long[] order = new long[records.length];
+    Arrays.setAll(order, i -> Math.min(size(sets, records[i]), Integer.MAX_VALUE) << 32 | i);
+    Arrays.sort(order);
+    long[] given = records.clone();
+    Arrays.setAll(records, i -> given[(int) order[i]]);
+  }
+
+  private static long size(SetValues sets, long record) {
+    return record == 0 ? 0 : sets.count(record);
+  }
+
+  /**
+   * A builder with room for the union of some sets, or for {@code most} members if that is less.
+   */
+  static CollectionBuilder builder(DataInvocation call, long most, long... records) {
+    long sum = 0;
+    long largest = 0;
     for (long record : records) {
-      if (record == 0) {
-        return 0;
-      }
-      if (sets.count(record) < sets.count(smallest)) {
-        smallest = record;
-      }
+      long size = size(SetValues.of(call.database()), record);
+      sum += size;
+      largest = Math.max(largest, size);
     }
-    return smallest;
+    // Many sets may all have the same members.
+    long expected = Math.min(most, Math.min(sum, 4 * largest));
+    return new SetBuilder(
+        call.database(), call.hasRoom(call.database(), expected * MEMBER_BYTES) ? expected : 0);
   }
 
   private static void reply(DataInvocation call, Operation operation) {
@@ -131,13 +146,11 @@ final class SetAlgebraCommands {
       replyUnion(call, records);
       return;
     }
+    Consumer<ItemVisitor> members = members(call, operation, records);
     ReplyWriter reply = call.reply();
     ReplyWriter.Deferred length = reply.deferred();
     long[] count = {0};
-    compute(
-        call,
-        operation,
-        records,
+    members.accept(
         member -> {
           member.writeTo(reply);
           count[0]++;
@@ -162,17 +175,15 @@ final class SetAlgebraCommands {
     }
     ReplyWriter reply = call.reply();
     ReplyWriter.Deferred length = reply.deferred();
-    CollectionBuilder seen = new SetBuilder(database);
+    CollectionBuilder seen = builder(call, Long.MAX_VALUE, records);
     try {
-      compute(
-          call,
-          Operation.UNION,
-          records,
-          member -> {
-            if (add(seen, member)) {
-              member.writeTo(reply);
-            }
-          });
+      members(call, Operation.UNION, records)
+          .accept(
+              member -> {
+                if (add(seen, member)) {
+                  member.writeTo(reply);
+                }
+              });
       reply.setSet(length, seen.count());
     } finally {
       seen.abandon();
@@ -180,19 +191,20 @@ final class SetAlgebraCommands {
   }
 
   static boolean add(CollectionBuilder builder, Item member) {
-    byte[] bytes = member.bytes();
-    return builder.add(bytes, 0, bytes.length);
+    Item text = member.contiguous();
+    return builder.add(text.array(), text.offset(), (int) text.length());
   }
 
   /** The result, put together outside the database; one that finds no room leaves nothing. */
   private static CollectionBuilder result(
       DataInvocation call, Operation operation, long[] records) {
-    CollectionBuilder result = new SetBuilder(call.database());
+    Consumer<ItemVisitor> members = members(call, operation, records);
+    CollectionBuilder result =
+        operation == Operation.UNION
+            ? builder(call, Long.MAX_VALUE, records)
+            : builder(call, Long.MAX_VALUE, records[0]);
     try {
-      compute(
-          call,
-          operation,
-          records,
+      members.accept(
           member -> {
             call.requireRoom(member.length() + MEMBER_BYTES);
             add(result, member);

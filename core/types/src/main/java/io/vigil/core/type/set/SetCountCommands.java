@@ -97,12 +97,12 @@ final class SetCountCommands {
   static void countIntersection(DataInvocation call) {
     Request request = Request.of(call, false);
     SetValues sets = SetValues.of(call.database());
-    long smallest = SetAlgebraCommands.smallest(sets, request.records);
+    SetAlgebraCommands.sortBySize(sets, request.records);
     countIf(
         call,
-        smallest,
+        request.records[0],
         request.most,
-        member -> SetAlgebraCommands.isInAll(sets, request.records, smallest, member));
+        member -> SetAlgebraCommands.isInAll(sets, request.records, member));
   }
 
   static final CommandSpec SDIFFCARD =
@@ -118,12 +118,11 @@ final class SetCountCommands {
 
   static void countDifference(DataInvocation call) {
     Request request = Request.of(call, false);
-    SetValues sets = SetValues.of(call.database());
-    countIf(
-        call,
-        request.records[0],
-        request.most,
-        member -> !SetAlgebraCommands.isInAny(sets, request.records, member));
+    if (request.records[0] == 0) {
+      call.reply().integer(0);
+    } else {
+      countIf(call, request.records[0], request.most, new Difference(call, request.records)::keeps);
+    }
   }
 
   private static void countIf(
@@ -163,7 +162,7 @@ final class SetCountCommands {
   }
 
   private static long countExactly(DataInvocation call, Request request) {
-    CollectionBuilder seen = new SetBuilder(call.database());
+    CollectionBuilder seen = SetAlgebraCommands.builder(call, request.most, request.records);
     long[] bytes = {0};
     try {
       for (long record : request.records) {
@@ -221,8 +220,8 @@ final class SetCountCommands {
     }
 
     void meet(Item member) {
-      byte[] bytes = member.bytes();
-      seen.add(bytes, 0, bytes.length, 0);
+      Item text = member.contiguous();
+      seen.add(text.array(), text.offset(), (int) text.length(), 0);
       untilNextLook--;
       if (untilNextLook <= 0) {
         long missing = most - seen.count();

@@ -80,15 +80,7 @@ public final class SetValues extends CollectionValues {
 
   /** As {@link #contains(long, byte[], int, int)}, of an item of another set. */
   public boolean contains(long record, Item member) {
-    if (member.isInteger() && isIntset(record)) {
-      return Intset.search(array(record), start(record), member.integer()) >= 0;
-    }
-    if (member.root() != 0) {
-      byte[] copy = member.bytes();
-      return contains(record, copy, 0, copy.length);
-    }
-    byte[] text = member.array();
-    return contains(record, text, member.offset(), (int) member.length());
+    return locate(record, member) != 0;
   }
 
   private int find(long record, byte[] member, int offset, int length) {

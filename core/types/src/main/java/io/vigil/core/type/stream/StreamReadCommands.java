@@ -20,8 +20,9 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.KeyFlag;
 import io.vigil.core.spec.KeyPositions;
 import io.vigil.core.spec.Routing;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** XREAD and XREADGROUP: new entries of several streams, waited for if there are none. */
@@ -255,6 +256,8 @@ final class StreamReadCommands {
     /** With CLAIM, the pending entries to be claimed of each stream, before the first change. */
     private List<List<StreamId>> claimed = List.of();
 
+    private final Set<StreamGroup> served = new HashSet<>();
+
     Places(DataInvocation call, Query query) {
       this.call = call;
       this.query = query;
@@ -343,7 +346,7 @@ final class StreamReadCommands {
         return List.of();
       }
       // A key may be named twice: what it was first asked for has changed them.
-      boolean haveChanged = Arrays.asList(groups).indexOf(groups[i]) < i;
+      boolean haveChanged = !served.add(groups[i]);
       return haveChanged ? findClaimed(i) : claimed.get(i);
     }
 

@@ -1,18 +1,15 @@
 package io.vigil.core.type.zset;
 
-import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.type.set.Difference;
 import io.vigil.core.type.set.SetValues;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Union, intersection and difference of sorted sets and sets; members of a set have the score 1.
@@ -189,13 +186,13 @@ final class Algebra {
             first.record,
             () -> count[0] < most,
             ItemParts.FIRST,
-            member -> count[0] += isInOthers(member.bytes()) ? 1 : 0);
+            member -> count[0] += isInOthers(member) ? 1 : 0);
     return Math.min(most, count[0]);
   }
 
-  private boolean isInOthers(byte[] member) {
-    for (Source source : sources.subList(1, sources.size())) {
-      if (Double.isNaN(score(source, member))) {
+  private boolean isInOthers(Item member) {
+    for (int i = 1; i < sources.size(); i++) {
+      if (Double.isNaN(score(sources.get(i), member))) {
         return false;
       }
     }
@@ -208,56 +205,47 @@ final class Algebra {
   }
 
   private List<ScoredMember> union() {
-    Map<ByteString, Double> scores = new LinkedHashMap<>();
+    Union union = new Union(call, sources.getLast().count, aggregate::join);
     for (Source source : sources) {
-      forEach(
-          source,
-          (member, score) ->
-              scores.merge(
-                  ByteString.wrap(call.copyOf(member)),
-                  numberOrZero(weighted(source, score)),
-                  aggregate::join));
+      forEach(source, (member, score) -> union.add(member, numberOrZero(weighted(source, score))));
     }
-    List<ScoredMember> result = new ArrayList<>(scores.size());
-    scores.forEach((member, score) -> result.add(new ScoredMember(member.array(), score)));
-    return result;
+    return union.elements;
   }
 
   private List<ScoredMember> intersection() {
     Source first = sources.getFirst();
-    List<ScoredMember> candidates = elements(first);
     List<ScoredMember> result = new ArrayList<>();
-    for (ScoredMember each : candidates) {
-      double score = numberOrZero(weighted(first, each.score()));
-      boolean everywhere = true;
-      for (int i = 1; i < sources.size() && everywhere; i++) {
-        Source source = sources.get(i);
-        double other = score(source, each.member());
-        everywhere = !Double.isNaN(other);
-        score = everywhere ? aggregate.join(score, weighted(source, other)) : score;
-      }
-      if (everywhere) {
-        result.add(new ScoredMember(each.member(), score));
-      }
-    }
+    forEach(
+        first,
+        (member, own) -> {
+          double score = numberOrZero(weighted(first, own));
+          for (int i = 1; i < sources.size(); i++) {
+            Source source = sources.get(i);
+            double other = score(source, member);
+            if (Double.isNaN(other)) {
+              return;
+            }
+            score = aggregate.join(score, weighted(source, other));
+          }
+          result.add(new ScoredMember(call.copyOf(member), score));
+        });
     return result;
   }
 
   private List<ScoredMember> difference() {
-    Map<ByteString, Double> left = new HashMap<>();
-    List<ScoredMember> all = elements(sources.getFirst());
-    for (ScoredMember each : all) {
-      left.put(ByteString.wrap(each.member()), each.score());
+    List<ScoredMember> result = new ArrayList<>();
+    if (sources.getFirst().record != 0) {
+      Difference difference =
+          new Difference(call, sources.stream().mapToLong(source -> source.record).toArray());
+      forEach(
+          sources.getFirst(),
+          (member, score) -> {
+            if (difference.keeps(member)) {
+              result.add(new ScoredMember(call.copyOf(member), score));
+            }
+          });
     }
-    for (Source source : sources.subList(1, sources.size())) {
-      if (source.count > left.size()) {
-        left.keySet().removeIf(member -> !Double.isNaN(score(source, member.array())));
-      } else {
-        forEach(source, (member, score) -> left.remove(ByteString.wrap(member.bytes())));
-      }
-    }
-    all.removeIf(each -> !left.containsKey(ByteString.wrap(each.member())));
-    return all;
+    return result;
   }
 
   // ---- Sources ----
@@ -279,22 +267,16 @@ final class Algebra {
     }
   }
 
-  private List<ScoredMember> elements(Source source) {
-    List<ScoredMember> elements = new ArrayList<>();
-    forEach(source, (member, score) -> elements.add(new ScoredMember(call.copyOf(member), score)));
-    return elements;
-  }
-
   /** The score of a member, not-a-number where it is missing. */
-  private double score(Source source, byte[] member) {
+  private double score(Source source, Item member) {
     if (source.record == 0) {
       return Double.NaN;
     }
     if (source.type == ZsetValues.TYPE) {
-      return Zsets.values(call).score(source.record, member, 0, member.length);
+      Item text = member.contiguous();
+      return Zsets.values(call)
+          .score(source.record, text.array(), text.offset(), (int) text.length());
     }
-    return SetValues.of(call.database()).contains(source.record, member, 0, member.length)
-        ? 1
-        : Double.NaN;
+    return SetValues.of(call.database()).contains(source.record, member) ? 1 : Double.NaN;
   }
 }

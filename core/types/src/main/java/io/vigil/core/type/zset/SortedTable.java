@@ -112,6 +112,11 @@ final class SortedTable extends ElementTable {
     order.insert(score, member, offset, length, element);
   }
 
+  /** Adds a member that sorts after all others. */
+  void append(byte[] member, double score) {
+    order.append(score, putScore(member, 0, member.length, score));
+  }
+
   /** Gives a member that is there another score. */
   void change(byte[] member, int offset, int length, double old, double score) {
     long element = putScore(member, offset, length, score);
@@ -150,12 +155,11 @@ final class SortedTable extends ElementTable {
   @Override
   public ElementTable copyTo(Contents other) {
     SortedTable copy = new SortedTable(other);
+    copy.reserve(count());
     if (order.count() > 0) {
       SortedIndex.Cursor cursor = order.cursor(0);
       do {
-        byte[] member = key(cursor.element(), own).bytes();
-        long element = copy.putScore(member, 0, member.length, cursor.score());
-        copy.order.append(cursor.score(), element);
+        copy.append(key(cursor.element(), own).bytes(), cursor.score());
       } while (cursor.next());
     }
     return copy;

@@ -76,6 +76,26 @@ final class ZsetBuilder extends CollectionBuilder {
         && (encoding() == Encoding.LISTPACK || count() <= CollectionValues.SMALL_COUNT);
   }
 
+  /** Fills a new builder with distinct members, which is fastest if they are sorted. */
+  void fill(List<ScoredMember> elements) {
+    long listpackEntries = database.keyspace().config().zsetMaxListpackEntries.get();
+    if (elements.size() <= Math.max(CollectionValues.SMALL_COUNT, listpackEntries)) {
+      elements.forEach(each -> each.addTo(this));
+      return;
+    }
+    useTable();
+    table.reserve(elements.size());
+    ScoredMember highest = null;
+    for (ScoredMember each : elements) {
+      if (highest == null || highest.compareTo(each) < 0) {
+        table.append(each.member(), each.score());
+        highest = each;
+      } else {
+        table.add(each.member(), 0, each.member().length, each.score());
+      }
+    }
+  }
+
   private void useTable() {
     SortedTable created = new SortedTable(database.contents());
     for (Element each : small) {

@@ -120,9 +120,7 @@ public final class Zsets {
     }
     call.requireRoom(bytes);
     ZsetBuilder builder = new ZsetBuilder(call.database());
-    for (ScoredMember each : elements) {
-      each.addTo(builder);
-    }
+    builder.fill(elements);
     return builder;
   }
 
