@@ -216,8 +216,13 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   }
 
   @Override
-  public void whileBusy(byte[] message) {
+  public void whileBusy(BusyMessage message) {
     socket.whileBusy(message);
+  }
+
+  @Override
+  public void signalEnd() {
+    socket.signalEnd();
   }
 
   @Override

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  * process that is frozen, deadlocked or stuck on its disk stays silent.
  */
 final class BusySignal {
-  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long PERIOD_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(Connection.BusyMessage.PERIOD_MS);
 
   /** An iteration that lasts longer is taken to be endless. */
   private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -32,7 +33,7 @@ final class BusySignal {
     private final TlsStream tls;
 
     /** Null while the connection is in the middle of its own output. */
-    private byte[] message;
+    private Connection.BusyMessage source;
 
     private String failure;
 
@@ -41,8 +42,8 @@ final class BusySignal {
       this.tls = tls;
     }
 
-    synchronized void offer(byte[] next) {
-      message = next;
+    synchronized void offer(Connection.BusyMessage next) {
+      source = next;
     }
 
     /** Why the connection must be closed, or null. */
@@ -51,18 +52,27 @@ final class BusySignal {
     }
 
     synchronized void close() {
-      message = null;
+      source = null;
       outlets.remove(this);
     }
 
-    private synchronized void send(ByteBuffer plain, ByteBuffer encrypted) {
+    void sendLast() {
+      send(
+          ByteBuffer.allocateDirect(Connection.MAX_BUSY_MESSAGE_BYTES),
+          ByteBuffer.allocateDirect(TlsStream.BUFFER_BYTES),
+          true);
+    }
+
+    private synchronized void send(ByteBuffer plain, ByteBuffer encrypted, boolean last) {
+      byte[] message = source == null ? null : source.bytes(last);
       if (message == null || failure != null || message.length > plain.capacity()) {
         return;
       }
       plain.clear().put(message).flip();
       try {
         int sent = tls == null ? channel.write(plain) : tls.write(channel, encrypted, plain);
-        if (sent < message.length || (tls != null && tls.hasKeptOutput())) {
+        if ((sent < message.length && (sent > 0 || tls != null))
+            || (tls != null && tls.hasKeptOutput())) {
           failure = "the peer does not read";
         }
       } catch (IOException e) {
@@ -84,6 +94,11 @@ final class BusySignal {
     Outlet outlet = new Outlet(channel, tls);
     outlets.add(outlet);
     return outlet;
+  }
+
+  /** An event loop has failed. */
+  void signalEnd() {
+    outlets.forEach(Outlet::sendLast);
   }
 
   /** After the loops have ended. */
@@ -111,7 +126,7 @@ final class BusySignal {
   private void signal(ByteBuffer plain, ByteBuffer encrypted) {
     try {
       if (isAnyLoopBusy()) {
-        outlets.forEach(outlet -> outlet.send(plain, encrypted));
+        outlets.forEach(outlet -> outlet.send(plain, encrypted, false));
       }
     } catch (OutOfMemoryError shortage) {
       // The core deals with a full heap, and peers tolerate missed signals up to their timeout.

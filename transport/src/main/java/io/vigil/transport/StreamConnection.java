@@ -120,8 +120,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private ByteBuffer inPlace;
 
   // Null unless whileBusy was called. The staged message is null if more output follows the slice.
-  private byte[] busyMessage;
-  private byte[] stagedBusyMessage;
+  private BusyMessage busyMessage;
+  private BusyMessage stagedBusyMessage;
   private BusySignal.Outlet outlet;
 
   // A TLS record in the ring's batch.
@@ -570,7 +570,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
         && output.headLength() >= wanted) {
       inPlace = ByteBuffer.wrap(output.headArray(), output.headOffset(), wanted);
       stagedBytes = wanted;
-      stagedBusyMessage = null;
+      stagedBusyMessage = wanted == output.pendingBytes() ? busyMessage : null;
       return true;
     }
     if (stage.remaining() < wanted) {
@@ -770,8 +770,15 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   }
 
   @Override
-  public void whileBusy(byte[] message) {
+  public void whileBusy(BusyMessage message) {
     busyMessage = message;
+  }
+
+  @Override
+  public void signalEnd() {
+    if (outlet != null) {
+      outlet.sendLast();
+    }
   }
 
   /** Inside the core: whether this is written to before others. */

@@ -167,7 +167,11 @@ public final class Transport {
       loop.run();
     } catch (Throwable failure) { // Errors too: a loop that ends in silence is a dead server.
       if (!core.isAbandonment(failure)) {
-        onFailure.accept(failure);
+        try {
+          busySignal.signalEnd();
+        } finally {
+          onFailure.accept(failure);
+        }
       }
     } finally {
       core.abandon();

@@ -65,7 +65,7 @@ class BusySignalTest {
       public void received(byte[] buffer, int offset, int length) {
         byte[] reply = new byte[replyBytes];
         Arrays.fill(reply, (byte) '.');
-        connection.whileBusy(new byte[] {'!'});
+        connection.whileBusy(last -> new byte[] {(byte) (last ? '$' : '!')});
         connection.output().write(reply);
         connection.flush();
       }
@@ -98,6 +98,18 @@ class BusySignalTest {
     InputStream in = connect(loops);
     transport.execute(this::compute);
     assertThat(in.readNBytes(3)).asString().isEqualTo("!!!");
+  }
+
+  @Test
+  void aLoopThatFailsSendsItsLastMessage() throws Exception {
+    InputStream in = connect(1);
+    transport.execute(
+        () -> {
+          throw new IllegalStateException("a bug");
+        });
+    assertThat(in.readAllBytes()).asString().contains("$");
+    runner.join(PATIENCE_MS);
+    assertThat(failure.getAndSet(null)).hasMessage("a bug");
   }
 
   @Test

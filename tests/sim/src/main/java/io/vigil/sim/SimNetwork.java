@@ -125,7 +125,7 @@ final class SimNetwork {
 
   /** Takes one cut of this way back. */
   void mend(Way way) {
-    cuts.computeIfPresent(way, (_, count) -> count == 1 ? null : count - 1);
+    cuts.computeIfPresent(way, (key, count) -> count == 1 ? null : count - 1);
     pumpAll();
   }
 
@@ -206,7 +206,7 @@ final class SimNetwork {
 
   /** Takes one slowing of this way back. */
   void quicken(Way way, long extraNanos) {
-    slowNanos.computeIfPresent(way, (_, sum) -> sum == extraNanos ? null : sum - extraNanos);
+    slowNanos.computeIfPresent(way, (key, sum) -> sum == extraNanos ? null : sum - extraNanos);
   }
 
   /** Adds a DNS name that resolves to the current address of {@code machine}. */
@@ -558,7 +558,11 @@ final class SimNetwork {
     private boolean flushPlanned;
     private boolean paused;
     private boolean inputEnded;
-    private byte[] busyMessage;
+    private BusyMessage busyMessage;
+
+    /** The kernel outlives the process, and delivers what it has taken. */
+    private boolean exitsCleanly;
+
     private boolean bounded;
     private boolean writeBlocked;
 
@@ -671,8 +675,10 @@ final class SimNetwork {
       closed = true;
       open = false;
       if (outgoing != null) {
-        outgoing.waiting.clear();
-        outgoing.travelling.clear();
+        if (!exitsCleanly) {
+          outgoing.waiting.clear();
+          outgoing.travelling.clear();
+        }
         outgoing.end();
       }
     }
@@ -690,13 +696,24 @@ final class SimNetwork {
     }
 
     @Override
-    public void whileBusy(byte[] message) {
+    public void whileBusy(BusyMessage message) {
       busyMessage = message;
     }
 
     void signalBusy() {
-      if (busyMessage != null && open) {
-        outgoing.send(busyMessage);
+      signal(false);
+    }
+
+    @Override
+    public void signalEnd() {
+      signal(true);
+      exitsCleanly = true;
+    }
+
+    private void signal(boolean last) {
+      byte[] message = busyMessage == null ? null : busyMessage.bytes(last);
+      if (message != null && open) {
+        outgoing.send(message);
       }
     }
 

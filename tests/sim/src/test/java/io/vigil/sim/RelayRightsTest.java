@@ -79,7 +79,8 @@ class RelayRightsTest {
             done,
             output,
             Wait.NONE,
-            offset())
+            offset(),
+            false)
         .encode(framing.begin().number(number));
     framing.send(link.connection, Frame.OPEN, 0);
     ByteQueue fields = framing.begin().number(number).number(done).number(output);
@@ -186,7 +187,8 @@ class RelayRightsTest {
               done,
               random.nextInt(30),
               Wait.NONE,
-              offset())
+              offset(),
+              false)
           .encode(framing.begin().number(1 + round / 6));
       framing.send(link.connection, Frame.OPEN, 0);
       for (long sent = keepFrom; sent < keepFrom + 400; ) {

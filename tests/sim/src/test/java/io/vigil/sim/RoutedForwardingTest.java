@@ -26,6 +26,14 @@ class RoutedForwardingTest {
 
   @Nested
   @Tag("slow")
+  class MessageFeed extends MessageFeedTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
+  class StoppingCommand extends StoppingCommandTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
   class GroupAdministration extends GroupAdministrationTest implements GroupFixture.Routed {}
 
   @Nested

@@ -117,10 +117,8 @@ class SubscriberTest implements GroupFixture {
     client.send("DEL a", "LPUSH a x").read(50);
     primary.call("PUBLISH", "c", "2");
     primary.kill();
-    // With a router, messages and replies travel in different lanes.
-    String start =
-        this instanceof Routed ? ":0 :1 >3 $7 message $1 c $1 1" : ">3 $7 message $1 c $1 1 :0 :1";
-    assertThat(client.read(3_000)).isEqualTo(start + " >3 $7 message $1 c $1 2");
+    assertThat(client.read(3_000))
+        .isEqualTo(":0 :1 >3 $7 message $1 c $1 1 >3 $7 message $1 c $1 2");
   }
 
   @Test

@@ -61,6 +61,10 @@ public final class OutputBuffer {
   /** The slice of a block that has been sent, so that the next reply allocates nothing. */
   private Slice spare;
 
+  // The latest slice of SharedBytes while it is queued, and where it ends in the output.
+  private Slice lastShared;
+  private long sharedEnd;
+
   private int slices;
   private long pendingBytes;
   private long heldBytes;
@@ -154,6 +158,7 @@ public final class OutputBuffer {
       slice.charged = 0;
       if (slice.shared != null) {
         slice.shared.release(budget);
+        lastShared = lastShared == slice ? null : lastShared;
       }
     }
   }
@@ -372,16 +377,32 @@ public final class OutputBuffer {
    * Queues bytes by reference. A buffer without a budget copies them, so that its bound applies.
    */
   public void writeShared(SharedBytes bytes) {
+    writeShared(bytes, 0, bytes.array.length);
+  }
+
+  /** The same for a part, which joins the last slice if it continues that. */
+  public void writeShared(SharedBytes bytes, int offset, int length) {
     if (budget == null || discarding) {
-      write(bytes.array);
+      write(bytes.array, offset, length);
       return;
     }
-    Slice slice = gap().slice;
-    place(slice, bytes.array, 0, bytes.array.length);
-    heldBytes += bytes.bytesPerReceiver - slice.held;
-    slice.held = bytes.bytesPerReceiver;
-    slice.shared = bytes;
-    bytes.retain(budget);
+    Slice slice = lastShared;
+    if (slice == null
+        || slice.shared != bytes
+        || slice.limit != offset
+        || sharedEnd != writtenBytes()) {
+      slice = gap().slice;
+      lastShared = slice;
+      place(slice, bytes.array, offset, 0);
+      slice.shared = bytes;
+      bytes.retain(budget);
+    }
+    int share = Math.ceilDiv(length, bytes.receivers);
+    slice.limit += length;
+    slice.held += share;
+    pendingBytes += length;
+    heldBytes += share;
+    sharedEnd = writtenBytes();
   }
 
   private void place(Slice slice, byte[] source, int offset, int length) {
@@ -643,6 +664,26 @@ public final class OutputBuffer {
       consume(length);
       left -= length;
     }
+  }
+
+  /** As {@link #moveTo(OutputBuffer, long)}, but {@link SharedBytes} move by reference. */
+  public void moveSharingTo(OutputBuffer target, long bytes) {
+    for (long left = bytes; left > 0; ) {
+      int length = (int) Math.min(left, headLength());
+      if (isHeadShared()) {
+        target.writeShared(head.shared, head.position, length);
+        consume(length);
+      } else {
+        moveTo(target, length);
+      }
+      left -= length;
+    }
+  }
+
+  /** True if the first pending slice is of {@link SharedBytes}; only when not empty. */
+  public boolean isHeadShared() {
+    dropEmptyHead();
+    return head.shared != null;
   }
 
   private void removeHead() {

@@ -4,23 +4,27 @@ package io.vigil.core.base;
 public final class SharedBytes {
   final byte[] array;
 
-  /** What each receiver counts as its own memory. */
-  final int bytesPerReceiver;
+  /** Each counts its share as its own memory. */
+  final int receivers;
 
   private int references;
 
   public SharedBytes(byte[] array, int receivers) {
     this.array = array;
-    this.bytesPerReceiver = Math.ceilDiv(array.length, receivers);
+    this.receivers = receivers;
   }
 
-  void retain(MemoryBudget budget) {
+  public byte[] array() {
+    return array;
+  }
+
+  public void retain(MemoryBudget budget) {
     if (references++ == 0) {
       budget.charge(MemoryBudget.arrayBytes(array.length));
     }
   }
 
-  void release(MemoryBudget budget) {
+  public void release(MemoryBudget budget) {
     if (--references == 0) {
       budget.charge(-MemoryBudget.arrayBytes(array.length));
     }

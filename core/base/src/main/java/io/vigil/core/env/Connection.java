@@ -10,6 +10,15 @@ import java.util.List;
 public interface Connection {
   int MAX_BUSY_MESSAGE_BYTES = 8 * 1024;
 
+  /** See {@link #whileBusy}. It is called from any thread. */
+  @FunctionalInterface
+  interface BusyMessage {
+    long PERIOD_MS = 50;
+
+    /** Null to send nothing; {@code last} if the core has failed or the process exits. */
+    byte[] bytes(boolean last);
+  }
+
   /** Where the core appends what is to be sent. */
   OutputBuffer output();
 
@@ -36,7 +45,15 @@ public interface Connection {
    * From the next write on, {@code message} is sent several times a second while the core computes
    * without a break, as in a slow command. It may overtake output, but never splits a message.
    */
-  default void whileBusy(byte[] message) {}
+  default void whileBusy(BusyMessage message) {}
+
+  /** The same with a fixed message, and none at the end. */
+  default void whileBusy(byte[] message) {
+    whileBusy(last -> last ? null : message);
+  }
+
+  /** The process is about to exit: sends the last {@link BusyMessage} at once, if it can. */
+  default void signalEnd() {}
 
   /**
    * Closes now; output not yet written is lost. {@link ConnectionEvents#closed} follows, not from

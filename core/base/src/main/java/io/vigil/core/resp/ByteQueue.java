@@ -142,7 +142,8 @@ public final class ByteQueue {
     }
   }
 
-  private void header(char mark, int number) {
+  /** Appends a line of RESP that gives a length. */
+  public void header(char mark, int number) {
     reserve(Numbers.MAX_LONG_CHARS + 3);
     bytes[tail++] = (byte) mark;
     tail = Numbers.writeLong(number, bytes, tail);

@@ -7,7 +7,6 @@ import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,12 +28,15 @@ public final class PubSub {
   private static final byte[] PATTERN_MESSAGE = ByteString.of("pmessage").array();
   private static final byte[] SHARD_MESSAGE = ByteString.of("smessage").array();
 
-  private final Map<ByteString, Set<Session>> channels = new LinkedHashMap<>();
-  private final Map<ByteString, Set<Session>> patterns = new LinkedHashMap<>();
-  private final Map<ByteString, Set<Session>> shardChannels = new LinkedHashMap<>();
+  private final Map<ByteString, Listeners> channels = new LinkedHashMap<>();
+  private final Map<ByteString, Listeners> patterns = new LinkedHashMap<>();
+  private final Map<ByteString, Listeners> shardChannels = new LinkedHashMap<>();
 
   private Function<Session, ReplyWriter> lateWriters = receiver -> null;
   private Consumer<Session> beforeMessage = receiver -> {};
+
+  /** Those that the current message goes to. */
+  private final Set<Outlet> outlets = new LinkedHashSet<>();
 
   /** Null unless a message is replayed. */
   private Predicate<Session> replayedFor;
@@ -114,7 +116,7 @@ public final class PubSub {
     return true;
   }
 
-  private Map<ByteString, Set<Session>> listeners(Kind kind) {
+  private Map<ByteString, Listeners> listeners(Kind kind) {
     return switch (kind) {
       case CHANNEL -> channels;
       case PATTERN -> patterns;
@@ -150,7 +152,7 @@ public final class PubSub {
     if (!subscribed) {
       remove(session, kind, name);
     } else if (session.subscriptions().add(names(session, kind), name)) {
-      listeners(kind).computeIfAbsent(name, absent -> new LinkedHashSet<>()).add(session);
+      listeners(kind).computeIfAbsent(name, absent -> new Listeners()).add(session);
     }
   }
 
@@ -179,10 +181,10 @@ public final class PubSub {
         || !session.subscriptions().remove(names(session, kind), name)) {
       return;
     }
-    Map<ByteString, Set<Session>> map = listeners(kind);
-    Set<Session> sessions = map.get(name);
+    Map<ByteString, Listeners> map = listeners(kind);
+    Listeners sessions = map.get(name);
     sessions.remove(session);
-    if (sessions.isEmpty()) {
+    if (sessions.size() == 0) {
       map.remove(name);
     }
   }
@@ -191,7 +193,7 @@ public final class PubSub {
   public void endShardChannels(Predicate<ByteString> which) {
     for (ByteString name : active(Kind.SHARD_CHANNEL, null)) {
       if (which.test(name)) {
-        for (Session session : List.copyOf(shardChannels.get(name))) {
+        for (Session session : shardChannels.get(name).all()) {
           unsubscribe(session, Kind.SHARD_CHANNEL, name);
           session.pushed();
         }
@@ -228,17 +230,17 @@ public final class PubSub {
    */
   public long publish(ByteString channel, byte[] message, int offset, int length) {
     long receivers = 0;
-    Set<Session> direct = channels.get(channel);
-    List<Map.Entry<ByteString, Set<Session>>> matching = matching(channel);
-    int expected = direct == null ? 0 : direct.size();
-    for (Map.Entry<ByteString, Set<Session>> entry : matching) {
-      expected += entry.getValue().size();
+    Listeners direct = channels.get(channel);
+    List<Map.Entry<ByteString, Listeners>> matching = matching(channel);
+    int expected = direct == null ? 0 : direct.local.size();
+    for (Map.Entry<ByteString, Listeners> entry : matching) {
+      expected += entry.getValue().local.size();
     }
     Consumer<ReplyWriter> body = body(message, offset, length, expected);
     if (direct != null) {
       receivers += deliver(direct, MESSAGE, channel, body);
     }
-    for (Map.Entry<ByteString, Set<Session>> entry : matching) {
+    for (Map.Entry<ByteString, Listeners> entry : matching) {
       receivers +=
           deliver(
               entry.getValue(),
@@ -250,7 +252,18 @@ public final class PubSub {
                 body.accept(writer);
               });
     }
+    publishToOutlets(false, channel, message, offset, length);
     return receivers;
+  }
+
+  private void publishToOutlets(
+      boolean toShard, ByteString channel, byte[] message, int offset, int length) {
+    if (!outlets.isEmpty()) {
+      SharedBytes payload =
+          new SharedBytes(Arrays.copyOfRange(message, offset, offset + length), outlets.size());
+      outlets.forEach(outlet -> outlet.publish(toShard, channel, payload));
+      outlets.clear();
+    }
   }
 
   /** Writes the payload; a long one is copied once for all receivers. */
@@ -268,9 +281,9 @@ public final class PubSub {
   }
 
   /** Looked for before anybody is told: a client cut at its output limit takes its patterns. */
-  private List<Map.Entry<ByteString, Set<Session>>> matching(ByteString channel) {
-    List<Map.Entry<ByteString, Set<Session>>> matching = new ArrayList<>();
-    for (Map.Entry<ByteString, Set<Session>> entry : patterns.entrySet()) {
+  private List<Map.Entry<ByteString, Listeners>> matching(ByteString channel) {
+    List<Map.Entry<ByteString, Listeners>> matching = new ArrayList<>();
+    for (Map.Entry<ByteString, Listeners> entry : patterns.entrySet()) {
       if (matches(entry.getKey(), channel)) {
         matching.add(entry);
       }
@@ -280,10 +293,14 @@ public final class PubSub {
 
   /** Delivers to the subscribers of a shard channel; returns how many. */
   public long publishToShard(ByteString channel, byte[] message, int offset, int length) {
-    Set<Session> direct = shardChannels.get(channel);
-    return direct == null
-        ? 0
-        : deliver(direct, SHARD_MESSAGE, channel, body(message, offset, length, direct.size()));
+    Listeners direct = shardChannels.get(channel);
+    if (direct == null) {
+      return 0;
+    }
+    long receivers =
+        deliver(direct, SHARD_MESSAGE, channel, body(message, offset, length, direct.local.size()));
+    publishToOutlets(true, channel, message, offset, length);
+    return receivers;
   }
 
   /** Delivers an earlier message to those of its subscribers that have missed it. */
@@ -304,7 +321,7 @@ public final class PubSub {
   }
 
   private long deliver(
-      Set<Session> sessions, byte[] word, ByteString channel, Consumer<ReplyWriter> body) {
+      Listeners sessions, byte[] word, ByteString channel, Consumer<ReplyWriter> body) {
     return deliver(
         sessions,
         writer -> {
@@ -315,12 +332,14 @@ public final class PubSub {
         });
   }
 
-  private long deliver(Set<Session> sessions, Consumer<ReplyWriter> message) {
+  private long deliver(Listeners sessions, Consumer<ReplyWriter> message) {
+    int count = sessions.size();
+    sessions.addOutlets(outlets, replayedFor);
     // A copy, since a client cut at its output limit leaves the set.
     List<Session> receivers =
         replayedFor == null
-            ? new ArrayList<>(sessions)
-            : sessions.stream().filter(replayedFor).toList();
+            ? new ArrayList<>(sessions.local)
+            : sessions.local.stream().filter(replayedFor).toList();
     for (Session session : receivers) {
       beforeMessage.accept(session);
       ReplyWriter late = lateWriters.apply(session);
@@ -331,7 +350,7 @@ public final class PubSub {
         message.accept(late);
       }
     }
-    return receivers.size();
+    return count;
   }
 
   private static boolean matches(ByteString pattern, ByteString text) {
@@ -356,14 +375,14 @@ public final class PubSub {
 
   /** Subscribers of one name. */
   public int subscribers(Kind kind, ByteString name) {
-    Collection<Session> sessions = listeners(kind).get(name);
+    Listeners sessions = listeners(kind).get(name);
     return sessions == null ? 0 : sessions.size();
   }
 
   /** True if a subscriber of {@code channel} meets the condition. */
   public boolean hasSubscriber(ByteString channel, Predicate<Session> condition) {
-    Collection<Session> sessions = channels.get(channel);
-    return sessions != null && sessions.stream().anyMatch(condition);
+    Listeners sessions = channels.get(channel);
+    return sessions != null && sessions.all().stream().anyMatch(condition);
   }
 
   /** Number of different names of one kind. */

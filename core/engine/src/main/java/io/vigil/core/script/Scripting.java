@@ -485,6 +485,13 @@ public final class Scripting {
     }
   }
 
+  /** The process exits. If a script still runs, its client's relay must not send it elsewhere. */
+  public void blameRunningScript() {
+    if (running != null && running.caller().isRelayed()) {
+      running.caller().connection().carrier().signalEnd();
+    }
+  }
+
   /** What runs now, or null. */
   ScriptRun running() {
     return running;

@@ -1,5 +1,7 @@
 package io.vigil.core.session;
 
+import io.vigil.core.config.OutputLimits;
+
 /** What a {@link CommandRunner} that forwards commands keeps for one client. */
 public interface Attachment {
   /** Counts as the client's memory. */
@@ -13,6 +15,11 @@ public interface Attachment {
   /** True if the client waits or subscribes elsewhere, or if another process applies the limit. */
   default boolean isExemptFromTimeout() {
     return false;
+  }
+
+  /** Replaces that of the session's own type, for a client that subscribes elsewhere; or null. */
+  default OutputLimits.Limit outputLimit() {
+    return null;
   }
 
   /** True while commands that have been read await an answer from elsewhere. */

@@ -170,9 +170,14 @@ public final class ClientOutput implements OutputBuffer.Bound {
     }
   }
 
+  private Limit limit() {
+    Limit remote = session.attachment() == null ? null : session.attachment().outputLimit();
+    return remote != null ? remote : session.sessions.outputLimit(session.type());
+  }
+
   long hardLimitBytes() {
     ClientType type = session.type();
-    long hard = session.sessions.outputLimit(type).hardBytes();
+    long hard = limit().hardBytes();
     if (hard == 0 || session.peer() != null && !session.peer().isLimited()) {
       return Long.MAX_VALUE;
     }
@@ -189,7 +194,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
     if (bytes >= hardLimitBytes()) {
       return true;
     }
-    Limit limit = session.sessions.outputLimit(session.type());
+    Limit limit = limit();
     if (limit.softBytes() == 0 || bytes < limit.softBytes()) {
       softLimitSinceMs = -1;
       return false;

@@ -129,7 +129,10 @@ public final class Forwarding
     core = parts.core;
     relayId = Greeting.idOf(parts.secret);
     routes =
-        new Routes(services.table(), parts.config, new LocalReads(group.copy(), parts.scripts));
+        new Routes(
+            services.table(),
+            parts.config,
+            new LocalReads(group.copy(), parts.scripts, this::lagsBehindMessages));
     subscribers = new Subscribers(this);
     table =
         new ReplyTable(
@@ -300,6 +303,12 @@ public final class Forwarding
   /** A shard's replica forwards all reads while the condition is false. */
   public void readLocallyIf(BooleanSupplier knowsItsSlots) {
     routes.localReads.knowsItsSlots = knowsItsSlots;
+  }
+
+  /** Without a primary, READONLY on the main port still reads the copy, however old it is. */
+  private boolean lagsBehindMessages(Session reader) {
+    return !relay.readFloor().isReachedAt(epoch(), offset())
+        && (reader.isOnReadPort() || relay.welcome() != null);
   }
 
   /** Sets whether relays that do not know of shards are refused. */
@@ -638,6 +647,7 @@ public final class Forwarding
 
   public void stop() {
     stopped = true;
+
     relay.stop();
     subscribers.stop();
     if (timer != null) {

@@ -9,6 +9,7 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.Routing;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -17,11 +18,13 @@ import java.util.stream.IntStream;
 final class LocalReads {
   private final OwnCopy copy;
   private final LoadedScripts scripts;
+  private final Predicate<Session> lagsBehindMessages;
 
   /** False while a shard's replica might take the keys of a slot that has left for missing. */
   BooleanSupplier knowsItsSlots = () -> true;
 
-  LocalReads(OwnCopy copy, LoadedScripts scripts) {
+  LocalReads(OwnCopy copy, LoadedScripts scripts, Predicate<Session> lagsBehindMessages) {
+    this.lagsBehindMessages = lagsBehindMessages;
     this.copy = copy;
     this.scripts = scripts;
   }
@@ -36,7 +39,7 @@ final class LocalReads {
         session.isOnReadPort()
             ? copy.isRecent() && !needsPrimary(command, arguments)
             : copy.isComplete();
-    return isFit && knowsItsSlots.getAsBoolean();
+    return isFit && !lagsBehindMessages.test(session) && knowsItsSlots.getAsBoolean();
   }
 
   /** Handshakes and health checks must not wait for a failover either. */

@@ -64,9 +64,12 @@ final class OutputPositions {
   }
 
   /** How much the next frame towards a checkpoint may carry. */
-  int frameBytes(long checkpoint) {
+  int frameBytes(long checkpoint, boolean ignoresLimit) {
     Invariant.check(sent() <= checkpoint, "output has been sent beyond a checkpoint");
-    return (int) Math.min(checkpoint - sent(), Math.clamp(limit - sent(), 0, Frame.CHUNK_BYTES));
+    return (int)
+        Math.min(
+            checkpoint - sent(),
+            ignoresLimit ? Frame.CHUNK_BYTES : Math.clamp(limit - sent(), 0, Frame.CHUNK_BYTES));
   }
 
   /** True if no checkpoint has {@link #end} yet. */

@@ -8,6 +8,7 @@ import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields.Malformed;
+import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
@@ -112,6 +113,9 @@ final class OwnClients {
               || Routes.hearsSentinelEvents(session)) {
             session.attach(null);
             return;
+          }
+          if (session.blockedReason() == BlockedReason.RUNNING) {
+            node.relay.warnOfStop(session);
           }
           String objection = journal.freeze(epoch, replicationId, committed);
           if (objection == null) {

@@ -45,6 +45,11 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   /** Null for a node of this group. */
   Greeting outsider;
 
+  /** Null for a relay of release 0.5.0 or earlier, whose subscribers each get their own copy. */
+  final MessageFeed feed;
+
+  final RunningReport running = new RunningReport();
+
   private final Forwarding node;
   private final Session session;
   private final boolean trusted;
@@ -80,6 +85,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     this.lease = new RelayLease(revision);
     this.openedMs = node.nowMs();
     this.heardMs = openedMs;
+    this.feed = revision >= Frame.FEED_REVISION ? new MessageFeed(node, this) : null;
   }
 
   boolean isTrusted() {
@@ -107,7 +113,8 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   }
 
   long bufferBytes() {
-    return channels.values().stream().mapToLong(RelayedConnection::heapBytes).sum();
+    return channels.values().stream().mapToLong(RelayedConnection::heapBytes).sum()
+        + (feed == null ? 0 : feed.heapBytes());
   }
 
   Connection connection() {
@@ -138,7 +145,8 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
         .number(nowMs - openedMs)
         .number(held ? 0 : 1)
         .number(node.sessions.settings().timeoutSeconds.get())
-        .number(node.silenceMs());
+        .number(node.silenceMs())
+        .number(node.offset());
     send(Frame.PONG, 0);
     if (held) {
       awaitingLease.forEach(channel -> channel.leaseRenewed(nowMs - openedMs));
@@ -226,6 +234,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (channels.containsKey(number)) {
       throw new Malformed("a channel is opened twice");
     }
+    if (feed != null) {
+      feed.order(null);
+    }
     Resumption from = node.resume(relayId, number, opening);
     if (from == null) {
       sendClosed(number, Resumption.REPLY_LOST);
@@ -285,6 +296,12 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (!ending.isEmpty()) {
       endClosedChannels(committed);
     }
+    boolean feeds = feed != null && welcomed;
+    if (feeds) {
+      running.reportScript(node, connection());
+      feed.endBatch();
+    }
+    boolean hadRoom = hasRoom();
     for (int left = senders.size(); left > 0 && !session.isClosing() && hasRoom(); left--) {
       RelayedConnection channel = senders.remove();
       channel.awaitsSending = false;
@@ -292,10 +309,13 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
         channel.flush();
       }
     }
+    if (feeds && hadRoom && !session.isClosing()) {
+      feed.send(committed);
+    }
     wasFull |= !hasRoom();
   }
 
-  private void endClosedChannels(long committed) {
+  void endClosedChannels(long committed) {
     while (!ending.isEmpty()) {
       RelayedConnection channel = ending.remove();
       if (channels.get(channel.number) == channel) {
@@ -328,6 +348,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
               trusted ? node.watchers.shardMap() : "")
           .encode(begin());
       send(Frame.WELCOME, 0);
+      if (feed != null) {
+        connection().whileBusy(running);
+      }
       checkLease();
       if (revision >= 1) {
         node.rollCall.add(this);
@@ -381,6 +404,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       close("the relay is silent");
     }
     channels.values().forEach(channel -> channel.tick(mayRecord));
+    if (feed != null) {
+      feed.tick();
+    }
   }
 
   void close(String reason) {
@@ -397,6 +423,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     List<RelayedConnection> open = List.copyOf(channels.values());
     channels.clear();
     open.forEach(channel -> channel.drop(reason));
+    if (feed != null) {
+      feed.discard();
+    }
   }
 
   /** Like a replica's, the link is exempt from the limits, pauses and evictions of clients. */

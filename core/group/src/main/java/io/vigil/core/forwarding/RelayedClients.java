@@ -264,6 +264,7 @@ final class RelayedClients {
 
   /** A long command ends, and a snapshot that has waited for that may begin at once. */
   void longCommandEnds() {
+    links.forEach(link -> link.running.endScript());
     if (longRunning != null && node.propagation.isBatchOpen()) {
       node.recorder.add(longRunning);
       flushFinished(longRunning, true);

@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
+import io.vigil.core.pubsub.Outlet;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.NotRun;
@@ -22,7 +23,7 @@ import io.vigil.core.spec.Identity;
  * The primary's end of a relay's channel: the connection of an ordinary session. Its output leaves
  * with checkpoints, which say how much input it answers and what state that has left.
  */
-final class RelayedConnection implements Connection, Attachment, NotRun.Receiver {
+final class RelayedConnection implements Connection, Attachment, NotRun.Receiver, Outlet.Remote {
   /** More output than this since the relay's last acknowledgement is not recorded. */
   static final int MAX_RECORDED_BYTES = 1 << 20;
 
@@ -71,6 +72,16 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
 
   private boolean repeatsCheckpoint;
 
+  // Counts of checkpoints. Those up to the last that was given to the feed leave in its order.
+  private long sentCheckpoints;
+  private long fedCheckpoints;
+
+  /** As of the last queued checkpoint. */
+  private boolean wasSubscribed;
+
+  /** Until its first checkpoint has left: the offset from which its messages are replayed, or 0. */
+  private long replayFrom;
+
   /** Its next command is suspended until the relay renews its lease. */
   private boolean awaitsLease;
 
@@ -99,6 +110,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     this.outputAt = new OutputPositions(output, from.received());
     this.credited = opening.keepFrom();
     this.state = opening.state();
+    this.wasSubscribed = state.subscriptions() != null;
   }
 
   boolean isFromNode() {
@@ -125,6 +137,11 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     }
     state = from.state();
     replay = Replay.of(from, 0);
+    if (link.feed != null && state.subscriptions() != null) {
+      replayFrom = from.messagesFrom();
+      wasSubscribed = true;
+      repeatsCheckpoint = true; // The relay delivers nothing before it.
+    }
     String objection = node.restorer.logIn(session, from, link.isTrusted());
     // A proxy sends a password only once, so that login has yet to be recorded.
     login = from.password() == null ? passwordLogin() : null;
@@ -183,6 +200,10 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     inputAt.commandBegins(
         session.input().consumedBytes(), session.parser().commandLength(), session.inTransaction());
     outputAt.commandBegins();
+    if (link.feed != null) {
+      link.feed.order(this);
+    }
+    link.running.begin(number, inputAt.commandEnd());
     if (session.inTransaction()) {
       noteState(inputAt.commandStart()); // EXEC may change it, and then go on in a later iteration.
     }
@@ -197,6 +218,8 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
         replay = replay.run(node.core, session, replay.resolve(command));
       }
     }
+    link.running.end(session.blockedReason() == BlockedReason.RUNNING);
+    noteChange();
     if (silent) {
       needs = Long.MAX_VALUE;
     }
@@ -343,11 +366,13 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       end();
       return true;
     }
-    queueCheckpoint();
+    if (!usesFeed()) {
+      queueCheckpoint(false);
+    }
     long sentBefore = output.consumedBytes();
-    boolean more = true;
+    boolean more = sentCheckpoints >= fedCheckpoints;
     while (more && !unsent.isEmpty() && unsent.needs(0) <= committed && link.hasRoom()) {
-      more = sendSome();
+      more = sendSome(false);
     }
     if (inbox.start() - credited >= Frame.INPUT_WINDOW_BYTES / 4) {
       credited = inbox.start();
@@ -375,7 +400,9 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       end();
       return true;
     }
-    return unsent.isEmpty() || (unsent.needs(0) <= committed && link.hasRoom());
+    return unsent.isEmpty()
+        || sentCheckpoints < fedCheckpoints
+        || (unsent.needs(0) <= committed && link.hasRoom());
   }
 
   /** A throttled session waits for its output to be read, which nobody will do. */
@@ -383,13 +410,46 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     return closesAfterFlush || session.input().isThrottled() || (!paused && inbox.isEmpty());
   }
 
+  /** True if messages are part of its output, which is so only without a feed. */
   private boolean tracksMessages(ConnectionState at) {
-    return at.subscriptions() != null && link.revision > 0;
+    return at.subscriptions() != null && link.revision > 0 && link.feed == null;
+  }
+
+  @Override
+  public MessageFeed outlet() {
+    return link.feed;
+  }
+
+  private boolean usesFeed() {
+    return link.feed != null && (wasSubscribed || (session != null && session.isSubscribed()));
+  }
+
+  private void noteChange() {
+    if (usesFeed()) {
+      link.feed.noteChange(this);
+    }
+  }
+
+  /** True once so many checkpoints have left, or no more will. */
+  boolean hasSent(long checkpoints) {
+    return sentCheckpoints >= checkpoints || session.isClosing();
+  }
+
+  /** The feed has sent some. What waits for that, such as the end after QUIT, follows at once. */
+  void checkpointsSent(long committed) {
+    if (output.isEmpty() && !session.isClosing()) {
+      session.drained();
+    }
+    if (session.isClosing()) {
+      link.endClosedChannels(committed); // Later messages must not reach it.
+    } else if (!send(committed)) {
+      flush();
+    }
   }
 
   /** A subscriber's checkpoint needs the offset before which it has all messages, and names it. */
-  private void queueCheckpoint() {
-    advance(false);
+  void queueCheckpoint(boolean starting) {
+    advance(starting);
     boolean subscribes = tracksMessages(state);
     if (subscribes && node.propagation.isInUnit() && output.isHeld()) {
       return; // The messages of a running script are not in the stream yet.
@@ -398,16 +458,24 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       repeatsCheckpoint = false;
       queuedOffset = needs != 0 || subscribes ? node.offset() : 0;
       unsent.add(inputAt.done(), inputAt.keepFrom(), outputAt.end(), queuedOffset, 0, state);
+      if (usesFeed()) {
+        fedCheckpoints = sentCheckpoints + unsent.size();
+        link.feed.addCheckpoint(this, fedCheckpoints);
+      }
+      wasSubscribed = state.subscriptions() != null;
       inputAt.markQueued();
       outputAt.markQueued();
       needs = session.isBlocked() ? needs : 0;
     }
   }
 
-  /** Sends the next frame towards the oldest checkpoint; false if there can be none now. */
-  private boolean sendSome() {
+  /**
+   * Sends the next frame towards the oldest checkpoint; false if there can be none now. The feed
+   * cannot wait for one client's window, so the relay limits a subscriber's output instead.
+   */
+  boolean sendSome(boolean inFeed) {
     long left = unsent.output(0) - outputAt.sent();
-    int length = outputAt.frameBytes(unsent.output(0));
+    int length = outputAt.frameBytes(unsent.output(0), inFeed);
     if (left > output.sendableBytes() || (length == 0 && left > 0)) {
       return false;
     }
@@ -416,13 +484,18 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     if (length == left) {
       ConnectionState reached = unsent.state(0);
       frame = Frame.CHECKPOINT;
-      if (tracksMessages(reached)) {
+      if (inFeed) {
+        frame = Frame.SUBSCRIBER_CHECKPOINT;
+        fields.number(replayFrom);
+        replayFrom = 0;
+      } else if (tracksMessages(reached)) {
         frame = Frame.SUBSCRIBER_CHECKPOINT;
         fields.number(unsent.needs(0));
       }
       fields.number(unsent.done(0)).number(unsent.done(0) - unsent.keepFrom(0));
       fields.bytes(reached == sentState ? null : reached.encode(sentState));
       sentState = reached;
+      sentCheckpoints++;
       unsent.removeFirst();
     }
     link.send(frame, length);
@@ -509,6 +582,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
 
   @Override
   public void flush() {
+    noteChange();
     if (!awaitsSending) {
       awaitsSending = true;
       link.addSender(this);

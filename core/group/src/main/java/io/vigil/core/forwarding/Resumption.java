@@ -58,7 +58,9 @@ record Resumption(
         opening.received(),
         entry.output,
         Wait.NONE,
-        entry.messagesFrom);
+        opening.messagesApart() && opening.messagesFrom() > 0
+            ? opening.messagesFrom()
+            : entry.messagesFrom);
   }
 
   void writeReplies(OutputBuffer output) {

@@ -17,6 +17,7 @@ import io.vigil.core.spec.Origin;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Resumes subscribers without a gap. Every node keeps a {@link MessageLog}, and a primary gives a
@@ -43,6 +44,7 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   private final Map<Session, Long> behind = new LinkedHashMap<>();
 
   private boolean recordsEvents;
+  private long replayedOffset;
   private Timer timer;
 
   Subscribers(Forwarding node) {
@@ -206,18 +208,33 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     node.replication.gate.beginReplay();
     log.read(
         Collections.min(behind.values()),
-        (offset, toShard, channel, array, from, length) ->
-            node.services
-                .pubSub()
-                .replay(
-                    session -> behind.getOrDefault(session, Long.MAX_VALUE) <= offset,
-                    toShard,
-                    channel,
-                    array,
-                    from,
-                    length));
+        (offset, toShard, channel, array, from, length) -> {
+          replayedOffset = offset;
+          node.services
+              .pubSub()
+              .replay(
+                  session -> behind.getOrDefault(session, Long.MAX_VALUE) <= offset,
+                  toShard,
+                  channel,
+                  array,
+                  from,
+                  length);
+        });
+    replayedOffset = 0;
+    behind.keySet().stream()
+        .map(
+            each ->
+                each.connection() instanceof RelayedConnection relayed ? relayed.outlet() : null)
+        .filter(Objects::nonNull)
+        .distinct()
+        .forEach(MessageFeed::endReplay);
     node.replication.gate.end();
     behind.clear();
+  }
+
+  /** Of the message that is being replayed; otherwise 0. */
+  long replayedOffset() {
+    return replayedOffset;
   }
 
   /** An offset before which {@code session} has all messages, if it gets one now. */

@@ -6,6 +6,7 @@ import io.vigil.core.base.Glob;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.config.OutputLimits;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
@@ -88,6 +89,27 @@ public final class Channel implements Attachment {
   private ByteString resolvedCommand;
   private long messagesFrom;
 
+  /** See {@link Opening#messagesApart}. */
+  private boolean messagesApart;
+
+  /** Its latest link has a feed. */
+  private boolean hasFeed;
+
+  /**
+   * It has been opened with subscriptions or unanswered commands, and has had no checkpoint since.
+   */
+  private boolean resuming;
+
+  /** It gets the replayed messages from this offset on. */
+  long replayFrom = Long.MAX_VALUE;
+
+  boolean hasDelivery;
+
+  /** Null unless a primary has reported a slow command of it. */
+  private Suspicion suspicion;
+
+  boolean hasStoppedPrimary;
+
   /** Once the client's input has ended: a primary that is reached later gets none of it. */
   private long startDeadlineMs = NO_DEADLINE;
 
@@ -160,6 +182,20 @@ public final class Channel implements Attachment {
     return state.subscriptions() != null
         || state.has(ConnectionState.MONITOR)
         || resolvedCommand != null;
+  }
+
+  boolean subscribes() {
+    return state.subscriptions() != null;
+  }
+
+  /** True if a primary without a feed would take its messages to be among its recorded replies. */
+  boolean needsFeed() {
+    return hasFeed && subscribes() && state.has(ConnectionState.RESP3) && isInDoubt();
+  }
+
+  @Override
+  public OutputLimits.Limit outputLimit() {
+    return link != null && subscribes() ? link.feed.outputLimit : null;
   }
 
   boolean isAbandoned() {
@@ -285,6 +321,13 @@ public final class Channel implements Attachment {
 
   /** Why a primary of {@code epoch} must not be sent this channel's input; null if it may. */
   public String objectionToResuming(long epoch, boolean repliesAreKnown) {
+    hasStoppedPrimary = suspicion != null && suspicion.forbids(done, epoch);
+    if (hasStoppedPrimary) {
+      return Suspicion.OBJECTION;
+    }
+    if (needsFeed() && !messagesApart) {
+      return "primaries of two releases may have recorded its replies";
+    }
     if (isTorn()) {
       return "its primary was lost in the middle of a large reply";
     }
@@ -317,11 +360,16 @@ public final class Channel implements Attachment {
         waitingSinceMs == NOT_WAITING
             ? Wait.NONE
             : new Wait(Math.max(1, relay.nowMs() - waitingSinceMs), resolvedCommand),
-        messagesFrom);
+        messagesFrom,
+        messagesApart);
   }
 
   void open(Uplink on) {
     link = on;
+    hasFeed = on.hasFeed();
+    resuming = subscribes() || everSent > done;
+    messagesApart = everSent > done ? messagesApart : hasFeed;
+    replayFrom = Long.MAX_VALUE;
     servedEpoch = relay.epoch();
     sent = input.start();
     taken = sent;
@@ -342,6 +390,9 @@ public final class Channel implements Attachment {
   }
 
   void linkLost() {
+    if (link != null && hasFeed && !resuming) {
+      messagesFrom = link.feed.offset;
+    }
     link = null;
     inBacklog = false;
     incomplete.restartAt(incomplete.start());
@@ -481,10 +532,15 @@ public final class Channel implements Attachment {
   void received(Frame frame, Fields in) throws Malformed {
     switch (frame) {
       case OUTPUT -> output(in);
-      case CHECKPOINT -> checkpoint(0, in);
-      case SUBSCRIBER_CHECKPOINT -> checkpoint(in.number(), in);
+      case CHECKPOINT -> checkpoint(false, 0, in);
+      case SUBSCRIBER_CHECKPOINT -> checkpoint(true, in.number(), in);
+      case RUNNING -> {
+        suspicion = suspicion == null ? new Suspicion() : suspicion;
+        suspicion.report(in.number(), relay.epoch(), in.flag());
+      }
       case CREDIT -> taken = Math.max(taken, in.number());
       case WAITING -> {
+        suspicion = null;
         attempts.clear();
         waitingSinceMs = waitingSinceMs == NOT_WAITING ? relay.nowMs() : waitingSinceMs;
         ByteString resolved = Wait.decodeResolved(in);
@@ -530,7 +586,7 @@ public final class Channel implements Attachment {
     incomplete.restartAt(end);
   }
 
-  private void checkpoint(long nowMessagesFrom, Fields in) throws Malformed {
+  private void checkpoint(boolean ofSubscriber, long nowMessagesFrom, Fields in) throws Malformed {
     long nowDone = in.number();
     long nowKeepFrom = nowDone - in.number();
     if (nowDone < done || nowDone > input.end() || nowKeepFrom < keepFrom) {
@@ -543,6 +599,13 @@ public final class Channel implements Attachment {
     }
     keepFrom = nowKeepFrom;
     messagesFrom = nowMessagesFrom;
+    messagesApart = hasFeed;
+    resuming = false;
+    if (ofSubscriber && !hasFeed) {
+      relay.delivered(this, nowMessagesFrom);
+    } else if (ofSubscriber && link != null) {
+      link.feed.update(this, nowMessagesFrom);
+    }
     presumed = false;
     password = null;
     if (nowDone > done) {

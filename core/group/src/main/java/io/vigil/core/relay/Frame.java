@@ -50,11 +50,26 @@ public enum Frame {
   CLOSED(21),
   /**
    * The generation of the reply table, the link's age, whether the lease has lapsed, {@code
-   * timeout}, the silence to tolerate.
+   * timeout}, the silence to tolerate, the offset of the stream.
    */
   PONG(22),
-  /** Channel, {@link Opening#messagesFrom}, and the rest of a {@link #CHECKPOINT}. */
+  /**
+   * Channel, {@link Opening#messagesFrom}, and the rest of a {@link #CHECKPOINT}. From {@link
+   * #FEED_REVISION} on it is part of a batch, and only a resumed subscriber's first has an offset.
+   */
   SUBSCRIBER_CHECKPOINT(23),
+  /**
+   * The offset if it is replayed or else 0, whether it is for a shard channel, whether its payload
+   * was dropped, two lengths, the channel's name and the payload. Further frames carry the rest of
+   * a long one.
+   */
+  MESSAGE(24),
+  /** Later replayed messages are not for the subscribers that have been resumed so far. */
+  REPLAY_END(25),
+  /** The offset before which all messages have been sent, and the output limit of subscribers. */
+  BATCH_END(26),
+  /** Channel, the end of its command that occupies the primary, whether that has stopped it. */
+  RUNNING(27),
   /** Asks for every {@link #CLIENT} and {@link #DENIAL}. Needs {@link Greeting#revision} 1. */
   ROLL_CALL(29),
   /** The id of a client that was reported without a channel. */
@@ -65,7 +80,7 @@ public enum Frame {
    * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
    * lacks the lease, the roll call and resuming without a gap.
    */
-  public static final long REVISION = 3;
+  public static final long REVISION = 4;
 
   /** From this revision on, a router stands in front of the relay. */
   public static final long SHARDS_REVISION = 2;
@@ -75,6 +90,9 @@ public enum Frame {
 
   /** From this revision on, the primary answers {@link Relay#SPOOL}. */
   public static final long SPOOL_REVISION = 3;
+
+  /** From this revision on, a message crosses the link once, and {@link #RUNNING} is sent. */
+  public static final long FEED_REVISION = 4;
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

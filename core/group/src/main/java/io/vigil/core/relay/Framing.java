@@ -66,16 +66,27 @@ public final class Framing {
     return outgoing;
   }
 
+  /** A whole frame by itself. */
+  public static byte[] encode(Frame frame, ByteQueue fields) {
+    byte[] bytes = new byte[HEADER_BYTES + fields.size()];
+    writeHeader(bytes, 0, frame, fields.size());
+    System.arraycopy(fields.array(), 0, bytes, HEADER_BYTES, fields.size());
+    return bytes;
+  }
+
+  private static void writeHeader(byte[] target, int at, Frame frame, int size) {
+    target[at] = frame.code;
+    for (int i = 1; i < HEADER_BYTES; i++) {
+      target[at + i] = (byte) (size >>> Byte.SIZE * (HEADER_BYTES - 1 - i));
+    }
+  }
+
   /** Sends those fields. The caller then writes {@code payloadBytes} more to the connection. */
   public void send(Connection connection, Frame frame, int payloadBytes) {
     OutputBuffer output = connection.output();
     byte[] header = output.reserve(HEADER_BYTES);
     int at = output.tailPosition();
-    int size = outgoing.size() + payloadBytes;
-    header[at] = frame.code;
-    for (int i = 1; i < HEADER_BYTES; i++) {
-      header[at + i] = (byte) (size >>> Byte.SIZE * (HEADER_BYTES - 1 - i));
-    }
+    writeHeader(header, at, frame, outgoing.size() + payloadBytes);
     output.advanceTo(at + HEADER_BYTES);
     output.write(outgoing.array(), 0, outgoing.size());
     connection.flush();

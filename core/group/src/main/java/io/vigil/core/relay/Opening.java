@@ -16,6 +16,7 @@ import io.vigil.core.resp.Fields.Malformed;
  * @param blocked concerns the next command
  * @param messagesFrom a subscriber has been given the messages before this offset of the
  *     replication stream, and no others; 0 if that is unknown
+ * @param messagesApart its messages have come apart from its output, so recorded replies have none
  */
 public record Opening(
     long clientId,
@@ -28,7 +29,8 @@ public record Opening(
     long done,
     long received,
     Wait blocked,
-    long messagesFrom) {
+    long messagesFrom,
+    boolean messagesApart) {
 
   /** An address must not break a line of CLIENT LIST, the log or MONITOR. */
   private static final String NOT_IN_ADDRESS = "[^!-~]";
@@ -43,7 +45,7 @@ public record Opening(
     out.bytes(state.encode(null)).number(presumed ? 1 : 0).text(password);
     out.number(keepFrom).number(done - keepFrom).number(received).number(blocked.waitedMs());
     Wait.encodeResolved(out, blocked.resolved());
-    out.number(messagesFrom);
+    out.number(messagesFrom).number(messagesApart ? 1 : 0);
   }
 
   /** A state that would take more than {@code maxStateBytes} of heap is incomplete. */
@@ -66,7 +68,8 @@ public record Opening(
         keepFrom + position(in),
         position(in),
         new Wait(in.number(), Wait.decodeResolved(in)),
-        in.numberOr(0));
+        in.numberOr(0),
+        in.numberOr(0) != 0);
   }
 
   private static long position(Fields in) throws Malformed {

@@ -94,6 +94,10 @@ public final class Relay implements CommandRunner {
   private Timer tick;
   private boolean stopped;
   private boolean isSibling;
+  private final ReadFloor readFloor = new ReadFloor();
+
+  /** That of the relay to this process's own shard. */
+  private ReadFloor homeFloor = readFloor;
 
   /** The process in which a relay runs. */
   public interface Site {
@@ -170,6 +174,7 @@ public final class Relay implements CommandRunner {
   public Relay sibling(Site other) {
     Relay sibling = new Relay(env, sessions, secret, other);
     sibling.isSibling = true;
+    sibling.homeFloor = readFloor;
     return sibling;
   }
 
@@ -417,7 +422,9 @@ public final class Relay implements CommandRunner {
   /** Opens the channel on the current link; false if its client has been closed instead. */
   private boolean open(Channel channel, boolean repliesAreKnown) {
     String objection = channel.objectionToResuming(epoch, repliesAreKnown);
-    if (objection == null && welcome().revision() == 0 && channel.listens()) {
+    if (objection == null
+        && ((welcome().revision() == 0 && channel.listens())
+            || (!link.hasFeed() && channel.needsFeed()))) {
       objection = "the primary's release cannot resume it without a gap";
     }
     if (objection == null) {
@@ -478,6 +485,7 @@ public final class Relay implements CommandRunner {
     if (channel.link != null) {
       channel.link.begin().number(channel.number);
       channel.link.send(Frame.CLOSE);
+      channel.link.feed.audiences.remove(channel);
       channel.link = null;
     }
     channels.remove(channel.number);
@@ -486,6 +494,9 @@ public final class Relay implements CommandRunner {
 
   /** Closes a client after the replies that it has been given. */
   public void close(Channel channel, String reason) {
+    if (channel.hasStoppedPrimary) {
+      warnOfStop(channel.session);
+    }
     remove(channel);
     channel.session.attach(null);
     close(channel.session, reason);
@@ -496,6 +507,38 @@ public final class Relay implements CommandRunner {
       String address = session.connection().remoteAddress();
       env.log().verbose("Closing the relayed client " + address + ": " + reason);
       session.dismiss(reason);
+    }
+  }
+
+  /** Names a client whose command a primary was still running when it lost its role. */
+  public void warnOfStop(Session session) {
+    env.log()
+        .warning(
+            "Closing the client id="
+                + session.id()
+                + " addr="
+                + session.connection().remoteAddress()
+                + " name="
+                + (session.name() == null ? "" : session.name())
+                + " user="
+                + (session.attachment() instanceof Channel channel
+                    ? channel.state.user()
+                    : session.identity().name())
+                + ": "
+                + Suspicion.OBJECTION
+                + ".");
+  }
+
+  public ReadFloor readFloor() {
+    return readFloor;
+  }
+
+  /** The client has been given messages from before {@code offset} of the primary's stream. */
+  void delivered(Channel channel, long offset) {
+    if (!isSibling) {
+      readFloor.delivered(epoch, offset);
+    } else if (channel.session.isReadOnly()) {
+      homeFloor.deliveredFromOtherShard();
     }
   }
 
@@ -664,6 +707,7 @@ public final class Relay implements CommandRunner {
   private void dropLink(String reason) {
     if (link != null) {
       link.close(reason);
+      link.feed.release();
       link = null;
       backlog.clear();
       channels.values().forEach(Channel::linkLost);

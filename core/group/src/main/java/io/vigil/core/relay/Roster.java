@@ -54,7 +54,7 @@ public final class Roster {
       String remote = session.connection().remoteAddress();
       String local = session.connection().localAddress();
       ConnectionState state = ConnectionState.INITIAL.updatedFrom(session);
-      new Opening(session.id(), remote, local, state, false, null, 0, 0, 0, Wait.NONE, 0)
+      new Opening(session.id(), remote, local, state, false, null, 0, 0, 0, Wait.NONE, 0, false)
           .encode(out);
     }
     link.send(Frame.CLIENT);

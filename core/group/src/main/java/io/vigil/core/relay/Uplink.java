@@ -13,6 +13,7 @@ final class Uplink extends Link implements Framing.Receiver {
   private static final int MAX_REFUSAL_LENGTH = 200;
 
   final Address address;
+  final FeedReceiver feed;
   private final Relay relay;
   private final Greeting greeting;
   private final Framing framing = new Framing();
@@ -36,10 +37,15 @@ final class Uplink extends Link implements Framing.Receiver {
     this.relay = relay;
     this.address = address;
     this.greeting = greeting;
+    this.feed = new FeedReceiver(relay);
   }
 
   Welcome welcome() {
     return welcome;
+  }
+
+  boolean hasFeed() {
+    return welcome.revision() >= Frame.FEED_REVISION;
   }
 
   boolean hasRoom() {
@@ -62,6 +68,7 @@ final class Uplink extends Link implements Framing.Receiver {
   void ping() {
     if (welcome != null && !awaitsPong) {
       awaitsPong = true;
+      relay.readFloor().pinged();
       pingedMs = relay.nowMs();
       // A quarter is left for the difference between the rates of the two clocks.
       begin().number(reportedAgeMs).number((relay.promise() - reportedAtMs) * 3 / 4);
@@ -136,13 +143,17 @@ final class Uplink extends Link implements Framing.Receiver {
         }
         relay.idleTimeout(in.numberOr(0));
         primarySilenceMs = in.numberOr(0);
+        relay.readFloor().ponged(welcome.epoch(), in.numberOr(0));
       }
+      case MESSAGE -> feed.message(in);
+      case REPLAY_END -> feed.endReplay();
+      case BATCH_END -> feed.endBatch(in);
       case ROLL_CALL -> relay.roster.report(this, relay.nowMs());
       case KILL -> relay.roster.kill(in.number());
       case RESET_ACL_LOG -> relay.roster.resetAclLog();
       default -> {
         Channel channel = relay.channel(in.number());
-        if (channel != null) {
+        if (channel != null && !(hasFeed() && feed.defers(channel, frame, in))) {
           channel.received(frame, in);
         }
       }

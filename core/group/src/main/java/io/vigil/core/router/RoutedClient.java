@@ -6,6 +6,7 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.OutputLimits;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Drain;
@@ -271,6 +272,10 @@ final class RoutedClient implements Attachment {
     OutputBuffer output = lane.output();
     boolean progress = false;
     while (!lane.aborted && output.sendableBytes() > 0 && mayRead(lane)) {
+      if (passesMessages(lane)) {
+        progress = true;
+        continue;
+      }
       byte[] bytes = output.headArray();
       int from = output.headOffset();
       int end = from + (int) Math.min(output.headLength(), output.sendableBytes());
@@ -294,6 +299,27 @@ final class RoutedClient implements Attachment {
       lane.session.drained();
     }
     return progress;
+  }
+
+  /** Passes on messages that need not wait for a reply, without copying those that are shared. */
+  private boolean passesMessages(Lane lane) {
+    if (!lane.listens
+        || spool != null
+        || !lane.scanner.isBetweenValues()
+        || precedingRequest(lane) != null) {
+      return false;
+    }
+    OutputBuffer output = lane.output();
+    boolean onlyMessages =
+        lane.awaited.isEmpty()
+            && !(lane.session.attachment() instanceof Channel channel && channel.isTorn());
+    if (!onlyMessages && !output.isHeadShared()) {
+      return false;
+    }
+    wrote = true;
+    output.moveSharingTo(
+        session.pushWriter().output(), onlyMessages ? output.sendableBytes() : output.headLength());
+    return true;
   }
 
   /** Finds the end of one value, or of as many of a batch's replies as follow each other. */
@@ -430,12 +456,19 @@ final class RoutedClient implements Attachment {
     }
   }
 
-  /** An invalidation must not overtake the value that it cancels. */
-  private void push(Lane lane, byte[] value) {
+  /**
+   * Whose reply the lane's pushes wait for, or null: an invalidation must not overtake the value
+   * that it cancels.
+   */
+  private Request precedingRequest(Lane lane) {
     if (head != null && (lane.answered == null || lane.answered.start < head.start)) {
       lane.answered = streaming || head.pushes != null ? head : null;
     }
-    if (head == null || lane.answered == null) {
+    return head == null ? null : lane.answered;
+  }
+
+  private void push(Lane lane, byte[] value) {
+    if (precedingRequest(lane) == null) {
       emit(value, 0, value.length);
     } else {
       lane.answered.pushes = keep(lane.answered.pushes, value, 0, value.length);
@@ -665,6 +698,14 @@ final class RoutedClient implements Attachment {
   public boolean isExemptFromTimeout() {
     return subscriber.isActive()
         || (isBusy() && (dispatch.mayBeBlocked() || flow.awaitsPrimary(intake.isSuspended())));
+  }
+
+  @Override
+  public OutputLimits.Limit outputLimit() {
+    Lane lane = session.isSubscribed() ? lanes.find(subscriber.lead(), true) : null;
+    return lane != null && lane.session.attachment() instanceof Channel channel
+        ? channel.outputLimit()
+        : null;
   }
 
   @Override

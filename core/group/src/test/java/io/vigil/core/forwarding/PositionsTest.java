@@ -80,17 +80,17 @@ class PositionsTest {
     buffer.consume(8);
     output.acknowledge(Long.MAX_VALUE, 0);
     assertThat(output.acknowledged()).isEqualTo(1008);
-    assertThat(output.frameBytes(1020)).isZero();
+    assertThat(output.frameBytes(1020, false)).isZero();
     output.acknowledge(0, 1011);
     assertThat(output.acknowledged()).isEqualTo(1008);
-    assertThat(output.frameBytes(1020)).isEqualTo(3);
+    assertThat(output.frameBytes(1020, false)).isEqualTo(3);
   }
 
   @Test
   void outputOutOfOrderBreaksAnInvariant() {
     buffer.write(new byte[20]);
     buffer.consume(8);
-    assertThatThrownBy(() -> output.frameBytes(1007)).isInstanceOf(Invariant.class);
+    assertThatThrownBy(() -> output.frameBytes(1007, false)).isInstanceOf(Invariant.class);
     output.acknowledge(1008, 2000);
     assertThatThrownBy(output::unrecordedBytes).isInstanceOf(Invariant.class);
   }

@@ -138,5 +138,6 @@ public record NodeEnd(
   @Override
   public void stopListening() {
     closeListeners.run();
+    scripting.blameRunningScript();
   }
 }

@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+"""Pub/Sub with the subscribers on two replicas: deliveries per second, and what a message costs the primary.
+
+usage: pubsub.py [--valkey SERVER_COMMAND] [--subscribers 10 1000] [--seconds 4] [--bytes 100] [--pipeline 100]
+
+One client of the primary publishes a pipeline of messages, and the next once every subscriber has them all.
+Vigil runs as a group of three, and Valkey as a primary with two replicas.
+"""
+import argparse
+import resource
+import time
+from contextlib import ExitStack, closing
+
+from comparison import PORT, Build, start, wait_until
+from forwarding import SERVER, info, start_group
+from servers import Client, Server
+
+
+def start_valkey(cleanup: ExitStack, command: str) -> list[Server]:
+    build, port = Build("valkey", command, ""), PORT + 3
+    primary = start(cleanup, build, port, "--repl-diskless-sync-delay", 0)
+    replicas = [start(cleanup, build, port + i, "--replicaof", "127.0.0.1", port) for i in (1, 2)]
+    wait_until(lambda: all(info(each.port, "replication")["master_link_status"] == "up" for each in replicas) or None, "the replicas")
+    return [primary, *replicas]
+
+
+def measure(nodes: list[Server], count: int, options: argparse.Namespace) -> str:
+    """The cells of one row."""
+    primary, payload = nodes[0], "x" * options.bytes
+    expected = Client.encode(["message", "news", payload]) * options.pipeline
+    with ExitStack() as cleanup:
+        publisher = cleanup.enter_context(closing(primary.client()))
+        subscribers = [cleanup.enter_context(closing(nodes[1 + i % 2].client())) for i in range(count)]
+        for each in subscribers:
+            each.call("SUBSCRIBE", "news")
+        readers = [cleanup.enter_context(each.sock.makefile("rb")) for each in subscribers]
+        before, cpu_before = publisher.info(), sum(primary.cpu_s())
+        messages, began = 0, time.monotonic()
+        while time.monotonic() - began < options.seconds:
+            publisher.pipeline([["PUBLISH", "news", payload]] * options.pipeline)
+            if any(reader.read(len(expected)) != expected for reader in readers):
+                raise SystemExit("a subscriber has missed a message")
+            messages += options.pipeline
+        seconds, cpu = time.monotonic() - began, sum(primary.cpu_s()) - cpu_before
+        after = publisher.info()
+    sent, grown = (int(after[name]) - int(before[name]) for name in ("total_net_output_bytes", "used_memory"))
+    return f"{messages * count / seconds / 1e6:.2f} | {cpu / messages * 1e6:.1f} | {sent / messages:.0f} | {grown / 1e6:.1f}"
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--valkey", metavar="SERVER_COMMAND")
+    parser.add_argument("--subscribers", type=int, nargs="+", default=[10, 1000])
+    parser.add_argument("--seconds", type=float, default=4)
+    parser.add_argument("--bytes", type=int, default=100)
+    parser.add_argument("--pipeline", type=int, default=100)
+    options = parser.parse_args()
+    _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    print("| Server | Subscribers | Million deliveries/s | Primary: CPU µs per message | Bytes sent per message | Memory growth, MB |")
+    print("|---|--:|--:|--:|--:|--:|")
+    for name in ["Vigil", "Valkey"] if options.valkey else ["Vigil"]:
+        with ExitStack() as cleanup:
+            nodes = start_group(cleanup, SERVER, PORT) if name == "Vigil" else start_valkey(cleanup, options.valkey)
+            for count in options.subscribers * (2 if name == "Vigil" else 0):  # Warms up the JVMs.
+                measure(nodes, count, options)
+            for count in options.subscribers:
+                print(f"| {name} | {count:,} | {measure(nodes, count, options)} |", flush=True)
+
+
+if __name__ == "__main__":
+    main()

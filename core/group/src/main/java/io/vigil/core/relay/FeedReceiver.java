@@ -1,0 +1,187 @@
+package io.vigil.core.relay;
+
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.SharedBytes;
+import io.vigil.core.config.OutputLimits;
+import io.vigil.core.resp.Fields;
+import io.vigil.core.resp.Fields.Malformed;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The relay's end of a link's Pub/Sub messages. It applies them and the subscribers' frames in
+ * their order, and only in whole batches, so all subscribers can resume from one offset.
+ */
+final class FeedReceiver {
+  private static final int ENTRY_BYTES = 96;
+
+  private sealed interface Entry {}
+
+  /** {@code payload} is null if either side had no memory for it. See {@link Frame#MESSAGE}. */
+  record Message(long replayedAt, boolean toShard, ByteString channel, SharedBytes payload)
+      implements Entry {}
+
+  private record ChannelFrame(Channel channel, long number, Frame frame, ByteString fields)
+      implements Entry {}
+
+  private record ReplayEnd() implements Entry {}
+
+  final Audiences audiences = new Audiences();
+
+  /** All messages before it have been delivered; 0 before the first batch. */
+  long offset;
+
+  /** The primary's for subscribers; null before the first batch. */
+  OutputLimits.Limit outputLimit;
+
+  private final Relay relay;
+  private final ArrayDeque<Entry> batch = new ArrayDeque<>();
+  private final Set<Channel> deferred = new LinkedHashSet<>();
+  private final List<Channel> resumed = new ArrayList<>();
+  private long chargedBytes;
+
+  // The message that is arriving. The name is null between messages.
+  private byte[] name;
+  private byte[] payload;
+  private long replayedAt;
+  private boolean toShard;
+  private long totalBytes;
+  private long readBytes;
+
+  FeedReceiver(Relay relay) {
+    this.relay = relay;
+  }
+
+  void message(Fields in) throws Malformed {
+    if (name == null) {
+      begin(in);
+    }
+    int length = in.remaining();
+    if (readBytes + length > totalBytes) {
+      throw new Malformed("a message is longer than announced");
+    }
+    int ofName = Math.clamp(name.length - readBytes, 0, length);
+    int from = in.skip(length);
+    if (ofName > 0) {
+      System.arraycopy(in.array(), from, name, (int) readBytes, ofName);
+    }
+    if (payload != null && length > ofName) {
+      System.arraycopy(
+          in.array(),
+          from + ofName,
+          payload,
+          (int) (readBytes + ofName - name.length),
+          length - ofName);
+    }
+    readBytes += length;
+    if (readBytes == totalBytes) {
+      batch.add(
+          new Message(
+              replayedAt,
+              toShard,
+              ByteString.wrap(name),
+              payload == null ? null : new SharedBytes(payload, 1)));
+      name = null;
+      payload = null;
+    }
+  }
+
+  private void begin(Fields in) throws Malformed {
+    replayedAt = in.number();
+    toShard = in.flag();
+    boolean dropped = in.flag();
+    int nameBytes = in.below(Integer.MAX_VALUE);
+    int payloadBytes = in.below(Integer.MAX_VALUE);
+    totalBytes = (long) nameBytes + payloadBytes;
+    readBytes = 0;
+    boolean kept = !dropped && fits(totalBytes + relay.budget().floorBytes());
+    reserve(kept ? totalBytes : nameBytes);
+    name = new byte[nameBytes];
+    payload = kept ? new byte[payloadBytes] : null;
+  }
+
+  /** A batch of ordinary size passes even when clients that do not read have taken the memory. */
+  private boolean fits(long bytes) {
+    return chargedBytes + bytes <= 2 * relay.budget().floorBytes()
+        || bytes <= relay.budget().freeBytes();
+  }
+
+  private void reserve(long bytes) throws Malformed {
+    if (!fits(bytes)) {
+      // Resumed, they would be sent the same batch again.
+      relay.channels().stream()
+          .filter(Channel::subscribes)
+          .forEach(channel -> relay.close(channel, Deliveries.DROPPED));
+      throw new Malformed("a batch of messages exceeds the memory");
+    }
+    chargedBytes += ENTRY_BYTES + bytes;
+    relay.budget().charge(ENTRY_BYTES + bytes);
+  }
+
+  /** True if the frame is part of the batch, and is applied at its end. */
+  boolean defers(Channel channel, Frame frame, Fields in) throws Malformed {
+    if (frame != Frame.SUBSCRIBER_CHECKPOINT
+        && (batch.isEmpty()
+            || frame == Frame.RUNNING
+            || !(channel.subscribes() || deferred.contains(channel)))) {
+      return false;
+    }
+    int length = in.remaining();
+    int from = in.skip(length);
+    reserve(length);
+    batch.add(
+        new ChannelFrame(
+            channel,
+            channel.number,
+            frame,
+            ByteString.wrap(Arrays.copyOfRange(in.array(), from, from + length))));
+    deferred.add(channel);
+    return true;
+  }
+
+  void endReplay() {
+    batch.add(new ReplayEnd());
+  }
+
+  /** A checkpoint is applied; {@code replayFrom} is 0 unless it is a resumed subscriber's first. */
+  void update(Channel channel, long replayFrom) {
+    audiences.update(channel);
+    if (replayFrom != 0) {
+      channel.replayFrom = replayFrom;
+      resumed.add(channel);
+    }
+  }
+
+  void endBatch(Fields in) throws Malformed {
+    long end = in.number();
+    outputLimit = new OutputLimits.Limit(in.number(), in.number(), in.number());
+    release(); // The subscribers' buffers are charged instead.
+    Deliveries deliveries = new Deliveries(relay, end);
+    for (Entry entry = batch.poll(); entry != null; entry = batch.poll()) {
+      if (entry instanceof Message message) {
+        deliveries.add(message, audiences.of(message));
+        continue;
+      }
+      deliveries.flush();
+      if (!(entry instanceof ChannelFrame each)) {
+        resumed.forEach(channel -> channel.replayFrom = Long.MAX_VALUE);
+        resumed.clear();
+      } else if (each.channel.number == each.number) {
+        relay.delivered(each.channel, end); // Its output may have redirected invalidations.
+        each.channel.received(each.frame, Fields.of(each.fields.array()));
+      }
+    }
+    deliveries.flush();
+    deferred.clear();
+    offset = end;
+  }
+
+  void release() {
+    relay.budget().charge(-chargedBytes);
+    chargedBytes = 0;
+  }
+}

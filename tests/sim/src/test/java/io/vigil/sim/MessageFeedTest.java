@@ -1,0 +1,165 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import io.vigil.core.base.Address;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A message crosses each link once, and the subscribers' own process delivers it. */
+@Tag("extended")
+class MessageFeedTest implements GroupFixture {
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group;
+  private final SimMachine primary;
+  private final SimMachine replica;
+  private final SimMachine proxy;
+
+  MessageFeedTest() {
+    scenario.dataLimitBytes = 32 << 20;
+    group = startGroup(scenario, "databases 1", ReadPortTest.LINE);
+    primary = group.primary();
+    replica = group.others(primary).getFirst();
+    proxy = scenario.proxy("10.0.1.1", List.of(new Address(primary.address(), primary.port())));
+  }
+
+  private RawClient client(SimMachine at, String... commands) {
+    RawClient client = new RawClient(scenario, at);
+    client.call(commands);
+    return client;
+  }
+
+  private void deafenProxy(long durationMs) {
+    scenario.network.cut(
+        SimNetwork.ways(primary.id(), List.of(proxy.id()), true, false), durationMs);
+  }
+
+  private static long bufferBytes(SimMachine node) {
+    return node.node().sessions().budget().bufferBytes();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SUBSCRIBE, PUBLISH, 500",
+    "PSUBSCRIBE, PUBLISH, 500000",
+    "SSUBSCRIBE, SPUBLISH, 50000"
+  })
+  void noNodeHoldsACopyPerSubscriber(String subscribe, String publish, int length) {
+    List<RawClient> subscribers =
+        IntStream.range(0, 20)
+            .mapToObj(i -> client(replica, subscribe + " c d").stopReading())
+            .toList();
+    long before = bufferBytes(primary) + bufferBytes(replica);
+    RawClient publisher = new RawClient(scenario, primary);
+    StringBuilder expected = new StringBuilder();
+    for (int i = 0; i < 1_000_000 / length; i++) {
+      String channel = i % 2 == 0 ? "c" : "d";
+      String payload = i + "x".repeat(length);
+      publisher.send(publish + " " + channel + " " + payload);
+      expected.append(
+          subscribe.equals("PSUBSCRIBE")
+              ? RawClient.encode("pmessage", channel, channel, payload)
+              : RawClient.encode(
+                  publish.equals("PUBLISH") ? "message" : "smessage", channel, payload));
+    }
+    assertThat(publisher.read(500).split(" ")).containsOnly(":20");
+    // Each node also has the messages in its backlog and its message log.
+    assertThat(bufferBytes(primary) + bufferBytes(replica) - before).isLessThan(9_000_000);
+    assertThat(subscribers)
+        .allMatch(each -> each.readAll(expected.length()).contentEquals(expected));
+  }
+
+  @Test
+  void messagesKeepTheirPlaceAmongReplies() {
+    client(proxy, "SUBSCRIBE c");
+    String[] commands = {
+      "PUBLISH c 1",
+      "SUBSCRIBE c",
+      "PUBLISH c 2",
+      "PSUBSCRIBE c*",
+      "PUBLISH c 3",
+      "UNSUBSCRIBE",
+      "PUBLISH c 4",
+      "PUNSUBSCRIBE",
+      "PUBLISH c 5"
+    };
+    String direct = client(primary, "HELLO 3").call(commands);
+    assertThat(client(proxy, "HELLO 3").call(commands)).contains("pmessage").isEqualTo(direct);
+  }
+
+  @Test
+  void aSubscriptionWhoseConfirmationWasLostMissesNothing() {
+    assumeFalse(this instanceof Routed, "a router sends nothing behind an unconfirmed SUBSCRIBE");
+    RawClient client = client(proxy, "HELLO 3", "DEL a");
+    deafenProxy(60_000);
+    client.call("SUBSCRIBE c", "INCR a");
+    primary.call("PUBLISH", "c", "m");
+    client.call("INCR a");
+    primary.kill();
+    assertThat(client.read(3_000)).contains(":2").containsOnlyOnce("message $1 c $1 m");
+  }
+
+  @Test
+  void thePrimarysLimitClosesOnlyTheSlowSubscriber() {
+    group
+        .nodes()
+        .forEach(
+            node ->
+                node.require("CONFIG", "SET", "client-output-buffer-limit", "pubsub 300kb 0 0"));
+    RawClient slow = client(proxy, "SUBSCRIBE c").stopReading();
+    RawClient fast = client(proxy, "SUBSCRIBE c");
+    for (int i = 0; i < 20; i++) {
+      primary.call("PUBLISH", "c", "x".repeat(100_000));
+      assertThat(fast.read(20)).hasSizeGreaterThan(100_000);
+    }
+    slow.readAll(2_000_000);
+    assertThat(slow.isClosed()).isTrue();
+  }
+
+  @Test
+  void aRelayThatFallsBehindLosesOnlyTheSubscribersOfTheFlood() {
+    RawClient flooded = client(proxy, "SUBSCRIBE flood");
+    RawClient quiet = client(proxy, "SUBSCRIBE c");
+    primary
+        .node()
+        .sessions()
+        .forEach(
+            session -> {
+              if (session.isRelayed()) {
+                ((SimNetwork.SimConnection) session.connection().carrier()).boundSocketBuffers();
+              }
+            });
+    deafenProxy(2_000);
+    for (int i = 0; i < 60; i++) {
+      primary.call("PUBLISH", "flood", "x".repeat(400_000));
+    }
+    primary.call("PUBLISH", "c", "m");
+    assertThat(quiet.read(4_000)).isEqualTo("*3 $7 message $1 c $1 m");
+    assertThat(flooded.isClosed()).isTrue();
+  }
+
+  @Test
+  void aReadIsNotOlderThanADeliveredMessage() {
+    RawClient subscriber = client(replica, "SUBSCRIBE c");
+    RawClient reader = new RawClient(scenario, replica, ReadPortTest.PORT);
+    scenario.run(500);
+    replica
+        .node()
+        .sessions()
+        .forEach(
+            session -> {
+              if (session.isPrimary()) {
+                session.connection().pauseReading();
+              }
+            });
+    client(primary, "SET a new", "PUBLISH c m");
+    assertThat(subscriber.read(0)).endsWith("m");
+    assertThat(replica.node().stream().offset()).isLessThan(primary.node().stream().offset());
+    assertThat(reader.call("GET a")).isEqualTo("$3 new");
+  }
+}

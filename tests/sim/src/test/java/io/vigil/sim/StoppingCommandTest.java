@@ -1,0 +1,62 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.Address;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A command that has stopped one primary is not sent to the next. */
+@Tag("extended")
+class StoppingCommandTest implements GroupFixture {
+  private static final String LOOP = "redis.call('SET','{n}k',1)while(true)do\nend";
+
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group = startGroup(scenario, "databases 1");
+  private final SimMachine primary = group.primary();
+  private final SimMachine replica = group.others(primary).getFirst();
+
+  enum Ending {
+    SHUTDOWN,
+    KILL,
+    KILL_ONCE_BUSY,
+    ELECTION
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SHUTDOWN, false", "KILL, true", "KILL_ONCE_BUSY, false", "ELECTION, true"})
+  void onlyItsClientIsClosed(Ending ending, boolean functionThroughProxy) {
+    SimMachine relay =
+        functionThroughProxy
+            ? scenario.proxy("10.0.1.1", List.of(new Address(primary.address(), primary.port())))
+            : replica;
+    primary.call(
+        "FUNCTION",
+        "LOAD",
+        "#!lua name=l\nredis.register_function('f', function() " + LOOP + " end)");
+    primary.require(
+        "CONFIG", "SET", "busy-reply-threshold", ending == Ending.KILL_ONCE_BUSY ? "20" : "60000");
+    RawClient culprit = new RawClient(scenario, relay);
+    RawClient other = new RawClient(scenario, relay);
+    culprit.call("CLIENT SETNAME culprit");
+    other.call("INCR n");
+    group.nodes().forEach(node -> node.slowCpu(40)); // Otherwise a script takes no simulated time.
+
+    if (functionThroughProxy) {
+      culprit.send("MULTI", "INCR n", "FCALL f 1 n", "EXEC").read(1_800);
+    } else {
+      culprit.send("EVAL " + LOOP + " 1 n").read(400);
+    }
+    other.send("INCR n");
+    switch (ending) {
+      case SHUTDOWN -> primary.connect().send("SHUTDOWN", "NOSAVE");
+      case KILL, KILL_ONCE_BUSY -> primary.kill();
+      case ELECTION -> primary.pause(60_000);
+    }
+    scenario.await("the client's end", 5_000, culprit::isClosed);
+    assertThat(other.send("EXISTS {n}k").read(2_000)).isEqualTo(":2 :0");
+    assertThat(relay.log()).anyMatch(line -> line.contains("name=culprit"));
+  }
+}
