@@ -71,6 +71,9 @@ final class CliOptions extends ConnectionOptions {
 
   int pipeTimeoutSeconds = 30;
 
+  /** Whether {@code --pipe} leaves out MULTI and EXEC. */
+  boolean pipeWithoutMulti;
+
   /** Whether the latency is to be followed over time. */
   boolean latencyHistory;
 

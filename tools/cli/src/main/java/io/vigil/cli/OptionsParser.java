@@ -114,6 +114,7 @@ final class OptionsParser {
       case "--memkeys" -> memoryOfKeys(0);
       case "--hotkeys" -> options.mode = CliOptions.Mode.HOT_KEYS;
       case "--pipe" -> options.mode = CliOptions.Mode.PIPE;
+      case "--pipe-no-multi" -> options.pipeWithoutMulti = true;
       case "--replica", "--slave" -> options.mode = CliOptions.Mode.REPLICA;
       case "--doctor" -> options.mode = CliOptions.Mode.DOCTOR;
       case "--verify" -> options.mode = CliOptions.Mode.VERIFY;

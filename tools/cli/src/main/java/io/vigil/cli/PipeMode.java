@@ -2,8 +2,10 @@ package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.tool.CliExit;
+import io.vigil.core.base.Arguments;
 import io.vigil.core.env.IoError;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.resp.RequestParser;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,6 +36,7 @@ final class PipeMode {
   private volatile boolean broken;
   private long replies;
   private long errors;
+  private boolean malformed;
 
   PipeMode(
       CliOptions options,
@@ -56,14 +59,23 @@ final class PipeMode {
     if (broken) {
       return 1;
     }
+    if (malformed) {
+      err.println(
+          "The input has a malformed or incomplete command. Only those before it were sent.");
+      errors++;
+    }
     print("errors: " + errors + ", replies: " + replies + "\n");
     return errors > 0 ? 1 : 0;
   }
 
   private void send() throws IOException {
     byte[] block = new byte[16 * 1024];
-    for (int n = in.read(block); n > 0; n = in.read(block)) {
-      connection.sendRaw(block, 0, n);
+    if (options.pipeWithoutMulti) {
+      sendWithoutMulti(block);
+    } else {
+      for (int n = in.read(block); n > 0; n = in.read(block)) {
+        connection.sendRaw(block, 0, n);
+      }
     }
     // The empty line in front keeps the ECHO whole should the input end in the middle of garbage.
     byte[] header = "\r\n*2\r\n$4\r\nECHO\r\n$20\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -75,6 +87,27 @@ final class PipeMode {
     allSent = true;
     print("All data transferred. Waiting for the last reply...\n");
     connection.sendRaw(echo, 0, echo.length);
+  }
+
+  private void sendWithoutMulti(byte[] block) throws IOException {
+    RequestParser parser = new RequestParser();
+    parser.maxBulkBytes(Long.MAX_VALUE);
+    Arguments words = new Arguments();
+    for (int n = in.read(block); n > 0; n = in.read(block)) {
+      parser.feed(block, 0, n);
+      RequestParser.Outcome outcome;
+      while ((outcome = parser.next(words)) == RequestParser.Outcome.COMMAND) {
+        if (!words.is(0, "MULTI") && !words.is(0, "EXEC")) {
+          connection.sendRaw(parser.commandArray(), parser.commandOffset(), parser.commandLength());
+        }
+      }
+      if (outcome == RequestParser.Outcome.ERROR || outcome == RequestParser.Outcome.TOO_LARGE) {
+        malformed = true;
+        return;
+      }
+      parser.retain();
+    }
+    malformed = parser.pendingBytes() > 0;
   }
 
   private void readReplies() {
@@ -91,6 +124,11 @@ final class PipeMode {
         if (reply instanceof Reply.Failure failure) {
           err.println(failure.utf8());
           errors++;
+        } else if (reply instanceof Reply.Array results) {
+          // Failures within EXEC are shown, but as in redis-cli they do not change the exit code.
+          results.elements().stream()
+              .filter(Reply.Failure.class::isInstance)
+              .forEach(each -> err.println(each.utf8()));
         }
       }
     } catch (IOException e) {

@@ -79,6 +79,7 @@ final class Usage {
         --intrinsic-latency <sec> Measure this machine's scheduling latency.
         --pipe             Bulk-load RESP commands from standard input.
         --pipe-timeout <n> With --pipe: give up after n seconds without a reply (default 30, 0 for never).
+        --pipe-no-multi    With --pipe: leave out MULTI and EXEC, to replay saved writes across shards.
         --rdb <file>       Download an RDB snapshot; - writes it to standard output.
         --functions-rdb <file> Like --rdb, with functions only.
         --replica          Print the replication stream.

@@ -69,6 +69,18 @@ class CliMainTest {
     }
   }
 
+  @Test
+  void pipeCanLeaveOutTransactions() throws IOException {
+    try (FakeServer server = new FakeServer(":1\r\n")) {
+      run(
+          server,
+          "*1\r\n$5\r\nMULTI\r\n*2\r\n$4\r\nINCR\r\n$4\r\nEXEC\r\n*1\r\n$4\r\nEXEC\r\n",
+          "--pipe",
+          "--pipe-no-multi");
+      assertThat(server.commands()).containsExactly("INCR EXEC");
+    }
+  }
+
   static Stream<Arguments> replies() {
     return Stream.of(
         Arguments.of("+OK\r\n", "OK\n", "OK\n", "\"OK\"\n", "\"OK\"\n"),

@@ -1,6 +1,7 @@
 package io.vigil.core.node;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.config.Settings;
 import io.vigil.core.forwarding.HomeShard;
 import io.vigil.core.link.Dialer;
@@ -14,9 +15,11 @@ import io.vigil.core.session.CommandRunner;
 import io.vigil.core.shards.OwnSlots;
 import io.vigil.core.shards.Shards;
 import io.vigil.core.shards.ShardsLine;
+import io.vigil.core.shards.guard.SavedWrites;
 import io.vigil.core.shared.ShardEntries;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A node with {@code vigil-shards}: a group's node, whose group is one shard of several. */
 final class ShardsMode extends GroupMode {
@@ -94,8 +97,24 @@ final class ShardsMode extends GroupMode {
                 forwarding::restrictRelays,
                 router::membership));
     forwarding.readLocallyIf(shards::areSlotsCurrent);
+    node.replication.primary.tail().rewriteWith(this::tailRewriter);
     node.replication.service.bindMembership(shards::problem);
     node.observed.info.section("replication", out -> shards.writeInfo(out::field));
+  }
+
+  private UnaryOperator<byte[]> tailRewriter() {
+    String ledger = node.replication.consensus().view().slots();
+    if (ledger.isEmpty()) {
+      return UnaryOperator.identity();
+    }
+    SavedWrites writes =
+        new SavedWrites(
+            node.services.table(),
+            slots.database(),
+            node.keyspace.databaseCount(),
+            SlotLedger.parse(ledger),
+            slots.isFirst());
+    return writes::rewrite;
   }
 
   @Override

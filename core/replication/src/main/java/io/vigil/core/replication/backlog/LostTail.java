@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * What a primary wrote and no replica acknowledged, kept in a file when the node becomes a replica
@@ -47,6 +49,7 @@ public final class LostTail {
   private final Backoff retries = new Backoff();
   private String lastFile = "";
   private long lastBytes;
+  private Supplier<UnaryOperator<byte[]>> rewriters = UnaryOperator::identity;
 
   /** A place between two commands, and the database selected there. */
   private record Mark(long offset, int database) {}
@@ -58,6 +61,11 @@ public final class LostTail {
     this.env = env;
     this.stream = stream;
     this.settings = settings;
+  }
+
+  /** Each file's commands pass through a new rewriter, which runs outside the event loop. */
+  public void rewriteWith(Supplier<UnaryOperator<byte[]>> supplier) {
+    rewriters = supplier;
   }
 
   // ---- while the node is a primary
@@ -194,11 +202,12 @@ public final class LostTail {
   private void write(String path, byte[] bytes, long skipped, int database) {
     writing = true;
     int files = settings.tailFiles();
+    UnaryOperator<byte[]> rewriter = rewriters.get();
     env.offload()
         .submit(
             LANE,
             () -> {
-              byte[] commands = TailCommands.of(bytes, skipped, database);
+              byte[] commands = rewriter.apply(TailCommands.of(bytes, skipped, database));
               if (commands.length > 0) {
                 store(env.disk(), path, commands, files);
               }

@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Takes the commands that clients sent out of a piece of the replication stream. */
-final class TailCommands {
+public final class TailCommands {
   private TailCommands() {}
 
   /**
@@ -24,12 +24,14 @@ final class TailCommands {
     ByteArrayOutputStream commands = new ByteArrayOutputStream();
     int selected = database;
     boolean changes = false;
+    boolean inTransaction = false;
     while (parser.next(words) == RequestParser.Outcome.COMMAND) {
       int at = parser.commandOffset();
       if (words.is(0, "SELECT")) {
         selected = Integer.parseInt(words.text(1));
       }
       if (at < skipped
+          || (words.is(0, "EXEC") && !inTransaction) // Its MULTI was skipped.
           || words.is(0, "PING")
           || words.is(0, "REPLCONF")
           || words.is(0, "CLUSTER")) {
@@ -39,12 +41,13 @@ final class TailCommands {
         commands.writeBytes(select(selected));
       }
       changes |= !words.is(0, "SELECT") && !words.is(0, "MULTI") && !words.is(0, "EXEC");
+      inTransaction = words.is(0, "MULTI") || (inTransaction && !words.is(0, "EXEC"));
       commands.write(bytes, at, parser.commandLength());
     }
     return changes ? commands.toByteArray() : new byte[0];
   }
 
-  static byte[] select(int database) {
+  public static byte[] select(int database) {
     String number = Integer.toString(database);
     String select = "*2\r\n$6\r\nSELECT\r\n$" + number.length() + "\r\n" + number + "\r\n";
     return select.getBytes(StandardCharsets.ISO_8859_1);
