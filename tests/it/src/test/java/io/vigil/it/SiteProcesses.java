@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
  * Clients reach every node, without delay.
  */
 final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
+  static final String TLS_FILES =
+      " --tls-ca-cert-file ../cert --tls-cert-file ../cert --tls-key-file ../key";
   private static final InetAddress EAST = InetAddress.ofLiteral("127.0.0.2");
   private static final InetAddress WEST = InetAddress.ofLiteral("127.0.0.3");
 
@@ -47,7 +49,10 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     ports = IntStream.range(first, first + 3 + standbys).boxed().toList();
     east = ports.subList(0, 3);
     west = ports.subList(3, ports.size());
-    tlsFiles = tls ? createCertificate() : "";
+    tlsFiles = tls ? TLS_FILES : "";
+    if (tls) {
+      createCertificate(folder);
+    }
     network.delay(EAST, WEST, Duration.ofMillis(40));
     for (int port : ports) {
       int listed = listedPort(port);
@@ -55,12 +60,11 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     }
   }
 
-  private String createCertificate() throws IOException {
+  static void createCertificate(Path folder) throws IOException {
     String request =
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=sites"
             + " -addext subjectAltName=IP:127.0.0.2,IP:127.0.0.3 -keyout key -out cert";
     Tool.run(folder, (Object[]) request.split(" ", -1)).expect(0);
-    return " --tls-ca-cert-file ../cert --tls-cert-file ../cert --tls-key-file ../key";
   }
 
   /** The TLS port, if there is one. */

@@ -81,6 +81,28 @@ class ReadPortTest implements GroupFixture {
   }
 
   @Test
+  void lookupsLeaveOutAReplicaThatIsNotAnnounced() {
+    String name = OneLineGroup.host(group.nodes().indexOf(replica)) + ":6380";
+    for (String announced : List.of("no", "yes")) {
+      replica.require("CONFIG", "SET", "replica-announced", announced);
+      scenario.run(500);
+      for (SimMachine node : group.nodes()) {
+        assertThat(node.call("SENTINEL", "REPLICAS", "mymaster").contains(name))
+            .isEqualTo(announced.equals("yes"));
+      }
+    }
+  }
+
+  @Test
+  void readsBehindAWriteGoWithIt() {
+    RawClient client = reader(replica);
+    long before = hits(replica);
+    assertThat(client.call("SET b 1", "GET b", "SET b 2", "GET b")).isEqualTo("+OK $1 1 +OK $1 2");
+    assertThat(hits(replica)).isEqualTo(before);
+    assertReadsOn(replica, client);
+  }
+
+  @Test
   void onlyNamedLibrariesSeeThePrimarysRole() {
     replica.require("CONFIG", "SET", "vigil-group-primary-for", "Glide* *");
     assertThat(reader(replica).call("ROLE")).contains("slave");

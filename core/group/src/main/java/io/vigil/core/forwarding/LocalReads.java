@@ -2,6 +2,7 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.group.OwnCopy;
+import io.vigil.core.relay.Channel;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
@@ -32,21 +33,27 @@ final class LocalReads {
   boolean includes(Session session, Command command, Arguments arguments) {
     if (!command.spec().has(CommandFlag.READONLY)) {
       return session.isOnReadPort()
-          ? staysOnReadPort(command)
+          ? staysOnReadPort(session, command)
           : command.routing().isLocalIfReadOnly();
     }
     boolean isFit =
         session.isOnReadPort()
-            ? copy.isRecent() && !needsPrimary(command, arguments)
+            ? prefersCopy(session) && !needsPrimary(command, arguments)
             : copy.isComplete();
     return isFit && !lagsBehindMessages.test(session) && knowsItsSlots.getAsBoolean();
   }
 
+  /** A read behind a write goes with it: waiting here would cost a round trip for each write. */
+  private boolean prefersCopy(Session session) {
+    return copy.isRecent()
+        && !(session.attachment() instanceof Channel channel && channel.hasUnansweredWrite());
+  }
+
   /** Handshakes and health checks must not wait for a failover either. */
-  private boolean staysOnReadPort(Command command) {
+  private boolean staysOnReadPort(Session session, Command command) {
     Routing routing = command.routing();
     return switch (routing.node()) {
-      case PRIMARY_IF_ANY, PRIMARY_ONCE_USED -> copy.isRecent();
+      case PRIMARY_IF_ANY, PRIMARY_ONCE_USED -> prefersCopy(session);
       // Scripts and blocking commands run on the primary, and so does what concerns them.
       default ->
           routing.isLocalIfReadOnly()

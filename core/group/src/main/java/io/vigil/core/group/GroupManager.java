@@ -8,6 +8,7 @@ import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.replication.Standby;
 import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
@@ -197,7 +198,8 @@ final class GroupManager implements Manager {
         group.readPort(),
         site(),
         group.siteSwitch.requested(),
-        group.health.vitals());
+        group.health.vitals(),
+        group.settings.replicaAnnounced.get());
   }
 
   @Override
@@ -361,6 +363,11 @@ final class GroupManager implements Manager {
   @Override
   public String site() {
     return group.sites.own();
+  }
+
+  @Override
+  public Standby standby(Status peer) {
+    return new StandbyLink(group, peer.id(), group.roster.heartbeatOf(peer));
   }
 
   @Override

@@ -1,11 +1,19 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Numbers;
+import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.View;
+import io.vigil.core.memory.MemoryAccount;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The memory limits that a group's nodes exchange in their heartbeats. */
 public final class GroupMemory {
+  /** Machines of one type differ slightly, which must not cost a full cache its standby. */
+  private static final double SIMILAR = 0.95;
+
   private final Group group;
+  private LongSupplier usedBytes = () -> 0;
   Supplier<MemoryLimits> own = () -> MemoryLimits.NONE;
   Runnable step = () -> {};
 
@@ -14,7 +22,8 @@ public final class GroupMemory {
   }
 
   /** Heartbeats report {@code own}, and {@code step} runs at least once for each. */
-  public void bind(Supplier<MemoryLimits> own, Runnable step) {
+  public void bind(Supplier<MemoryLimits> own, LongSupplier usedBytes, Runnable step) {
+    this.usedBytes = usedBytes;
     this.own = own;
     this.step = step;
   }
@@ -29,19 +38,79 @@ public final class GroupMemory {
   }
 
   /**
-   * The lowest limits among the other voters and standbys, even those that are down.
+   * The lowest limits among the other voters, even those that are down. A standby counts only if
+   * its heap is about as large as theirs.
    *
    * @param withJoining whether nodes count that will vote once they have synchronized
    */
   public MemoryLimits lowest(boolean withJoining) {
-    View view = group.consensus().view();
+    MemoryLimits lowest = lowestVoter(withJoining);
+    for (Peer peer : group.roster.peers()) {
+      if (counts(peer, withJoining)
+          && isStandby(peer.id(), peer.heartbeat())
+          && hasSimilarHeap(peer.heartbeat())) {
+        lowest =
+            lowest.min(
+                new MemoryLimits(peer.heartbeat().limits().dataBytes(), MemoryLimits.UNLIMITED));
+      }
+    }
+    return lowest;
+  }
+
+  private MemoryLimits lowestVoter(boolean withJoining) {
     MemoryLimits lowest = MemoryLimits.NONE;
     for (Peer peer : group.roster.peers()) {
-      boolean joins = withJoining && peer.isMember() && !view.isRemoved(peer.id());
-      if (peer.heartbeat() != null && (joins || view.hasMember(peer.id()))) {
+      if (counts(peer, withJoining) && !isStandby(peer.id(), peer.heartbeat())) {
         lowest = lowest.min(peer.heartbeat().limits());
       }
     }
     return lowest;
+  }
+
+  private boolean counts(Peer peer, boolean withJoining) {
+    View view = group.consensus().view();
+    boolean joins = withJoining && peer.isMember() && !view.isRemoved(peer.id());
+    return peer.heartbeat() != null && (joins || view.hasMember(peer.id()));
+  }
+
+  /** By its heartbeat, since the view lists a new standby only after its first sync. */
+  private boolean isStandby(String id, Heartbeat said) {
+    Sites sites = group.sites.stored();
+    String voting = sites.exist() ? sites.wanted() : group.sites.own();
+    return !voting.isEmpty()
+        && !said.site().isEmpty()
+        && !said.site().equals(voting)
+        && !group.consensus().view().contains(id);
+  }
+
+  private MemoryLimits activeLimits() {
+    return group.consensus().isVoter() ? lowestVoter(false).min(own.get()) : lowestVoter(false);
+  }
+
+  private boolean hasSimilarHeap(Heartbeat said) {
+    return said.limits().dataBytes() >= SIMILAR * activeLimits().dataBytes();
+  }
+
+  /** Why that node, if it is a standby, cannot hold this node's data; otherwise null. */
+  String shortageOf(String id, Heartbeat said) {
+    long roomBytes =
+        said.limits().dataBytes() - MemoryAccount.marginBytes(said.limits().dataBytes());
+    if (usedBytes.getAsLong() <= roomBytes || !isStandby(id, said) || hasSimilarHeap(said)) {
+      return null;
+    }
+    return "the standby's heap holds "
+        + Numbers.humanBytes(roomBytes)
+        + " and the data take "
+        + Numbers.humanBytes(usedBytes.getAsLong())
+        + ". Give it as much memory as the active site has";
+  }
+
+  /** True for a standby whose vote would make the group evict keys or refuse writes at once. */
+  boolean isTooSmall(String id, Heartbeat said) {
+    long maxMemory = said.limits().maxMemoryBytes();
+    return shortageOf(id, said) != null
+        || (isStandby(id, said)
+            && maxMemory < usedBytes.getAsLong()
+            && maxMemory < SIMILAR * activeLimits().maxMemoryBytes());
   }
 }

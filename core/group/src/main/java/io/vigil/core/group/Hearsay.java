@@ -64,8 +64,11 @@ final class Hearsay {
   private Member member(Address address) {
     Heard last = heard.get(address);
     if (last == null) {
-      return new Member(address, "", "", false, true, false, false, 0, 0, 0, 0);
+      return new Member(address, "", "", false, true, false, false, 0, 0, 0, 0, true);
     }
+    // Without a view, only its site tells that a node may be a standby.
+    Heard leader = primary() == null ? null : heard.get(primary());
+    boolean isNear = leader == null || leader.heartbeat.site().equals(last.heartbeat.site());
     return new Member(
         address,
         last.status.id(),
@@ -77,7 +80,8 @@ final class Hearsay {
         group.nowMs() - last.atMs,
         last.heartbeat.offset(),
         last.heartbeat.priority(),
-        last.heartbeat.readPort());
+        last.heartbeat.readPort(),
+        last.heartbeat.announced() && isNear);
   }
 
   private boolean isRecent(Heard each) {

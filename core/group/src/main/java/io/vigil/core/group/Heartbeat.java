@@ -24,6 +24,7 @@ import java.util.List;
  * @param site its {@code vigil-group-site}, or empty
  * @param requestedSwitch see {@link SiteSwitch#requested}
  * @param vitals unknown up to release 0.5.0
+ * @param announced its {@code replica-announced}
  */
 record Heartbeat(
     String runId,
@@ -40,7 +41,8 @@ record Heartbeat(
     int readPort,
     String site,
     long requestedSwitch,
-    Vitals vitals) {
+    Vitals vitals,
+    boolean announced) {
   private static final int FIELDS = 9;
   private static final int MAX_PORT = 65_535;
   private static final String NO_DATA = "-";
@@ -112,7 +114,8 @@ record Heartbeat(
             ? fields[FIELDS + 4]
             : "",
         fields.length > FIELDS + 5 ? Position.number(fields[FIELDS + 5]) : 0,
-        fields.length > FIELDS + 6 ? Vitals.parse(fields[FIELDS + 6]) : Vitals.UNKNOWN);
+        fields.length > FIELDS + 6 ? Vitals.parse(fields[FIELDS + 6]) : Vitals.UNKNOWN,
+        fields.length <= FIELDS + 7 || !fields[FIELDS + 7].equals("0"));
   }
 
   private static int port(String text) {
@@ -133,6 +136,7 @@ record Heartbeat(
         limits.encode(),
         shards,
         readPort + ";" + site + ";" + requestedSwitch,
-        vitals.encode());
+        vitals.encode(),
+        announced ? "1" : "0");
   }
 }

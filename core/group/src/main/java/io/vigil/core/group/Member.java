@@ -12,6 +12,7 @@ import io.vigil.core.base.Address;
  * @param offset of its replication stream, as last heard
  * @param priority its {@code replica-priority}, as last heard
  * @param readPort its {@code vigil-group-read-port}, as last heard; 0 for none
+ * @param isAnnounced false if Sentinel lookups must not offer it as a replica
  */
 public record Member(
     Address address,
@@ -24,7 +25,8 @@ public record Member(
     long silentMs,
     long offset,
     int priority,
-    int readPort) {
+    int readPort,
+    boolean isAnnounced) {
 
   /** Where clients that read from replicas should dial it. */
   public Address readAddress() {

@@ -64,7 +64,7 @@ final class OutsidePrimary implements GroupEntry {
       return null;
     }
     boolean linked = group.replication.replica.isConnected();
-    return new Member(address, "", "", false, false, true, linked, 0, group.offset(), 0, 0);
+    return new Member(address, "", "", false, false, true, linked, 0, group.offset(), 0, 0, true);
   }
 
   @Override

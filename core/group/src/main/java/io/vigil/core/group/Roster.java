@@ -240,7 +240,8 @@ final class Roster {
           0,
           group.offset(),
           group.priority(),
-          group.readPort());
+          group.readPort(),
+          group.settings.replicaAnnounced.get());
     }
     Peer peer = at(address);
     if (peer == null || peer.heartbeat() == null || peer.contact().isStranger()) {
@@ -248,7 +249,7 @@ final class Roster {
           group.provenance.isApart()
               || view.voters().stream().anyMatch(v -> v.name().equals(address.toString()));
       long silentMs = peer == null ? 0 : peer.silentMs();
-      return new Member(address, "", "", false, votes, isPrimary, false, silentMs, 0, 0, 0);
+      return new Member(address, "", "", false, votes, isPrimary, false, silentMs, 0, 0, 0, true);
     }
     Heartbeat heard = peer.heartbeat();
     return new Member(
@@ -262,7 +263,8 @@ final class Roster {
         peer.silentMs(),
         heard.offset(),
         heard.priority(),
-        heard.readPort());
+        heard.readPort(),
+        heard.announced());
   }
 
   /** Null if that address is not dialed. */

@@ -225,6 +225,10 @@ public final class Channel implements Attachment {
     return OWN_BYTES + input.heapBytes() + incomplete.heapBytes() + state.heapBytes() + resolved;
   }
 
+  public boolean hasUnansweredWrite() {
+    return writesEnd > done;
+  }
+
   /** True if a command that changes data may have reached a primary. */
   boolean isInDoubt() {
     return writesEnd > done && everSent > done;

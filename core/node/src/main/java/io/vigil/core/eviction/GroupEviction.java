@@ -53,7 +53,12 @@ public final class GroupEviction {
     this.reports = new UsageReports(keyspace, propagation, services.env().log());
     this.reads = new ReadReports(keyspace, services.env().timers(), this::sendReads);
     replication.readReports(reports::replicaRead);
-    group.memory().bind(this::ownLimits, this::step);
+    group
+        .memory()
+        .bind(
+            this::ownLimits,
+            () -> keyspace.memory().usedBytes() - keyspace.snapshotOwnBytes(),
+            this::step);
   }
 
   /** The argument of a PING in the primary's stream. */

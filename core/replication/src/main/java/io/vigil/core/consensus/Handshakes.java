@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.replication.Standby;
 import io.vigil.core.spec.Identity;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -87,6 +88,11 @@ public final class Handshakes {
     boolean apart =
         !site.isEmpty() && !node.manager.site().isEmpty() && !site.equals(node.manager.site());
     return () -> apart && !(node.isVoter() && node.view().contains(peer.id()));
+  }
+
+  /** See {@link Manager#standby}. */
+  public Standby standby(Status peer) {
+    return node.manager.standby(peer);
   }
 
   Collection<Address> refused() {

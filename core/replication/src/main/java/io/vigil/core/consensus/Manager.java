@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.replication.Standby;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Refusal;
@@ -167,6 +168,11 @@ public interface Manager {
   /** This node's {@code vigil-group-site}, or empty. */
   default String site() {
     return "";
+  }
+
+  /** About a peer that begins to replicate. It is consulted only while that is in another site. */
+  default Standby standby(Status peer) {
+    return Standby.NONE;
   }
 
   /** The site that a peer reports, or empty. */

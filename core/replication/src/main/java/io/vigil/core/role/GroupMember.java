@@ -134,6 +134,10 @@ public final class GroupMember {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
     Handshakes handshakes = node.consensus().handshakes();
+    if (voter != null) {
+      replica.remoteWhile(handshakes.remoteness(voter), handshakes.standby(voter));
+      node.primary.requireRoom(replica);
+    }
     String objection =
         voter == null
             ? null
@@ -149,9 +153,7 @@ public final class GroupMember {
     }
     refuseWhileBehind();
     node.safeguards().admitted();
-    if (voter != null) {
-      replica.remoteWhile(handshakes.remoteness(voter));
-    }
+
     if (replica.position() != null) {
       long epochStart = Math.max(0, node.stream.secondIdLimit() - 1);
       String position = lineage.announced().at(epochStart).encode();

@@ -39,7 +39,11 @@ public final class ReplicationInfo {
     }
     List<Replica> replicas = primary.replicas();
     replicas.addAll(node.restart.replicasAhead());
+    // Lock libraries WAIT for this many replicas. Those that are not counted are listed last.
+    List<Replica> lagging = replicas.stream().filter(Replica::isLaggingStandby).toList();
+    replicas.removeAll(lagging);
     out.field("connected_slaves", replicas.size());
+    replicas.addAll(lagging);
     if (settings.minReplicasToWrite.getInt() > 0
         && settings.minReplicasMaxLagSeconds.getInt() > 0) {
       out.field("min_slaves_good_slaves", primary.goodReplicas());

@@ -6,6 +6,7 @@ import io.vigil.core.env.Clock;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupSites;
 import io.vigil.core.group.Member;
+import io.vigil.core.session.Session;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,42 +43,58 @@ final class Descriptions {
     return current == null ? lastPrimary : current;
   }
 
-  /** The active site leaves standbys out, or its clients would read across the link. */
-  List<Member> replicaMembers() {
+  /**
+   * Whether the client is the standby site's own. Clients of the active site ask standbys too,
+   * which they must know to follow a forced switch. They are given the standbys' read ports as
+   * Sentinels, and so can be told apart.
+   */
+  boolean isOfStandbySite(Session client) {
     GroupSites sites = group.sites();
+    return sites.own().equals(sites.standby())
+        && settings.vigilGroupReadPort.getInt() != 0
+        && !client.isOnReadPort();
+  }
+
+  /** Only the standby site's clients get {@code standbys}: others would read across the link. */
+  List<Member> replicaMembers(boolean standbys) {
     return group.members().stream()
-        .filter(each -> !each.address().equals(lastPrimary()))
-        .filter(each -> !sites.isStandby(each) || sites.own().equals(sites.standby()))
+        .filter(each -> each.isAnnounced() && !each.address().equals(lastPrimary()))
+        .filter(each -> standbys || !group.sites().isStandby(each))
         .toList();
   }
 
   /** Null until this node has known a primary, or if that one has left the group. */
-  Map<String, Object> primary() {
+  Map<String, Object> primary(Session client) {
     if (group.outsidePrimary() != null) {
-      return primary(group.outsidePrimary());
+      return primary(group.outsidePrimary(), client);
     }
     return group.members().stream()
         .filter(each -> each.address().equals(lastPrimary()))
         .findFirst()
-        .map(this::primary)
+        .map(each -> primary(each, client))
         .orElse(null);
   }
 
-  List<Map<String, Object>> replicas() {
-    return replicaMembers().stream().map(this::replica).toList();
+  List<Map<String, Object>> replicas(Session client) {
+    return replicaMembers(isOfStandbySite(client)).stream().map(this::replica).toList();
   }
 
-  List<Map<String, Object>> sentinels() {
-    return group.members().stream().filter(each -> !each.isSelf()).map(this::sentinel).toList();
+  List<Map<String, Object>> sentinels(Session client) {
+    return group.members().stream()
+        .filter(each -> !each.isSelf())
+        .map(each -> sentinel(each, client))
+        .toList();
   }
 
-  private Map<String, Object> primary(Member member) {
+  private Map<String, Object> primary(Member member, Session client) {
     Map<String, Object> fields =
         common(member, group.name(), "master", group.primaryForClients() == null);
     addDataNode(fields, member, "master");
     int others = group.members().size() - 1;
     fields.put("config-epoch", group.epoch());
-    fields.put("num-slaves", group.sites().active().isEmpty() ? others : replicaMembers().size());
+    fields.put(
+        "num-slaves",
+        group.sites().active().isEmpty() ? others : replicaMembers(isOfStandbySite(client)).size());
     fields.put("num-other-sentinels", others);
     fields.put("quorum", group.health().verdict().majority());
     fields.put("failover-timeout", settings.vigilGroupTimeoutMs.get());
@@ -111,9 +128,12 @@ final class Descriptions {
         && group.sites().lagMs(member) < settings.vigilGroupTimeoutMs.get();
   }
 
-  private Map<String, Object> sentinel(Member member) {
+  private Map<String, Object> sentinel(Member member, Session client) {
     String name = member.runId().isEmpty() ? member.address().joined() : member.runId();
     Map<String, Object> fields = common(member, name, "sentinel", !member.isReachable());
+    if (group.sites().isStandby(member) && !isOfStandbySite(client)) {
+      fields.put("port", member.readAddress().port());
+    }
     fields.put("last-hello-message", member.silentMs());
     fields.put("voted-leader", "?");
     fields.put("voted-leader-epoch", 0);

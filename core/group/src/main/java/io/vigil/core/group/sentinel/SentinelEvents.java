@@ -51,7 +51,7 @@ final class SentinelEvents {
     String text = group.name() + " " + before.spaced() + " " + now.spaced();
     publish(SWITCH, text);
     forwarded.accept(SWITCH, ByteString.of(text));
-    for (Member replica : descriptions.replicaMembers()) {
+    for (Member replica : descriptions.replicaMembers(false)) {
       publish(REPLICA, describe(replica.address()));
     }
   }

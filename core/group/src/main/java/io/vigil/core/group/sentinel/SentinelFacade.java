@@ -203,7 +203,7 @@ public final class SentinelFacade {
   /** node-redis asks another node after an error, but the same one again after s_down. */
   private void primary(Invocation in) {
     checkName(in);
-    Map<String, Object> fields = descriptions.primary();
+    Map<String, Object> fields = descriptions.primary(in.session());
     if (fields == null
         || (group.primaryForClients() == null
             && group.health().verdict().outcome() == SpareVerdict.Outcome.NO_MAJORITY)) {
@@ -214,18 +214,18 @@ public final class SentinelFacade {
 
   /** Never an error, on which redis-py would not ask another node. */
   private void primaries(Invocation in) {
-    Map<String, Object> fields = descriptions.primary();
+    Map<String, Object> fields = descriptions.primary(in.session());
     writeAll(fields == null ? List.of() : List.of(fields), in.reply());
   }
 
   private void replicas(Invocation in) {
     checkName(in);
-    writeAll(descriptions.replicas(), in.reply());
+    writeAll(descriptions.replicas(in.session()), in.reply());
   }
 
   private void sentinels(Invocation in) {
     checkName(in);
-    writeAll(descriptions.sentinels(), in.reply());
+    writeAll(descriptions.sentinels(in.session()), in.reply());
   }
 
   private void checkQuorum(Invocation in) {

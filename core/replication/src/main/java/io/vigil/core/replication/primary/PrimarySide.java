@@ -343,12 +343,24 @@ public final class PrimarySide {
       }
       return;
     }
+    throw refuse(replica, refusal);
+  }
+
+  /** Refuses a standby that is too small, so that it keeps the complete copy that it has. */
+  public void requireRoom(Replica replica) {
+    String shortage = replica.shortage();
+    if (shortage != null) {
+      throw refuse(replica, shortage);
+    }
+  }
+
+  private CommandError refuse(Replica replica, String refusal) {
     if (refusalLog.mayTry(nowMs())) {
       refusalLog.failed(nowMs());
       log().warning("Replica " + replica.name() + " is refused: " + refusal + ".");
     }
     // After ERR a replica would forget its offset and try SYNC.
-    throw new CommandError("NOMASTERLINK Can't SYNC: " + refusal);
+    return new CommandError("NOMASTERLINK Can't SYNC: " + refusal);
   }
 
   private boolean isOurHistory(String id, long offset) {
@@ -544,7 +556,10 @@ public final class PrimarySide {
     if (moduleTypes.hasNewType()) {
       moduleTypes.update(replicas.values());
     }
-    if (!replica.counts() || replica.session().isClosing() || replica.refusal != null) {
+    if (!replica.counts()
+        || replica.session().isClosing()
+        || replica.refusal != null
+        || replica.shortage() != null) {
       return;
     }
     OutputBuffer output = replica.session().connection().output();
@@ -563,6 +578,8 @@ public final class PrimarySide {
   private void dropIfRefused(Replica replica) {
     if (replica.refusal != null && !replica.session().isClosing()) {
       drop(replica, "module-type", replica.refusal);
+    } else if (replica.counts() && !replica.session().isClosing() && replica.shortage() != null) {
+      drop(replica, "standby-memory", replica.shortage());
     }
   }
 

@@ -3,6 +3,7 @@ package io.vigil.core.replication.primary;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicaFormats;
+import io.vigil.core.replication.Standby;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Peer;
 import io.vigil.core.session.Session;
@@ -43,6 +44,7 @@ public final class Replica implements Peer {
   /** See {@link SyncOffer#DONOR_CAPABILITY}. */
   boolean hasDonor;
 
+  private Standby standby = Standby.NONE;
   private BooleanSupplier remote = () -> false;
 
   boolean takesEndMark;
@@ -163,8 +165,18 @@ public final class Replica implements Peer {
     return state != State.HANDSHAKE;
   }
 
-  public void remoteWhile(BooleanSupplier condition) {
+  public void remoteWhile(BooleanSupplier condition, Standby known) {
     remote = condition;
+    standby = known;
+  }
+
+  public boolean isLaggingStandby() {
+    return isRemote() && (!isOnline() || standby.lags());
+  }
+
+  /** See {@link Standby#shortage}. */
+  String shortage() {
+    return isRemote() ? standby.shortage() : null;
   }
 
   /** True for a node of a standby site, for which neither writers nor voters may wait. */
