@@ -226,7 +226,14 @@ tests:
       - {series: 'vigil_group_standby_lag_seconds{instance="bad"}', values: 0+60x30}
       - {series: 'vigil_group_active_site{instance="good", site="east"}', values: 1x30}
       - {series: 'vigil_group_active_site{instance="bad", site="east"}', values: 1x30}
+      - {series: 'vigil_group_can_switch{instance="good"}', values: 1 0 0 1x27}
+      - {series: 'vigil_group_can_switch{instance="bad"}', values: 0x30}
     alert_rule_test:
+      - alertname: VigilCannotSwitchSites
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: "bad would refuse a planned switch of sites. vigil status tells why."}
       - alertname: VigilStandbyBehind
         eval_time: 5m
         exp_alerts:

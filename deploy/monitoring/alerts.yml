@@ -136,6 +136,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees the standby {{ $value | printf \"%.0f\" }} s behind the active site, {{ $labels.site }}. A forced switch would lose those writes."
 
+      - alert: VigilCannotSwitchSites
+        expr: vigil_group_can_switch == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} would refuse a planned switch of sites. vigil status tells why."
+
       - alert: VigilShardUnreachable
         expr: vigil_shards_member_has_primary == 0 and on (job, instance) vigil_shards > 1
         for: 1m

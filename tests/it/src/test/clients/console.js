@@ -270,6 +270,8 @@ async function hundredNodes(page) {
 async function sites(page) {
   await see(page, ".badge", "Active site east");
   await see(page, ".badge.good", /Standby west · [\d.]+ s behind/);
+  await see(page, ".badge.good", "Ready to switch sites");
+  await see(page, ".site", "Site west · standby");
   ok(first, "consistency", "switch", "west");
   await see(page, ".badge", "Active site west");
   await see(page, ".node.primary", "west");
@@ -280,6 +282,7 @@ async function sites(page) {
   try {
     await see(page, ".badge.warn", "Standby east");
     await see(page, ".finding", "standby-down");
+    await see(page, ".banner", "Can switch sites now: no");
     await see(page, ".badge", "Ready to fail over");
     await capture(page, "sites-narrow", "dark", { width: 360, height: 700 });
   } finally {

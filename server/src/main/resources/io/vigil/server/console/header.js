@@ -23,8 +23,29 @@ function consistencyBadge({ consensus, shards }) {
   return el(`span.badge.${online < voters ? "warn" : "info"}`, `Strong consistency${detail}`);
 }
 
+function switchObstacles({ sites, shards, doctor }) {
+  const reported = (shards && doctor?.overview?.switchObstacles) || [];
+  return reported.length === 0 && sites?.switchObstacle ? [`${sites.switchObstacle}.`] : reported;
+}
+
+function siteBanner(status) {
+  if (status.sites?.canForce) {
+    const { site } = status.nodes.find((node) => node.self) ?? { site: status.sites.standby };
+    return el(
+      "div.banner",
+      el("b", `The site ${site} hears no primary, and does not take over by itself.`),
+      el("p", "The other site may only be cut off, and still serve. If it is lost, keep clients away from it and send this node:"),
+      el("code", `CONSISTENCY SWITCH ${site} FORCE`),
+    );
+  }
+  const obstacles = status.nodes.some((node) => node.role === "primary") ? switchObstacles(status) : [];
+  return obstacles.length > 0 && el("div.banner", el("b", "Can switch sites now: no"), obstacles.map((each) => el("p", each)));
+}
+
 /** With shards, the doctor's report adds the others, and the largest lag counts. */
-function siteBadges({ sites, shards, doctor }) {
+function siteBadges(status) {
+  const { sites, shards, doctor } = status;
+  const switchable = !shards || doctor?.overview?.canSwitchSites;
   const all = [sites, ...((shards && doctor?.overview?.sites) || [])].filter(Boolean);
   if (all.length === 0) return [];
   const names = (field) => [...new Set(all.map((each) => each[field]).filter(Boolean))];
@@ -33,6 +54,7 @@ function siteBadges({ sites, shards, doctor }) {
   return [
     el(`span.badge.${wanted || active.length > 1 ? "warn" : "info"}`, wanted ? `Switching to ${wanted}` : `Active site ${active.join(", ")}`),
     el(`span.badge.${lagMs > MAX_STANDBY_LAG_MS ? "warn" : "good"}`, `Standby ${names("standby").join(", ")} · ${(lagMs / 1000).toFixed(1)} s behind`),
+    !wanted && (switchObstacles(status).length > 0 ? el("span.badge.warn", "Cannot switch sites") : switchable && el("span.badge.good", "Ready to switch sites")),
   ];
 }
 
@@ -84,6 +106,6 @@ export function showHeader(status, previous) {
       ...siteBadges(status),
     ],
   );
-  render(byId("problems"), banners(status, verdict));
+  render(byId("problems"), siteBanner(status), banners(status, verdict));
   byId("footer").textContent = `Seen from ${viewer} · Vigil ${status.version} · updated ${clock(Date.now())}`;
 }

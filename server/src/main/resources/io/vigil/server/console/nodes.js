@@ -40,13 +40,14 @@ const COLUMNS = [
 ];
 
 const ROLES = ["primary", "replica", "sentinel"];
+const section = ({ shard = "", site = "" }) => `${shard} ${site}`;
 
 export function showNodes(status) {
   const nodes = [...status.nodes].sort(
-    (a, b) => byAddress(a.shard ?? "", b.shard ?? "") || ROLES.indexOf(a.role) - ROLES.indexOf(b.role) || byAddress(a.address, b.address),
+    (a, b) => byAddress(section(a), section(b)) || ROLES.indexOf(a.role) - ROLES.indexOf(b.role) || byAddress(a.address, b.address),
   );
   const columns = COLUMNS.filter(([heading, cell]) => !["Shard", "Site", "Zone"].includes(heading) || nodes.some(cell));
   const row = (node, index) =>
-    el(node.shard === nodes[index - 1]?.shard ? "tr" : "tr.first", columns.map(([, cell]) => el("td", cell(node, status) || "–")));
+    el(section(node) === section(nodes[index - 1] ?? {}) ? "tr" : "tr.first", columns.map(([, cell]) => el("td", cell(node, status) || "–")));
   render(byId("nodes"), el("table", el("thead", el("tr", columns.map(([heading]) => el("th", heading)))), el("tbody", nodes.map(row))));
 }

@@ -104,18 +104,29 @@ function treesOf(nodes, mode, fansOut) {
   return trees;
 }
 
+/** The primary's site is a tree, and any other a panel of its own. */
+function sitesOf(nodes, mode, fansOut) {
+  const sites = [...new Set(nodes.map((node) => node.site))].sort();
+  if (sites.length < 2 || !sites.every(Boolean)) return treesOf(nodes, mode, fansOut);
+  return sites.map((site) => {
+    const own = nodes.filter((node) => node.site === site);
+    const title = el("h3", `Site ${site} · ${own.some((node) => node.voter) ? "active" : "standby"}`);
+    return own.some((node) => node.role === "primary") ? el("div.site", title, treesOf(own, mode, fansOut)) : el("div.site.sentinels", title, el("div", own.map(box)));
+  });
+}
+
 export function showTopology({ nodes, mode, quorum, doctor, shards, shard }) {
   const cluster = mode === "cluster";
   const withFindings = (node) => ({ ...node, findings: findingsOn(node, doctor) });
   const sorted = nodes.map(withFindings).sort((a, b) => firstSlot(a) - firstSlot(b) || byAddress(a.address, b.address));
   const sentinels = sorted.filter((node) => node.role === "sentinel");
-  const shardTrees = ({ name }) => el("div", el("h3", shardLink(name)), treesOf(sorted.filter((node) => node.shard === name), mode, false));
+  const shardTrees = ({ name }) => el("div", el("h3", shardLink(name)), sitesOf(sorted.filter((node) => node.shard === name), mode, false));
   const several = shards && !shard;
   render(
     byId("topology"),
     nodes.length === 0 && el("p.muted", "This Sentinel monitors no group."),
     cluster && slotMap(sorted.filter((node) => node.role === "primary")),
-    el(cluster || several ? "div.shards" : "div.stack", several ? shards.map(shardTrees) : treesOf(sorted, mode, !cluster)),
+    el(cluster || several ? "div.shards" : "div.stack", several ? shards.map(shardTrees) : sitesOf(sorted, mode, !cluster)),
     sentinels.length > 0 &&
       el("div.sentinels", el("h3", quorum ? `Sentinels · quorum ${quorum}` : "Connected Sentinels"), el("div", sentinels.map(box))),
   );

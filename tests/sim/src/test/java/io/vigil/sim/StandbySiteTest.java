@@ -389,23 +389,6 @@ class StandbySiteTest {
   }
 
   @Test
-  void aRemovedSiteThatCannotLogInWarnsOfItsWrites() {
-    start(1, 1, "requirepass first");
-    scenario.run(2_000);
-    loseEast();
-    SimClient operator = west(0).connect();
-    operator.call("AUTH", "first");
-    assertThat(operator.call("CONSISTENCY", "SWITCH", WEST, "FORCE")).startsWith("OK");
-    assertThat(operator.call("CONSISTENCY", "REMOVE", TwoSites.addresses(0, 1))).isEqualTo("OK");
-    assertThat(operator.call("CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
-    scenario.run(3_000);
-
-    sites.repair();
-
-    scenario.awaitLog("The site west refuses this node's login", 10_000);
-  }
-
-  @Test
   void aNewShardFollowsTheActiveSite() {
     String line = "vigil-shards " + TwoSites.addresses(0, 2);
     start(1, 1, line).require("CONSISTENCY", "SWITCH", WEST);

@@ -25,6 +25,11 @@ public interface DeploymentStatus {
     return List.of();
   }
 
+  /** Those of them that do not answer this node. */
+  default List<Address> silent() {
+    return List.of();
+  }
+
   /** CLUSTER NODES, or empty. */
   default String nodesText() {
     return "";

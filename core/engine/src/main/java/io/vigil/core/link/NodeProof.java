@@ -18,7 +18,11 @@ import java.util.stream.Collectors;
  *   proof your-key-that-I-trust mac     if both ends trust a key of the other
  *   proof - client-proof                otherwise, with the password
  *                                       +PROVED mac
+ *                                       -WRONGPASS text [FORCED epoch macs]
  * </pre>
+ *
+ * <p>A node that has been promoted by force signs its epoch with each of its keys when it refuses a
+ * login. The side that it has replaced still trusts one of them, and so learns that it must stop.
  */
 public final class NodeProof {
   /** Stands for an absent field. */
@@ -29,6 +33,7 @@ public final class NodeProof {
 
   private static final Pattern CHALLENGE =
       Pattern.compile("\\+CHALLENGE \\S+ (\\S+) (" + KEYS + ")");
+  private static final Pattern NOTICE = Pattern.compile("(-.*) FORCED (\\d{1,18}) (" + KEYS + ")");
   private static final int SHOWN_CHARACTERS = 300;
 
   /**
@@ -56,6 +61,10 @@ public final class NodeProof {
 
   private String problem;
   private boolean admitted;
+  private String signed;
+  private List<String> peerKeys = List.of();
+  private long noticeEpoch;
+  private List<String> noticeMacs = List.of();
 
   /** {@code socketAddress} is the numeric address that {@code dialed} has led to. */
   public NodeProof(
@@ -86,16 +95,43 @@ public final class NodeProof {
     Matcher challenge = CHALLENGE.matcher(reply);
     if (!challenged && challenge.matches()) {
       challenged = true;
-      return prove(challenge, hello + "\n" + reply.substring(1));
+      signed = hello + "\n" + reply.substring(1);
+      peerKeys = List.of(challenge.group(2).split(",", -1));
+      return prove(challenge, signed);
     }
     admitted = challenged && reply.startsWith("+PROVED ");
-    problem = ProofKeys.matches(expected, reply) ? null : describe(reply);
+    Matcher notice = NOTICE.matcher(reply);
+    if (notice.matches()) {
+      noticeEpoch = Long.parseLong(notice.group(2));
+      noticeMacs = List.of(notice.group(3).split(",", -1));
+      problem = describe(notice.group(1));
+    } else {
+      problem = ProofKeys.matches(expected, reply) ? null : describe(reply);
+    }
     return null;
+  }
+
+  /** What a node signs to tell a refused dialer of its group's forced promotion. */
+  public static String notice(String group, long epoch, String transcript) {
+    return "forced " + group + " " + epoch + " " + transcript;
+  }
+
+  /** At the end: the epoch that a trusted node of that group has signed in a refusal, or 0. */
+  public long forcedEpoch(String group) {
+    String text = notice(group, noticeEpoch, signed);
+    for (int i = 0; i < Math.min(peerKeys.size(), noticeMacs.size()); i++) {
+      String key = peerKeys.get(i);
+      if (secrets.trusted.contains(key)
+          && ProofKeys.matches(crypto.sign(secrets.own.getFirst(), key, text), noticeMacs.get(i))) {
+        return noticeEpoch;
+      }
+    }
+    return 0;
   }
 
   private String prove(Matcher challenge, String transcript) {
     NodeKey own = find(secrets.own, challenge.group(1));
-    for (String other : challenge.group(2).split(",", -1)) {
+    for (String other : peerKeys) {
       String mac =
           own != null && secrets.trusted.contains(other)
               ? crypto.sign(own, other, ProofKeys.DIALER + transcript)

@@ -327,6 +327,9 @@ public final class Session extends ClientState implements ConnectionEvents {
 
   /** Closes after the replies of executed commands; a command that waits is dropped unanswered. */
   public void dismiss(String reason) {
+    if (waiter != null && waiter.postponesDismissal(reason)) {
+      return;
+    }
     input.dropPostponed();
     if (blocked == BlockedReason.KEYS || blocked == BlockedReason.WAIT) {
       Waiter who = waiter;

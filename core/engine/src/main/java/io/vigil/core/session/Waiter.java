@@ -15,6 +15,13 @@ public interface Waiter {
   /** Asks for another attempt, since one was skipped; see {@link Attachment#mayBeServed}. */
   default void retrySoon() {}
 
+  /**
+   * True if it will {@linkplain Session#dismiss dismiss} the client itself, once it has replied.
+   */
+  default boolean postponesDismissal(String reason) {
+    return false;
+  }
+
   /** The command with its arguments as they were resolved when it began, or null if none were. */
   default Arguments resolvedCommand() {
     return null;

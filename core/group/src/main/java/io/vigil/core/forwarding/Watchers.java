@@ -92,7 +92,8 @@ final class Watchers {
               ledEpoch(),
               open ? node.group.members().stream().map(Member::address).toList() : List.of(),
               false,
-              sharding == null ? null : newsOfShards(open));
+              sharding == null ? null : newsOfShards(open),
+              node.lossEpoch());
       report.write(session.pushWriter());
       session.connection().whileBusy(report.encodeAsBusy());
       session.connection().flush();

@@ -60,6 +60,17 @@ final class ClockWatch {
     offsetsMs().forEach(this::report);
   }
 
+  /** What the fastest of the other nodes' clocks shows now, by its last reply; 0 without any. */
+  long latestMs() {
+    return group.roster.peers().stream()
+        .filter(
+            peer ->
+                !peer.id().isEmpty() && peer.heartbeat() != null && peer.heartbeat().time() != null)
+        .mapToLong(peer -> originOf(peer, peer.heartbeat().time().wallMs()).maxMs() + group.nowMs())
+        .max()
+        .orElse(0);
+  }
+
   /** Release 0.3.0 sends no time. */
   private List<Peer> peers() {
     return group.roster.peers().stream()

@@ -46,6 +46,7 @@ public final class Group {
   final GroupHealth health;
   final SickPrimary sickPrimary = new SickPrimary(this);
   final SiteSwitch siteSwitch = new SiteSwitch(this);
+  final SwitchDriver switchDriver = new SwitchDriver(this);
   final GroupMemory memory = new GroupMemory(this);
   final OwnCopy copy = new OwnCopy(this);
   final GroupSharding sharding = new GroupSharding(this);

@@ -83,7 +83,7 @@ public final class GroupHealth {
     return voters;
   }
 
-  private Voter voter(View.Voter voter) {
+  Voter voter(View.Voter voter) {
     String key = Vitals.keyOf(voter.id());
     Address address = Address.parse(voter.name());
     String name = address == null ? voter.name() : address.joined();

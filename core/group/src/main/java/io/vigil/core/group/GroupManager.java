@@ -61,6 +61,7 @@ final class GroupManager implements Manager {
         group.watch.follow();
       }
       group.siteSwitch.step();
+      group.switchDriver.step();
       group.nomination.step();
       group.planned.step();
     }
@@ -159,9 +160,7 @@ final class GroupManager implements Manager {
       return;
     }
     String line = "This node has no primary: " + reason + ".";
-    if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS
-        && group.sites.stored().exist()
-        && group.consensus().promotion.objection() == null) {
+    if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.sites.canForce()) {
       line += " If the other site is lost, run CONSISTENCY SWITCH " + site() + " FORCE here.";
     } else if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.controls().lacksMajority()) {
       line +=
@@ -275,6 +274,7 @@ final class GroupManager implements Manager {
     return (withholds ? "" + Status.WITHHOLDS : "")
         + (group.consensus().isServing() ? Status.SERVING : "")
         + (group.health.isUnfitToLead() ? Status.UNFIT : "")
+        + (group.siteSwitch.asksToOverrule() ? Status.OVERRULES : "")
         + (group.sickPrimary.hasAbdicated() ? Status.ABDICATED : "");
   }
 
@@ -379,6 +379,11 @@ final class GroupManager implements Manager {
   @Override
   public void switchSite(Invocation in, String site, boolean force) {
     group.siteSwitch.command(in, site, force);
+  }
+
+  @Override
+  public boolean mayOverruleOtherSite() {
+    return group.siteSwitch.mayOverrule(site());
   }
 
   // ---- clients

@@ -5,9 +5,13 @@ import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
+import io.vigil.core.group.health.SwitchVerdict;
 import io.vigil.core.replication.InfoLines;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -79,6 +83,32 @@ public final class GroupSites {
     long[] lags =
         stored().nodesOf(standby()).stream().mapToLong(each -> lagMs(each.id())).sorted().toArray();
     return lags.length == 0 ? 0 : lags[lags.length / 2];
+  }
+
+  /** Whether a planned switch to that site would work, by all that this node knows now. */
+  public SwitchVerdict verdict(String site) {
+    // Going back to the active site changes no clock.
+    Map<Address, Long> offsetsMs =
+        site.equals(active()) ? Collections.emptyMap() : group.clocks.offsetsMs();
+    List<SwitchVerdict.Node> nodes = new ArrayList<>();
+    for (View.Voter each : stored().nodesOf(site)) {
+      long offsetMs = offsetsMs.getOrDefault(Address.parse(each.name()), 0L);
+      nodes.add(new SwitchVerdict.Node(group.health.voter(each), lagMs(each.id()), offsetMs));
+    }
+    return SwitchVerdict.of(site, nodes, group.health.verdict().primary());
+  }
+
+  /** True if the group has no primary, and only FORCE on this node's site could give it one now. */
+  public boolean canForce() {
+    return stored().exist()
+        && group.primary() == null
+        && group.consensus().promotion.objection() == null;
+  }
+
+  /** True if that member is this node, or answers its heartbeats. */
+  boolean replies(String id) {
+    return id.equals(group.controls().id())
+        || group.roster.any(peer -> peer.isMember() && peer.id().equals(id));
   }
 
   long lagMs(String id) {
@@ -158,7 +188,9 @@ public final class GroupSites {
     }
   }
 
-  /** A refusal proves nothing about its sender, so it must not stop this site. */
+  /**
+   * A refusal without a signed notice of a promotion proves nothing, and must not stop this site.
+   */
   private void warnOfRefusal() {
     if (group.nowMs() >= nextRefusalWarningMs
         && group.consensus().isServing()
@@ -248,6 +280,9 @@ public final class GroupSites {
     out.field("vigil_group_standby_lag_seconds", seconds(standbyLagMs()));
     out.field("vigil_group_standbys", standbys.size());
     out.field("vigil_group_standbys_online", standbys.stream().filter(Member::isReachable).count());
+    SwitchVerdict verdict = verdict(standby());
+    out.field("vigil_group_can_switch", verdict.canSwitch() ? 1 : 0);
+    out.field("vigil_group_switch_obstacle", verdict.obstacle());
     int index = 0;
     for (Member each : members) {
       out.field(

@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Generations;
 import io.vigil.core.consensus.Status;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,6 +20,9 @@ final class Hearsay {
   private final Group group;
   private final Map<Address, Heard> heard = new LinkedHashMap<>();
 
+  /** The latest that this node or a caller has promised; negative before the first heartbeat. */
+  private long promised = -1;
+
   Hearsay(Group group) {
     this.group = group;
   }
@@ -29,7 +33,10 @@ final class Hearsay {
     Introduction told = Introduction.of(status);
     boolean stranger = told != null && (told.isCopy() || !told.name().equals(group.name()));
     if (address != null && heartbeat != null && !stranger && listed().contains(address)) {
+      promised =
+          Math.max(promised < 0 ? group.controls().savedPromise() : promised, status.promised());
       heard.put(address, new Heard(address, status, heartbeat, group.nowMs()));
+      heard.values().removeIf(each -> Generations.separate(each.status.promised(), promised));
     }
   }
 

@@ -134,9 +134,11 @@ final class OwnVitals {
     Map<String, EchoProbe> running = new LinkedHashMap<>();
     Map<String, Path> paths = new LinkedHashMap<>();
     for (Peer peer : group.roster.peers()) {
+      // Only the primary probes the other site, and never in the bursts that an alarm calls for.
+      boolean remote = group.sites.isRemote(peer);
       if (!peer.isMember()
           || !peer.heartbeat().vitals().isKnown()
-          || group.sites.isRemote(peer)
+          || (remote && group.consensus().leadership() == null)
           || running.containsKey(peer.heartbeat().runId())) {
         continue;
       }
@@ -144,7 +146,7 @@ final class OwnVitals {
       probe = probe == null ? new EchoProbe(group.env, group.controls(), peer.address()) : probe;
       running.put(peer.heartbeat().runId(), probe);
       boolean paused = peer.heartbeat().vitals().has(Vitals.PAUSED);
-      paths.put(Vitals.keyOf(peer.id()), probe.step(peer.id(), alarms, paused));
+      paths.put(Vitals.keyOf(peer.id()), probe.step(peer.id(), remote ? 0 : alarms, paused));
     }
     probes.forEach(
         (runId, probe) -> {

@@ -223,7 +223,11 @@ public final class PlannedFailover {
         && view.sites().hasMajority(view.sites().wanted(), view::contains)
         && view.voters().stream()
             .allMatch(each -> each.id().equals(self.voterId()) || isWanted(each.id()))) {
-      giveWay(best(handOver.successorsAt(inSyncOffset)), "the other site becomes active");
+      List<Successor> able =
+          seenSwitches == 0
+              ? handOver.successorsAt(inSyncOffset)
+              : inSyncAmong(group.sites.verdict(view.sites().wanted()).successors());
+      giveWay(best(able), "the other site becomes active");
     }
   }
 
@@ -252,16 +256,19 @@ public final class PlannedFailover {
   /** Hands over to one of the verdict's successors, if any is in sync. */
   void unfit(PrimaryVerdict verdict) {
     if (group.consensus().isServing() && !handOver.isActive()) {
-      List<String> names = verdict.successors().stream().map(Voter::name).toList();
-      List<Successor> better =
-          handOver.successorsAt(inSyncOffset).stream()
-              .filter(each -> names.contains(each.address().joined()))
-              .toList();
+      List<Successor> better = inSyncAmong(verdict.successors());
       // Each step of the hand-over takes a starved node a stall.
       long timeoutMs =
           verdict.trouble() == PrimaryVerdict.Trouble.SLOW_CPU ? 0 : AUTOMATIC_TIMEOUT_MS;
       giveWay(best(better), verdict.trouble().text, timeoutMs);
     }
+  }
+
+  private List<Successor> inSyncAmong(List<Voter> voters) {
+    List<String> names = voters.stream().map(Voter::name).toList();
+    return handOver.successorsAt(inSyncOffset).stream()
+        .filter(each -> names.contains(each.address().joined()))
+        .toList();
   }
 
   private static Address best(List<Successor> successors) {

@@ -1,12 +1,15 @@
 package io.vigil.core.group;
 
-import io.vigil.core.command.common.Deferred;
+import static io.vigil.core.group.SwitchOutcome.failed;
+
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.SitePromotion;
 import io.vigil.core.consensus.Sites;
-import io.vigil.core.group.health.SpareVerdict;
+import io.vigil.core.consensus.View;
+import io.vigil.core.group.health.SwitchVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,28 +17,42 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * CONSISTENCY SWITCH on the node that receives it. That node asks for a planned switch in its
- * heartbeats, so the request outlasts a failover. The primary obeys only replies, since any user
- * that may replicate can send a request.
+ * CONSISTENCY SWITCH on the node that receives it. That node asks the primary's {@link
+ * SwitchDriver} in its heartbeats, so the request outlasts a failover.
  */
 public final class SiteSwitch {
   private static final long TIMEOUT_MS = 30_000;
-  private static final long MAX_CLOCK_OFFSET_MS = 1_000;
 
   /** Carries out the command. */
   public interface Runner {
-    /** {@code outcome} later gets a status that starts with OK, or else the error reply. */
-    void run(String site, boolean force, Consumer<String> outcome);
+    /** {@code outcome} is called later. */
+    void run(String site, boolean force, Consumer<SwitchOutcome> outcome);
   }
 
-  /** A command that waits; {@code number} is the {@link Sites#switches} that it asks for. */
+  private enum Kind {
+    /** Only finds out whether a planned switch may begin. */
+    CHECK,
+    PLANNED,
+    /** FORCE on a site without a primary. */
+    PROMOTE,
+    /** FORCE on a site that serves. */
+    OVERRULE
+  }
+
+  /** A command that waits; {@code before} is the view in which it was given. */
   private record Order(
+      Kind kind,
       String site,
-      boolean force,
-      long number,
-      long untilMs,
+      View before,
+      long givenMs,
       String warning,
-      Consumer<String> outcome) {}
+      Consumer<SwitchOutcome> outcome) {
+    /** The {@link Sites#switches} that it asks for. */
+    long number() {
+      boolean begun = kind == Kind.PLANNED && before.sites().wanted().equals(site);
+      return before.sites().switches() + (begun ? 0 : 1);
+    }
+  }
 
   private final Group group;
   private final List<Order> orders = new ArrayList<>();
@@ -51,211 +68,247 @@ public final class SiteSwitch {
   }
 
   void command(Invocation in, String site, boolean force) {
-    runner.run(site, force, replyTo(in));
-  }
-
-  /** Defers the reply until a {@link Runner} has its outcome. */
-  public static Consumer<String> replyTo(Invocation in) {
-    Deferred reply = in.defer();
-    return text ->
-        reply.complete(
-            out -> {
-              if (isSuccess(text)) {
-                out.simple(text);
-              } else {
-                out.error(text);
-              }
-            });
-  }
-
-  public static boolean isSuccess(String outcome) {
-    return outcome.startsWith("OK");
+    runner.run(site, force, SwitchOutcome.replyTo(in));
   }
 
   /** The {@link Runner} for this group alone. */
-  public void run(String site, boolean force, Consumer<String> outcome) {
-    String error = objection(site, force);
-    if (error != null) {
-      finish(outcome, error);
+  public void run(String site, boolean force, Consumer<SwitchOutcome> outcome) {
+    if (force) {
+      force(site, outcome);
       return;
     }
-    if (force) {
-      group
-          .log()
-          .warning(
-              "By operator request, the site "
-                  + site
-                  + " takes over. Writes that it lacks are lost.");
+    check(
+        site,
+        checked -> {
+          if (checked.hasFailed()) {
+            outcome.accept(checked);
+          } else {
+            add(Kind.PLANNED, site, "", outcome);
+          }
+        });
+  }
+
+  /** Tells whether this group would begin a planned switch, and changes nothing. */
+  public void check(String site, Consumer<SwitchOutcome> outcome) {
+    if (sites().has(site)) {
+      add(Kind.CHECK, site, "", outcome);
+    } else {
+      finish(outcome, failed(unknownSite()));
     }
-    long number = sites().switches() + (!force && sites().wanted().equals(site) ? 0 : 1);
-    orders.add(new Order(site, force, number, group.nowMs() + TIMEOUT_MS, warnings(site), outcome));
+  }
+
+  private void force(String site, Consumer<SwitchOutcome> outcome) {
+    if (mayOverrule(site)) {
+      group.log().warning("By operator request, the site " + site + " overrules the other one.");
+      add(Kind.OVERRULE, site, "", outcome);
+      return;
+    }
+    String error = objectionToPromotion(site);
+    if (error != null) {
+      finish(outcome, failed(error));
+      return;
+    }
+    group
+        .log()
+        .warning(
+            "By operator request, the site "
+                + site
+                + " takes over. Writes that it lacks are lost.");
+    add(Kind.PROMOTE, site, warnings(site), outcome);
+  }
+
+  private void add(Kind kind, String site, String warning, Consumer<SwitchOutcome> outcome) {
+    orders.add(new Order(kind, site, view(), group.nowMs(), warning, outcome));
     group.consensus().stepSoon();
   }
 
   /** What a forced switch adds to its report. */
   private String warnings(String site) {
-    String clock = wrongClock(site);
+    SwitchVerdict verdict = group.sites.verdict(site);
     String overruled =
         group.consensus().promotion.overrulesOtherSite()
             ? ", except that it gives up the writes of "
                 + sites().otherThan(site)
                 + " since that site was promoted"
             : "";
-    return overruled + (clock.isEmpty() ? "" : ". " + clock);
+    return overruled + (verdict.wrongClock() == null ? "" : ". " + verdict.clockWarning());
   }
 
-  private void finish(Consumer<String> outcome, String text) {
-    group.env.timers().schedule(0, () -> outcome.accept(text));
+  private void finish(Consumer<SwitchOutcome> outcome, SwitchOutcome result) {
+    group.env.timers().schedule(0, () -> outcome.accept(result));
   }
 
   /** True if only that site votes, and this node is or follows its primary. */
   public boolean isActive(String site) {
     return sites().active().equals(site)
-        && !group.consensus().view().isSwitching()
+        && !view().isSwitching()
         && (group.consensus().isViewFinal()
             || (group.primary() != null && group.consensus().handshakes().isVoting()));
   }
 
-  private String objection(String site, boolean force) {
-    if (!sites().exist()) {
-      return "ERR This node knows of no standby site. That needs vigil-group-site on every node,"
-          + " with two names in all";
-    }
+  /** True if this node's site is that one and serves, while a standby may have been promoted. */
+  public boolean mayOverrule(String site) {
+    return site.equals(group.sites.own())
+        && isActive(site)
+        && sites().hasMajority(site, group.sites::replies)
+        && !sites().nodesOf(group.sites.standby()).stream()
+            .allMatch(each -> group.sites.replies(each.id()));
+  }
+
+  private String unknownSite() {
+    return sites().exist()
+        ? "ERR No such site. The group has "
+            + group.sites.active()
+            + " and "
+            + group.sites.standby()
+        : "ERR This node knows of no standby site. That needs vigil-group-site on every node,"
+            + " with two names in all";
+  }
+
+  private String objectionToPromotion(String site) {
     if (!sites().has(site)) {
-      return "ERR No such site. The group has "
-          + group.sites.active()
-          + " and "
-          + group.sites.standby();
-    }
-    if (!force) {
-      return sites().wanted().equals(site) ? null : objectionToPlanned(site);
+      return unknownSite();
     }
     if (group.primary() != null) {
+      boolean planned = !sites().active().equals(site) && group.sites.verdict(site).canSwitch();
       return "ERR This node still hears a primary, "
           + group.primary()
-          + ". Switch without FORCE, which loses nothing";
+          + (planned ? ". Switch without FORCE" : "");
     }
     return site.equals(group.sites.own())
         ? group.consensus().promotion.objection()
         : "ERR Send FORCE to a node of the site " + site;
   }
 
-  private String objectionToPlanned(String site) {
-    if (group.primary() == null) {
-      return "TRYAGAIN This node hears no primary. If a site is lost, send SWITCH with FORCE to a"
-          + " node of the one that is left";
-    }
-    List<Member> inSync =
-        group.members().stream()
-            .filter(
-                each ->
-                    sites().siteOf(each.voterId()).equals(site)
-                        && each.isReachable()
-                        && group.sites.lagMs(each) <= SpareVerdict.MAX_LAG_MS)
-            .toList();
-    if (inSync.size() <= sites().nodesOf(site).size() / 2) {
-      return "TRYAGAIN No majority of the site " + site + " is online and in sync";
-    }
-    if (inSync.stream().allMatch(each -> each.priority() == 0)) {
-      return "ERR The nodes of the site " + site + " have replica-priority 0";
-    }
-    String clock = site.equals(sites().active()) ? "" : wrongClock(site);
-    return clock.isEmpty() ? null : "ERR " + clock;
-  }
-
-  /** Empty if the clocks of that site agree with the group's time. */
-  private String wrongClock(String site) {
-    return group.clocks.offsetsMs().entrySet().stream()
-        .filter(
-            each ->
-                sites().siteAt(each.getKey().toString()).equals(site)
-                    && Math.abs(each.getValue()) > MAX_CLOCK_OFFSET_MS)
-        .map(
-            each ->
-                String.format(
-                    Locale.ROOT,
-                    "The clock of %s is %.1f s off the group's time, and TTLs follow the active"
-                        + " site's clocks",
-                    each.getKey(),
-                    Math.abs(each.getValue()) / 1000.0))
-        .findFirst()
-        .orElse("");
-  }
-
   /** For heartbeats: the number of the planned switch that this node asks for, or 0. */
   long requested() {
+    return asksFor(Kind.PLANNED) ? sites().switches() + 1 : 0;
+  }
+
+  boolean asksToOverrule() {
+    return asksFor(Kind.OVERRULE);
+  }
+
+  private boolean asksFor(Kind kind) {
     for (Order each : orders) {
-      if (!each.force && each.number == sites().switches() + 1) {
-        return each.number;
+      if (each.kind == kind && each.number() == sites().switches() + 1) {
+        return true;
       }
     }
-    return 0;
+    return false;
   }
 
   /** Runs on each step of the group. */
   void step() {
-    Consensus consensus = group.consensus();
-    if (sites().exist()
-        && consensus.isViewFinal()
-        && !group.replication.handOver.isActive()
-        && (requested() != 0 || group.roster.any(this::requests))) {
-      group.controls().wantSite(sites().otherThan(sites().wanted()));
-    }
-    if (orders.isEmpty()) {
-      return;
-    }
     orders.removeIf(this::ends);
-    if (group.primary() == null && orders.stream().anyMatch(Order::force)) {
-      consensus.promotion.order();
-    } else {
-      consensus.promotion.cancel();
+    SitePromotion promotion = group.consensus().promotion;
+    if (group.primary() == null && orders.stream().anyMatch(this::needsPromotion)) {
+      promotion.order();
+    } else if (!promotion.isRenewing()) {
+      promotion.cancel();
     }
   }
 
-  private boolean requests(Peer peer) {
-    return peer.isMember()
-        && peer.heartbeat().requestedSwitch() == sites().switches() + 1
-        && peer.status().position().epoch() == group.consensus().view().epoch();
+  /**
+   * If the primary fails after it has announced a new generation, no ordinary election can follow.
+   */
+  private boolean needsPromotion(Order order) {
+    return order.kind == Kind.PROMOTE
+        || (order.kind == Kind.OVERRULE
+            && group.consensus().promotion.isUnfinished()
+            && !group.nomination.isContested());
   }
 
   private boolean ends(Order order) {
-    String outcome = order.force ? outcomeOfForced(order) : outcomeOfPlanned(order);
+    long waitedMs = group.nowMs() - order.givenMs;
+    SwitchOutcome outcome =
+        switch (order.kind) {
+          case CHECK -> outcomeOfCheck(order.site, waitedMs >= SwitchDriver.GRACE_MS);
+          case PLANNED -> outcomeOfPlanned(order, waitedMs >= TIMEOUT_MS);
+          case PROMOTE -> outcomeOfPromotion(order, waitedMs >= TIMEOUT_MS);
+          case OVERRULE -> outcomeOfOverruling(order, waitedMs >= TIMEOUT_MS);
+        };
     if (outcome != null) {
       finish(order.outcome, outcome);
     }
     return outcome != null;
   }
 
-  private String outcomeOfPlanned(Order order) {
-    if (isActive(order.site)) {
-      return "OK";
+  // Each of these returns null while the order still waits.
+
+  private SwitchOutcome outcomeOfCheck(String site, boolean late) {
+    if (isActive(site)) {
+      return SwitchOutcome.ALREADY_ACTIVE;
     }
-    boolean begun = sites().wanted().equals(order.site);
-    if (!begun && order.number != sites().switches() + 1) {
-      return "ERR Another change of the sites has superseded this switch";
+    boolean leads =
+        group.primary() != null && sites().siteAt(group.primary().toString()).equals(site);
+    SwitchVerdict verdict = group.sites.verdict(site);
+    if (leads || sites().wanted().equals(site) || verdict.canSwitch()) {
+      return SwitchOutcome.OK;
     }
-    if (group.nowMs() < order.untilMs) {
-      return null;
+    if (verdict.isMisconfigured()) {
+      return failed("ERR " + verdict.obstacle());
     }
-    return begun
-        ? "TRYAGAIN The switch has not finished yet. It goes on until it does, or until you switch"
-            + " back"
-        : "TRYAGAIN No primary has confirmed the switch";
+    return late || group.primary() == null ? failed("TRYAGAIN " + verdict.obstacle()) : null;
   }
 
-  private String outcomeOfForced(Order order) {
+  private SwitchOutcome outcomeOfPlanned(Order order, boolean late) {
+    if (isActive(order.site)) {
+      return SwitchOutcome.OK;
+    }
+    boolean begun = sites().wanted().equals(order.site);
+    if (!begun && order.number() != sites().switches() + 1) {
+      return failed("ERR The switch was given up or superseded" + obstacle(order.site));
+    }
+    if (!late) {
+      return null;
+    }
+    return failed(
+        begun
+            ? "TRYAGAIN The switch has not finished yet. It finishes or goes back once a majority"
+                + " of the voters can commit"
+            : "TRYAGAIN No primary has confirmed the switch" + obstacle(order.site));
+  }
+
+  private String obstacle(String site) {
+    SwitchVerdict verdict = group.sites.verdict(site);
+    return verdict.canSwitch() ? "" : ". " + verdict.obstacle();
+  }
+
+  private SwitchOutcome outcomeOfPromotion(Order order, boolean late) {
     Consensus consensus = group.consensus();
-    if (consensus.isServing() && sites().switches() >= order.number && isActive(order.site)) {
+    if (consensus.isServing() && sites().switches() >= order.number() && isActive(order.site)) {
       String report = order.site + " is active" + recency() + order.warning;
       group.log().warning("The site " + report + ".");
-      return "OK " + report;
+      return SwitchOutcome.succeeded(report);
     }
     if (group.primary() != null && (consensus.leadership() == null || consensus.isViewFinal())) {
-      return "ERR The group has a primary again, " + group.primary();
+      return failed("ERR The group has a primary again, " + group.primary());
     }
-    return group.nowMs() < order.untilMs || consensus.isCatchingUp()
+    return !late || consensus.isCatchingUp()
         ? null
-        : "TRYAGAIN This site does not serve yet (" + group.waitingFor() + "). Repeat the command";
+        : failed(
+            "TRYAGAIN This site does not serve yet ("
+                + group.waitingFor()
+                + "). Repeat the command");
+  }
+
+  private SwitchOutcome outcomeOfOverruling(Order order, boolean late) {
+    String other = sites().otherThan(order.site);
+    if (!sites().wanted().equals(order.site)) {
+      return failed("ERR The site " + other + " has taken over meanwhile");
+    }
+    if (isActive(order.site) && view().overrules(order.before)) {
+      return SwitchOutcome.succeeded(
+          order.site
+              + " stays active. When the sites meet, the one that was forced last, by their clocks,"
+              + " wins, and the other discards its writes");
+    }
+    return late ? failed("TRYAGAIN No primary has confirmed it. Repeat the command") : null;
+  }
+
+  private View view() {
+    return group.consensus().view();
   }
 
   private String recency() {

@@ -16,9 +16,15 @@ import java.util.List;
  * @param nodes the group's addresses; empty if only authenticated clients may know them
  * @param busy true for the repetitions during a slow command
  * @param sharding null without {@code vigil-shards}, and in those repetitions
+ * @param lossEpoch see {@link Welcome#lossEpoch}; 0 in those repetitions, and up to release 0.5.0
  */
 public record NodeReport(
-    String group, long epoch, List<Address> nodes, boolean busy, Sharding sharding) {
+    String group,
+    long epoch,
+    List<Address> nodes,
+    boolean busy,
+    Sharding sharding,
+    long lossEpoch) {
   public static final String REQUEST = "watch";
 
   /**
@@ -49,8 +55,20 @@ public record NodeReport(
     return epoch > 0;
   }
 
+  /** An epoch of the node's generation, whether or not it leads. */
+  public long knownEpoch() {
+    return Math.max(epoch, lossEpoch);
+  }
+
+  /** Without what it says of the shards and their slots. */
+  public NodeReport withoutClaims() {
+    Sharding rest =
+        sharding == null ? null : new Sharding("", sharding.clusterPort, "", sharding.first);
+    return new NodeReport(group, epoch, nodes, busy, rest, lossEpoch);
+  }
+
   public void write(ReplyWriter out) {
-    out.array(sharding == null ? 3 : 5);
+    out.array(lossEpoch > 0 ? 6 : sharding == null ? 3 : 5);
     out.bulk(group);
     out.integer(epoch);
     out.array(nodes.size());
@@ -62,6 +80,12 @@ public record NodeReport(
       out.integer(sharding.clusterPort);
       out.bulk(sharding.map);
       out.integer(sharding.first ? 1 : 0);
+    } else if (lossEpoch > 0) {
+      out.integer(0);
+      out.emptyArray();
+    }
+    if (lossEpoch > 0) {
+      out.integer(lossEpoch);
     }
   }
 
@@ -97,6 +121,8 @@ public record NodeReport(
     boolean busy =
         fields.size() > 3 && fields.get(3) instanceof Reply.Int flag && flag.value() == 1;
     Sharding sharding = fields.size() > 4 ? Sharding.of(fields.get(4)) : null;
-    return new NodeReport(group.text(), epoch.value(), nodes, busy, sharding);
+    long lossEpoch =
+        fields.size() > 5 && fields.get(5) instanceof Reply.Int loss ? loss.value() : 0;
+    return new NodeReport(group.text(), epoch.value(), nodes, busy, sharding, lossEpoch);
   }
 }

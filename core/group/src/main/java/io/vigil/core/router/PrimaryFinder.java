@@ -1,6 +1,7 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Generations;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
@@ -16,7 +17,8 @@ import java.util.stream.Collectors;
 /**
  * Watches every node of a group, and takes the one that leads the latest epoch for the primary. It
  * needs no failure detector: a frozen primary's successor announces itself. A wrong choice only
- * costs time, because a node that is not the primary refuses the relay.
+ * costs time, because a node that is not the primary refuses the relay. The exception is a primary
+ * that an operator has overruled without its knowledge, which is therefore never chosen again.
  */
 final class PrimaryFinder {
   private final Env env;
@@ -24,6 +26,8 @@ final class PrimaryFinder {
   private final BiConsumer<Address, NodeReport> onReport;
   private final Runnable onChange;
   private final Map<Address, NodeWatch> watches = new LinkedHashMap<>();
+
+  private final Generations generations = new Generations();
 
   /** Why each node that is not heard has last failed. */
   private final Map<Address, String> failures = new LinkedHashMap<>();
@@ -36,6 +40,7 @@ final class PrimaryFinder {
 
   private List<Address> listed;
   private Address primary;
+  private long primaryEpoch;
   private boolean stopped;
 
   /** That of the last primary; null until there has been one. */
@@ -87,7 +92,13 @@ final class PrimaryFinder {
 
   /** Why there is no primary. */
   String problem(String asker) {
-    return failures.entrySet().stream()
+    Map<Address, String> reasons = new LinkedHashMap<>(failures);
+    for (NodeWatch watch : watches.values()) {
+      if (counts(watch) && watch.report().leads() && isOverruled(watch.report())) {
+        reasons.put(watch.address, "a forced promotion has overruled it");
+      }
+    }
+    return reasons.entrySet().stream()
         .map(each -> "; " + each.getKey() + ": " + each.getValue())
         .collect(
             Collectors.joining("", "no node that this " + asker + " reaches is the primary", ""));
@@ -128,6 +139,9 @@ final class PrimaryFinder {
     } else if (failures.remove(watch.address) != null) {
       env.log().notice("The node " + watch.address + " replies again.");
     }
+    if (report != null) {
+      generations.observe(report.group(), report.knownEpoch());
+    }
     choose();
     if (counts(watch) && (primary == null || primary.equals(watch.address))) {
       if (primary != null) {
@@ -137,7 +151,7 @@ final class PrimaryFinder {
       learned.forEach(this::dial);
     }
     if (report != null && isOurs(report)) {
-      onReport.accept(watch.address, report);
+      onReport.accept(watch.address, isOverruled(report) ? report.withoutClaims() : report);
     }
   }
 
@@ -151,7 +165,10 @@ final class PrimaryFinder {
     }
     if (best != null) {
       group = best.report().group();
+      primaryEpoch = best.report().epoch();
       follow(best.address);
+    } else if (primary != null && generations.overrule(group, primaryEpoch)) {
+      follow(null);
     } else if (current != null && current.report() != null) {
       follow(null); // It says so itself. A lost watch alone is no reason to drop the relay's link.
     }
@@ -168,7 +185,11 @@ final class PrimaryFinder {
   }
 
   private boolean leads(NodeWatch watch) {
-    return counts(watch) && watch.report().leads();
+    return counts(watch) && watch.report().leads() && !isOverruled(watch.report());
+  }
+
+  private boolean isOverruled(NodeReport report) {
+    return generations.overrule(report.group(), report.knownEpoch());
   }
 
   private boolean counts(NodeWatch watch) {

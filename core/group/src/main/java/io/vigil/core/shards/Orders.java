@@ -25,6 +25,7 @@ import java.util.SortedMap;
  *   JOIN id database empty|data nodes map state   to the first group
  *   TOTALS                                    to the first group, from any node
  *   SITE, SWITCH sender site -|FORCE          between any nodes; see ShardSwitch
+ *   CAN-SWITCH site                           likewise
  *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
  *   POLL  first epoch -|sizes                 from the first group; each gets a ShardReport
  *   COPY  first epoch changes

@@ -1,17 +1,15 @@
 package io.vigil.core.shards;
 
-import io.vigil.core.base.Address;
+import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Sites;
-import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.SiteSwitch;
-import io.vigil.core.link.LinkPolicy;
-import io.vigil.core.link.RespLink;
+import io.vigil.core.group.SwitchOutcome;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
+import io.vigil.core.shards.ShardCall.Message;
 import io.vigil.core.spec.CommandError;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,44 +17,119 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Passes CONSISTENCY SWITCH on to every shard, once it has succeeded in this one. After a disaster
- * there are no primaries to carry it, so it goes to any node of the wanted site.
+ * CONSISTENCY SWITCH for all shards. A planned switch first asks each of them, then moves all at
+ * once, and moves them back if one fails. FORCE begins with this shard, and is never taken back.
  */
 record ShardSwitch(Shards node) implements SiteSwitch.Runner {
-  private static final String ALREADY_ACTIVE = "OK already active";
-  private static final long FIND_MS = 3_000;
+  private static final String CHECK = "CAN-SWITCH";
 
-  /** Longer than a shard waits for its own switch. */
-  private static final long REPLY_MS = 40_000;
+  /** Stands for this node's shard among the ids. */
+  private static final String OWN = "";
+
+  // Longer than a shard waits for its own check, and for its own switch.
+  private static final long CHECK_MS = 8_000;
+  private static final long SWITCH_MS = 40_000;
 
   @Override
-  public void run(String site, boolean force, Consumer<String> outcome) {
-    if (!hasOthers()) {
+  public void run(String site, boolean force, Consumer<SwitchOutcome> outcome) {
+    if (!hasOthers() || !sites().has(site)) {
       node.group.siteSwitch().run(site, force, outcome);
+    } else if (force) {
+      runHere(site, true, own -> forceOthers(site, own, outcome));
+    } else {
+      Message question =
+          new Message(List.of(CHECK, site), site, true, CHECK_MS, ShardSwitch::readCheck);
+      new Round(question, any -> true, checks -> switchAll(site, checks, outcome))
+          .start(own -> node.group.siteSwitch().check(site, own));
+    }
+  }
+
+  private void forceOthers(String site, SwitchOutcome own, Consumer<SwitchOutcome> outcome) {
+    if (own.hasFailed()) {
+      outcome.accept(own);
       return;
     }
-    runHere(
+    Consumer<Round> report =
+        round ->
+            outcome.accept(
+                round.hasFailed()
+                    ? incomplete(round)
+                    : SwitchOutcome.succeeded(round.describe(any -> true)));
+    new Round(order(site, true), any -> true, report).start(here -> here.accept(own));
+  }
+
+  private void switchAll(String site, Round checks, Consumer<SwitchOutcome> outcome) {
+    if (checks.hasFailed()) {
+      outcome.accept(SwitchOutcome.failed("ERR No shard has switched: " + checks.failures()));
+      return;
+    }
+    move(
         site,
-        force,
-        own -> {
-          if (SiteSwitch.isSuccess(own)) {
-            new Round(site, force, outcome).start(own);
+        checks,
+        moves -> {
+          if (moves.hasFailed()) {
+            move(sites().otherThan(site), checks, back -> outcome.accept(undone(moves, back)));
           } else {
-            outcome.accept(own);
+            outcome.accept(SwitchOutcome.OK);
           }
         });
   }
 
-  /** The command may be repeated for the sake of other shards. */
-  private void runHere(String site, boolean force, Consumer<String> outcome) {
-    if (node.group.siteSwitch().isActive(site)) {
-      node.env.timers().schedule(0, () -> outcome.accept(ALREADY_ACTIVE));
-    } else {
-      node.group.siteSwitch().run(site, force, outcome);
+  /** Leaves alone the shards that {@code checks} found in the wanted site already. */
+  private void move(String site, Round checks, Consumer<Round> then) {
+    new Round(order(site, false), id -> !checks.wasNeedless(id), then)
+        .start(own -> runHere(site, false, own));
+  }
+
+  private static SwitchOutcome undone(Round moves, Round back) {
+    return back.hasFailed()
+        ? SwitchOutcome.failed(
+            "ERR Not every shard has switched: "
+                + moves.failures()
+                + ". Nor has every shard gone back, so repeat the command for either site: "
+                + back.failures())
+        : SwitchOutcome.failed(
+            "ERR The switch has failed, and the shards have gone back: " + moves.failures());
+  }
+
+  private static SwitchOutcome incomplete(Round round) {
+    return SwitchOutcome.failed(
+        "ERR Not every shard has switched, so repeat the command: " + round.describe(any -> true));
+  }
+
+  /** After a disaster there are no primaries to carry the order. */
+  private Message order(String site, boolean force) {
+    List<String> words = List.of("SWITCH", node.own.groupId(), site, force ? "FORCE" : "-");
+    return new Message(words, site, !force, SWITCH_MS, SwitchOutcome::of);
+  }
+
+  /** Release 0.5.0 does not know the question, and decides when it gets the order. */
+  private static SwitchOutcome readCheck(Reply reply) {
+    String[] words = (reply instanceof Reply.Bulk bulk ? bulk.text() : "").split(" ", 2);
+    for (SwitchOutcome.Kind kind : SwitchOutcome.Kind.values()) {
+      if (words.length == 2 && kind.name().equals(words[0])) {
+        return new SwitchOutcome(kind, words[1]);
+      }
     }
+    return SwitchOutcome.OK;
+  }
+
+  /** The command may be repeated for the sake of other shards. */
+  private void runHere(String site, boolean force, Consumer<SwitchOutcome> outcome) {
+    SiteSwitch own = node.group.siteSwitch();
+    if (own.isActive(site) && !(force && own.mayOverrule(site))) {
+      node.env.timers().schedule(0, () -> outcome.accept(SwitchOutcome.ALREADY_ACTIVE));
+    } else {
+      own.run(site, force, outcome);
+    }
+  }
+
+  private Sites sites() {
+    return node.own.consensus().view().sites();
   }
 
   private boolean hasOthers() {
@@ -81,7 +154,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     if (source.sites().isEmpty()) {
       return;
     }
-    Sites sites = node.own.consensus().view().sites();
+    Sites sites = sites();
     if (!source.sites().equals(sites.names())) {
       throw new CommandError(
           "ERR The keys would lose their standby. Give this shard nodes in the sites "
@@ -92,7 +165,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
         && sites.switches() == 0
         && !sites.wanted().equals(site)) {
       String step = "This new shard first switches to the site " + site;
-      runHere(site, false, outcome -> node.env.log().notice(step + ": " + outcome));
+      runHere(site, false, outcome -> node.env.log().notice(step + ": " + outcome.text()));
       throw new CommandError("ERR " + step);
     }
   }
@@ -105,6 +178,16 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
       in.reply().bulk(node.own.groupId() + " " + node.group.sites().own() + " " + map);
       return true;
     }
+    if (words.length == 2 && words[0].equals(CHECK)) {
+      Deferred reply = in.defer();
+      node.group
+          .siteSwitch()
+          .check(
+              words[1],
+              checked ->
+                  reply.complete(out -> out.bulk(checked.kind().name() + " " + checked.text())));
+      return true;
+    }
     if (words.length != 4 || !words[0].equals("SWITCH")) {
       return false;
     }
@@ -113,138 +196,82 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
       throw new CommandError(
           "ERR It does not know the sender's shard. Send the command to one of its own nodes");
     }
-    in.session().markGroupPeer(); // The link must outlast this node's promotion.
-    runHere(words[2], words[3].equals("FORCE"), SiteSwitch.replyTo(in));
+    in.session().markGroupPeer(); // The link must outlast this node's change of role.
+    runHere(words[2], words[3].equals("FORCE"), SwitchOutcome.replyTo(in));
     return true;
   }
 
-  /** One command's calls to the other shards. */
-  private final class Round {
-    private final String site;
-    private final boolean force;
-    private final Consumer<String> outcome;
-    private final Set<String> called = new HashSet<>();
-    private final Map<String, String> results = new LinkedHashMap<>();
-    private long mapVersion;
-    private int pending = 1;
+  private record Result(String shard, SwitchOutcome outcome) {}
 
-    Round(String site, boolean force, Consumer<String> outcome) {
-      this.site = site;
-      this.force = force;
-      this.outcome = outcome;
+  /** One step on all shards at once. */
+  private final class Round {
+    private final Message message;
+    private final Predicate<String> concerns;
+    private final Consumer<Round> then;
+    private final Set<String> called = new HashSet<>();
+    private final Map<String, Result> resultsById = new LinkedHashMap<>();
+    private long mapVersion;
+
+    Round(Message message, Predicate<String> concerns, Consumer<Round> then) {
+      this.message = message;
+      this.concerns = concerns;
+      this.then = then;
     }
 
-    void start(String own) {
+    /** {@code here} takes the step in this node's shard. */
+    void start(Consumer<Consumer<SwitchOutcome>> here) {
+      called.add(OWN);
       if (hasOthers()) {
         include(knownMap());
         include(node.map());
       }
-      ended("this shard", own);
+      Consumer<SwitchOutcome> own = outcome -> ended(OWN, new Result("this shard", outcome));
+      if (concerns.test(OWN)) {
+        here.accept(own);
+      } else {
+        own.accept(SwitchOutcome.ALREADY_ACTIVE);
+      }
     }
 
     /** Another standby may know a shard that joined after this one's last contact. */
-    void include(ShardMap map) {
+    private void include(ShardMap map) {
       if (map == null || map.version() <= mapVersion) {
         return;
       }
       mapVersion = map.version();
       for (Shard shard : othersIn(map)) {
-        if (called.add(shard.id())) {
-          pending++;
-          new Call(this, shard).start();
+        if (concerns.test(shard.id()) && called.add(shard.id())) {
+          Consumer<SwitchOutcome> its =
+              outcome -> ended(shard.id(), new Result(shard.name(), outcome));
+          new ShardCall(node, shard, message, this::include, its).start();
         }
       }
     }
 
-    void ended(String shard, String result) {
-      results.put(shard, result);
-      if (--pending > 0) {
-        return;
-      }
-      String each =
-          results.entrySet().stream()
-              .map(entry -> "[" + entry.getKey() + "] " + entry.getValue())
-              .collect(Collectors.joining(" "));
-      if (results.values().stream().allMatch(SiteSwitch::isSuccess)) {
-        outcome.accept(force ? "OK " + each : "OK");
-      } else {
-        outcome.accept("ERR Not every shard has switched, so repeat the command: " + each);
+    private void ended(String id, Result result) {
+      if (resultsById.putIfAbsent(id, result) == null && resultsById.size() == called.size()) {
+        then.accept(this);
       }
     }
-  }
 
-  /**
-   * Asks all nodes of a shard for their site, and gives the order to the first in the wanted one.
-   */
-  private final class Call {
-    private final Round round;
-    private final Shard shard;
-    private final List<RespLink> links = new ArrayList<>();
-    private RespLink chosen;
-    private Timer timer;
-
-    Call(Round round, Shard shard) {
-      this.round = round;
-      this.shard = shard;
+    boolean hasFailed() {
+      return resultsById.values().stream().anyMatch(each -> each.outcome.hasFailed());
     }
 
-    void start() {
-      timer =
-          node.env
-              .timers()
-              .schedule(
-                  FIND_MS,
-                  () ->
-                      end(
-                          "ERR No node of that site replies. If it has none left, use SHARDS"
-                              + " ACCEPT-LOSS"));
-      shard.nodes().forEach(address -> links.add(new Probe(address).link));
+    boolean wasNeedless(String id) {
+      return resultsById.containsKey(id)
+          && resultsById.get(id).outcome.kind() == SwitchOutcome.Kind.NEEDLESS;
     }
 
-    private void order(RespLink link) {
-      chosen = link;
-      timer.cancel();
-      timer = node.env.timers().schedule(REPLY_MS, () -> end("TRYAGAIN It has not replied yet"));
-      link.send(
-          reply -> end(reply instanceof Reply.Failure error ? error.text() : reply.asText()),
-          node.own.request(
-              List.of("SWITCH", node.own.groupId(), round.site, round.force ? "FORCE" : "-")));
+    String failures() {
+      return describe(SwitchOutcome::hasFailed);
     }
 
-    private void end(String result) {
-      timer.cancel();
-      links.forEach(RespLink::close);
-      round.ended(shard.name(), result);
-    }
-
-    private final class Probe implements RespLink.Events {
-      final RespLink link;
-
-      Probe(Address address) {
-        link = node.log.connect(address, LinkPolicy.timeout(FIND_MS), this);
-      }
-
-      @Override
-      public void opened() {
-        link.send(this::replied, node.own.request(List.of("SITE")));
-      }
-
-      private void replied(Reply reply) {
-        String expected = shard.id() + " " + round.site + " ";
-        if (reply instanceof Reply.Bulk bulk && bulk.text().startsWith(expected)) {
-          round.include(ShardMap.parse(bulk.text().substring(expected.length())));
-          if (chosen == null) {
-            order(link);
-          }
-        }
-      }
-
-      @Override
-      public void closed(String reason) {
-        if (link == chosen) {
-          end("TRYAGAIN The link to it has closed");
-        }
-      }
+    String describe(Predicate<SwitchOutcome> which) {
+      return resultsById.values().stream()
+          .filter(each -> which.test(each.outcome))
+          .map(each -> "[" + each.shard + "] " + each.outcome.text())
+          .collect(Collectors.joining(" "));
     }
   }
 }

@@ -6,6 +6,7 @@ import io.vigil.core.observe.Metrics;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.status.GroupStatus;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -54,7 +55,9 @@ record SentinelTelemetry(ServedSentinel served) implements Telemetry {
   @Override
   public LocalView localView(String group) {
     MonitoredPrimary primary = groups().get(group);
-    return primary == null ? null : new LocalView(GroupStatus.peers(primary), group, "", "", false);
+    return primary == null
+        ? null
+        : new LocalView(GroupStatus.peers(primary), group, "", "", false, List.of());
   }
 
   @Override

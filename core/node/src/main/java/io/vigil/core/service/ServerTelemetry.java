@@ -151,7 +151,8 @@ final class ServerTelemetry implements Telemetry {
         "",
         text,
         status.nodesText(),
-        !sentinels.isEmpty());
+        !sentinels.isEmpty(),
+        status.silent());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Generations;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import java.util.ArrayList;
@@ -83,8 +84,7 @@ final class Ballot {
     Status own = node.status();
     // Release 0.4.0 stands even under a view that the operator has overruled.
     boolean outbids =
-        candidate.has(Status.FORMED)
-            && ForcedPromotions.separate(candidate.position().epoch(), epoch);
+        candidate.has(Status.FORMED) && Generations.separate(candidate.position().epoch(), epoch);
     boolean withholds =
         own.has(Status.WITHHOLDS)
             || ((own.isAmnesic() || outbids) && !candidate.has(Status.RECOVERS));

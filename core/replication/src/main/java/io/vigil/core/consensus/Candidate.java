@@ -3,6 +3,7 @@ package io.vigil.core.consensus;
 import static io.vigil.core.consensus.ElectionTiming.POLL_MS;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Generations;
 import io.vigil.core.base.PlantedBug;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -288,6 +289,9 @@ final class Candidate implements State {
     if (node.recovery.plan() != null) {
       return hasTurn();
     }
+    if (node.promotion.isRenewing()) {
+      return false; // An ordinary election would stay in the old generation.
+    }
     if (node.forced.overrule(node.view())) {
       obstacle = node.forced.explanation();
       catchUp(best);
@@ -427,7 +431,7 @@ final class Candidate implements State {
     if (plan == null || !plan.skipsEpochs()) {
       return node.highestKnownEpoch() + 1;
     }
-    return plan.forced() ? node.forced.forcedEpoch() : node.forced.distantEpoch();
+    return plan.forced() ? node.promotion.epoch() : node.forced.distantEpoch();
   }
 
   private void withdraw() {
@@ -528,7 +532,7 @@ final class Candidate implements State {
     // Another node of this site may have been promoted in the same generation.
     boolean overtaken =
         recovery.forced()
-            && !ForcedPromotions.separate(node.view().epoch(), epoch)
+            && !Generations.separate(node.view().epoch(), epoch)
             && !node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID);
     boolean won =
         decided != null

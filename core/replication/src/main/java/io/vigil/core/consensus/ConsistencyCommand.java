@@ -28,7 +28,8 @@ public final class ConsistencyCommand {
           "    With vigil-group, remove any number of nodes, also running ones.",
           "SWITCH <site> [FORCE]",
           "    Make that vigil-group-site the active one, without a loss. With FORCE, promote",
-          "    this node's site after a disaster. Writes that it lacks are lost.");
+          "    this node's site after a disaster. Writes that it lacks are lost.",
+          "    On a site that still serves, FORCE overrules a promotion of the other one.");
 
   private final Consensus node;
 
@@ -78,6 +79,10 @@ public final class ConsistencyCommand {
   private void acceptLoss(Invocation in) {
     if (!node.takesPart()) {
       throw new CommandError("ERR This node is not set to vigil-consistency strong");
+    }
+    if (node.manager.mayOverruleOtherSite()) {
+      node.manager.switchSite(in, node.manager.site(), true);
+      return;
     }
     if (node.isServing()) {
       throw new CommandError("ERR This primary has a majority, so there is no loss to accept");

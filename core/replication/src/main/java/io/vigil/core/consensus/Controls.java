@@ -36,6 +36,16 @@ public final class Controls {
     return node.peers.isLoading(runId);
   }
 
+  /** The epoch that this node had promised in its last run. Reads a file. */
+  public long savedPromise() {
+    return VoterState.savedPromise(node.env, node.storage.voterFile());
+  }
+
+  /** A node of this group that refuses this one's login has proved that it is in that epoch. */
+  public void heardOfEpoch(long epoch) {
+    node.forced.heard(epoch);
+  }
+
   public List<Contact> contacts() {
     return node.peers.contacts();
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Generations;
 import io.vigil.core.base.Invariant;
 import java.util.List;
 
@@ -61,7 +62,7 @@ public final class Discards {
   /** A later log has all that has committed, unless an election since then has recorded a loss. */
   private Reason reasonFor(Status later) {
     View view = node.view();
-    if (ForcedPromotions.separate(view.epoch(), later.position().epoch())) {
+    if (Generations.separate(view.epoch(), later.position().epoch())) {
       return Reason.OPERATOR;
     }
     long lossEpoch = later.survival().lossEpoch();

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Generations;
 import io.vigil.core.base.PlantedBug;
 
 /**
@@ -14,11 +15,6 @@ final class ForcedPromotions {
   private static final String OVERRULED =
       "CONSISTENCY ACCEPT-LOSS has promoted another node, with which this one has yet to"
           + " synchronize";
-
-  private static final int LOW_BITS = 24;
-
-  /** Lower epochs are all in generation 0, however many of them earlier releases have skipped. */
-  private static final long FIRST_GENERATION = 1 << 16;
 
   /** The start of 2025. Counted from there, epochs fit a double until 2042. */
   private static final long ORIGIN_SECONDS = 1_735_689_600;
@@ -37,54 +33,59 @@ final class ForcedPromotions {
     this.node = node;
   }
 
-  private static long generation(long epoch) {
-    return epoch >> LOW_BITS < FIRST_GENERATION ? 0 : epoch >> LOW_BITS;
-  }
-
-  /** True if a forced promotion lies between the two epochs. */
-  static boolean separate(long earlier, long later) {
-    return generation(later) > generation(earlier);
-  }
-
   /** The clock only orders promotions that know nothing of each other: the later one holds. */
   long forcedEpoch() {
-    long seconds = node.env.clock().wallMs() / 1000 - ORIGIN_SECONDS;
+    return epochAt(node.env.clock().wallMs());
+  }
+
+  /** Skips the generation that the other site would have begun by now, on either site's clock. */
+  long overrulingEpoch(long otherClockMs) {
+    return epochAt(Math.max(node.env.clock().wallMs(), otherClockMs))
+        + (2L << Generations.LOW_BITS);
+  }
+
+  private long epochAt(long wallMs) {
+    long seconds = wallMs / 1000 - ORIGIN_SECONDS;
     long next =
         Math.max(
-            generation(node.highestKnownEpoch()) + 1,
-            Math.clamp(seconds, FIRST_GENERATION, MAX_SECONDS));
+            Generations.of(node.highestKnownEpoch()) + 1,
+            Math.clamp(seconds, Generations.FIRST, MAX_SECONDS));
     if (node.view().sites().exist() && !siteOf(next).equals(node.manager.site())) {
       next++;
     }
     return node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID)
         ? distantEpoch()
-        : (next << LOW_BITS) + 1 + node.random().nextInt(WIDE_SKIP);
+        : (next << Generations.LOW_BITS) + 1 + node.random().nextInt(WIDE_SKIP);
   }
 
   /** An epoch of this generation beyond those that nodes may have used and forgotten. */
   long distantEpoch() {
     long known = node.highestKnownEpoch();
-    int skip = generation(known) == 0 ? WIDE_SKIP : NARROW_SKIP;
+    int skip = Generations.of(known) == 0 ? WIDE_SKIP : NARROW_SKIP;
     return known + skip + node.random().nextInt(skip);
   }
 
   /** True if the voters of this view have lost their right to elect a primary. */
   boolean overrule(View view) {
-    return view.isActive() && separate(view.epoch(), node.voter.promised());
+    return view.isActive() && Generations.separate(view.epoch(), node.voter.promised());
   }
 
   /** Takes note of a member's status, from a reply or a request. */
   void heard(Status peer) {
-    View view = node.view();
-    if (!separate(Math.max(view.epoch(), node.voter.promised()), peer.promised())) {
-      return;
+    if (peer.group().isEmpty()
+        ? peer.has(Status.FORMED)
+        : peer.group().equals(node.view().group())) {
+      heard(peer.promised());
     }
-    boolean belongs =
-        peer.group().isEmpty() ? peer.has(Status.FORMED) : peer.group().equals(view.group());
-    if (belongs && node.isMember()) {
+  }
+
+  /** A node of this group has promised that epoch. */
+  void heard(long promised) {
+    if (node.isMember()
+        && Generations.separate(Math.max(node.view().epoch(), node.voter.promised()), promised)) {
       node.stepDown("the operator has promoted another node");
       // If the save fails, the promise still holds in this run and the save is retried.
-      node.ballot.promise(generation(peer.promised()) << LOW_BITS, "", saved -> {});
+      node.ballot.promise(Generations.of(promised) << Generations.LOW_BITS, "", saved -> {});
       node.env
           .log()
           .warning(explanation() + ". Until then it neither serves nor elects a primary.");
@@ -105,7 +106,7 @@ final class ForcedPromotions {
 
   /** The site that has overruled this node's view. */
   String promotedSite() {
-    return siteOf(generation(node.voter.promised()));
+    return siteOf(Generations.of(node.voter.promised()));
   }
 
   /** Even for one site and odd for the other, so that they never share a generation. */

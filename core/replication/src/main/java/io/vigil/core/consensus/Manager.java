@@ -189,4 +189,9 @@ public interface Manager {
   default boolean keepsUp(String id) {
     return true;
   }
+
+  /** True if this node's site serves, and cannot tell whether the other has been promoted. */
+  default boolean mayOverruleOtherSite() {
+    return false;
+  }
 }

@@ -11,6 +11,8 @@ import java.util.List;
 public final class SitePromotion {
   private final Consensus node;
   private boolean ordered;
+  private boolean renewing;
+  private long otherClockMs;
 
   SitePromotion(Consensus node) {
     this.node = node;
@@ -28,14 +30,43 @@ public final class SitePromotion {
     }
   }
 
+  /**
+   * The primary ends its epoch and stands for a new generation, which overrules any that the other
+   * site has begun. An election is needed because this node may have been replaced unawares.
+   *
+   * @param otherClockMs the time on the other site's fastest clock, or 0 if it is unknown
+   */
+  public void renew(long otherClockMs) {
+    this.otherClockMs = otherClockMs;
+    node.stepDown("the operator overrules the other site");
+    node.refresh();
+    renewing = true;
+    order();
+  }
+
+  long epoch() {
+    return renewing ? node.forced.overrulingEpoch(otherClockMs) : node.forced.forcedEpoch();
+  }
+
+  /** True from {@link #renew} until that candidacy ends. */
+  public boolean isRenewing() {
+    return renewing && node.isElecting();
+  }
+
   public void cancel() {
     ordered = false;
+    renewing = false;
   }
 
   /** True if the other site has been promoted, and this node lacks all its writes since. */
   public boolean overrulesOtherSite() {
     return node.forced.overrule(node.view())
         && !node.forced.promotedSite().equals(node.manager.site());
+  }
+
+  /** True if a node of this site has announced a generation, and no node leads it. */
+  public boolean isUnfinished() {
+    return node.forced.overrule(node.view()) && !overrulesOtherSite() && objection() == null;
   }
 
   /** The error reply if this node must not promote its site now; otherwise null. */
@@ -52,7 +83,7 @@ public final class SitePromotion {
             + " still hears a primary, or has just started and is looking for one";
       }
     }
-    if (!node.forced.overrule(view) && view.hasMajority(node::canVote)) {
+    if (!renewing && !node.forced.overrule(view) && view.hasMajority(node::canVote)) {
       return "TRYAGAIN A majority of the voters replies, and can elect a primary without a loss";
     }
     List<String> present = participants(all);
@@ -60,7 +91,8 @@ public final class SitePromotion {
       return "ERR This node is not a member of its site. Run the command on another one, or use"
           + " CONSISTENCY ACCEPT-LOSS";
     }
-    if (!view.sites().hasMajority(node.manager.site(), present::contains)) {
+    if (!view.sites().hasMajority(node.manager.site(), present::contains)
+        || (renewing && !view.hasMajority(present::contains))) {
       return "ERR No majority of this site's nodes replies. If they are gone for good, run"
           + " CONSISTENCY ACCEPT-LOSS on the node with the newest data";
     }

@@ -71,6 +71,9 @@ public record Status(
   /** In a self-managed group: it has just stepped down, because its log reached no majority. */
   public static final char ABDICATED = 'q';
 
+  /** With two sites: an operator has told it to overrule any forced promotion of the other one. */
+  public static final char OVERRULES = 'o';
+
   /** It requests votes by the rules of {@link Recovery}. */
   static final char RECOVERS = 'y';
 

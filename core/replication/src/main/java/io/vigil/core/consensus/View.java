@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Generations;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -266,7 +267,7 @@ public record View(
 
   /** True if a forced promotion has replaced the voters since {@code earlier}. */
   public boolean overrules(View earlier) {
-    return ForcedPromotions.separate(earlier.epoch, epoch);
+    return Generations.separate(earlier.epoch, epoch);
   }
 
   View withVoters(List<Voter> next) {

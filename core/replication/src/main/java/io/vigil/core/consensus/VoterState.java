@@ -121,6 +121,17 @@ final class VoterState {
     this.mark = new AcknowledgedMark(env, path);
   }
 
+  /** The promise in that voter file, before the data are loaded; 0 if there is none. */
+  static long savedPromise(Env env, String path) {
+    try {
+      String[] fields = (env.disk().exists(path) ? env.disk().readText(path) : "").split(" ", -1);
+      return fields.length < FIELDS ? 0 : number(fields[2]);
+    } catch (IOException e) {
+      env.log().warning("Cannot read " + path + ": " + e.getMessage());
+      return 0;
+    }
+  }
+
   /** Empty until the node takes part in strong mode. */
   String id() {
     return id;

@@ -13,6 +13,23 @@ public record Voters(Replication node) {
     return names;
   }
 
+  /** The id of the group; empty until it has formed. */
+  public String group() {
+    return node.consensus().view().group();
+  }
+
+  public long epoch() {
+    return node.consensus().view().epoch();
+  }
+
+  /** See {@link Controls#heardOfEpoch}. */
+  public void heardOfEpoch(long epoch) {
+    Controls controls = new Controls(node.consensus());
+    if (controls.isRunning() && controls.mayChangeRole()) {
+      controls.heardOfEpoch(epoch);
+    }
+  }
+
   public boolean isRemoved(String voterId) {
     return node.consensus().view().isRemoved(voterId);
   }

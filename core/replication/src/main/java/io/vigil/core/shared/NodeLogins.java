@@ -5,6 +5,7 @@ import static io.vigil.core.link.NodeProof.NONE;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.acl.User;
+import io.vigil.core.base.Generations;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
@@ -15,6 +16,7 @@ import io.vigil.core.link.ProofKeys;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.role.GroupMember;
 import io.vigil.core.role.Replication;
+import io.vigil.core.role.Voters;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import java.util.LinkedHashMap;
@@ -163,7 +165,7 @@ final class NodeLogins {
         || !ProofKeys.matches(
             crypto.sign(own, login.trustedKey, ProofKeys.DIALER + transcript), proof.group(2))) {
       access.denyLogin(session, login.userName, "AUTH");
-      throw WRONG_SECRET;
+      throw refusal(login, transcript);
     }
     session.authenticated(access.user(login.userName));
     return crypto.sign(own, login.trustedKey, ProofKeys.ACCEPTOR + transcript);
@@ -186,7 +188,24 @@ final class NodeLogins {
       }
     }
     access.denyLogin(session, login.userName, "AUTH");
-    throw WRONG_SECRET;
+    throw refusal(login, transcript);
+  }
+
+  /** The dialer may still serve, unaware that an operator has replaced and then locked it out. */
+  private CommandError refusal(Login login, String transcript) {
+    Voters voters = new Voters(node);
+    if (Generations.of(voters.epoch()) == 0) {
+      return WRONG_SECRET;
+    }
+    String notice = NodeProof.notice(voters.group(), voters.epoch(), transcript);
+    List<String> macs =
+        keys.own().stream()
+            .map(own -> prover.crypto.sign(own, login.keys.getFirst(), notice))
+            .toList();
+    return macs.contains(null)
+        ? WRONG_SECRET
+        : new CommandError(
+            WRONG_SECRET.text() + " FORCED " + voters.epoch() + " " + String.join(",", macs));
   }
 
   /** A node announces a new key by logging in again, while its other links stay open. */

@@ -74,6 +74,12 @@ final class NodeProver implements Prover {
       logged.remove(dialed);
       return Outcome.READY;
     }
+    Voters voters = new Voters(node);
+    long forcedEpoch = proof.forcedEpoch(voters.group());
+    if (forcedEpoch > 0) {
+      // Later, since that may close the link which is calling.
+      env.timers().schedule(0, () -> voters.heardOfEpoch(forcedEpoch));
+    }
     boolean isFull = proof.problem().startsWith("ERR max number of clients");
     if (!isFull && sendsLegacyAuth()) {
       legacyPeers.add(dialed);

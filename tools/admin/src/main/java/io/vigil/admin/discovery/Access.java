@@ -24,6 +24,7 @@ public record Access(
     String authorityFile,
     Insider insider) {
   public static final int TIMEOUT_MS = 3000;
+  private static final int SILENT_TIMEOUT_MS = 300;
 
   /** Both may be null. */
   public record Login(String user, byte[] password) {}
@@ -35,6 +36,11 @@ public record Access(
 
   public boolean mayDial(Address address) {
     return insider == null || insider.loginFor(address) != null;
+  }
+
+  /** Nodes that a console knows to be silent must not hold back its figures of the others. */
+  public int timeoutMs(Address address) {
+    return insider != null && insider.isSilent(address) ? SILENT_TIMEOUT_MS : TIMEOUT_MS;
   }
 
   public Address route(Address address) {
@@ -66,7 +72,7 @@ public record Access(
 
   /** A refused login shows at the first command, since some members may need no password. */
   public RedisConnection open(Address address, boolean sentinel) throws IOException {
-    return open(address, sentinel, TIMEOUT_MS);
+    return open(address, sentinel, timeoutMs(address));
   }
 
   /** With another timeout for connecting and for each read. */

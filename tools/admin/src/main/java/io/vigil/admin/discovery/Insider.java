@@ -82,6 +82,11 @@ public final class Insider {
         : new Access(null, null, tls.client(false), tls.client(true), tls.authorityFile(), this);
   }
 
+  boolean isSilent(Address address) {
+    return view.silent().stream()
+        .anyMatch(each -> Address.of(each.host(), each.port()).equals(address));
+  }
+
   /** Null for an address that must not be dialled. */
   Access.Login loginFor(Address address) {
     return logins.get(address);

@@ -110,6 +110,10 @@ public interface NodeView {
         .toList();
   }
 
+  default String groupId() {
+    return info().text("vigil_group_id");
+  }
+
   /** The last epoch in which its group went on without some writes, or 0. */
   default long lossEpoch() {
     return info().number("vigil_group_last_loss_epoch");

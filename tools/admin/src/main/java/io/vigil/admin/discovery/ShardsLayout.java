@@ -1,6 +1,7 @@
 package io.vigil.admin.discovery;
 
 import io.vigil.admin.client.Address;
+import io.vigil.core.base.Generations;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.observe.InfoFields;
@@ -24,6 +25,7 @@ final class ShardsLayout implements Layout {
   private static final long FAREWELL_MS = 3000;
 
   private final GroupLayout group;
+  private final Generations generations = new Generations();
   private final Map<String, Primary> lastById = new HashMap<>();
 
   /** By id: when a shard last answered, if that was recently. */
@@ -49,7 +51,8 @@ final class ShardsLayout implements Layout {
   }
 
   @Override
-  public List<Primary> primaries(List<Sample> samples, long nowMs) {
+  public List<Primary> primaries(List<Sample> all, long nowMs) {
+    List<Sample> samples = withoutOverruled(all);
     List<Primary> own = group.primaries(samples, nowMs);
     Sample seen = own.isEmpty() ? null : own.getFirst().sample();
     if (seen != null) {
@@ -77,6 +80,15 @@ final class ShardsLayout implements Layout {
     }
     primaries.addAll(departed(nowMs));
     return primaries;
+  }
+
+  /** Such a primary does not count even while its successor is down. */
+  private List<Sample> withoutOverruled(List<Sample> samples) {
+    samples.forEach(each -> generations.observe(each.groupId(), each.lossEpoch()));
+    return samples.stream()
+        .filter(
+            each -> !(each.isPrimary() && generations.overrule(each.groupId(), each.lossEpoch())))
+        .toList();
   }
 
   private Primary find(InfoFields shard, List<Sample> samples) {

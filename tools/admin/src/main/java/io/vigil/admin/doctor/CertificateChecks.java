@@ -92,8 +92,8 @@ record CertificateChecks(Access access, Report report) {
       return List.of();
     }
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(tcp.host(), port), Access.TIMEOUT_MS);
-      socket.setSoTimeout(Access.TIMEOUT_MS);
+      socket.connect(new InetSocketAddress(tcp.host(), port), access.timeoutMs(member.address));
+      socket.setSoTimeout(access.timeoutMs(member.address));
       return x509(
           List.of(
               ((SSLSocket) access.inspector().over(socket)).getSession().getPeerCertificates()));

@@ -100,13 +100,15 @@ enum Check {
   STALE_GROUP_LIST("List the current nodes in its configuration file, for its next start."),
   TWO_PRIMARIES(
       "Keep clients away from this node's side, and stop its nodes or restore their link to the new"
-          + " primary."),
+          + " primary. If a site was promoted by mistake, first run CONSISTENCY SWITCH <site> FORCE"
+          + " on the one that should stay."),
   NO_STANDBY(
       "Give every node a vigil-group-site, with exactly two names in all, and start both sites."
           + " Voters in three sites need no such line."),
   STANDBY_DOWN("Start its nodes, or restore the link between the sites."),
   STANDBY_LAG(
       "Wait for a running sync. Otherwise compare the write rate with the link's bandwidth."),
+  CANNOT_SWITCH("Repair the standby now: after a disaster, it would have the same fault."),
   STANDBY_LINK_DOWN("Check the link between the sites, and both nodes' password and TLS settings."),
   ONE_SITE_LISTED("List the nodes of both sites in its configuration file, and restart it."),
   SITE_SWITCHING(

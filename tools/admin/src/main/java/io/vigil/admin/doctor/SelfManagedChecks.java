@@ -101,12 +101,18 @@ record SelfManagedChecks(Discovery found, Report report) {
       return List.of();
     }
     for (Member node : nodes) {
-      if (node.isPrimary() && primary.overrules(node)) {
+      Member witness =
+          Stream.concat(Stream.of(primary), nodes.stream())
+              .filter(each -> each.overrules(node))
+              .findFirst()
+              .orElse(null);
+      if (node.isPrimary() && witness != null) {
         report.critical(
             Check.TWO_PRIMARIES,
             node,
             "It still serves, although "
-                + primary
+                + (witness == primary ? "" : "the side of ")
+                + witness
                 + " was promoted by force. Its writes will be discarded.");
       }
     }

@@ -1,6 +1,7 @@
 package io.vigil.admin.doctor;
 
 import io.vigil.admin.discovery.Member;
+import io.vigil.core.observe.InfoFields;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -57,13 +58,23 @@ record SiteChecks(String group, List<Member> nodes, Report report) {
     }
     if (sites.witness().isPrimary()) {
       standby(sites);
-    } else if (nodes.stream().allMatch(each -> sites.isStandby(each) && !each.isLinked())) {
+    } else if (isActiveSiteDown(sites)) {
       report.critical(
           Check.ACTIVE_SITE_DOWN,
           group,
-          "No node of the active site, %s, replies. The standby, %s, does not take over by itself."
+          "No majority of the active site, %s, replies. The standby, %s, does not take over by itself."
               .formatted(sites.active(), sites.standby()));
     }
+  }
+
+  /** A replication link stays up long after its primary has fallen silent, so heartbeats decide. */
+  private boolean isActiveSiteDown(Sites sites) {
+    List<InfoFields> active =
+        sites.witness().siteMembers().values().stream()
+            .filter(each -> each.is("site", sites.active()))
+            .toList();
+    return nodes.stream().allMatch(each -> each.info.is("vigil_group_primary", ""))
+        && 2 * active.stream().filter(each -> each.is("online", "1")).count() <= active.size();
   }
 
   private void standby(Sites sites) {
@@ -78,7 +89,13 @@ record SiteChecks(String group, List<Member> nodes, Report report) {
           Check.STANDBY_LAG,
           group,
           "The standby site, %s, is %s behind. A forced switch would lose those writes."
-              .formatted(sites.standby(), sites.lagText()));
+                  .formatted(sites.standby(), sites.lagText())
+              + (sites.obstacle().isEmpty() ? "" : " " + sites.obstacle() + "."));
+    } else if (!sites.obstacle().isEmpty()) {
+      report.warning(
+          Check.CANNOT_SWITCH,
+          group,
+          "A planned switch would be refused. " + sites.obstacle() + ".");
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 /** The two sites of a group, as its best-informed node reports them. */
 record Sites(String group, Member witness) {
   private static final String LAG = "vigil_group_standby_lag_seconds";
+  private static final String CAN_SWITCH = "vigil_group_can_switch";
 
   /** Empty for a group without a standby site. */
   static Optional<Sites> of(String group, List<Member> nodes) {
@@ -34,6 +35,16 @@ record Sites(String group, Member witness) {
   /** Empty unless the votes are moving. */
   String switchingTo() {
     return witness.info.text("vigil_group_switching_to");
+  }
+
+  /** Null if the node's release does not tell. */
+  Boolean canSwitch() {
+    return witness.info.has(CAN_SWITCH) ? Boolean.valueOf(witness.info.is(CAN_SWITCH, "1")) : null;
+  }
+
+  /** Why a planned switch would not work now; empty if it would, or if that is unknown. */
+  String obstacle() {
+    return witness.info.text("vigil_group_switch_obstacle");
   }
 
   long standbys() {
@@ -81,6 +92,8 @@ record Sites(String group, Member witness) {
         .put("active", active())
         .put("standby", standby())
         .put("switchingTo", switchingTo().isEmpty() ? null : switchingTo())
+        .put("canSwitch", canSwitch())
+        .put("switchObstacle", obstacle().isEmpty() ? null : obstacle())
         .put("lagMs", lagMs())
         .put("standbys", standbys())
         .put("standbysOnline", online());

@@ -171,9 +171,38 @@ public final class Status {
     for (Sites sites : report.sites) {
       lines.add("Sites" + (shards == null ? "" : " of " + sites.group()) + ": " + sites.summary());
     }
+    if (!report.sites.isEmpty()) {
+      Boolean answer = canSwitch();
+      lines.add("Can switch sites now: " + (answer == null ? "unknown" : answer ? "yes" : "no"));
+      switchObstacles().forEach(reason -> lines.add("  " + reason));
+    }
     lines.add("Can lose a node now: " + verdict.answer);
     reasons.forEach(reason -> lines.add("  " + reason));
     return Report.printable(lines);
+  }
+
+  /** One shard that cannot switch holds back all. */
+  private List<String> switchObstacles() {
+    List<String> obstacles =
+        new ArrayList<>(
+            report.messages(
+                (check, critical) ->
+                    check == Check.NO_STANDBY || check == Check.SHARD_UNREACHABLE));
+    for (Sites each : report.sites) {
+      if (!each.obstacle().isEmpty()) {
+        obstacles.add((shards == null ? "" : each.group() + ": ") + each.obstacle() + ".");
+      }
+    }
+    return obstacles;
+  }
+
+  /** Null if it is unknown. */
+  private Boolean canSwitch() {
+    if (!switchObstacles().isEmpty()) {
+      return false;
+    }
+    long answers = report.sites.stream().filter(each -> each.canSwitch() != null).count();
+    return answers < (shards == null ? 1 : shards.shards().size()) ? null : Boolean.TRUE;
   }
 
   private String siteOf(StatusRow row) {
@@ -210,6 +239,8 @@ public final class Status {
         .put("status", verdict.name().toLowerCase(Locale.ROOT))
         .put("canLoseNode", verdict == Verdict.OK)
         .put("reasons", reasons)
+        .put("canSwitchSites", report.sites.isEmpty() ? null : canSwitch())
+        .put("switchObstacles", report.sites.isEmpty() ? null : switchObstacles())
         .put(
             "sites",
             report.sites.isEmpty() ? null : report.sites.stream().map(Sites::json).toList())

@@ -54,6 +54,22 @@ class LayoutTest {
   }
 
   @Test
+  void noShardIsFollowedBackToAnOverruledPrimary() throws IOException {
+    Layout shards = new ShardsLayout(new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of()));
+    Sample first =
+        node(
+            1,
+            "role:master vigil_shard_id:a vigil_shards_member0:id=a,nodes=n:1"
+                + " vigil_shards_member1:id=b,nodes=n:2");
+    String second = "master_replid:b master_replid2:y vigil_shard_id:b vigil_group_id:b ";
+    Sample old = node(2, second + "role:master");
+    Sample promoted = node(3, second + "vigil_group_last_loss_epoch:" + (1L << 50));
+    assertThat(primaries(shards, first, old)).containsExactly("n:1", "n:2");
+    assertThat(primaries(shards, first, old, promoted)).containsExactly("n:1", "n:2 down");
+    assertThat(primaries(shards, first, old)).containsExactly("n:1", "n:2 down");
+  }
+
+  @Test
   void theSamplesOfARemovedShardAreReleased() throws IOException {
     Layout shards = new ShardsLayout(new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of()));
     String alone = "role:master vigil_shard_id:a vigil_shards_member0:id=a,nodes=n:1";

@@ -66,6 +66,25 @@ class SiteChecksTest {
   }
 
   @Test
+  void aStandbyInSyncMayStillBeUnableToTakeOver() {
+    String obstacle = "vigil_group_switch_obstacle:w:1 cannot write to its disk";
+    assertThat(findings(node(HEALTHY + obstacle, "")))
+        .singleElement()
+        .asString()
+        .contains("would be refused", "its disk");
+  }
+
+  @Test
+  void aSilentActiveSiteIsDownAlthoughItsLinkIsUp() {
+    String standby = HEALTHY.replace("role:master", "master_link_status:up");
+    assertThat(findings(node(standby + "vigil_group_primary:e:1", ""))).isEmpty();
+    assertThat(findings(node(standby + "vigil_group_primary:", "")))
+        .singleElement()
+        .asString()
+        .contains("does not take over by itself");
+  }
+
+  @Test
   void aMistypedSiteIsReported() {
     assertThat(findings(node("", ""))).isEmpty();
     String site = "vigil_group_site:";

@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 public final class Deferred implements Waiter {
   private final Session session;
   private boolean forgotten;
+  private boolean outlastsDismissal;
+  private String dismissal;
 
   private Deferred(Session session) {
     this.session = session;
@@ -39,6 +41,21 @@ public final class Deferred implements Waiter {
     writer.accept(session.reply());
     session.unblock();
     session.flush();
+    if (dismissal != null) {
+      session.dismiss(dismissal);
+    }
+  }
+
+  /** For a command that has all clients closed, its own included. */
+  public Deferred outlastingDismissal() {
+    outlastsDismissal = true;
+    return this;
+  }
+
+  @Override
+  public boolean postponesDismissal(String reason) {
+    dismissal = outlastsDismissal ? reason : null;
+    return outlastsDismissal;
   }
 
   @Override

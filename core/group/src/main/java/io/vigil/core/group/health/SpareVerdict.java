@@ -70,15 +70,27 @@ public record SpareVerdict(Outcome outcome, List<Voter> voters, int needed, List
     }
     for (Voter lost : voters) {
       List<Voter> rest = sound.stream().filter(each -> !each.key().equals(lost.key())).toList();
-      List<Voter> hubs =
-          rest.stream()
-              .filter(hub -> rest.stream().filter(hub::isLinkedWith).count() >= needed)
-              .toList();
+      List<Voter> hubs = hubs(rest, needed);
       if (hubs.stream().noneMatch(hub -> hub.mayLead() || hub.isPrimary())) {
         return hubs.isEmpty() ? Outcome.TOO_FEW_SPARES : Outcome.NO_CANDIDATE;
       }
     }
     return Outcome.YES;
+  }
+
+  /** The nodes that have working links with enough of the others. */
+  private static List<Voter> hubs(List<Voter> nodes, int needed) {
+    return nodes.stream()
+        .filter(hub -> nodes.stream().filter(hub::isLinkedWith).count() >= needed)
+        .toList();
+  }
+
+  /**
+   * Those of these voters, which have the data, that could be elected and commit without others.
+   */
+  List<Voter> leadersAmong(List<Voter> some) {
+    List<Voter> sound = some.stream().filter(each -> ofMachine(each, voters) == null).toList();
+    return hubs(sound, needed).stream().filter(Voter::mayLead).toList();
   }
 
   private static Defect ofMachine(Voter voter, List<Voter> voters) {

@@ -82,6 +82,16 @@ public final class GroupStatus implements DeploymentStatus {
   }
 
   @Override
+  public List<Address> silent() {
+    Stream<Address> own =
+        group.members().stream().filter(each -> !each.isReachable()).map(Member::address);
+    Stream<Address> others =
+        activity.otherShards().stream()
+            .flatMap(shard -> shard.nodes().stream().filter(each -> !shard.isReachable(each)));
+    return group.isLoading() ? List.of() : Stream.concat(own, others).toList();
+  }
+
+  @Override
   public boolean recordsPoints() {
     return true;
   }
@@ -119,13 +129,15 @@ public final class GroupStatus implements DeploymentStatus {
                 .put("voters", verdict.voters().size())
                 .put("online", verdict.reachable()));
     GroupSites sites = group.sites();
-    if (!sites.active().isEmpty()) {
+    if (!sites.active().isEmpty() && !group.isLoading()) {
       out.put(
           "sites",
           new JsonObject()
               .put("active", sites.active())
               .put("standby", sites.standby())
               .put("switchingTo", sites.switchingTo())
+              .putBytes("switchObstacle", sites.verdict(sites.standby()).obstacle())
+              .put("canForce", sites.canForce())
               .put("lagMs", sites.standbyLagMs()));
     }
     if (!group.waitingFor().isEmpty()) {

@@ -26,6 +26,22 @@ final class Snapshots {
     return SpareVerdict.of(group.names.stream().map(group::voter).toList(), nodes.length() / 2 + 1);
   }
 
+  /** A switch from {@code p} to the site of those nodes. */
+  static SwitchVerdict judgeSwitch(String site, String exceptions) {
+    Snapshots group = new Snapshots("p" + site, exceptions);
+    List<SwitchVerdict.Node> nodes =
+        group.names.stream()
+            .skip(1)
+            .map(
+                each ->
+                    new SwitchVerdict.Node(
+                        group.voter(each),
+                        group.number(each + "lag"),
+                        group.number(each + "clock")))
+            .toList();
+    return SwitchVerdict.of("west", nodes, group.voter("p"));
+  }
+
   private long number(String fact) {
     return Long.parseLong(facts.getOrDefault(fact, "0"));
   }

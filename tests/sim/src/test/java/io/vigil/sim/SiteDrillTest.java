@@ -1,0 +1,239 @@
+package io.vigil.sim;
+
+import static io.vigil.sim.TwoSites.EAST;
+import static io.vigil.sim.TwoSites.WEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.Address;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Switches of sites that are mistaken or cannot work. */
+@Tag("extended")
+class SiteDrillTest {
+  private final Scenario scenario = new Scenario(1);
+  private TwoSites sites;
+  private SimMachine primary;
+  private SimMachine west;
+
+  private void start(int eastern, int western, String... config) {
+    scenario.synchronizesClocks = true;
+    sites = TwoSites.start(scenario, 0, eastern, western, config);
+    sites.awaitSettled();
+    sites.apart(20);
+    scenario.run(1_000);
+    primary = sites.primary();
+    west = sites.in(WEST).getFirst();
+  }
+
+  /** Returns the second shard, whose sites have that many nodes each. */
+  private TwoSites startShards(int size) {
+    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    start(1, 1, line);
+    primary.require("MSET", "a", "1", "b", "2");
+    TwoSites second = TwoSites.start(scenario, 1, size, size, line);
+    scenario.await("the moves", 60_000, () -> primary.info("vigil_shard_slots").equals("8192"));
+    scenario.run(1_000);
+    return second.apart(20);
+  }
+
+  private void forceWest() {
+    scenario.network.reject(sites.link());
+    scenario.run(1_500);
+    assertThat(west.call("CONSISTENCY", "SWITCH", WEST, "FORCE")).startsWith("OK");
+  }
+
+  private SimMachine proxy() {
+    return scenario.proxy("10.0.1.1", List.of(new Address(primary.address(), primary.port())));
+  }
+
+  private SimMachine easternReplica() {
+    return sites.in(EAST).stream().filter(each -> each != primary).findFirst().orElseThrow();
+  }
+
+  private void splitWest(TwoSites group) {
+    Scenario.ways(group.in(WEST), group.in(WEST)).forEach(scenario.network::cut);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, always, true, SWITCH east FORCE",
+    "3, memory, false, SWITCH east FORCE",
+    "1, everysec, true, ACCEPT-LOSS"
+  })
+  void theServingSiteOverrulesAMistakenForce(
+      int size, String level, boolean onPrimary, String command) {
+    start(size, 1, "vigil-group-durability " + level);
+    SimMachine proxy = proxy();
+    String[] words = ("CONSISTENCY " + command).split(" ", -1);
+    assertThat(primary.call(words)).startsWith("ERR");
+    forceWest();
+    west.require("SET", "drill", "1");
+    primary.require("SET", "production", "1");
+
+    SimClient operator = (onPrimary ? primary : easternReplica()).connect();
+    assertThat(operator.call(words)).startsWith("OK east stays active");
+
+    scenario.run(200);
+    assertThat(proxy.call("INCR", "production")).isEqualTo("2");
+    sites.repair();
+    sites.awaitEqualData();
+    assertThat(sites.awaitSettled()).isEqualTo(EAST);
+    assertThat(west.call("KEYS", "*")).isEqualTo("[production]");
+    assertThat(west.info("vigil_kept_tail")).contains("vigil-tail");
+  }
+
+  @Test
+  void aFastClockDoesNotSaveAMistakenForce() {
+    start(3, 3);
+    sites.in(WEST).forEach(each -> each.jumpClock(Duration.ofDays(1_000).toMillis()));
+    scenario.run(500);
+    forceWest();
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK");
+    sites.repair();
+    assertThat(sites.awaitSettled()).isEqualTo(EAST);
+  }
+
+  @Test
+  void overrulingOutlastsTheLossOfThePrimary() {
+    start(3, 1);
+    forceWest();
+    primary.require("SET", "production", "1");
+    SimClient operator = easternReplica().connect().send("CONSISTENCY", "SWITCH", EAST, "FORCE");
+    scenario.onLog(
+        (_, line) -> {
+          if (line.startsWith("The site east has been promoted") && primary.isAlive()) {
+            scenario.after(0, primary::kill);
+          }
+        });
+    assertThat(SimClient.text(operator.read())).startsWith("OK east stays active");
+    assertThat(primary.isAlive()).isFalse();
+    assertThat(easternReplica().call("GET", "production")).isEqualTo("1");
+  }
+
+  @Test
+  void oneCommandOverrulesOnAllShards() {
+    TwoSites second = startShards(1);
+    scenario.network.reject(
+        Scenario.ways(
+            List.of(primary, second.primary()), List.of(west, second.in(WEST).getFirst())));
+    forceWest();
+    primary.require("MSET", "a", "3", "b", "4");
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK");
+    sites.repair();
+    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(EAST);
+    scenario.run(1_000);
+    assertThat(west.call("MGET", "a", "b")).isEqualTo("[3, 4]");
+  }
+
+  @Test
+  void aProxyDoesNotReturnToAnOverruledSite() {
+    start(1, 1);
+    SimMachine proxy = proxy();
+    forceWest();
+    proxy.require("SET", "key", "west");
+    west.kill();
+    scenario.run(15_000);
+    assertThat(proxy.call("SET", "key", "east")).startsWith("MASTERDOWN");
+    west.start();
+    scenario.run(2_500);
+    assertThat(proxy.call("GET", "key")).isEqualTo("west");
+  }
+
+  @Test
+  void aLoadingNodeDoesNotForwardToAnOverruledSite() {
+    start(1, 1);
+    forceWest();
+    for (int i = 0; i < 8; i++) {
+      west.require("SET", "key" + i, "x".repeat(2_000));
+    }
+    String slow = "\nkey-load-delay 400000\nloading-process-events-interval-bytes 1024\n";
+    west.require("CONFIG", "SET", "rdbcompression", "no");
+    west.call("BGREWRITEAOF");
+    scenario.run(500);
+    west.kill().config(west.config() + slow).start();
+    scenario.network.heal();
+    scenario.run(2_000);
+    assertThat(west.node().group().isLoading()).isTrue();
+    assertThat(west.node().group().primary()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"requirepass first", ""})
+  void aRemovedSiteStopsAlthoughThePasswordHasChanged(String config) {
+    start(1, 1, config);
+    scenario.run(1_000);
+    scenario.network.reject(sites.link());
+    scenario.run(1_500);
+    SimClient operator = west.connect();
+    operator.call("AUTH", "default", "first");
+    assertThat(operator.call("CONSISTENCY", "SWITCH", WEST, "FORCE")).startsWith("OK");
+    assertThat(operator.call("CONSISTENCY", "REMOVE", TwoSites.addresses(0, 1))).isEqualTo("OK");
+    assertThat(operator.call("CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
+    scenario.run(3_000);
+    west.kill().start();
+    scenario.run(1_500);
+    sites.repair();
+    scenario.awaitLog("The site west has been promoted by force", 1_000);
+    assertThat(primary.node().group().primary()).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, split, no tested link",
+    "1, disk, cannot write to its disk",
+    "1, mtu, large packets"
+  })
+  void aStandbyThatCouldNotServeIsKnownAndRefused(int size, String fault, String reason) {
+    start(size, size);
+    assertThat(primary.info("vigil_group_can_switch")).isEqualTo("1");
+    switch (fault) {
+      case "split" -> splitWest(sites);
+      case "disk" -> west.disk().full(true);
+      default -> scenario.network.dropLargePackets(sites.link());
+    }
+    scenario.await(
+        "the reason", 12_000, () -> primary.info("vigil_group_switch_obstacle").contains(reason));
+    assertThat(primary.info("vigil_group_can_switch")).isEqualTo("0");
+    scenario.onLog((_, line) -> assertThat(line).doesNotContain("Switching to"));
+    assertThat(primary.call("CONSISTENCY", "SWITCH", WEST)).startsWith("TRYAGAIN").contains(reason);
+  }
+
+  @Test
+  void aSwitchThatCannotFinishGoesBack() {
+    start(3, 3);
+    splitWest(sites);
+    SimClient operator = primary.connect().send("CONSISTENCY", "SWITCH", WEST);
+    scenario.awaitLog("The switch to west is given up", 10_000);
+    assertThat(SimClient.text(operator.read())).contains("given up", "could not elect");
+    assertThat(sites.awaitSettled()).isEqualTo(EAST);
+    SiteWorld.writeLocally(scenario, sites.primary(), "SET", "key", "1");
+  }
+
+  @Test
+  void noShardSwitchesUnlessAllCan() {
+    startShards(1).in(WEST).forEach(SimMachine::kill);
+    scenario.run(500);
+    scenario.onLog((_, line) -> assertThat(line).doesNotContain("Switching to"));
+    assertThat(primary.call("CONSISTENCY", "SWITCH", WEST))
+        .contains("No shard has switched", "10.1.2.2:6379 does not reply")
+        .doesNotContain("ACCEPT-LOSS");
+  }
+
+  @Test
+  @Tag("slow")
+  void allShardsGoBackIfOneFails() {
+    TwoSites second = startShards(3);
+    splitWest(second);
+    SimClient operator = primary.connect().send("CONSISTENCY", "SWITCH", WEST);
+    scenario.awaitLog("The switch to west is given up", 10_000);
+    assertThat(SimClient.text(operator.read())).contains("the shards have gone back");
+    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(EAST);
+    assertThat(primary.call("MGET", "a", "b")).isEqualTo("[1, 2]");
+  }
+}
