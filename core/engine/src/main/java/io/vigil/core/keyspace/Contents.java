@@ -54,6 +54,7 @@ public final class Contents {
     this.table = new KeyTable(records.allocator, records, records.bySlot);
     this.sizes = new SizeCensus(records);
     records.contents = this;
+    records.members.contents = this;
   }
 
   /** Working state that all structures of a type share here, created on first use. */

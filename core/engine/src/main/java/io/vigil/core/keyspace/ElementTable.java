@@ -60,7 +60,16 @@ public class ElementTable extends Structure {
   public ElementTable(Contents contents, Payload payload) {
     super(contents);
     this.payload = payload;
-    this.table = new Table(contents.records.allocator, contents.records);
+    this.table = new Table(contents.records.allocator, recordsOf(contents, payload));
+  }
+
+  private static Records recordsOf(Contents contents, Payload payload) {
+    return payload == Payload.NONE ? contents.records.members : contents.records;
+  }
+
+  @Override
+  public final Records records() {
+    return recordsOf(contents, payload);
   }
 
   // ---- Reading ----

@@ -1,6 +1,7 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.Invariant;
+import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.Pages;
 import java.util.Arrays;
 
@@ -251,9 +252,21 @@ public final class IdRow {
    */
   public long own(long place, int usedBytes, int wantedBytes) {
     long block = block(place);
-    if (!isFrozen(block) && capacity(block) >= wantedBytes) {
-      return block;
+    return !isFrozen(block) && capacity(block) >= wantedBytes
+        ? block
+        : reallocate(place, usedBytes, wantedBytes);
+  }
+
+  /** Gives up the spare room of a block that will not grow any more. */
+  public void shrink(long place, int usedBytes) {
+    long block = block(place);
+    if (!isBig(block) && capacity(block) > Allocator.blockBytes(usedBytes)) {
+      reallocate(place, usedBytes, usedBytes);
     }
+  }
+
+  private long reallocate(long place, int usedBytes, int wantedBytes) {
+    long block = block(place);
     boolean big = isBig(block);
     long root = big ? records().big.duplicate(root(block)) : 0;
     long copy = create(wantedBytes, big ? BIG : 0);

@@ -23,9 +23,13 @@ import io.vigil.core.structure.Table;
  *   value         int:    8 bytes
  *                 bytes:  2 bytes of length, then the bytes; a long value: 8 bytes, the root of a {@link BigBytes}
  * </pre>
+ *
+ * <p>The {@link #members} of sets have neither type nor clock. Their header ends after byte 3, and
+ * has the epoch in bytes 0 and 3.
  */
 public final class Records implements KeyTable.Keys {
   public static final int HEADER_BYTES = 8;
+  private static final int MEMBER_HEADER_BYTES = 4;
   static final int MAX_INLINE_KEY = 2048;
   static final int FLAG_DEADLINE = 1;
   static final int FLAG_LONG_KEY = 2;
@@ -51,6 +55,10 @@ public final class Records implements KeyTable.Keys {
   public final BigBytes big;
   private final KeyHash keyHash;
   private final ValueType[] types;
+  private final int headerBytes;
+
+  /** The same memory, for records that are only a key. */
+  final Records members;
 
   /** True when the hash of a key of the database tells its slot. */
   final boolean bySlot;
@@ -65,6 +73,19 @@ public final class Records implements KeyTable.Keys {
     this.big = new BigBytes(allocator);
     this.keyHash = keyHash;
     this.bySlot = bySlot;
+    this.headerBytes = HEADER_BYTES;
+    this.members = new Records(this);
+  }
+
+  private Records(Records full) {
+    this.types = full.types;
+    this.allocator = full.allocator;
+    this.pages = full.pages;
+    this.big = full.big;
+    this.keyHash = full.keyHash;
+    this.bySlot = full.bySlot;
+    this.headerBytes = MEMBER_HEADER_BYTES;
+    this.members = this;
   }
 
   // ---- Header ----
@@ -129,11 +150,18 @@ public final class Records implements KeyTable.Keys {
   }
 
   int epoch(long record) {
-    return pages.getShort(record + 3);
+    return this == members
+        ? pages.getByte(record) | pages.getByte(record + 3) << 8
+        : pages.getShort(record + 3);
   }
 
   void setEpoch(long record, int epoch) {
-    pages.putShort(record + 3, epoch);
+    if (this == members) {
+      pages.putByte(record, epoch);
+      pages.putByte(record + 3, epoch >>> 8);
+    } else {
+      pages.putShort(record + 3, epoch);
+    }
   }
 
   int clock(long record) {
@@ -157,13 +185,16 @@ public final class Records implements KeyTable.Keys {
             | (long) (keyLength | flags << 12) << 8
             | (long) epoch << 24
             | (long) clock << 40);
+    if (this == members) {
+      setEpoch(record, epoch);
+    }
     return record;
   }
 
   // ---- Key ----
 
-  private static int keyOffset(int flags) {
-    return HEADER_BYTES + ((flags & FLAG_DEADLINE) << 3);
+  private int keyOffset(int flags) {
+    return headerBytes + ((flags & FLAG_DEADLINE) << 3);
   }
 
   private static int keyArea(int flags, int keyLength) {
@@ -267,15 +298,6 @@ public final class Records implements KeyTable.Keys {
     return record + keyOffset(flags) + keyArea(flags, field & 0xfff);
   }
 
-  /**
-   * Bytes of the block that a record with this key and so many bytes of value takes, before
-   * rounding.
-   */
-  static int recordBytes(int keyLength, boolean deadline, int valueBytes) {
-    int keyArea = keyLength > MAX_INLINE_KEY ? LONG_KEY_BYTES : keyLength;
-    return HEADER_BYTES + (deadline ? 8 : 0) + keyArea + valueBytes;
-  }
-
   /** A new record with room for {@code valueBytes} bytes of value, not yet written. */
   long create(byte[] key, int offset, int length, Shape shape) {
     boolean longKey = length > MAX_INLINE_KEY;
@@ -283,8 +305,8 @@ public final class Records implements KeyTable.Keys {
     // use.
     long keyRoot = longKey ? big.createKey(key, offset, length) : 0;
     boolean deadline = shape.deadlineMs != Database.NO_DEADLINE;
-    long record = allocator.allocate(recordBytes(length, deadline, shape.valueBytes));
     int flags = shape.valueFlags | (longKey ? FLAG_LONG_KEY : 0) | (deadline ? FLAG_DEADLINE : 0);
+    long record = allocator.allocate(keyOffset(flags) + keyArea(flags, length) + shape.valueBytes);
     writeHeader(
         record, shape.type, shape.encoding, flags, longKey ? 0 : length, shape.epoch, shape.clock);
     if (deadline) {

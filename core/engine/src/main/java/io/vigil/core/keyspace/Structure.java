@@ -44,7 +44,7 @@ public abstract class Structure {
     this.epoch = contents.keyspace.epoch();
   }
 
-  public final Records records() {
+  public Records records() {
     return contents.records;
   }
 

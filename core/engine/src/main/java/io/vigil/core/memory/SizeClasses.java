@@ -1,5 +1,7 @@
 package io.vigil.core.memory;
 
+import java.util.Arrays;
+
 /**
  * The sizes in which blocks are handed out. From 16 to 256 bytes every multiple of 8, then steps
  * that waste at most an eighth of a block (a fifth above 8 KiB, where only the last chunk of a
@@ -16,7 +18,10 @@ final class SizeClasses {
     170, 204, 255
   };
 
-  static final int COUNT = 31 + 16 + 15 + LARGE_LINES.length;
+  /** The one exception, for the full nodes of streams, which end just below 4 KiB. */
+  private static final int SIXTEENTH_BYTES = SLAB_BYTES / 16 & -8;
+
+  static final int COUNT = 31 + 16 + 15 + LARGE_LINES.length + 1;
   static final int MAX_BYTES = 255 * 64;
 
   private static final int[] SIZES = sizes();
@@ -39,6 +44,8 @@ final class SizeClasses {
     for (int lines : LARGE_LINES) {
       sizes[at++] = lines * 64;
     }
+    sizes[at] = SIXTEENTH_BYTES;
+    Arrays.sort(sizes);
     return sizes;
   }
 

@@ -31,6 +31,15 @@ class StreamCommandsTest {
   }
 
   @Test
+  void aFullNodeKeepsNoRoomToGrow() {
+    for (int i = 1; i <= 1700; i++) {
+      tester.run("XADD", "s", "1-" + i, "user", "1000000", "event", "v".repeat(100));
+    }
+    long bytes = Long.parseLong(tester.text("MEMORY", "USAGE", "s").substring(1).strip());
+    assertThat(bytes / 1700).isBetween(116L, 125L);
+  }
+
+  @Test
   void idsAreMadeByTheClockAndNeverGoBack() {
     String id = tester.text("XADD", "s", "*", "f", "v");
     String next = tester.text("XADD", "s", "*", "f", "v");

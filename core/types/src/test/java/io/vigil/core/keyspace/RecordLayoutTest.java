@@ -56,6 +56,20 @@ class RecordLayoutTest {
   }
 
   @Test
+  void aMemberOfASetHasAHeaderOfFourBytes() {
+    ElementTable set = new ElementTable(database.contents(), ElementTable.Payload.NONE);
+    byte[] name = "user:1234567".getBytes(StandardCharsets.ISO_8859_1);
+    set.putMember(name, 0, name.length);
+    long member = set.find(name, 0, name.length);
+    Records records = set.records();
+    assertThat(records.epoch(member)).isEqualTo(1);
+    records.setEpoch(member, 0xfedc);
+    assertThat(records.epoch(member)).isEqualTo(0xfedc);
+    assertThat(records.key(member)).isEqualTo(name);
+    assertThat(records.ownBytes(member)).isEqualTo(16);
+  }
+
+  @Test
   void codesAreFrozen() {
     assertThat(ValueType.STRING.code()).isZero();
     assertThat(Encoding.RAW.code()).isZero();

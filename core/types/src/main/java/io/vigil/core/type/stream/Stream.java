@@ -298,6 +298,9 @@ public final class Stream extends Structure {
     preserves();
     long place = nodes.last();
     if (place == IdRow.NONE || !hasRoom(nodes.block(place), words, first, fields)) {
+      if (place != IdRow.NONE) {
+        nodes.shrink(place, used(nodeBytes(nodes.block(place))));
+      }
       place = addNode(id, words, first, fields);
     }
     addEntry(place, id, words, first, fields);
