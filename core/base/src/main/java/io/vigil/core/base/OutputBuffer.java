@@ -87,7 +87,18 @@ public final class OutputBuffer {
     boolean removed;
     int charged;
     SharedBytes shared;
+    Loan loan;
     Slice next;
+  }
+
+  /** Tells the owner of a shared array when it may fill it again. */
+  public static final class Loan {
+    private int slices;
+
+    /** Stays false once a slice was dropped unsent, since another thread may be copying it. */
+    public boolean isReturned() {
+      return slices == 0;
+    }
   }
 
   /** Says how much may be pending before another block is taken. */
@@ -358,6 +369,11 @@ public final class OutputBuffer {
    * one ended joins it.
    */
   public void writeShared(byte[] source, int offset, int length) {
+    writeShared(source, offset, length, null);
+  }
+
+  /** The same for bytes that stay as they are until {@code loan}, one per array, is returned. */
+  public void writeShared(byte[] source, int offset, int length, Loan loan) {
     if (length == 0 || discarding) {
       return;
     }
@@ -370,6 +386,10 @@ public final class OutputBuffer {
     }
     Slice slice = new Slice();
     place(slice, source, offset, length);
+    if (loan != null) {
+      slice.loan = loan;
+      loan.slices++;
+    }
     append(slice);
   }
 
@@ -694,6 +714,9 @@ public final class OutputBuffer {
       tail = null;
     }
     forget(slice);
+    if (slice.loan != null && slice.position == slice.limit) {
+      slice.loan.slices--;
+    }
     if (slice.fromPool) {
       pool.give(slice.array);
       slice.array = null;

@@ -1,6 +1,7 @@
 package io.vigil.core.propagation;
 
 import io.vigil.core.base.OutputBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -21,7 +22,9 @@ import java.util.function.LongConsumer;
  * <p>The first byte ever has offset 1; {@link #offset} is that of the last one. All replicas send
  * the same blocks by reference. The backlog lets go of its oldest block once the rest is long
  * enough and nobody {@linkplain #keepFrom needs} it. An output may refer to its bytes for longer,
- * but a {@link Cursor} that falls out of the backlog ends early.
+ * but a {@link Cursor} that falls out of the backlog ends early. Once every output has sent a
+ * dropped block, its array is filled again: a new one would live long enough to be copied twice by
+ * the collector.
  *
  * <p>The oldest blocks may leave memory: {@link #oldestRun} hands out a row of full ones, and once
  * they lie in a file {@link #spilled} puts one block in their place that only names it. A cursor
@@ -42,10 +45,13 @@ public final class ReplicationStream {
    */
   public static final int NO_DATABASE = -1;
 
-  private static final int LARGEST_BLOCK_BYTES = 16 * 1024;
+  private static final int USUAL_BLOCK_BYTES = 16 * 1024;
 
-  /** Small enough not to waste much of a G1 region. */
-  private static final int LONG_VALUE_BLOCK_BYTES = 128 * 1024;
+  /** For a long backlog. With their headers, sixteen of them fill a G1 region. */
+  private static final int LARGE_BLOCK_BYTES = 128 * 1024 - 128;
+
+  private static final int LARGE_BLOCKS_FROM_BYTES = 16 << 20;
+  private static final int MAX_SPARE_BLOCKS = 8;
 
   private static final int SMALLEST_BLOCK_BYTES = 1024;
 
@@ -64,6 +70,8 @@ public final class ReplicationStream {
   /** The block before {@link #first}, at whose end a cursor may still be. */
   private Block retired;
 
+  private final ArrayDeque<byte[]> spare = new ArrayDeque<>();
+
   private LongConsumer gap = from -> {};
   private Runnable appended = () -> {};
   private FileDropper dropper = file -> {};
@@ -77,14 +85,18 @@ public final class ReplicationStream {
     int used;
     Block next;
 
+    /** Null if {@code bytes} must never be reused. */
+    OutputBuffer.Loan loan;
+
     /** The file that holds the bytes, or null while they are in memory. */
     String file;
 
     /** The block of the file that this one has become part of. */
     Block replacement;
 
-    Block(int size, long firstOffset) {
-      this.bytes = new byte[size];
+    Block(byte[] bytes, long firstOffset) {
+      this.bytes = bytes;
+      this.loan = new OutputBuffer.Loan();
       this.firstOffset = firstOffset;
     }
 
@@ -168,9 +180,9 @@ public final class ReplicationStream {
     public long drainTo(OutputBuffer output, long most) {
       long moved = 0;
       settle();
-      while (block.file == null && moved < most) {
+      while (block.bytes != null && moved < most) {
         int length = block.used - position;
-        output.writeShared(block.bytes, position, length);
+        output.writeShared(block.bytes, position, length, block.loan);
         position += length;
         moved += length;
         if (block.next == null) {
@@ -264,6 +276,7 @@ public final class ReplicationStream {
     retired = null;
     first = null;
     tail = null;
+    spare.clear();
   }
 
   /** Appends bytes; nothing happens while it does not record. */
@@ -275,7 +288,7 @@ public final class ReplicationStream {
     int left = length;
     while (left > 0) {
       if (tail.used == tail.bytes.length) {
-        addBlock(left);
+        addBlock();
       }
       int part = Math.min(left, tail.bytes.length - tail.used);
       System.arraycopy(source, at, tail.bytes, tail.used, part);
@@ -288,15 +301,29 @@ public final class ReplicationStream {
     appended.run();
   }
 
-  private void addBlock(int wanted) {
-    Block block = new Block(blockBytes(wanted), tail.firstOffset + tail.used);
+  private void addBlock() {
+    byte[] bytes = spare.isEmpty() ? new byte[blockBytes()] : spare.removeLast();
+
+    Block block = new Block(bytes, tail.firstOffset + tail.used);
     tail.next = block;
     tail = block;
   }
 
-  private int blockBytes(int wanted) {
-    long share = Math.max(SMALLEST_BLOCK_BYTES, backlogBytes / BLOCKS_PER_BACKLOG);
-    return (int) Math.min(share, Math.clamp(wanted, LARGEST_BLOCK_BYTES, LONG_VALUE_BLOCK_BYTES));
+  /** The history exceeds {@link #backlogBytes} by less than this, unless somebody needs more. */
+  public int blockBytes() {
+    return backlogBytes >= LARGE_BLOCKS_FROM_BYTES
+        ? LARGE_BLOCK_BYTES
+        : Math.clamp(backlogBytes / BLOCKS_PER_BACKLOG, SMALLEST_BLOCK_BYTES, USUAL_BLOCK_BYTES);
+  }
+
+  private void recycle(Block block) {
+    if (block.loan != null
+        && block.loan.isReturned()
+        && block.bytes.length == blockBytes()
+        && spare.size() < MAX_SPARE_BLOCKS) {
+      spare.add(block.bytes);
+    }
+    block.bytes = null;
   }
 
   private void trim() {
@@ -310,6 +337,7 @@ public final class ReplicationStream {
       // A dead block in the old generation would otherwise get every later one promoted too.
       if (retired != null) {
         retired.next = null;
+        recycle(retired);
       }
       retired = first;
       first = first.next;
@@ -352,6 +380,7 @@ public final class ReplicationStream {
     Run run = new Run();
     for (Block block = afterFiles(); block != tail && run.length < bytes; block = block.next) {
       run.pieces.add(block.bytes);
+      block.loan = null;
       run.length += block.used;
     }
     return run.length < bytes ? null : run;
@@ -415,6 +444,7 @@ public final class ReplicationStream {
   /** Changes the size of the backlog; what is more than enough goes. */
   public void backlogBytes(long bytes) {
     backlogBytes = bytes;
+    spare.removeIf(array -> array.length != blockBytes());
     if (tail != null) {
       trim();
     }
@@ -520,16 +550,16 @@ public final class ReplicationStream {
   private void clearBacklog() {
     dropFiles();
     retired = null;
-    first = new Block(blockBytes(LARGEST_BLOCK_BYTES), offset + 1);
+    first = new Block(new byte[Math.min(blockBytes(), USUAL_BLOCK_BYTES)], offset + 1);
     tail = first;
   }
 
   /** Puts the bytes that preceded the backlog in front of it; only while none are in files. */
   public void prepend(byte[] earlier) {
     for (int end = earlier.length; end > 0; ) {
-      int length = Math.min(end, blockBytes(0));
+      int length = Math.min(end, blockBytes());
       end -= length;
-      Block block = new Block(length, first.firstOffset - length);
+      Block block = new Block(new byte[length], first.firstOffset - length);
       System.arraycopy(earlier, end, block.bytes, 0, length);
       block.used = length;
       block.next = first;

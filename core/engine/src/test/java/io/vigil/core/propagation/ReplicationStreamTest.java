@@ -99,7 +99,47 @@ class ReplicationStreamTest {
     stream.activate();
     ReplicationStream.Cursor cursor = stream.cursorAt(1);
     stream.append(new byte[500_000], 0, 500_000);
-    assertThat(cursor.drainTo(new OutputBuffer(), Long.MAX_VALUE)).isEqualTo(1024);
+    assertThat(cursor.drainTo(new OutputBuffer(), Long.MAX_VALUE)).isZero();
+  }
+
+  @Test
+  void onlyABlockThatEveryOutputHasSentIsFilledAgain() {
+    ReplicationStream stream = new ReplicationStream(ID, 16_384);
+    stream.activate();
+    Rng rng = new Rng(2);
+    byte[] bytes = random(rng, 2048);
+    stream.append(bytes, 0, bytes.length);
+    OutputBuffer fast = new OutputBuffer();
+    OutputBuffer slow = new OutputBuffer();
+    stream.cursorAt(1).drainTo(fast, Long.MAX_VALUE);
+    stream.cursorAt(1).drainTo(slow, Long.MAX_VALUE);
+    byte[] sent = fast.headArray();
+    fast.consume(2048);
+    slow.consume(2000);
+    overwrite(stream, rng);
+    assertThat(sent).isNotEqualTo(Arrays.copyOf(bytes, 1024));
+    assertThat(all(slow)).isEqualTo(Arrays.copyOfRange(bytes, 2000, 2048));
+  }
+
+  @Test
+  void aBlockThatAnotherThreadMayBeReadingIsNotFilledAgain() {
+    ReplicationStream stream = new ReplicationStream(ID, 16_384);
+    stream.activate();
+    stream.append(new byte[2048], 0, 2048);
+    byte[] spilling = stream.oldestRun(1).pieces().getFirst();
+    OutputBuffer closed = new OutputBuffer();
+    stream.cursorAt(1025).drainTo(closed, Long.MAX_VALUE);
+    byte[] staged = closed.headArray();
+    closed.clear();
+    overwrite(stream, new Rng(3));
+    assertThat(spilling).containsOnly(0);
+    assertThat(staged).containsOnly(0);
+  }
+
+  private static void overwrite(ReplicationStream stream, Rng rng) {
+    for (int i = 0; i < 100; i++) {
+      stream.append(random(rng, 1000), 0, 1000);
+    }
   }
 
   @Test

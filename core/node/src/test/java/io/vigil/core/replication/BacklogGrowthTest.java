@@ -116,6 +116,18 @@ class BacklogGrowthTest {
   }
 
   @Test
+  void aFullBacklogThatNobodyLagsBehindStaysInMemory() {
+    tester.configure("repl-backlog-size", "5mb");
+    tester.run("CLIENT", "KILL", "TYPE", "replica");
+    tester.world().advanceMs(1000);
+    for (int i = 0; i < 8; i++) {
+      write(1);
+      assertThat(files()).isEmpty();
+    }
+    assertThat(tester.node().stream().memoryBytes()).isGreaterThanOrEqualTo(5L * MB);
+  }
+
+  @Test
   void anotherReplicaGoesOnFromWhatLiesOnDisk() {
     long from = tester.node().stream().offset() + 1;
     write(20);

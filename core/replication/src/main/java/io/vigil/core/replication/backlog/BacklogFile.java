@@ -132,7 +132,7 @@ public final class BacklogFile {
             : ByteBuffer.allocate(length + OVERHEAD_BYTES);
     record.putLong(stream.offset() + 1 - length).putInt(length);
     pending.writeTo(record::put);
-    pending.clear();
+    pending.consume(length);
     record.putInt(checksum(id, record.array(), 0, length));
     file.write(record.array(), 0, record.position());
     fileBytes += record.position();

@@ -72,7 +72,8 @@ public final class BacklogSpill {
 
   /** Bytes of the backlog that may stay in memory. */
   private long memoryBound() {
-    return Math.max(settings.vigilBacklogMemoryBytes.get(), stream.backlogBytes());
+    return Math.max(
+        settings.vigilBacklogMemoryBytes.get(), stream.backlogBytes() + stream.blockBytes());
   }
 
   /**
