@@ -100,6 +100,12 @@ public final class RequestParser {
   private int commandStart;
   private int commandEnd;
 
+  // The part of the fed bytes that follows the own array, and how many before it were copied there.
+  private byte[] rest;
+  private int restOffset;
+  private int restLength;
+  private int copiedBytes;
+
   /** A growing list of slices. */
   private static final class Words {
     static final byte[] NO_BYTES = {};
@@ -152,6 +158,7 @@ public final class RequestParser {
 
   /** Gives the parser new bytes, valid until {@link #retain}. */
   public void feed(byte[] bytes, int offset, int length) {
+    appendRest();
     if (end == rawStart) {
       buffer = bytes;
       owned = false;
@@ -164,10 +171,57 @@ public final class RequestParser {
     if (!owned) {
       throw new IllegalStateException("bytes of an earlier burst were not retained");
     }
+    copiedBytes = bytesToCopy(length);
+    append(bytes, offset, copiedBytes);
+    if (copiedBytes < length) {
+      rest = bytes;
+      restOffset = offset + copiedBytes;
+      restLength = length - copiedBytes;
+    }
+  }
+
+  /** Of a long read, only what probably completes the pending command is copied. */
+  private int bytesToCopy(int length) {
+    if (skipping || bulkLength > SpareArrays.ARRAY_BYTES) {
+      return length;
+    }
+    long wanted = Math.max(0, position + bulkLength + 2 - end) + TRAILER_BYTES;
+    return wanted + SpareArrays.LEAST_BYTES < length
+            && end - rawStart + wanted <= SpareArrays.ARRAY_BYTES
+        ? (int) wanted
+        : length;
+  }
+
+  private void append(byte[] bytes, int offset, int length) {
     makeRoom(length);
     burstStart = rawStart;
     System.arraycopy(bytes, offset, buffer, end, length);
     end += length;
+  }
+
+  private void appendRest() {
+    if (rest != null) {
+      append(rest, restOffset, restLength);
+      rest = null;
+      restLength = 0;
+    }
+  }
+
+  /** Continues in the fed array, if all that is pending came from there. */
+  private void continueWithRest() {
+    if (end - rawStart > copiedBytes) {
+      appendRest();
+      return;
+    }
+    giveBack();
+    buffer = rest;
+    owned = false;
+    rawStart += restOffset - end;
+    position += restOffset - end;
+    burstStart = rawStart;
+    end = restOffset + restLength;
+    rest = null;
+    restLength = 0;
   }
 
   /** Room for {@code length} more bytes in the own array, up to the end of a known bulk. */
@@ -249,6 +303,7 @@ public final class RequestParser {
 
   /** A parser that reads {@code bytes}, and then what is pending here. */
   public RequestParser after(byte[] bytes, int offset, int length) {
+    appendRest();
     byte[] all = new byte[length + pendingBytes()];
     System.arraycopy(bytes, offset, all, 0, length);
     System.arraycopy(buffer, rawStart, all, length, pendingBytes());
@@ -298,6 +353,7 @@ public final class RequestParser {
   }
 
   private void trim(boolean forNextTurn) {
+    appendRest();
     int kept = end - rawStart;
     if (kept == 0) {
       giveBack();
@@ -319,6 +375,15 @@ public final class RequestParser {
    * be read on.
    */
   public Outcome next(Arguments into) {
+    Outcome outcome = read(into);
+    if (outcome == Outcome.NEED_MORE && rest != null) {
+      continueWithRest();
+      return read(into);
+    }
+    return outcome;
+  }
+
+  private Outcome read(Arguments into) {
     into.clear();
     if (error != null) {
       return Outcome.ERROR;
@@ -350,7 +415,7 @@ public final class RequestParser {
   /** The same, faster for ordinary requests. Clear {@code index} before the bytes change. */
   public Outcome next(Arguments into, RequestIndex index) {
     boolean atStart = position < end && !inMultibulk && !unauthenticated && error == null;
-    int length = atStart ? index.lengthAt(buffer, position, end) : 0;
+    int length = atStart && rest == null ? index.lengthAt(buffer, position, end) : 0;
     if (length == 0 || length > maxBulkBytes || length > maxCommandBytes) {
       return next(into);
     }
@@ -629,17 +694,17 @@ public final class RequestParser {
 
   /** Bytes given but not yet part of a command handed out. */
   public int pendingBytes() {
-    return end - rawStart;
+    return end - rawStart + restLength;
   }
 
   /** The first of the {@link #pendingBytes}; only when there are any. */
   public byte firstPending() {
-    return buffer[rawStart];
+    return rawStart < end ? buffer[rawStart] : rest[restOffset];
   }
 
   /** Bytes of the burst under way, commands that ran included, or what was left of the last one. */
   public int burstBytes() {
-    return end - burstStart;
+    return end - burstStart + restLength;
   }
 
   /** As {@link #burstBytes}, but of a long bulk that is half read only what there is of it. */

@@ -75,6 +75,51 @@ class RequestParserTest {
   }
 
   @Test
+  void longReadsThatEndInsideCommandsGiveTheSameCommands() {
+    Rng rng = new Rng(7);
+    StringBuilder stream = new StringBuilder();
+    List<String> expected = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      int words = 1 + rng.nextInt(4);
+      stream.append(i % 50 == 0 ? "\r\n*" : "*").append(words).append("\r\n");
+      StringBuilder command = new StringBuilder();
+      for (int j = 0; j < words; j++) {
+        String word = (i + ":" + j).repeat(rng.nextInt(rng.nextInt(6) == 0 ? 2000 : 20));
+        stream.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+        command.append('<').append(word).append('>');
+      }
+      expected.add(command.toString());
+    }
+    for (int most : new int[] {8_000, 30_000, 256_000}) {
+      RequestParser parser = new RequestParser(new SpareArrays(1));
+      assertThat(parse(parser, bytes(stream.toString()), rng, most)).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void aLongReadBehindHalfACommandIsParsedInPlaceOrRetained() {
+    for (boolean pauses : new boolean[] {false, true}) {
+      RequestParser parser = new RequestParser();
+      Arguments words = new Arguments();
+      parser.feed(bytes("*1\r\n$4\r\nPI"), 0, 10);
+      assertThat(parser.next(words)).isEqualTo(Outcome.NEED_MORE);
+      parser.retain();
+      byte[] read = bytes("NG\r\n*1\r\n$9000\r\n" + "v".repeat(9000) + "\r\n");
+      parser.feed(read, 0, read.length);
+      parser.next(words);
+      assertThat(words.text(0)).isEqualTo("PING");
+      assertThat(parser.pendingBytes()).isEqualTo(read.length - 4);
+      if (pauses) {
+        parser.retain();
+        Arrays.fill(read, (byte) '!');
+      }
+      parser.next(words);
+      assertThat(words.text(0)).isEqualTo("v".repeat(9000));
+      assertThat(words.array(0) == read).isEqualTo(!pauses);
+    }
+  }
+
+  @Test
   void errorTexts() {
     assertThat(errorOf("*1x\r\n")).isEqualTo("error: ERR Protocol error: invalid multibulk length");
     assertThat(errorOf("*2147483648\r\n")).endsWith("invalid multibulk length");

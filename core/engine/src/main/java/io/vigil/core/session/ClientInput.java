@@ -98,6 +98,7 @@ public final class ClientInput {
     }
     sessions.countInput(session, length);
     if (tap != null) {
+      memory.linkReceived(length);
       tap.received(buffer, offset, length);
       return;
     }

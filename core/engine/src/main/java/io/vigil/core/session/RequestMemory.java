@@ -15,6 +15,9 @@ public final class RequestMemory {
 
   private static final int RESERVED_UNDER_PRESSURE_BYTES = 1024;
 
+  /** The largest read holds no more of these than one burst runs. */
+  private static final int LARGE_REQUEST_BYTES = 4 * 1024;
+
   /** What one TLS read may deliver, whatever the read limit. */
   private static final int TLS_READ_BYTES = 40 * 1024;
 
@@ -56,7 +59,7 @@ public final class RequestMemory {
 
   /** Makes room for the rest of a long request before it is read, or stops reading. */
   void reserveInput() {
-    boolean large = session.parser().commandLength() >= RESERVED_FROM_BYTES / 2;
+    boolean large = session.parser().commandLength() >= LARGE_REQUEST_BYTES;
     if (large != sendsLargeValues) {
       sendsLargeValues = large;
     }
@@ -186,6 +189,11 @@ public final class RequestMemory {
         MemoryDemand.ofBuffers(escalate(bytes + bytes / 16) + sessions.budget().floorBytes()))) {
       session.reply().error(sessions.budget().refusal());
     }
+  }
+
+  /** For a link that carries the requests of many clients. */
+  void linkReceived(int bytes) {
+    sendsLargeValues = bytes >= RESERVED_FROM_BYTES / 2;
   }
 
   void requestEnded() {

@@ -66,6 +66,7 @@ final class PrimaryLink extends Link implements SyncSource {
 
   private PayloadReceiver payload;
   private StreamApplier applier;
+  private volatile int readLimit = StreamApplier.READ_BYTES;
   private Session session;
 
   private enum Phase {
@@ -195,12 +196,20 @@ final class PrimaryLink extends Link implements SyncSource {
           body(buffer, offset + taken, length - taken);
         }
       }
-      case STREAM -> applier.apply(buffer, offset, length);
+      case STREAM -> {
+        applier.apply(buffer, offset, length);
+        readLimit = applier.readLimitAfter(length);
+      }
       case LOADING -> payload.keep(buffer, offset, length);
       default -> {
         // The link has ended in the middle of this piece.
       }
     }
+  }
+
+  @Override
+  public int readLimit() {
+    return readLimit;
   }
 
   private void lineEnded() {

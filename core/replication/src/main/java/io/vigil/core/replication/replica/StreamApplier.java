@@ -1,6 +1,7 @@
 package io.vigil.core.replication.replica;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
@@ -26,14 +27,18 @@ import io.vigil.core.session.Sessions;
 final class StreamApplier {
   private static final byte[] NOTHING = new byte[0];
   private static final int MOST_KEPT_BYTES = 64 << 20;
-  private static final int READ_BYTES = 64 * 1024;
+  static final int READ_BYTES = 64 * 1024;
+
+  /** Enough for the forwarded writes that the primary reads at once, which are one transaction. */
+  private static final int KEPT_TRANSACTION_BLOCKS = 20;
 
   private final ReplicaSide side;
   private final Session session;
   private final RequestParser parser;
   private final Arguments arguments = new Arguments();
   private final RequestIndex index = new RequestIndex();
-  private final OutputBuffer transaction = new OutputBuffer();
+  private final OutputBuffer transaction =
+      new OutputBuffer(new BlockPool(KEPT_TRANSACTION_BLOCKS)).newStaging();
 
   /** So much has been kept that nothing more is read. */
   private boolean full;
@@ -120,6 +125,13 @@ final class StreamApplier {
         || side.sessions
             .backpressure()
             .takeForPrimary(transaction.pendingBytes() + side.sessions.budget().floorBytes());
+  }
+
+  /** A busy stream is read in larger pieces, except into the array reserved for a long command. */
+  int readLimitAfter(int bytes) {
+    return bytes >= READ_BYTES / 2 && parser.pendingBytes() <= READ_BYTES
+        ? 4 * READ_BYTES
+        : READ_BYTES;
   }
 
   private boolean mustWait() {
