@@ -9,6 +9,7 @@
  *        cache     GET, and SET with a TTL of a minute to an hour, in equal parts
  *        get       GET of a random key
  *        reads     nine GETs to one SET
+ *        large     SET of a random key to 8,192 bytes
  *        fill      SET of every key, pipelined; ignores CLIENTS, SECONDS and RATE
  *        fill-ttl  the same with such TTLs
  * RATE   0: each client waits for its reply. Otherwise requests per second on a fixed schedule,
@@ -33,13 +34,13 @@
 #include <time.h>
 
 enum { VALUE_BYTES = 100, KEY_BYTES = 16, MAX_REQUEST_BYTES = 512, FILL_BATCH = 500, MAX_DEPTH = 64, PATIENCE_S = 60 };
-enum { SLOTS = 16384, BUCKET_BITS = 8, BUCKETS = 64 << BUCKET_BITS };
+enum { LARGE_BYTES = 8192, SLOTS = 16384, BUCKET_BITS = 8, BUCKETS = 64 << BUCKET_BITS };
 enum { DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GOAWAY = 7, WINDOW_UPDATE = 8 };
 enum { END_STREAM = 1, ACK = 1, END_HEADERS = 4, FRAME_HEADER_BYTES = 9 };
 
 static const int64_t SECOND = 1000000000;
-static const char *const WORK_NAMES[] = {"set", "waitaof", "etcd", "cache", "get", "reads", "fill", "fill-ttl"};
-static enum work { SET, WAITAOF, ETCD, CACHE, GET, READS, FILL, FILL_TTL, WORKS } work;
+static const char *const WORK_NAMES[] = {"set", "waitaof", "etcd", "cache", "get", "reads", "large", "fill", "fill-ttl"};
+static enum work { SET, WAITAOF, ETCD, CACHE, GET, READS, LARGE, FILL, FILL_TTL, WORKS } work;
 
 static long *chosen; /* the keys that may be used; NULL for all */
 
@@ -105,6 +106,11 @@ static void send_all(struct client *client, const char *bytes, size_t length) {
 static char *put_resp(char *at, long key) {
   bool reads = work == GET || (work == CACHE && random() % 2) || (work == READS && random() % 10);
   if (reads) return at + sprintf(at, "*2\r\n$3\r\nGET\r\n$16\r\nkey:%012ld\r\n", key);
+  if (work == LARGE) {
+    at += sprintf(at, "*3\r\n$3\r\nSET\r\n$16\r\nkey:%012ld\r\n$%d\r\n", key, LARGE_BYTES);
+    memset(at, 'x', LARGE_BYTES);
+    return stpcpy(at + LARGE_BYTES, "\r\n");
+  }
   bool expires = work == CACHE || work == FILL_TTL;
   at += sprintf(at, "*%d\r\n$3\r\nSET\r\n$16\r\nkey:%012ld\r\n$100\r\n%s\r\n", expires ? 5 : 3, key, value);
   if (expires) {
@@ -136,7 +142,8 @@ static char *put_grpc(char *at, long key, int64_t earlier_calls) {
 }
 
 static void send_request(struct client *client) {
-  char request[MAX_DEPTH * MAX_REQUEST_BYTES], *end = request;
+  static char request[MAX_DEPTH * (MAX_REQUEST_BYTES + LARGE_BYTES)];
+  char *end = request;
   for (int i = 0; i < depth; i++, client->sent++) {
     long key = chosen ? chosen[random() % keys] : random() % keys;
     end = work == ETCD ? put_grpc(end, key, client->sent) : put_resp(end, key);
