@@ -79,15 +79,15 @@ public final class LuaString implements Comparable<LuaString> {
     return first;
   }
 
-  /** Lua's own hash: at most 32 bytes, evenly spread over the string, take part. */
+  /** Lua's hash, but over every byte as in Redis, so that long and similar keys do not collide. */
   @Override
   public int hashCode() {
     int known = hash;
     if (known == 0) {
       int length = bytes.length;
-      int step = (length >>> 5) + 1;
+
       known = length;
-      for (int i = length; i >= step; i -= step) {
+      for (int i = length; i > 0; i--) {
         known ^= (known << 5) + (known >>> 2) + (bytes[i - 1] & 0xFF);
       }
       hash = known;
