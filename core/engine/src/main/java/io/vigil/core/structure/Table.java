@@ -704,12 +704,16 @@ public final class Table {
   }
 
   private void visitLine(long segment, long line, int home, Visitor visitor) {
+    // A mask first, because a branch for each slot could not be predicted.
+    long slots = 0;
     for (int i = 0; i < Segment.SLOTS_PER_LINE; i++) {
       long entry = pages.getLong(line + i * 8L);
-      long element = (entry & ADDRESS_MASK) << 3;
-      if (element != 0 && Segment.homeOf(segment, entry >>> TAG_SHIFT) == home) {
-        visitor.visit(element);
-      }
+      long away = Segment.homeOf(segment, entry >>> TAG_SHIFT) ^ home;
+      slots |= ((-(entry & ADDRESS_MASK) & (away - 1)) >>> 63) << i;
+    }
+    for (; slots != 0; slots &= slots - 1) {
+      visitor.visit(
+          (pages.getLong(line + Long.numberOfTrailingZeros(slots) * 8L) & ADDRESS_MASK) << 3);
     }
   }
 
