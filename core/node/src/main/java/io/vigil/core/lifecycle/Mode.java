@@ -30,6 +30,11 @@ public interface Mode extends ServerRole, Fitness.Manager, ShutdownSequence.Depa
   /** True if this node has asked for a successor and is a replica now. */
   boolean hasHandedOver();
 
+  /** True if {@link #guard} keeps the node from ending with data that no other has. */
+  default boolean guardsLastCopy() {
+    return false;
+  }
+
   /** The configuration file, if the next start takes the role from it; otherwise null. */
   default ConfigRewriter roleFile() {
     return null;

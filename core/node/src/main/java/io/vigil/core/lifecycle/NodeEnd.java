@@ -101,7 +101,7 @@ public record NodeEnd(
   public boolean hasUnsavedWrites() {
     return appendOnlyFile.failure() != null
         && !replication.role.isReplica()
-        && !settings.vigilGroup.isSet();
+        && !mode.guardsLastCopy();
   }
 
   @Override

@@ -181,6 +181,11 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   }
 
   @Override
+  public boolean guardsLastCopy() {
+    return true;
+  }
+
+  @Override
   public boolean awaitsOthers(long sinceLoadMs) {
     return startup.awaitsOthers();
   }
