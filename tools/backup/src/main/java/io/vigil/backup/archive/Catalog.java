@@ -3,9 +3,12 @@ package io.vigil.backup.archive;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Works out from summaries and snapshots how histories are related and what can be restored. */
 public final class Catalog {
@@ -38,6 +41,20 @@ public final class Catalog {
         origins.putIfAbsent(branch.child(), branch);
       }
     }
+  }
+
+  /** Forgets what ended before {@code ms}, as the archive does when its segments expire. */
+  public void forgetBefore(long ms) {
+    summary.forgetBefore(ms);
+    Set<String> kept = new HashSet<>();
+    summary.spans().forEach(span -> kept.add(span.history()));
+    Predicate<Branch> expired =
+        each -> each.ms() < ms && !kept.contains(each.parent()) && !kept.contains(each.child());
+    summary.branches().removeIf(expired);
+    exits.values().removeIf(expired);
+    origins.values().removeIf(expired);
+    sources.keySet().retainAll(kept);
+    summary.sources().retainAll(new HashSet<>(sources.values()));
   }
 
   public Summary summary() {

@@ -70,6 +70,17 @@ public final class Summary {
     sources.addAll(later.sources);
   }
 
+  void forgetBefore(long ms) {
+    spans.removeIf(each -> each.time().to() < ms);
+    events.removeIf(each -> each.ms() < ms);
+    gaps.removeIf(each -> each.ms() < ms);
+    covered =
+        covered.stream()
+            .filter(each -> each.to() >= ms)
+            .map(each -> new Interval(Math.max(ms, each.from()), each.to()))
+            .toList();
+  }
+
   /** True if this only carries on from {@code previous}: same shards, no gap and no event. */
   public boolean isPlainAfter(Summary previous) {
     return branches.isEmpty()

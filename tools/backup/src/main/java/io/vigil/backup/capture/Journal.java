@@ -124,6 +124,10 @@ final class Journal {
     return dropping;
   }
 
+  synchronized void forgetBefore(long ms) {
+    catalog.forgetBefore(ms);
+  }
+
   /** Reads or changes the catalog, which is valid only during the call. */
   synchronized <T> T withCatalog(Function<Catalog, T> use) {
     return use.apply(catalog);

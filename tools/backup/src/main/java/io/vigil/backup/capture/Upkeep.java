@@ -117,6 +117,10 @@ final class Upkeep {
             .filter(s -> s.time().from() < lostMs || !archive.catalog().snapshots().contains(s))
             .toList();
     journal.withCatalog(catalog -> catalog.snapshots().removeAll(useless));
+    archive.catalog().summary().spans().stream()
+        .mapToLong(span -> span.time().from())
+        .min()
+        .ifPresent(journal::forgetBefore);
     List<String> expired = new ArrayList<>(Retention.expired(archive, run.nowMs(), retentionMs));
     run.store.list(PROBE).stream()
         .map(Store.Entry::name)
