@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs failovers under client load and checks the history; see {@link Options#USAGE}. */
@@ -42,19 +43,26 @@ public final class ConsistencyCheck {
     }
     Path directory = Files.createTempDirectory("vigil-consistency-");
     Path programs = Path.of("bin").toAbsolutePath();
-    Soak soak = options.soakMinutes() > 0 ? new Soak(options, programs, directory) : null;
-    String failure =
-        soak != null ? soak.run() : new ConsistencyCheck(options, programs, directory).run();
+    String failure;
+    Supplier<String> summary;
+    if (options.saturate()) {
+      SaturatingSoak soak = new SaturatingSoak(options, programs, directory);
+      failure = soak.run();
+      summary = soak::summary;
+    } else if (options.soakMinutes() > 0) {
+      Soak soak = new Soak(options, programs, directory);
+      failure = soak.run();
+      summary = soak::summary;
+    } else {
+      failure = new ConsistencyCheck(options, programs, directory).run();
+      summary = () -> "The history of " + options.failovers() + " failovers is linearizable.";
+    }
     if (failure != null) {
       System.out.println("FAILED. " + failure + "\nThe history and the logs are in " + directory);
       System.exit(1);
     }
     deleteTree(directory);
-    System.out.println(
-        "PASSED. "
-            + (soak != null
-                ? soak.summary()
-                : "The history of " + options.failovers() + " failovers is linearizable."));
+    System.out.println("PASSED. " + summary.get());
   }
 
   static void deleteTree(Path directory) throws IOException {

@@ -1,5 +1,7 @@
 package io.vigil.it.consistency;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 
@@ -14,7 +16,9 @@ record Options(
     boolean strong,
     long seed,
     int soakMinutes,
-    boolean sites) {
+    boolean sites,
+    boolean saturate,
+    boolean leak) {
   static final String USAGE =
       """
       Usage: ./vigil check-consistency [OPTIONS]
@@ -31,6 +35,8 @@ record Options(
         --seed N          seed for the order of faults
         --soak MINUTES    run the soak test instead, and finish the round that is running after that time
         --sites           with --soak: give each shard a standby in a second site, and switch sites in each round
+        --saturate        with --soak: run one group and its proxy at full load instead
+        --leak            with --saturate: plant a leak of 16 bytes per request and one object per failover, to see it fail
 
       The soak test needs Linux, openssl and 3 GB of memory. Two shards, a proxy and a backup, all with TLS, carry
       queues, locks, Pub/Sub and a cache with TTLs, while clients come and go. In each round of a few minutes,
@@ -43,10 +49,31 @@ record Options(
           A resource fails if its minimum rises from each part to the next by more than the printed tolerance, or
           ends above twice the peak from before the second part.
           Under 15 minutes is too short to judge this; longer runs have at least 4 rounds.
+      With --saturate, clients of the proxy and of one node send pipelines, jobs and values of up to 1 MB to a cache that
+      fills its heap, and 200 subscribers listen. Each round has hand-overs, slow links, and a kill or restart of the primary.
+      Findings are printed as they occur. It fails if:
+        - a client gets an error or a wrong reply, misses a message or is closed, or the cache shrinks by a fifth;
+        - the replicas differ, or the backup has a gap or restores other data;
+        - in three of four rounds, the heap at rest grows by more than 1 byte per request plus 32 KiB per failover, or
+          descriptors, threads or the objects of one class grow by more than one for every two failovers.
+          Under 5 minutes is too short to judge this.
       Run ./vigil build first, so that nodes start cheaply, and edit nothing meanwhile: a node that restarts would rebuild.
 
       Exit status: 0 if the check passes, 1 if it fails, 2 for bad options. A failed run keeps its logs.
       """;
+
+  Options {
+    if ((sites || saturate) && soakMinutes == 0) {
+      throw new IllegalArgumentException((sites ? "--sites" : "--saturate") + " requires --soak");
+    }
+    if (saturate ? sites : leak) {
+      throw new IllegalArgumentException(
+          saturate ? "--saturate does not go with --sites" : "--leak requires --saturate");
+    }
+    if (soakMinutes > 0 && !Files.exists(Path.of("/proc/self/status"))) {
+      throw new IllegalArgumentException("--soak needs Linux");
+    }
+  }
 
   static Options parse(String... arguments) {
     boolean cluster = false;
@@ -58,6 +85,8 @@ record Options(
     int downAfterMs = 0;
     int soakMinutes = 0;
     boolean sites = false;
+    boolean saturate = false;
+    boolean leak = false;
     long seed = System.currentTimeMillis() % 1_000_000;
     for (Iterator<String> rest = List.of(arguments).iterator(); rest.hasNext(); ) {
       String name = rest.next();
@@ -67,6 +96,8 @@ record Options(
         case "--shards" -> shards = true;
         case "--soak" -> soakMinutes = number(name, rest, 1, 1_440);
         case "--sites" -> sites = true;
+        case "--saturate" -> saturate = true;
+        case "--leak" -> leak = true;
         case "--async" -> strong = false;
         case "--nodes" -> nodes = number(name, rest, 3, 9);
         case "--failovers" -> failovers = number(name, rest, 1, 10_000);
@@ -75,12 +106,10 @@ record Options(
         default -> throw new IllegalArgumentException("unknown option '" + name + "'; see --help");
       }
     }
-    if (sites && soakMinutes == 0) {
-      throw new IllegalArgumentException("--sites requires --soak");
-    }
+
     if (soakMinutes > 0 && (cluster || group || shards || !strong || failovers != 0)) {
       throw new IllegalArgumentException(
-          "--soak goes only with --sites, --nodes, --down-after and --seed");
+          "--soak goes only with --sites, --saturate, --nodes, --down-after and --seed");
     }
     if (downAfterMs == 0) {
       downAfterMs = soakMinutes > 0 ? 2_000 : 500;
@@ -105,7 +134,9 @@ record Options(
         strong,
         seed,
         soakMinutes,
-        sites);
+        sites,
+        saturate,
+        leak);
   }
 
   private static int number(String name, Iterator<String> rest, int min, int max) {

@@ -35,6 +35,8 @@ public final class ProxyNetwork implements AutoCloseable {
   private final Set<Link> cuts = new HashSet<>();
   private final Map<Link, Long> delaysNanos = new ConcurrentHashMap<>();
 
+  private final Map<Link, Integer> bytesPerSecond = new ConcurrentHashMap<>();
+
   /** Starts a proxy for a port of {@code host}, and returns the proxy's port on the same host. */
   int expose(InetAddress host, int port) throws IOException {
     return expose(host, 0, new InetSocketAddress(host, port));
@@ -88,6 +90,10 @@ public final class ProxyNetwork implements AutoCloseable {
         Thread.sleep(Duration.ofNanos(packet.dueNanos - System.nanoTime()));
         awaitOpen(link);
         to.getOutputStream().write(packet.bytes);
+        int rate = bytesPerSecond.getOrDefault(link, 0);
+        if (rate > 0) {
+          Thread.sleep(Duration.ofSeconds(packet.bytes.length).dividedBy(rate));
+        }
       } while (packet.bytes.length > 0);
     } catch (IOException | InterruptedException e) {
       LOG.log(System.Logger.Level.DEBUG, "The connection has ended", e);
@@ -137,6 +143,11 @@ public final class ProxyNetwork implements AutoCloseable {
   public void delay(InetAddress one, InetAddress other, Duration oneWay) {
     delaysNanos.put(new Link(one, other), oneWay.toNanos());
     delaysNanos.put(new Link(other, one), oneWay.toNanos());
+  }
+
+  /** Limits each connection between the processes of one address; 0 lifts the limit. */
+  void limit(InetAddress host, int rate) {
+    bytesPerSecond.put(new Link(host, host), rate);
   }
 
   public synchronized void heal() {

@@ -3,10 +3,8 @@ package io.vigil.it.consistency;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.history.History;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,7 +35,7 @@ final class Soak {
   private final SoakDeployment deployment;
   private final SoakData data;
   private final Random random;
-  private final long startNanos = System.nanoTime();
+  private final Progress progress;
 
   /**
    * Each round has its own keys and history, which are checked again after the next, and dropped.
@@ -53,6 +51,7 @@ final class Soak {
   Soak(Options options, Path programs, Path directory) {
     this.options = options;
     this.directory = directory;
+    progress = new Progress(directory);
     deployment = new SoakDeployment(options, programs, directory);
     data = new SoakData(deployment, directory);
     random = new Random(options.seed());
@@ -60,17 +59,16 @@ final class Soak {
 
   /** Returns what went wrong, or null. */
   String run() throws IOException {
-    if (!Files.exists(Path.of("/proc/self/status"))) {
-      return "The soak test needs Linux.";
-    }
-    report("Seed " + options.seed() + ", files in " + directory);
+
+    progress.report("Seed " + options.seed() + ", files in " + directory);
     Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt));
     try (deployment) {
       deployment.start();
+      deployment.startBackup();
       usages = deployment.survivors().stream().map(Usage::new).toList();
       runRounds();
       List<String> growing = isLongEnough() ? growingResources() : List.of();
-      report("the backup restores all " + data.checkRestore("*") + " compared keys");
+      progress.report("the backup restores all " + data.checkRestore("*") + " compared keys");
       deployment.shutDown(deployment.backup);
       data.verifyBackup();
       data.checkLogs();
@@ -87,7 +85,7 @@ final class Soak {
     if (!deployment.isClosed()) {
       interrupted = true;
       deployment.close();
-      report(INTERRUPTED + "; its files stay in " + directory);
+      progress.report(INTERRUPTED + "; its files stay in " + directory);
     }
   }
 
@@ -107,7 +105,7 @@ final class Soak {
 
   private void runRounds() throws IOException {
     Map<String, String> lasting = data.fill();
-    try (SoakClients started = new SoakClients(deployment, newWindow(), this::report)) {
+    try (SoakClients started = new SoakClients(deployment, newWindow(), progress::report)) {
       clients = started;
       recover();
       do {
@@ -115,7 +113,7 @@ final class Soak {
         rounds++;
         SoakData.requireEqual("the shards", lasting, data.read("lasting:*"));
         checkRound();
-      } while (elapsedMs() < options.soakMinutes() * 60_000L
+      } while (progress.elapsedMs() < options.soakMinutes() * 60_000L
           || (isLongEnough() && rounds < Resource.MIN_ROUNDS));
     }
     data.checkHistory(windows.getLast());
@@ -124,7 +122,7 @@ final class Soak {
   private History newWindow() {
     List<String> tags =
         IntStream.range(0, TAGS_PER_WINDOW).mapToObj(i -> rounds + "." + i).toList();
-    windows.add(new History(new Rng(random.nextLong()), tags, this::elapsedMs));
+    windows.add(new History(new Rng(random.nextLong()), tags, progress::elapsedMs));
     return windows.getLast();
   }
 
@@ -143,15 +141,15 @@ final class Soak {
     }
     checkRestore();
     sample();
-    report("a shard joins");
+    progress.report("a shard joins");
     clients.resharding = true;
     deployment.addShard();
     recover();
     data.checkReplicas();
-    report("the password changes");
+    progress.report("the password changes");
     deployment.changePassword();
     recover();
-    report("the shard leaves");
+    progress.report("the shard leaves");
     deployment.removeShard();
     recover();
     clients.resharding = false;
@@ -163,13 +161,14 @@ final class Soak {
   private void checkRestore() throws IOException {
     clients.requests.writeLock().lock();
     try {
-      report("the backup restores the history's " + data.checkRestore("*{*") + " compared keys");
+      progress.report(
+          "the backup restores the history's " + data.checkRestore("*{*") + " compared keys");
     } finally {
       clients.requests.writeLock().unlock();
     }
     for (String gap : data.listBackup().lines().filter(line -> line.startsWith("gap")).toList()) {
       backupHadGap = true;
-      report("note: the backup has a " + gap);
+      progress.report("note: the backup has a " + gap);
     }
   }
 
@@ -187,7 +186,7 @@ final class Soak {
 
   private void strike(Fault fault, List<Member> shard, Member victim, String role)
       throws IOException {
-    report(fault + " of the " + role + " " + victim.directory.getFileName());
+    progress.report(fault + " of the " + role + " " + victim.directory.getFileName());
     switch (fault) {
       case KILL -> deployment.kill(victim);
       case FREEZE -> victim.signal("STOP");
@@ -205,14 +204,14 @@ final class Soak {
   }
 
   private void switchSites() throws IOException {
-    report("switch to the west");
+    progress.report("switch to the west");
     deployment.order("CONSISTENCY", "SWITCH", "west");
     for (List<Member> shard : deployment.shards) {
       Poll.patiently(
           "a primary in the west", () -> deployment.primaryAmong(List.of(shard.getLast())));
     }
     rest();
-    report("switch to the east");
+    progress.report("switch to the east");
     deployment.order("CONSISTENCY", "SWITCH", "east");
     recover();
   }
@@ -244,7 +243,7 @@ final class Soak {
     }
     data.checkReplicas();
     History.Counts counts = finished.getLast().counts();
-    report(
+    progress.report(
         "round %d is linearizable (%d requests completed, %d refused, %d unknown); replicas are equal"
             .formatted(rounds, counts.succeeded(), counts.refused(), counts.unknown()));
   }
@@ -252,7 +251,8 @@ final class Soak {
   private void sample() throws IOException {
     Path histograms = Files.createDirectories(directory.resolve("histograms"));
     for (Usage usage : usages) {
-      report(usage.sample(deployment, histograms.resolve(usage.name + "-round" + (rounds + 1))));
+      progress.report(
+          usage.sample(deployment, histograms.resolve(usage.name + "-round" + (rounds + 1))));
     }
   }
 
@@ -262,7 +262,7 @@ final class Soak {
       usage.samples.forEach(
           (resource, samples) -> {
             Resource.Trend trend = resource.trend(samples);
-            report(
+            progress.report(
                 "%-8s %-13s %s: minima %s, tolerance %d"
                     .formatted(
                         usage.name,
@@ -276,24 +276,5 @@ final class Soak {
           });
     }
     return growing;
-  }
-
-  /** The time of day matches the servers' logs, and the elapsed time the history. */
-  private synchronized void report(String text) {
-    String line = "%tT %5d s  %s%n".formatted(System.currentTimeMillis(), elapsedMs() / 1000, text);
-    System.out.print(line);
-    try {
-      Files.writeString(
-          directory.resolve("progress.txt"),
-          line,
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private long elapsedMs() {
-    return (System.nanoTime() - startNanos) / 1_000_000;
   }
 }

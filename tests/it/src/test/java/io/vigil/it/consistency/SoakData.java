@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -137,12 +138,19 @@ record SoakData(SoakDeployment deployment, Path directory) {
     return deployment.vigil("backup list" + ARCHIVE);
   }
 
+  /** From the log, because the archive forgets a gap when it expires. */
+  List<String> gaps() throws IOException {
+    return Files.readAllLines(deployment.backup.log()).stream()
+        .filter(line -> line.contains("The archive has a gap"))
+        .toList();
+  }
+
   void verifyBackup() throws IOException {
     deployment.vigil("backup verify --spool ." + ARCHIVE);
   }
 
   /** Waits until the present can be restored. */
-  private void awaitBackup() throws IOException {
+  void awaitBackup() throws IOException {
     // Writes are dated by their arrival, and shards can differ by half a second.
     Instant wanted = Instant.now().plusSeconds(1);
     Poll.patiently(

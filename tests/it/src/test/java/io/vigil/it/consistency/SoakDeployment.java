@@ -7,6 +7,7 @@ import io.vigil.core.resp.Reply;
 import io.vigil.transport.TlsClient;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,7 +21,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** The processes of a {@link Soak}. Nodes, tools and the workload connect with TLS. */
+/**
+ * The processes of a {@link Soak}. Nodes, tools and the workload connect with TLS. A {@link
+ * SaturatingSoak} has one group instead, whose links pass through a {@link ProxyNetwork}.
+ */
 final class SoakDeployment implements AutoCloseable {
   /** Clients should see a failover as a pause on a busy machine too. */
   private static final int CLIENT_TIMEOUT_MS = 20_000;
@@ -41,6 +45,7 @@ final class SoakDeployment implements AutoCloseable {
       InetAddress.ofLiteral(
           "127.63.%d.%d".formatted(new Random().nextInt(256), new Random().nextInt(1, 255)));
 
+  private final ProxyNetwork network = new ProxyNetwork();
   private int lastPort = 7_000;
   private TlsClient tls;
   private volatile String password;
@@ -64,7 +69,9 @@ final class SoakDeployment implements AutoCloseable {
             new TlsClient.Options(
                 null, directory.resolve("cert").toString(), null, false, null, null, null));
     addShard();
-    addShard();
+    if (!options.saturate()) {
+      addShard();
+    }
     proxy = newMember("proxy");
     launch(
         proxy,
@@ -74,12 +81,15 @@ final class SoakDeployment implements AutoCloseable {
                 proxy.ip,
                 proxy.ownPort,
                 String.join(" --", commonDirectives(proxy, "../"))));
+    Poll.patiently("the proxy", () -> ask(proxy, "PING"));
+  }
+
+  void startBackup() throws IOException {
     backup = newMember("backup");
     // The archive reaches its full size within the warm-up.
     launch(
         backup,
         "backup run --to archive --spool . --retention 1m --snapshot-interval 1m " + toolOptions());
-    Poll.patiently("the proxy", () -> ask(proxy, "PING"));
   }
 
   Member newMember(String name) throws IOException {
@@ -100,14 +110,20 @@ final class SoakDeployment implements AutoCloseable {
   void addShard() throws IOException {
     List<Member> shard = new ArrayList<>();
     for (int i = 0; i < options.nodes() + (options.sites() ? 1 : 0); i++) {
-      shard.add(newMember("shard" + (shards.size() + 1) + (char) ('a' + i)));
+      Member node = newMember("shard" + (shards.size() + 1) + (char) ('a' + i));
+      if (options.saturate()) {
+        network.expose(host, node.port, new InetSocketAddress(host, node.ownPort));
+      }
+      shard.add(node);
     }
     shards.add(shard);
     for (Member node : shard) {
       startNode(shard, node);
     }
     awaitWhole(shard);
-    awaitBalanced(shards.size());
+    if (!options.saturate()) {
+      awaitBalanced(shards.size());
+    }
   }
 
   void removeShard() throws IOException {
@@ -121,14 +137,20 @@ final class SoakDeployment implements AutoCloseable {
   void startNode(List<Member> shard, Member node) throws IOException {
     List<String> lines = new ArrayList<>(commonDirectives(node, "../../"));
     lines.add("vigil-group " + addresses(shard));
-    lines.add("vigil-shards " + addresses(shards.getFirst()));
+
     lines.add("vigil-group-timeout " + options.downAfterMs());
     lines.add("requirepass " + password);
     lines.add("dir \"" + Files.createDirectories(node.directory.resolve("data")) + '"');
-    // Keeps the AOF's sawtooth within the tolerance for disk use.
-    lines.add("auto-aof-rewrite-min-size 256kb");
-    // This light load would fill the automatic backlog so slowly that it looked like a leak.
-    lines.add("repl-backlog-size 1mb");
+    if (options.saturate()) {
+      lines.add("maxmemory-policy volatile-lru");
+      lines.add("repl-backlog-size 64mb");
+    } else {
+      lines.add("vigil-shards " + addresses(shards.getFirst()));
+      // Keeps the AOF's sawtooth within the tolerance for disk use.
+      lines.add("auto-aof-rewrite-min-size 256kb");
+      // This light load would fill the automatic backlog so slowly that it looked like a leak.
+      lines.add("repl-backlog-size 1mb");
+    }
     if (options.sites()) {
       lines.add("vigil-group-site " + (node == shard.getLast() ? "west" : "east"));
     }
@@ -136,7 +158,15 @@ final class SoakDeployment implements AutoCloseable {
     launch(node, "server vigil.conf");
   }
 
-  private static List<String> commonDirectives(Member member, String root) {
+  void limitLinks(int bytesPerSecond) {
+    network.limit(host, bytesPerSecond);
+  }
+
+  private List<String> commonDirectives(Member member, String root) {
+    if (options.saturate()) {
+      return List.of(
+          "bind-source-addr " + member.ip, "vigil-group-client-timeout " + CLIENT_TIMEOUT_MS);
+    }
     return List.of(
         "tls-port " + member.port,
         "tls-cert-file " + root + "cert",
@@ -158,7 +188,7 @@ final class SoakDeployment implements AutoCloseable {
     member.start(
         member == backup
             ? Map.of("REDISCLI_AUTH_FILE", "../password")
-            : Map.of("VIGIL_HEAP", member == proxy ? "40" : "240", "REDISCLI_AUTH", password),
+            : Map.of("VIGIL_HEAP", member == proxy ? "" : "240", "REDISCLI_AUTH", password),
         arguments.split(" "));
     running.add(member);
   }
@@ -204,7 +234,10 @@ final class SoakDeployment implements AutoCloseable {
   }
 
   String toolOptions() {
-    return "--tls --cacert ../cert -h " + entry().ip + " -p " + entry().port;
+    return (options.saturate() ? "-h " : "--tls --cacert ../cert -h ")
+        + entry().ip
+        + " -p "
+        + entry().port;
   }
 
   private Member entry() {
@@ -239,6 +272,9 @@ final class SoakDeployment implements AutoCloseable {
   }
 
   RedisConnection connect(Member member) throws IOException {
+    if (options.saturate()) {
+      return logIn(connectPlainly(member));
+    }
     return logIn(
         RedisConnection.open(new Address.Tcp(member.ip, member.port), tls, 3 * CLIENT_TIMEOUT_MS));
   }
@@ -273,6 +309,10 @@ final class SoakDeployment implements AutoCloseable {
       throw new IOException(reply.utf8());
     }
     return reply.utf8();
+  }
+
+  long number(Member node, String field) throws IOException {
+    return InfoFields.parse(ask(node, "INFO")).number(field);
   }
 
   /** Repeats a command until it is accepted. */

@@ -43,6 +43,34 @@ class SoakVerdictsTest {
     }
   }
 
+  /** Each round has 100,000 requests and three failovers. */
+  private static List<String> leaks(LongUnaryOperator heapBytes, LongUnaryOperator objects) {
+    Growth growth = new Growth();
+    for (long round = 0; round < 9; round++) {
+      String histogram = "  7:   %d   4800  io.vigil.Span%n".formatted(objects.applyAsLong(round));
+      growth.add(
+          new Growth.Sample(
+              100_000 * round,
+              3 * round,
+              heapBytes.applyAsLong(round),
+              Growth.objectsIn(histogram)));
+    }
+    return growth.leaks();
+  }
+
+  @Test
+  void growthIsJudgedPerRequestAndPerFailover() {
+    assertThat(leaks(i -> 400_000 * i + (i == 4 ? 4 << 20 : 0), i -> 5))
+        .singleElement()
+        .asString()
+        .startsWith("heap: +4");
+    assertThat(leaks(i -> 0, i -> 3 * i))
+        .singleElement()
+        .asString()
+        .startsWith("io.vigil.Span: +1");
+    assertThat(leaks(i -> i < 3 ? 0 : 8 << 20, i -> 100 * (i * 3 % 5))).isEmpty();
+  }
+
   private long acknowledged() {
     long number = deliveries.send();
     deliveries.acknowledged(number);
