@@ -33,7 +33,7 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
 
       These directives of the server also apply: tls-*, unixsocketperm, unixsocketgroup,
       bind-source-addr, maxclients, tcp-backlog, tcp-keepalive, shutdown-timeout, loglevel, logfile
-      and log-format. VIGIL_HEAP sets the heap in MiB, for requests above 4 MiB.
+      and log-format. The heap grows for large values; VIGIL_HEAP fixes it, in MiB.
       """;
 
   private static final int DEFAULT_PORT = 6379;

@@ -35,6 +35,9 @@ public final class SystemHost implements Host {
   /** Set by the launcher where a collection that is asked for runs beside the program. */
   private static final String COLLECTS_BESIDE = "vigil.heap.collectsBeside";
 
+  /** In MiB. Set by the launcher for a proxy whose heap grows on demand. */
+  private static final String USUAL_HEAP = "vigil.heap.usual";
+
   private final IntConsumer exit;
   private long stalledMicros;
   private final HeapWatch heap =
@@ -108,6 +111,20 @@ public final class SystemHost implements Host {
   @Override
   public long dataLimitBytes() {
     return dataLimitBytes(Runtime.getRuntime().maxMemory(), heap != null);
+  }
+
+  @Override
+  public long usualDataLimitBytes() {
+    Long mib = Long.getLong(USUAL_HEAP);
+    return mib == null
+        ? dataLimitBytes()
+        : Math.min(dataLimitBytes(), dataLimitBytes(mib << 20, false));
+  }
+
+  /** The proxy's collector shrinks the heap only in a full collection. */
+  @Override
+  public void returnMemory() {
+    System.gc();
   }
 
   static long dataLimitBytes(long heapBytes, boolean tunedCollector) {

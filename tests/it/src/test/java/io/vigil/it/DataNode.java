@@ -48,6 +48,12 @@ public final class DataNode implements AutoCloseable {
     return start(environment, program(), parent, options).awaitAnswer();
   }
 
+  /** As {@link #oursWith}, for a node whose port others must know in advance. */
+  static DataNode oursAt(int port, List<String> environment, Path parent, String... options)
+      throws IOException {
+    return start(port, environment, program(), parent, options).awaitAnswer();
+  }
+
   private static String program() {
     String instead = System.getenv("VIGIL_TEST_SERVER");
     return instead != null ? instead : ServerProcess.script("vigil-server").toString();
@@ -70,7 +76,12 @@ public final class DataNode implements AutoCloseable {
 
   private static DataNode start(
       List<String> environment, String program, Path parent, String... options) throws IOException {
-    int port = Ports.block(1);
+    return start(Ports.block(1), environment, program, parent, options);
+  }
+
+  private static DataNode start(
+      int port, List<String> environment, String program, Path parent, String... options)
+      throws IOException {
     Path folder = Files.createDirectories(parent.resolve("node-" + port));
     Path log = folder.resolve("output.txt");
     List<String> command = new ArrayList<>();

@@ -48,7 +48,11 @@ final class Overload implements Callable<Void> {
     void run(Client client, int index) throws IOException;
   }
 
+  /** Where the clients connect, and the output of that process. */
+  record Entry(int port, Callable<String> output) {}
+
   private final Kind kind;
+  private final Entry entry;
   private final Random random;
   private final DataNode primary;
   private final DataNode replica;
@@ -56,8 +60,10 @@ final class Overload implements Callable<Void> {
   private final String key;
   private final Queue<Client> clients = new ConcurrentLinkedQueue<>();
 
-  Overload(Kind kind, Random random, DataNode primary, DataNode replica, DataNode target) {
+  Overload(
+      Kind kind, Random random, Entry entry, DataNode primary, DataNode replica, DataNode target) {
     this.kind = kind;
+    this.entry = entry;
     this.random = random;
     this.primary = primary;
     this.replica = replica;
@@ -103,7 +109,7 @@ final class Overload implements Callable<Void> {
   }
 
   private Client connect() throws IOException {
-    Client client = new Client(primary.port());
+    Client client = new Client(entry.port());
     client.timeoutMs(HANG_SECONDS * 1000);
     clients.add(client);
     return client;
@@ -119,7 +125,7 @@ final class Overload implements Callable<Void> {
             try {
               conversation.run(client, index);
             } catch (EOFException | SocketException closed) {
-              assertThat(primary.output())
+              assertThat(primary.output() + entry.output().call())
                   .as(closed.toString())
                   .containsAnyOf("Evicting client", "output buffer limits");
             }

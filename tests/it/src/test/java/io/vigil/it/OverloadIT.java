@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -71,7 +73,12 @@ class OverloadIT {
         long primaryHeap = primary.liveHeapBytes();
         long replicaHeap = replica.liveHeapBytes();
         do {
-          pass(primary, replica, target);
+          pass(
+              EnumSet.allOf(Overload.Kind.class),
+              new Overload.Entry(primary.port(), primary::output),
+              primary,
+              replica,
+              target);
         } while (elapsed().compareTo(duration) < 0);
         assertThat(Long.parseLong(primary.info("evicted_keys"))).isPositive();
         assertThat(Long.parseLong(primary.info("vigil_memory_waits"))).isPositive();
@@ -91,6 +98,64 @@ class OverloadIT {
             failure);
       }
     }
+  }
+
+  @Test
+  void theLoadsPassThroughAReplica() throws Exception {
+    passThroughGroup(false);
+  }
+
+  @Test
+  void theLoadsPassThroughAProxy() throws Exception {
+    passThroughGroup(true);
+  }
+
+  private void passThroughGroup(boolean proxied) throws Exception {
+    int port = Ports.block(5);
+    httpPort = port + 4;
+    String group = "127.0.0.1:%d 127.0.0.1:%d 127.0.0.1:%d".formatted(port, port + 1, port + 2);
+    List<String> command = new ArrayList<>(List.of(ServerProcess.script("launch").toString()));
+    command.addAll(List.of(("proxy --port " + (port + 3) + " --group " + group).split(" ")));
+    try (DataNode primary = member(port, group + " --vigil-http-port " + httpPort);
+        DataNode replica = member(port + 1, group + " --replica-priority 0");
+        DataNode stalled = member(port + 2, group + " --replica-priority 0");
+        DataNode target = DataNode.oursWith(HEAP, folder, "--save", "");
+        ServerProcess proxy = ServerProcess.run(folder, List.of("VIGIL_HEAP="), command)) {
+      Await.until(
+          "a whole group",
+          Await.PATIENCE,
+          () -> primary.call("INFO").contains("vigil_voters_online:3"));
+      proxy.awaitOutput("Forwarding to the primary");
+      Overload.Entry entry =
+          proxied
+              ? new Overload.Entry(port + 3, proxy::output)
+              : new Overload.Entry(replica.port(), replica::output);
+      try {
+        // A full sync of every replica at once would take the majority away.
+        pass(
+            EnumSet.complementOf(EnumSet.of(Overload.Kind.FULL_SYNC)),
+            entry,
+            primary,
+            stalled,
+            target);
+        replica.awaitEqualTo(primary);
+        assertThat(replica.info("vigil_stream_failures")).isEqualTo("0");
+        assertThat(primary.output() + replica.output() + proxy.output())
+            .doesNotContain("OutOfMemoryError", "Exception");
+      } catch (Exception | AssertionError failure) {
+        throw new AssertionError(
+            "seed %d%nprimary:%n%s%nreplica:%n%s%nproxy:%n%s"
+                .formatted(seed, tail(primary), tail(replica), proxy.output()),
+            failure);
+      }
+    }
+  }
+
+  private DataNode member(int port, String group) throws IOException {
+    String options =
+        "--busy-reply-threshold 0 --maxmemory-policy allkeys-lru --vigil-group-timeout 10000"
+            + " --vigil-group ";
+    return DataNode.oursAt(port, HEAP, folder, (options + group).split(" "));
   }
 
   /** Whatever a node accepts until it is full loads again, from each kind of file. */
@@ -149,14 +214,21 @@ class OverloadIT {
     return String.join("\n", lines.subList(Math.max(0, lines.size() - 40), lines.size()));
   }
 
-  private void pass(DataNode primary, DataNode replica, DataNode target) throws Exception {
-    List<Overload.Kind> kinds = new ArrayList<>(List.of(Overload.Kind.values()));
+  private void pass(
+      Set<Overload.Kind> wanted,
+      Overload.Entry entry,
+      DataNode primary,
+      DataNode replica,
+      DataNode target)
+      throws Exception {
+    List<Overload.Kind> kinds = new ArrayList<>(wanted);
     Collections.shuffle(kinds, random);
     for (int from = 0; from < kinds.size(); from += LOADS_AT_ONCE) {
       List<Overload.Kind> mix = kinds.subList(from, Math.min(kinds.size(), from + LOADS_AT_ONCE));
       List<Callable<Void>> loads = new ArrayList<>();
       for (Overload.Kind kind : mix) {
-        loads.add(new Overload(kind, new Random(random.nextLong()), primary, replica, target));
+        loads.add(
+            new Overload(kind, new Random(random.nextLong()), entry, primary, replica, target));
       }
       FutureTask<Void> round = new FutureTask<>(() -> Overload.together(loads));
       Thread.ofPlatform().daemon().start(round);

@@ -38,9 +38,13 @@ class SmallHeapIT {
 
   /** Sets keys from {@code from} on, to {@code to} or the first refusal; returns the next. */
   private static int fill(DataNode node, int from, int to) throws IOException {
+    return fill(node.port(), from, to);
+  }
+
+  private static int fill(int port, int from, int to) throws IOException {
     String value = "v".repeat(VALUE_BYTES);
     int burst = 100;
-    try (Client client = new Client(node.port())) {
+    try (Client client = new Client(port)) {
       for (int next = from; next < to; next += burst) {
         for (int i = 0; i < burst; i++) {
           client.send("SET", "key:" + (next + i), (next + i) + value);
@@ -172,6 +176,35 @@ class SmallHeapIT {
           () -> "of " + (full >> 20) + " MB resident two thirds are given back",
           Duration.ofSeconds(150),
           () -> residentBytes(node) < full / 3);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aReplicaAndAProxyHaveTheLimitsOfThePrimary() throws Exception {
+    int proxyPort = Ports.block(1);
+    try (GroupProcesses group = new GroupProcesses(folder, 2).withoutPassword().withHeapMib(256)) {
+      int replica = group.with("--vigil-group-timeout", "60000").neverElectLast();
+      group.start();
+      try (ServerProcess proxy = group.startProxy(proxyPort).awaitReady()) {
+        proxy.awaitOutput("Forwarding to the primary");
+        assertLimitsOfThePrimary(replica);
+        assertLimitsOfThePrimary(proxyPort);
+      }
+      assertThat(Resp.text(replica, "INFO")).contains("vigil_stream_failures:0");
+    }
+  }
+
+  private static void assertLimitsOfThePrimary(int port) throws IOException {
+    try (Client client = new Client(port)) {
+      String large = "n".repeat(40_000_000);
+      assertThat(client.call("SET", "a", large)).isEqualTo("OK");
+      assertThat(client.call("GET", "a").equals(large)).isTrue();
+      assertThat(client.call("MGET", "a", "a", "a", "a", "a", "a")).startsWith(OUT_OF_MEMORY);
+      assertThat(fill(port, 0, 1_000_000) * (long) VALUE_BYTES).isGreaterThan(120L << 20);
+      assertThat(client.call("SET", "b", large)).startsWith(OUT_OF_MEMORY);
+      assertThat(client.call("GET", "key:7")).startsWith("7vvv");
+      assertThat(client.call("FLUSHALL")).isEqualTo("OK");
     }
   }
 

@@ -67,6 +67,9 @@ final class SimNetwork {
   private int nextPort = 40_000;
   private boolean backsOff;
 
+  /** As real sockets do. It takes many more events while memory is short. */
+  boolean honorsReadLimits;
+
   SimNetwork(Scheduler scheduler, Rng rng, Trace trace) {
     this.scheduler = scheduler;
     this.rng = rng;
@@ -525,6 +528,9 @@ final class SimNetwork {
         int length = waiting.element().length;
         if (maySplit && length > 1 && rng.nextInt(4) == 0) {
           splitFirst(1 + rng.nextInt(length - 1));
+        }
+        if (honorsReadLimits && target.events != null) {
+          splitFirst(target.events.readLimit());
         }
         byte[] bytes = waiting.remove();
         target.received(bytes, bytes.length);

@@ -2,11 +2,13 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.Address;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forwarding between nodes that are short of memory. */
 @Tag("slow")
@@ -16,12 +18,14 @@ class ForwardingMemoryTest implements GroupFixture {
   private final Scenario scenario = new Scenario(1);
   private final SimMachine primary;
   private final SimMachine replica;
+  private final SimMachine proxy;
 
   ForwardingMemoryTest() {
     scenario.dataLimitBytes = 16 << 20;
     OneLineGroup group = startGroup(scenario, "databases 1");
     primary = group.primary();
     replica = group.others(primary).getFirst();
+    proxy = scenario.proxy("10.0.1.1", List.of(new Address(primary.address(), primary.port())));
   }
 
   private static String[] sets(String prefix) {
@@ -30,9 +34,10 @@ class ForwardingMemoryTest implements GroupFixture {
         .toArray(String[]::new);
   }
 
-  @Test
-  void fullReplicasApplyBatchesThatDeleteOrEvict() {
-    RawClient client = new RawClient(scenario, replica);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fullReplicasApplyBatchesThatDeleteOrEvict(boolean proxied) {
+    RawClient client = new RawClient(scenario, proxied ? proxy : replica);
     int round = 0;
     while (!client.call(sets(round + ":")).contains("OOM")) {
       assertThat(++round).isLessThan(200);
@@ -46,17 +51,19 @@ class ForwardingMemoryTest implements GroupFixture {
     assertThat(replica.info("vigil_stream_failures")).isEqualTo("0");
   }
 
-  @Test
-  void slowReadersHoldUpNobodyAndLeaveNothingBehind() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowReadersHoldUpNobodyAndLeaveNothingBehind(boolean proxied) {
+    SimMachine entry = proxied ? proxy : replica;
     primary.require("SET", "large", VALUE);
     List<RawClient> readers =
-        Stream.generate(() -> new RawClient(scenario, replica)).limit(40).toList();
+        Stream.generate(() -> new RawClient(scenario, entry)).limit(40).toList();
     for (RawClient reader : readers) {
       reader.connection.pauseReading();
       reader.write("GET large\r\n".repeat(200));
     }
     scenario.run(500);
-    assertThat(new RawClient(scenario, replica).call("INCR a")).isEqualTo(":1");
+    assertThat(new RawClient(scenario, entry).call("INCR a")).isEqualTo(":1");
     for (SimMachine node : List.of(primary, replica)) {
       assertThat(node.node().sessions().budget().freeBytes()).isPositive();
     }

@@ -50,4 +50,7 @@ class RoutedForwardingTest {
 
   @Nested
   class ForwardingMemory extends ForwardingMemoryTest implements GroupFixture.Routed {}
+
+  @Nested
+  class FullCache extends FullCacheTest implements GroupFixture.Routed {}
 }

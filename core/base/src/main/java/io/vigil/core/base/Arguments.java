@@ -19,6 +19,7 @@ public final class Arguments {
   private int[] lengths;
   private int count;
   private long totalBytes;
+  private boolean immutable;
 
   public Arguments() {
     this(INITIAL_CAPACITY);
@@ -191,10 +192,15 @@ public final class Arguments {
   /** A copy that owns its bytes. */
   public Arguments retain() {
     Arguments copy = new Arguments(count);
+    copy.immutable = immutable;
     for (int i = 0; i < count; i++) {
-      byte[] word = copy(i);
-      copy.add(word, 0, word.length);
+      copy.add(immutable ? arrays[i] : copy(i), immutable ? offsets[i] : 0, lengths[i]);
     }
     return copy;
+  }
+
+  /** While set, the bytes of these views never change, so {@link #retain} shares them. */
+  public void immutable(boolean value) {
+    immutable = value;
   }
 }

@@ -34,6 +34,9 @@ public final class MemoryBudget {
     long pageBytes();
 
     long serverBufferBytes();
+
+    /** See {@link MemoryBudget#growFor}. */
+    default void growFor(long bytes) {}
   }
 
   public void bind(Usage value) {
@@ -52,6 +55,13 @@ public final class MemoryBudget {
     return bytes < REGION_BYTES / 2
         ? REGION_BYTES / (REGION_BYTES / bytes)
         : Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES;
+  }
+
+  /** One request or reply needs so much. A proxy's budget then grows; a node's is fixed. */
+  public void growFor(long bytes) {
+    if (usage != null) {
+      usage.growFor(bytes);
+    }
   }
 
   /** Counts memory as used, or as free again if {@code bytes} is negative. */
@@ -120,6 +130,15 @@ public final class MemoryBudget {
   public long slackBytes() {
     long capacity = capacityBytes();
     return capacity - bufferBytes() - Math.max(capacity / 4, reserveBytes() / 8 * 5);
+  }
+
+  /**
+   * True if there is room for a copy that only a failover needs. A full cache is often under
+   * pressure, so copies of ordinary values may use part of the reserve.
+   */
+  public boolean mayKeepCopy(long bytes) {
+    return 3 * bytes <= slackBytes()
+        || (bytes <= reserveBytes() / 4 && bytes <= availableBytes() - floorBytes());
   }
 
   public boolean isUnderPressure() {

@@ -29,6 +29,14 @@ public interface Host {
   /** Bytes the data set may take in this process: the hard limit of the account. */
   long dataLimitBytes();
 
+  /** The part of {@link #dataLimitBytes} that a proxy uses while no request or reply is large. */
+  default long usualDataLimitBytes() {
+    return dataLimitBytes();
+  }
+
+  /** A proxy is back within its {@link #usualDataLimitBytes}. */
+  default void returnMemory() {}
+
   /**
    * Tells, once a second, how many bytes the node holds in data and buffers: a process that keeps
    * much more than that may return some.

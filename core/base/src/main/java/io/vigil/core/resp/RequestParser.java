@@ -84,6 +84,9 @@ public final class RequestParser {
   /** True while the words of a command that is too large are passed over. */
   private boolean skipping;
 
+  /** Gets the bytes that are passed over; null if they are dropped. */
+  private Sink sink;
+
   /** Bytes of the present word that were passed over. */
   private long skippedBytes;
 
@@ -105,6 +108,11 @@ public final class RequestParser {
   private int restOffset;
   private int restLength;
   private int copiedBytes;
+
+  /** Takes the bytes of a request that the parser does not keep. */
+  public interface Sink {
+    void write(byte[] bytes, int offset, int length);
+  }
 
   /** A growing list of slices. */
   private static final class Words {
@@ -280,6 +288,23 @@ public final class RequestParser {
     partial = new Words();
     rawStart = position;
     return true;
+  }
+
+  /** As {@link #skipRequest}, which must be possible, but all of its bytes go to {@code target}. */
+  public void streamRequest(Sink target) {
+    target.write(buffer, rawStart, position - rawStart);
+    skipRequest();
+    sink = target;
+  }
+
+  /**
+   * True if the last command fills most of the parser's own array, which is then never changed
+   * again, so that views of it stay valid.
+   */
+  public boolean giveUpArray() {
+    boolean gives = owned && rest == null && !borrowed && commandLength() > buffer.length / 2;
+    owned &= !gives;
+    return gives;
   }
 
   /**
@@ -525,6 +550,7 @@ public final class RequestParser {
     inMultibulk = false;
     if (skipping) {
       skipping = false;
+      sink = null;
       partial = null;
       return Outcome.TOO_LARGE;
     }
@@ -546,6 +572,9 @@ public final class RequestParser {
     long wordBytes = bulkLength + 2;
     int there = (int) Math.min(end - position, wordBytes - skippedBytes);
     position += there;
+    if (sink != null) {
+      sink.write(buffer, rawStart, position - rawStart);
+    }
     rawStart = position;
     skippedBytes += there;
     if (skippedBytes < wordBytes) {

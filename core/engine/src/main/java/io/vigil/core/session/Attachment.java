@@ -7,6 +7,11 @@ public interface Attachment {
   /** Counts as the client's memory. */
   long heapBytes();
 
+  /** Of commands that are kept only until other nodes answer, whatever the client does. */
+  default long transitBytes() {
+    return 0;
+  }
+
   /** True if another node keeps this client's session. */
   default boolean isForwarded() {
     return false;

@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Timers;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -86,14 +87,35 @@ public final class Backpressure {
       return true;
     }
     boolean hasTurn = session == leader || bytes <= MemoryBudget.SMALL_BYTES;
-    return hasTurn && bytes <= budget.availableBytes();
+    // Two shards that forward to each other must not wait for each other.
+    boolean entersHere = !session.isRelayed() && session.client == null;
+    return hasTurn && bytes <= budget.availableBytes() && !(entersHere && isCongested());
+  }
+
+  /**
+   * True if new commands must wait for the answers to earlier ones. That leaves a replica room for
+   * the stream, in which those commands come back.
+   */
+  public boolean isCongested() {
+    return sessions.memory().transitBytes() > budget.floorBytes() && budget.isUnderPressure();
+  }
+
+  /** True if the primary's stream must pause until the backlog or the AOF has been written. */
+  public boolean streamAwaitsDisk() {
+    return budget.isUnderPressure()
+        && supply.isFreedByDisk()
+        && budget.freeBytes() < budget.reserveBytes() / 2;
+  }
+
+  /** Failing costs a full sync, so the primary's stream may overdraw the budget by so much. */
+  public long streamOverdraftBytes() {
+    return 2 * budget.floorBytes();
   }
 
   /** Frees memory at once for the primary's stream; false if too little can be freed. */
   public boolean takeForPrimary(long bytes) {
     supply.reclaimNow(bytes, 0);
-    // Failing costs a full sync, so the stream may overdraw a little.
-    return bytes <= budget.freeBytes() + 2 * budget.floorBytes();
+    return bytes <= budget.freeBytes() + streamOverdraftBytes();
   }
 
   void add(Session session, MemoryDemand demand, boolean forInput) {
@@ -121,9 +143,15 @@ public final class Backpressure {
     if (bytes != readBytes) {
       readBytes = bytes;
     }
-    if (slack < 0 && budget.freeBytes() < -budget.floorBytes() / 2) {
+    if (slack < 0 && budget.freeBytes() < -toleratedOverdraftBytes()) {
       closeLargestUntilFree(0);
     }
+  }
+
+  /** Commands on their way to or from the primary free their memory by themselves. */
+  private long toleratedOverdraftBytes() {
+    long passing = sessions.memory().transitBytes() + sessions.memory().bytes(ClientType.PRIMARY);
+    return budget.floorBytes() / 2 + Math.min(passing, streamOverdraftBytes());
   }
 
   /** The last resort. Closes nobody if the memory is not held by clients. */
@@ -153,7 +181,14 @@ public final class Backpressure {
         Comparator.comparing(
                 (Session session) ->
                     session.isNoEvict() || session.isSentinel() || session.isGroupPeer())
+            .thenComparing(Backpressure::awaitsOtherNodes)
             .thenComparingLong(session -> -session.footprintBytes()));
+  }
+
+  private static boolean awaitsOtherNodes(Session session) {
+    OutputBuffer output = session.connection().written();
+    return (output.isHeld() && output.sendableBytes() == 0)
+        || (session.attachment() != null && session.attachment().transitBytes() > 0);
   }
 
   /**
@@ -248,8 +283,15 @@ public final class Backpressure {
   private boolean help(Wait wait) {
     long nowMs = sessions.nowMs();
     long sinceMs = Math.max(wait.sinceMs, resumedMs);
-    if (supply.shortfall(wait.demand) <= 0) {
-      return !sessions.exclusive().isActive();
+    long shortfall = supply.shortfall(wait.demand);
+    if (shortfall <= 0) {
+      return !sessions.exclusive().isActive() && !isCongested();
+    }
+    // Copies of commands in transit cost neither keys nor clients, unless they keep coming.
+    long patienceMs = wait.demand.bufferBytes() < budget.reserveBytes() ? TIMEOUT_MS : STALL_MS;
+    if (shortfall <= 2 * sessions.memory().transitBytes() && nowMs - sinceMs < patienceMs) {
+      reclaimedMs = nowMs;
+      return supply.reclaim(wait.demand, 0) == MemorySupply.Progress.WORKING;
     }
     MemorySupply.Progress progress = supply.reclaim(wait.demand, nowMs - sinceMs);
     if (progress != MemorySupply.Progress.EXHAUSTED) {
@@ -319,7 +361,8 @@ public final class Backpressure {
           if (session != wait.session
               && session.isSubjectToBackpressure()
               && releasableBytes(session) > IDLE_BYTES
-              && session.output().stalledMs() >= stalledMs) {
+              && session.output().stalledMs() >= stalledMs
+              && (stalledMs == 0 || !awaitsOtherNodes(session))) {
             holders.add(session);
           }
         });

@@ -187,7 +187,7 @@ public final class ClientInput {
           runner.prepare(session, index);
         }
       } else if (outcome == RequestParser.Outcome.TOO_LARGE) {
-        refuseTooLarge();
+        endUnkeptRequest();
       } else {
         if (outcome == RequestParser.Outcome.ERROR) {
           protocolError(parser.error());
@@ -242,7 +242,11 @@ public final class ClientInput {
     session.output().checkOutputLimits(true);
   }
 
-  private void refuseTooLarge() {
+  private void endUnkeptRequest() {
+    if (memory.isStreaming()) {
+      memory.endStream();
+      return;
+    }
     String error = memory.isRefused() ? sessions.budget().refusal() : "ERR command is too large";
     if (!sessions.runner().refuses(session, error, false)) {
       session.failTransaction();
@@ -253,6 +257,10 @@ public final class ClientInput {
 
   private void protocolError(ProtocolError error) {
     sessions.protocolError(session, error, parser.pendingCopy());
+    if (memory.isStreaming()) {
+      session.dismiss("protocol error"); // The half that has been forwarded gets no answer.
+      return;
+    }
     if (sessions.runner().refuses(session, error.reply(), true)) {
       return;
     }
@@ -327,6 +335,7 @@ public final class ClientInput {
     OutputBuffer output = connection.written();
     ended =
         session.peer() == null
+            && !memory.isStreaming()
             && !session.isClosing()
             && (attachment == null ? output.isHeld() : !output.isEmpty() || hasRepliesToCome());
     if (ended && attachment != null) {

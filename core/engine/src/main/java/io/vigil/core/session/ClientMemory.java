@@ -28,7 +28,11 @@ public final class ClientMemory {
   /** The socket, selection key and parser of a connection. */
   private static final int CONNECTION_BYTES = 600;
 
+  /** Short commands are never held back, so they must not keep others waiting either. */
+  private static final int MIN_TRANSIT_BYTES = 1024;
+
   private final MemoryBudget budget;
+  private long transitBytes;
   private long connectionBytes;
   private final long[] bytesByType = new long[ClientType.values().length];
   private long evictableBytes;
@@ -38,6 +42,7 @@ public final class ClientMemory {
   abstract static class Share {
     private long bytes;
     private long chargedBytes;
+    private long transitBytes;
     private int connectionBytes;
     private long awaitedBytes;
     private ClientType type = ClientType.NORMAL;
@@ -101,6 +106,16 @@ public final class ClientMemory {
     return ((Share) session).chargedBytes;
   }
 
+  /** The sum of the clients' {@link Attachment#transitBytes}. */
+  long transitBytes() {
+    return transitBytes;
+  }
+
+  /** True if the end of its commands is to be reported with {@link Sessions#noteMemory}. */
+  public boolean countsTransit(Session session) {
+    return ((Share) session).transitBytes > 0;
+  }
+
   /** What all connections take even when idle. */
   long connectionBytes() {
     return connectionBytes;
@@ -146,6 +161,9 @@ public final class ClientMemory {
     connectionBytes += share.connectionBytes;
     budget.charge(share.chargedBytes + share.connectionBytes);
     share.countsOutput = outputBytes > 0;
+    long transit = session.attachment() == null ? 0 : session.attachment().transitBytes();
+    share.transitBytes = transit > MIN_TRANSIT_BYTES ? transit : 0;
+    transitBytes += share.transitBytes;
     share.type = session.type();
     boolean limited = share.type == ClientType.NORMAL || share.type == ClientType.PUBSUB;
     share.evictable =
@@ -168,6 +186,8 @@ public final class ClientMemory {
     awaitedBytes -= share.awaitedBytes;
     budget.charge(-share.chargedBytes - share.connectionBytes);
     connectionBytes -= share.connectionBytes;
+    transitBytes -= share.transitBytes;
+    share.transitBytes = 0;
     share.chargedBytes = 0;
     share.connectionBytes = 0;
     share.bytes = 0;

@@ -23,6 +23,16 @@ public interface CommandRunner {
     return false;
   }
 
+  /**
+   * A half-read request is too large for this process. Null unless it can be forwarded as it
+   * arrives.
+   *
+   * @param outline its complete arguments, followed by some empty ones
+   */
+  default RequestStream stream(Session session, Arguments outline) {
+    return null;
+  }
+
   /** More commands have arrived and follow: what their keys touch may be fetched ahead. */
   default void prepare(Session session, RequestIndex requests) {}
 

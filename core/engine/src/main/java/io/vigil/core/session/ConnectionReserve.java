@@ -168,6 +168,11 @@ public final class ConnectionReserve {
       }
 
       @Override
+      public RequestStream stream(Session session, Arguments outline) {
+        return holds(session) ? null : runner.stream(session, outline);
+      }
+
+      @Override
       public boolean refuses(Session session, String error, boolean closes) {
         return runner.refuses(session, error, closes);
       }

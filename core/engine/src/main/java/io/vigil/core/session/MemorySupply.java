@@ -20,6 +20,9 @@ public interface MemorySupply {
   /** Does a short step of eviction or compaction for a client that has waited {@code waitedMs}. */
   Progress reclaim(MemoryDemand demand, long waitedMs);
 
+  /** Shrinks the backlog; true while a running disk write will free memory. */
+  boolean isFreedByDisk();
+
   /** Makes room at once for a command of the primary, which can be neither delayed nor refused. */
   void reclaimNow(long bufferBytes, long dataBytes);
 }

@@ -3,6 +3,7 @@ package io.vigil.core.session;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
+import io.vigil.core.resp.RequestParser;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Origin;
@@ -25,12 +26,21 @@ public final class RequestMemory {
   private static final List<String> REPEATABLE =
       List.of("info", "echo", "ping", "command", "command|docs", "client|list");
 
+  /**
+   * A forwarded request is kept for a failover only if its copies fit, those of its replication
+   * too.
+   */
+  private static final int FORWARDED_COPIES = 6;
+
   private final Session session;
   private final Sessions sessions;
   private final Connection connection;
 
   /** What the running command lacks; it starts over once that is free. */
   private MemoryDemand retryDemand;
+
+  /** Takes the half-read request as it arrives; otherwise null. */
+  private RequestStream stream;
 
   private long lastDemandBytes;
 
@@ -59,6 +69,13 @@ public final class RequestMemory {
 
   /** Makes room for the rest of a long request before it is read, or stops reading. */
   void reserveInput() {
+    if (stream != null) {
+      reservedReadBytes = RequestStream.WINDOW_BYTES / 2;
+      if (!session.isBlocked() && !session.isClosing()) {
+        stream.pace();
+      }
+      return;
+    }
     boolean large = session.parser().commandLength() >= LARGE_REQUEST_BYTES;
     if (large != sendsLargeValues) {
       sendsLargeValues = large;
@@ -82,6 +99,18 @@ public final class RequestMemory {
     }
     if (session.parser().spareBytes() <= readSlackBytes()) {
       long bytes = MemoryBudget.arrayBytes(nextInputCapacity());
+      if (isTooLargeToKeep()) {
+        if (session.isBlocked()
+            && session.attachment() != null
+            && session.attachment().isForwarded()) {
+          connection.pauseReading(); // Until the command that waits has been sent.
+          return;
+        }
+        if (beginStream()) {
+          session.input().continueNow();
+          return;
+        }
+      }
       if (!sessions.backpressure().admitsInput(session, bytes)) {
         awaitInputMemory(MemoryDemand.ofBuffers(bytes + sessions.budget().floorBytes()));
         return;
@@ -89,6 +118,37 @@ public final class RequestMemory {
       growInput();
     }
     reservedReadBytes = session.parser().spareBytes();
+  }
+
+  private boolean isTooLargeToKeep() {
+    long bytes = FORWARDED_COPIES * nextInputCapacity();
+    sessions.budget().growFor(bytes);
+    return bytes > sessions.budget().capacityBytes();
+  }
+
+  /** False if the request must be read whole, because it runs here or its route is still open. */
+  private boolean beginStream() {
+    RequestParser parser = session.parser();
+    if (parser.partialWords() >= 2
+        && !parser.isSkipping()
+        && !session.isBlocked()
+        && !session.needsAuthentication()) {
+      stream = sessions.runner().stream(session, parser.outline());
+    }
+    if (stream != null) {
+      parser.streamRequest(stream);
+      requestEnded();
+    }
+    return stream != null;
+  }
+
+  boolean isStreaming() {
+    return stream != null;
+  }
+
+  void endStream() {
+    stream.end();
+    stream = null;
   }
 
   /** An import does not wait for memory, and its buffer grows in steps. */
@@ -165,7 +225,7 @@ public final class RequestMemory {
       session.input().runPostponed();
     } else if (granted) {
       growInput();
-    } else if (!session.parser().skipRequest()) {
+    } else if (!beginStream() && !session.parser().skipRequest()) {
       sessions.inputFindsNoRoom(session);
     }
     awaitsInputMemory = false;

@@ -38,6 +38,7 @@ import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.shared.SharedState;
@@ -257,6 +258,17 @@ public final class Forwarding
       case LOCAL, PROBE, EITHER -> core.run(session, command);
       default -> session.dismiss("shutdown");
     }
+  }
+
+  @Override
+  public RequestStream stream(Session session, Arguments outline) {
+    boolean forwards =
+        session.attachment() == null
+            ? serving == null && !draining && !followsOutsider()
+            : session.attachment() instanceof Channel;
+    return forwards && session.peer() == null && !session.isSubscribed()
+        ? relay.stream(session, outline)
+        : null;
   }
 
   @Override

@@ -56,6 +56,9 @@ final class Journal implements Attachment {
   /** It was frozen in a command that replies later, and that must not run again. */
   private boolean deferred;
 
+  /** Memory is short, so its next command waits until the earlier ones need not be kept. */
+  private boolean awaitsCommit;
+
   private Replay replay;
 
   /** Input up to here only opens a transaction again, and is no progress. */
@@ -103,6 +106,11 @@ final class Journal implements Attachment {
   }
 
   @Override
+  public long transitBytes() {
+    return session.connection().written().isHeld() ? input.end() - done : 0;
+  }
+
+  @Override
   public boolean isBusy() {
     return frozenEpoch != 0;
   }
@@ -127,6 +135,14 @@ final class Journal implements Attachment {
         dropOpen(); // It starts over.
       }
       settle();
+    }
+    if (input.end() - done > MemoryBudget.SMALL_BYTES
+        && !answered.isEmpty()
+        && replay == null
+        && owner.isCongested()) {
+      awaitsCommit = true;
+      session.input().suspend(command, true);
+      return;
     }
     boolean replayed = false;
     if (replay == null) {
@@ -291,6 +307,10 @@ final class Journal implements Attachment {
     resolveOpen();
     settleIfFinished();
     trim(committed);
+    if (awaitsCommit && answered.isEmpty() && frozenEpoch == 0) {
+      awaitsCommit = false;
+      session.input().resume();
+    }
     if (closeReason != null) {
       NotRun reason = closeReason;
       closeReason = null;

@@ -92,7 +92,21 @@ final class OutputPositions {
   }
 
   void markRecorded() {
-    recorded = end;
+    markRecorded(end);
+  }
+
+  void markRecorded(long position) {
+    recorded = position;
+  }
+
+  /** The output that the relay may lack. */
+  long owedBytes() {
+    return written() - acknowledged;
+  }
+
+  /** True if the relay takes no more output now. */
+  boolean isAtLimit() {
+    return sent() >= limit;
   }
 
   /** True if a record may still need the output up to {@code position}. */

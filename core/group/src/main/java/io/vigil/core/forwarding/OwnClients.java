@@ -62,6 +62,12 @@ final class OwnClients {
       } else if (kept++ != i) {
         listed.set(kept - 1, journal);
       }
+      if (node.sessions.memory().countsTransit(journal.session)) {
+        if (node.sessions.budget().isUnderPressure()) {
+          journal.release();
+        }
+        node.sessions.noteMemory(journal.session);
+      }
     }
     while (listed.size() > kept) {
       listed.removeLast();
@@ -96,7 +102,11 @@ final class OwnClients {
   }
 
   boolean hasRoomFor(long bytes) {
-    return 3 * MemoryBudget.arrayBytes(bytes) <= node.sessions.budget().slackBytes();
+    return node.sessions.budget().mayKeepCopy(MemoryBudget.arrayBytes(bytes));
+  }
+
+  boolean isCongested() {
+    return node.sessions.backpressure().isCongested();
   }
 
   // ---- when it stops

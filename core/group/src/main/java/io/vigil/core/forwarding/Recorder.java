@@ -38,10 +38,20 @@ final class Recorder {
 
   /** The next record includes this connection's progress. */
   void add(RelayedConnection connection) {
+    connection.readsFrom = RelayedConnection.NO_READS;
     if (!connection.awaitsRecord) {
       connection.awaitsRecord = true;
       pending.add(connection);
     }
+  }
+
+  /** The most output that the next record will hold. */
+  long pendingBytes() {
+    long bytes = 0;
+    for (int i = 0; i < pending.size(); i++) {
+      bytes += pending.get(i).unrecordedBytes();
+    }
+    return bytes;
   }
 
   /** Where to encode an operation, which the next {@link #flush} writes. */

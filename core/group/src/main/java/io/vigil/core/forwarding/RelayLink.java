@@ -146,7 +146,8 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
         .number(held ? 0 : 1)
         .number(node.sessions.settings().timeoutSeconds.get())
         .number(node.silenceMs())
-        .number(node.offset());
+        .number(node.offset())
+        .number(node.relayed.linkWindowBytes());
     send(Frame.PONG, 0);
     if (held) {
       awaitingLease.forEach(channel -> channel.leaseRenewed(nowMs - openedMs));

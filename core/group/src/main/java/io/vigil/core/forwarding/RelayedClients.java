@@ -9,6 +9,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.group.Member;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.Route;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
@@ -31,6 +32,9 @@ final class RelayedClients {
 
   /** The table may take this fraction of the memory for buffers. */
   private static final int TABLE_SHARE = 8;
+
+  /** The same for the input that waits in all channels. */
+  private static final int INPUT_SHARE = 8;
 
   /** Replies up to this size fit in what an entry takes anyway. */
   private static final int SMALL_REPLY_BYTES = 64;
@@ -171,6 +175,11 @@ final class RelayedClients {
     }
   }
 
+  /** How much input each relay may send beyond what the sessions have taken. */
+  long linkWindowBytes() {
+    return node.sessions.budget().capacityBytes() / INPUT_SHARE / links.size();
+  }
+
   int clientCount() {
     return links.stream().mapToInt(RelayLink::channelCount).sum();
   }
@@ -239,6 +248,15 @@ final class RelayedClients {
     return objection == null;
   }
 
+  /** True if running the command now may lead to a record. */
+  boolean mayWrite(Session session, Arguments arguments) {
+    Command command = node.services.table().find(arguments, LocalSlots.isPart(arguments) ? 2 : 0);
+    return command != null
+        && (session.inTransaction()
+            ? command.spec().has(CommandFlag.RUNS_QUEUE)
+            : Route.toPrimary(command) == Route.WRITE);
+  }
+
   boolean isStarting(RelayedConnection connection) {
     return starting == connection;
   }
@@ -289,6 +307,13 @@ final class RelayedClients {
     MemoryBudget budget = node.sessions.budget();
     return bytes <= SMALL_REPLY_BYTES
         || node.table.heapBytes() + bytes <= budget.capacityBytes() / TABLE_SHARE;
+  }
+
+  /**
+   * Replies that a write could wait for leave half of the table to those of the writes themselves.
+   */
+  boolean tableHasSpareRoomFor(long bytes) {
+    return tableHasRoomFor(node.table.heapBytes() + 2 * (bytes + node.recorder.pendingBytes()));
   }
 
   /** Replies stay within the table's share, so this takes entries that relays do not close. */

@@ -27,6 +27,8 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   /** More output than this since the relay's last acknowledgement is not recorded. */
   static final int MAX_RECORDED_BYTES = 1 << 20;
 
+  static final long NO_READS = -1;
+
   private static final int OWN_BYTES = 400;
   private static final int IDLE_ENTRY_BYTES = 512;
 
@@ -39,6 +41,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   private final InputPositions inputAt;
   private final OutputPositions outputAt;
   private final Checkpoints unsent = new Checkpoints();
+  private final WritePacing pacing = new WritePacing();
 
   /** Input that the session has not taken yet. */
   private final ByteQueue inbox = new ByteQueue();
@@ -52,6 +55,11 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
 
   /** The command has answered, although its session is still blocked. */
   boolean finishing;
+
+  /** Where the input starts that has had no effect since the write that awaits its record. */
+  long readsFrom = NO_READS;
+
+  private long readRepliesFrom;
 
   private Replay replay;
   private Identity login;
@@ -155,6 +163,9 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     inputAt.acknowledge(in.number());
     outputAt.acknowledge(in.number(), in.number());
     unacknowledged.dropTo(Math.max(unacknowledged.start(), outputAt.acknowledged()));
+    if (outputAt.owedBytes() < Frame.ACKNOWLEDGED_BYTES) {
+      endPacing();
+    }
     long known = inbox.end() - in.number();
     if (known < 0 || inbox.size() + in.remaining() - known > Frame.INPUT_WINDOW_BYTES) {
       throw new Malformed("input lies outside the window");
@@ -173,7 +184,6 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     } else {
       inbox.append(in.array(), from, length);
       feed();
-      node.sessions.noteMemory(session);
     }
   }
 
@@ -187,6 +197,10 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       session.received(inbox.array(), inbox.indexOf(inbox.start()), length);
       inbox.dropTo(inbox.start() + length);
     }
+    if (node.sessions.budget().isUnderPressure()) {
+      inbox.release();
+    }
+    node.sessions.noteMemory(session);
     flush();
   }
 
@@ -197,6 +211,10 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       session.input().suspend(command, true);
       return;
     }
+    if (wouldLoseReplies(command) && pacing.delays()) {
+      session.input().suspend(command, true);
+      return;
+    }
     inputAt.commandBegins(
         session.input().consumedBytes(), session.parser().commandLength(), session.inTransaction());
     outputAt.commandBegins();
@@ -204,6 +222,10 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       link.feed.order(this);
     }
     link.running.begin(number, inputAt.commandEnd());
+    if (awaitsRecord && readsFrom == NO_READS && !session.inTransaction() && replay == null) {
+      readsFrom = inputAt.commandStart();
+      readRepliesFrom = outputAt.written();
+    }
     if (session.inTransaction()) {
       noteState(inputAt.commandStart()); // EXEC may change it, and then go on in a later iteration.
     }
@@ -222,6 +244,33 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     noteChange();
     if (silent) {
       needs = Long.MAX_VALUE;
+    }
+  }
+
+  /** True for a write whose record would lack earlier replies that the relay is about to get. */
+  private boolean wouldLoseReplies(Arguments command) {
+    if (outputAt.owedBytes() < Frame.ACKNOWLEDGED_BYTES
+        || mustNotBlock
+        || relayHasClosed
+        || replay != null
+        || session.isSubscribed()
+        || session.isMonitor()) {
+      return false;
+    }
+    boolean fits =
+        outputAt.owedBytes() <= MAX_RECORDED_BYTES / 4
+            && outputAt.unrecordedFrom() >= unacknowledged.start()
+            && node.relayed.tableHasSpareRoomFor(unrecordedBytes());
+    return !fits && node.relayed.mayWrite(session, command);
+  }
+
+  long unrecordedBytes() {
+    return outputAt.written() - outputAt.unrecordedFrom();
+  }
+
+  private void endPacing() {
+    if (pacing.caughtUp()) {
+      session.input().resume();
     }
   }
 
@@ -308,37 +357,49 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       inputAt.skipCommand();
     }
     byte[] encoded = !lost && !inputAt.isAcknowledged(stateSince) ? state.encode(null) : null;
+    // The next primary can repeat the reads behind the last write, so long replies are left out.
+    boolean endsAtWrite =
+        !lost
+            && readsFrom != NO_READS
+            && stateSince <= readsFrom
+            && state.subscriptions() == null
+            && outputAt.end() - readRepliesFrom >= Frame.ACKNOWLEDGED_BYTES;
+    long end = endsAtWrite ? readRepliesFrom : outputAt.end();
     ReplyTable.progress(
         out,
         number,
-        inputAt.done(),
-        inputAt.keepFrom(),
+        endsAtWrite ? readsFrom : inputAt.done(),
+        endsAtWrite ? readsFrom : inputAt.keepFrom(),
         encoded,
         loginChanged ? login.name() : null);
     loginChanged = false;
     long from = outputAt.unrecordedFrom();
+    long length = outputAt.unrecordedBytes() - (outputAt.end() - end);
     if (lost
         || inputAt.hasUnacknowledgedSecret()
         || from < unacknowledged.start()
-        || outputAt.end() - outputAt.acknowledged() > MAX_RECORDED_BYTES
-        || !node.relayed.tableHasRoomFor(outputAt.unrecordedBytes())) {
+        || end - outputAt.acknowledged() > MAX_RECORDED_BYTES
+        || !node.relayed.tableHasRoomFor(length)) {
       // Only a relay that has all of the output can go on. After a loss none has.
-      ReplyTable.output(out, 0, lost ? outputAt.written() + 1 : outputAt.end(), 0);
+      ReplyTable.output(out, 0, lost ? outputAt.written() + 1 : end, 0);
     } else {
-      ReplyTable.output(out, outputAt.acknowledged(), from, outputAt.unrecordedBytes());
+      ReplyTable.output(out, outputAt.acknowledged(), from, length);
       if (from < outputAt.sent()) {
         out.append(unacknowledged, from);
       }
       long start = Math.max(from, outputAt.sent());
-      out.append(output, start - outputAt.sent(), (int) (outputAt.end() - start));
+      out.append(output, start - outputAt.sent(), (int) (end - start));
     }
     inputAt.markRecorded();
-    outputAt.markRecorded();
+    outputAt.markRecorded(end);
     unacknowledged.restartAt(outputAt.sent());
   }
 
   /** Once a second: frees what an idle client holds, here and in the table. */
   void tick(boolean mayRecord) {
+    if (pacing.givesUp(outputAt.sent(), outputAt.isAtLimit())) {
+      session.input().resume();
+    }
     if (tracksMessages(state) && queuedOffset < node.offset() && unsent.isEmpty()) {
       repeatsCheckpoint = true; // The logs of messages do not reach far back.
       flush();
@@ -374,7 +435,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     while (more && !unsent.isEmpty() && unsent.needs(0) <= committed && link.hasRoom()) {
       more = sendSome(false);
     }
-    if (inbox.start() - credited >= Frame.INPUT_WINDOW_BYTES / 4) {
+    if (owesCredit()) {
       credited = inbox.start();
       link.begin().number(number).number(credited);
       link.send(Frame.CREDIT, 0);
@@ -403,6 +464,17 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     return unsent.isEmpty()
         || sentCheckpoints < fedCheckpoints
         || (unsent.needs(0) <= committed && link.hasRoom());
+  }
+
+  /**
+   * A checkpoint also opens the relay's window, so a little input is credited only if none comes.
+   */
+  private boolean owesCredit() {
+    long taken = inbox.start() - credited;
+    return taken >= Frame.INPUT_WINDOW_BYTES / 4
+        || (taken >= Frame.MIN_INPUT_WINDOW_BYTES
+            && inbox.isEmpty()
+            && (inputAt.keepFrom() < inbox.start() || outputAt.isAtLimit()));
   }
 
   /** A throttled session waits for its output to be read, which nobody will do. */
@@ -500,10 +572,15 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     }
     link.send(frame, length);
     long end = outputAt.sent() + length;
-    if (outputAt.mayRecord(end) && mayKeep(length)) {
-      unacknowledged.append(output, 0, length);
-    } else {
-      unacknowledged.restartAt(end);
+    // A write waits for the acknowledgement of all but the last bytes, so those are always kept.
+    long keptFrom =
+        outputAt.mayRecord(end) && mayKeep(length)
+            ? outputAt.unrecordedFrom()
+            : Math.max(outputAt.unrecordedFrom(), end - Frame.ACKNOWLEDGED_BYTES);
+    int skipped = Math.clamp(keptFrom - outputAt.sent(), 0, length);
+    unacknowledged.dropTo(Math.min(end, Math.max(keptFrom, unacknowledged.start())));
+    if (skipped < length) {
+      unacknowledged.append(output, skipped, length - skipped);
     }
     output.moveTo(link.output(), length);
     return true;
@@ -520,12 +597,14 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   void mustNotBlock(long deadlineMs) {
     startDeadlineMs = deadlineMs;
     mustNotBlock = true;
+    endPacing();
     flush();
   }
 
   /** The client has gone; what it has sent still runs. */
   void relayHasClosed() {
     relayHasClosed = true;
+    endPacing();
     flush();
   }
 

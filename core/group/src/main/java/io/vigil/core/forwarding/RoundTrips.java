@@ -8,6 +8,7 @@ import io.vigil.core.relay.Channel;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
@@ -73,6 +74,11 @@ public final class RoundTrips implements CommandRunner {
       started = new Trip(session, node.env.clock().monotonicNanos());
     }
     started.weight += stride;
+  }
+
+  @Override
+  public RequestStream stream(Session session, Arguments outline) {
+    return node.stream(session, outline);
   }
 
   @Override

@@ -33,6 +33,7 @@ public final class Proxy implements Relay.Site, Router.Home {
   private final CommandTable commands;
   private final Dialer dialer;
   private final Sessions sessions;
+  private final BufferMemory memory;
   private final Relay relay;
   private final Directory directory;
   private final Supplier<CommandTable> routedCommands;
@@ -59,7 +60,7 @@ public final class Proxy implements Relay.Site, Router.Home {
     dialer = new Dialer(env, settings.bindSourceAddr.orNull(), settings.tlsReplication.get());
     sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     settings.protectedMode.adjust(false); // The primary applies its own to each client.
-    BufferMemory memory = new BufferMemory(sessions, env.host().dataLimitBytes());
+    memory = new BufferMemory(sessions.budget(), env.host());
     sessions.budget().bind(memory);
     sessions.backpressure().supply(memory);
     relay = new Relay(env, sessions, this, env.entropy().nextId());
@@ -149,6 +150,7 @@ public final class Proxy implements Relay.Site, Router.Home {
   private void tick() {
     env.timers().schedule(TICK_MS, this::tick);
     directory.tick();
+    memory.tick();
     sessions.forEach(sessions::inspect);
   }
 

@@ -13,6 +13,7 @@ import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Attachment;
+import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
 import java.util.LinkedHashSet;
@@ -35,8 +36,6 @@ public final class Channel implements Attachment {
 
   private static final long NOT_WAITING = Long.MIN_VALUE;
   private static final int OWN_BYTES = 380;
-
-  private static final int ACKNOWLEDGED_BYTES = 4 * 1024;
 
   /** More of one reply is passed on as it comes, and then cannot survive a failover. */
   private static final int MAX_INCOMPLETE_BYTES = 16 << 20;
@@ -77,6 +76,12 @@ public final class Channel implements Attachment {
   private long received;
   private long acknowledged;
   private long outputLimit;
+
+  /** Its part of the link's {@link SendWindow}. */
+  private long windowBytes;
+
+  /** Where the last request ends that is not kept; {@link Long#MAX_VALUE} while it arrives. */
+  private long streamedEnd;
 
   /** Where the last command of these routes ends. */
   private long writesEnd;
@@ -229,6 +234,13 @@ public final class Channel implements Attachment {
     return writesEnd > done;
   }
 
+  @Override
+  public long transitBytes() {
+    return waitingSinceMs == NOT_WAITING && flow.keepsUp()
+        ? Math.min(input.size(), input.end() - done)
+        : 0;
+  }
+
   /** True if a command that changes data may have reached a primary. */
   boolean isInDoubt() {
     return writesEnd > done && everSent > done;
@@ -237,6 +249,9 @@ public final class Channel implements Attachment {
   // ---- commands
 
   boolean isWindowFull() {
+    if (streamedEnd == Long.MAX_VALUE) {
+      return input.end() - Math.max(sent, done) >= RequestStream.WINDOW_BYTES;
+    }
     return flow.isWindowFull(input.end() - done)
         && !(isBackedUp() && input.end() - sent < FlowControl.MIN_WINDOW_BYTES);
   }
@@ -262,6 +277,28 @@ public final class Channel implements Attachment {
     writesEnd = writesLength > 0 ? input.end() + writesLength : writesEnd;
     input.append(commands, offset, length);
     active = true;
+  }
+
+  RequestStream stream(Route route) {
+    streamedEnd = Long.MAX_VALUE;
+    return new RequestStream() {
+      @Override
+      public void write(byte[] bytes, int offset, int length) {
+        append(bytes, offset, length, route == Route.WRITE ? length : 0);
+      }
+
+      @Override
+      public void pace() {
+        if (isWindowFull()) {
+          hold(Hold.WINDOW, null);
+        }
+      }
+
+      @Override
+      public void end() {
+        streamedEnd = input.end();
+      }
+    };
   }
 
   /** Suspends the client, and {@code command} if there is one. */
@@ -377,6 +414,7 @@ public final class Channel implements Attachment {
     servedEpoch = relay.epoch();
     sent = input.start();
     taken = sent;
+    windowBytes = 0;
     outputLimit = received;
     opening().encode(link.begin().number(number));
     link.send(Frame.OPEN);
@@ -408,7 +446,7 @@ public final class Channel implements Attachment {
       return;
     }
     boolean granted = grantOutput();
-    long limit = Math.min(input.end(), taken + Frame.INPUT_WINDOW_BYTES);
+    long limit = Math.min(input.end(), taken + link.window.bytesFor(windowBytes));
     while (sent < limit && link.hasRoom()) {
       sendInput((int) Math.min(limit - sent, Frame.CHUNK_BYTES));
       granted = false;
@@ -416,7 +454,10 @@ public final class Channel implements Attachment {
     if (granted) {
       sendInput(0);
     }
-    if (sent - input.start() > FlowControl.MIN_WINDOW_BYTES
+    useWindow(Math.max(0, sent - taken));
+    if (input.start() < streamedEnd) {
+      input.dropTo(Math.min(sent, streamedEnd));
+    } else if (sent - input.start() > FlowControl.MIN_WINDOW_BYTES
         && !flow.mayKeep(input.size())
         && isBackedUp()) {
       input.dropTo(sent);
@@ -430,6 +471,11 @@ public final class Channel implements Attachment {
     } else if (hold == Hold.WINDOW) {
       wake();
     }
+  }
+
+  void useWindow(long bytes) {
+    link.window.use(bytes - windowBytes);
+    windowBytes = bytes;
   }
 
   private void sendInput(int length) {
@@ -459,7 +505,7 @@ public final class Channel implements Attachment {
     if (urgent) {
       outputLimit = incomplete.end() + window;
     }
-    return urgent || received - acknowledged >= ACKNOWLEDGED_BYTES;
+    return urgent || received - acknowledged >= Frame.ACKNOWLEDGED_BYTES;
   }
 
   @Override
@@ -566,9 +612,12 @@ public final class Channel implements Attachment {
   private void output(Fields in) throws Malformed {
     int length = in.remaining();
     long total = (long) incomplete.size() + length;
+    if (total <= MAX_INCOMPLETE_BYTES && !isTorn()) {
+      relay.budget().growFor(3 * total);
+    }
     boolean fits =
         total <= MemoryBudget.SMALL_BYTES
-            || (total <= MAX_INCOMPLETE_BYTES && 3 * total < relay.budget().slackBytes());
+            || (total <= MAX_INCOMPLETE_BYTES && relay.budget().mayKeepCopy(total));
     if (fits && !isTorn()) {
       incomplete.append(in.array(), in.skip(length), length);
       relay.sessions.noteMemory(session);
@@ -623,6 +672,11 @@ public final class Channel implements Attachment {
     }
     input.dropTo(keepFrom);
     sent = Math.max(sent, keepFrom);
+    taken = Math.max(taken, keepFrom);
+    if (relay.budget().isUnderPressure()) {
+      input.release();
+      incomplete.release();
+    }
     received = incomplete.end() + in.remaining();
     passOn(in);
     wake();

@@ -36,8 +36,15 @@ public final class FlowControl {
   }
 
   public boolean isWindowFull(long unansweredBytes) {
-    return unansweredBytes >= MIN_WINDOW_BYTES
-        && (unansweredBytes >= windowBytes || relay.budget().isUnderPressure());
+    if (unansweredBytes < MIN_WINDOW_BYTES) {
+      return unansweredBytes > 0 && relay.sessions.backpressure().isCongested();
+    }
+    return unansweredBytes >= windowBytes || relay.budget().isUnderPressure();
+  }
+
+  /** True if its commands are answered even if it reads nothing now. */
+  public boolean keepsUp() {
+    return unreadBytes() <= Relay.MIN_OUTPUT_WINDOW;
   }
 
   /**

@@ -50,7 +50,7 @@ public enum Frame {
   CLOSED(21),
   /**
    * The generation of the reply table, the link's age, whether the lease has lapsed, {@code
-   * timeout}, the silence to tolerate, the offset of the stream.
+   * timeout}, the silence to tolerate, the offset of the stream, the {@link SendWindow}.
    */
   PONG(22),
   /**
@@ -99,6 +99,12 @@ public enum Frame {
 
   /** The most input that a relay sends beyond what the primary has taken. */
   public static final int INPUT_WINDOW_BYTES = 256 * 1024;
+
+  /** What a channel may send even if its link's {@link SendWindow} is used up. */
+  public static final int MIN_INPUT_WINDOW_BYTES = 2 * 1024;
+
+  /** A relay acknowledges this much output at once, and less only with its next frame or tick. */
+  public static final int ACKNOWLEDGED_BYTES = 4 * 1024;
 
   /** Channels wait while a link has this much to send. */
   public static final int BACKLOG_BYTES = 256 * 1024;

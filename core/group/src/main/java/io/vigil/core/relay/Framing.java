@@ -9,6 +9,7 @@ import io.vigil.core.resp.Fields.Malformed;
 /** Reads and writes the {@link Frame}s of one link. */
 public final class Framing {
   private static final int HEADER_BYTES = 5;
+  private static final int CLOSED = -1;
   private static final int MAX_FRAME_BYTES = ConnectionState.MAX_BYTES + 2 * Frame.CHUNK_BYTES;
 
   private final ByteQueue unread = new ByteQueue();
@@ -23,25 +24,41 @@ public final class Framing {
   }
 
   public void read(byte[] buffer, int offset, int length, Receiver receiver) throws Malformed {
-    if (unread.isEmpty()) {
-      int used = readWhole(buffer, offset, length, receiver);
-      unread.append(buffer, offset + used, length - used);
-    } else {
-      unread.append(buffer, offset, length);
-      long start = unread.start();
-      unread.dropTo(
-          start + readWhole(unread.array(), unread.indexOf(start), unread.size(), receiver));
+    int at = offset;
+    int end = offset + length;
+    // Only a frame that spans two reads is copied.
+    while (!unread.isEmpty() && at < end) {
+      int wanted = HEADER_BYTES + (unread.size() < HEADER_BYTES ? 0 : sizeAt(unread.array(), 0));
+      int part = Math.min(end - at, wanted - unread.size());
+      unread.append(buffer, at, part);
+      at += part;
+      int used = readWhole(unread.array(), 0, unread.size(), receiver);
+      if (used == CLOSED) {
+        return;
+      }
+      if (used > 0) {
+        unread.restartAt(0);
+      }
     }
+    int used = readWhole(buffer, at, end - at, receiver);
+    if (used != CLOSED) {
+      unread.append(buffer, at + used, end - at - used);
+    }
+  }
+
+  private static int sizeAt(byte[] buffer, int header) {
+    int size = 0;
+    for (int i = 1; i < HEADER_BYTES; i++) {
+      size = size << Byte.SIZE | (buffer[header + i] & 0xff);
+    }
+    return size;
   }
 
   private int readWhole(byte[] buffer, int offset, int length, Receiver receiver) throws Malformed {
     int at = offset;
     while (offset + length - at >= HEADER_BYTES) {
       Frame frame = Frame.of(buffer[at]);
-      int size = 0;
-      for (int i = 1; i < HEADER_BYTES; i++) {
-        size = size << Byte.SIZE | (buffer[at + i] & 0xff);
-      }
+      int size = sizeAt(buffer, at);
       if (frame == null || size < 0 || size > MAX_FRAME_BYTES) {
         throw new Malformed("a frame has an unknown type or length");
       }
@@ -49,7 +66,7 @@ public final class Framing {
         break;
       }
       if (!receiver.received(frame, fields.view(buffer, at + HEADER_BYTES, size))) {
-        return length;
+        return CLOSED;
       }
       at += HEADER_BYTES + size;
     }

@@ -12,6 +12,7 @@ import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.MemoryDemand;
+import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
@@ -42,7 +43,7 @@ public final class Relay implements CommandRunner {
   private static final long TICK_MS = 250;
   private static final long FIRST_REDIAL_MS = 5;
   private static final long MAX_REDIAL_MS = 100;
-  private static final int MIN_OUTPUT_WINDOW = 4 * 1024;
+  static final int MIN_OUTPUT_WINDOW = 4 * 1024;
   private static final int MAX_OUTPUT_WINDOW = 512 * 1024;
   private static final long AVAILABLE = Long.MAX_VALUE;
 
@@ -381,6 +382,13 @@ public final class Relay implements CommandRunner {
   }
 
   @Override
+  public RequestStream stream(Session session, Arguments outline) {
+    Channel channel = channelOf(session);
+    Route route = site.route(session, outline);
+    return route == Route.READ || route == Route.WRITE ? channel.stream(route) : null;
+  }
+
+  @Override
   public boolean refuses(Session session, String error, boolean closes) {
     if (!(session.attachment() instanceof Channel channel)
         || (!channel.isBusy() && (closes || channel.state.isPlain()))) {
@@ -486,6 +494,7 @@ public final class Relay implements CommandRunner {
       channel.link.begin().number(channel.number);
       channel.link.send(Frame.CLOSE);
       channel.link.feed.audiences.remove(channel);
+      channel.useWindow(0);
       channel.link = null;
     }
     channels.remove(channel.number);

@@ -14,6 +14,7 @@ final class Uplink extends Link implements Framing.Receiver {
 
   final Address address;
   final FeedReceiver feed;
+  final SendWindow window = new SendWindow();
   private final Relay relay;
   private final Greeting greeting;
   private final Framing framing = new Framing();
@@ -144,6 +145,9 @@ final class Uplink extends Link implements Framing.Receiver {
         relay.idleTimeout(in.numberOr(0));
         primarySilenceMs = in.numberOr(0);
         relay.readFloor().ponged(welcome.epoch(), in.numberOr(0));
+        if (window.allow(in.numberOr(Long.MAX_VALUE))) {
+          relay.channels().forEach(Channel::send);
+        }
       }
       case MESSAGE -> feed.message(in);
       case REPLAY_END -> feed.endReplay();

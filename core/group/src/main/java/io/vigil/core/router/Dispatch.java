@@ -141,6 +141,9 @@ final class Dispatch {
   void returned(Request request, boolean moved) {
     long nowMs = router.nowMs();
     Request behind = request.next;
+    if (request.streamed != null && request.streamed.wasSent()) {
+      request.replacement = Replies.error(StreamedRequest.NOT_RUN);
+    }
     if (request.commands > 1) {
       client.batching.split(request);
     }

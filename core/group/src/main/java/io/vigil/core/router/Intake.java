@@ -7,6 +7,7 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.MemoryDemand;
+import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
@@ -68,6 +69,35 @@ final class Intake {
     }
   }
 
+  /** Null unless the arguments that have arrived decide on one shard. */
+  RequestStream stream(Arguments outline) {
+    Command command = router.commands.find(outline, 0);
+    if (command == null || !isSettled() || client.isEnding() || !isRoutable(command, outline)) {
+      return null;
+    }
+    session.lastCommand(command);
+    Request request = client.add(command, router.kindOf(command), outline);
+    request.streamed = new StreamedRequest(client, request);
+    client.streamed = request.streamed;
+    take(request, outline);
+    return request.streamed;
+  }
+
+  private boolean isRoutable(Command command, Arguments outline) {
+    Kind kind = router.kindOf(command);
+    if (!command.acceptsCount(outline.count())) {
+      return false;
+    }
+    int key = router.firstKey(command, outline);
+    boolean hasKey = key > 0 && key < session.parser().partialWords();
+    return switch (kind) {
+      case KEYED, EVAL -> hasKey;
+      case MSET -> outline.count() == 3;
+      case FIRST -> !command.spec().namesKeys();
+      default -> false;
+    };
+  }
+
   /** Not for a client that expects pushes, which would wait for the end of a batch. */
   private boolean isPlain(Command command, Arguments words) {
     return transaction == null
@@ -103,7 +133,7 @@ final class Intake {
     return false;
   }
 
-  private void suspend(Arguments words, boolean stopsReading) {
+  void suspend(Arguments words, boolean stopsReading) {
     suspended = true;
     session.input().suspend(words, stopsReading);
   }

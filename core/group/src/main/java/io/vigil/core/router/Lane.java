@@ -102,6 +102,11 @@ final class Lane implements Connection, NotRun.Receiver {
     await(exchange);
   }
 
+  /** Adds to the last command, which was incomplete. */
+  void continueCommand(byte[] bytes, int offset, int length) {
+    unsent.append(bytes, offset, length);
+  }
+
   /** A node's own shard may run a command locally, which only its session decides. */
   private boolean maySkipSession() {
     return unsent.isEmpty() && closeReason == null && !(client.router.isNode && backend.isHome());
@@ -160,7 +165,11 @@ final class Lane implements Connection, NotRun.Receiver {
       backend.relay.endOffers(session);
     }
     if (canFeed()) {
-      int length = unsent.size();
+      // More than the session has reserved for a long request would make it copy all of that.
+      int length =
+          session.parser().inLongBulk()
+              ? Math.min(unsent.size(), session.readLimit())
+              : unsent.size();
       session.received(unsent.array(), unsent.indexOf(unsent.start()), length);
       unsent.dropTo(unsent.start() + length);
     }

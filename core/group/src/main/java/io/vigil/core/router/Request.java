@@ -47,6 +47,9 @@ final class Request extends Exchange {
   Transaction transaction;
   Transaction.Watch watch;
 
+  /** Null unless it is too large to keep. */
+  StreamedRequest streamed;
+
   /** Null unless it has several parts. */
   Fanout fanout;
 

@@ -65,6 +65,9 @@ final class RoutedClient implements Attachment {
   boolean retries;
   Request tail;
 
+  /** The request that is arriving, if it is too large to keep; otherwise null. */
+  StreamedRequest streamed;
+
   /** Each command of a batch counts, since it may be split. */
   private int requests;
 
@@ -94,6 +97,9 @@ final class RoutedClient implements Attachment {
   // ---- requests
 
   boolean hasRoom() {
+    if (streamed != null) {
+      return endReason == null && !streamed.isFull();
+    }
     if (head == null || endReason != null) {
       return endReason == null;
     }
@@ -152,7 +158,11 @@ final class RoutedClient implements Attachment {
   }
 
   void sendCopy(Lane lane, Exchange exchange, Request request) {
-    sendCopy(lane, exchange, request.start, request.length);
+    if (request.streamed == null) {
+      sendCopy(lane, exchange, request.start, request.length);
+    } else {
+      request.streamed.sendTo(lane);
+    }
   }
 
   void sendCopy(Lane lane, Exchange exchange, long start, int length) {
@@ -490,6 +500,7 @@ final class RoutedClient implements Attachment {
 
   /** False if the client has been closed, because so large a reply could not be copied. */
   private boolean hasMemoryFor(long bytes) {
+    budget().growFor(4 * bytes);
     if (bytes > WINDOW_BYTES && 2 * bytes > budget().freeBytes() && !session.isClosing()) {
       router.sessions.evictClient(session);
     }
@@ -550,6 +561,10 @@ final class RoutedClient implements Attachment {
     Transaction open = head == null ? intake.transaction : head.transaction;
     long answeredEnd = head == null ? input.end() : head.start;
     input.dropTo(open == null ? answeredEnd : open.keepFrom(answeredEnd));
+    if (head == null && budget().isUnderPressure()) {
+      input.release();
+      lanes.all.forEach(Lane::release);
+    }
     if (request.kind == Kind.QUIT) {
       closeAfterReplies("quit");
     }
@@ -691,7 +706,15 @@ final class RoutedClient implements Attachment {
         + queue
         + keptBytes
         + lanes.heapBytes()
+        + (streamed == null ? 0 : streamed.heapBytes())
         + (spool == null ? 0 : spool.heapBytes());
+  }
+
+  @Override
+  public long transitBytes() {
+    return head == null || streamed != null || dispatch.mayBeBlocked() || !flow.keepsUp()
+        ? 0
+        : input.end() - head.start;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.vigil.core.relay.Route;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
@@ -205,16 +206,26 @@ public final class Router implements CommandRunner {
 
   @Override
   public void run(Session session, Arguments command) {
+    RoutedClient client = clientOf(session);
+    if (client == null) {
+      runnerOf(session).run(session, command);
+    } else {
+      client.intake.run(command);
+    }
+  }
+
+  /** Null for a session whose commands are not routed. */
+  private RoutedClient clientOf(Session session) {
     Attachment attachment = session.attachment();
     if (attachment instanceof RoutedClient client) {
-      client.intake.run(command);
-    } else if (attachment == null ? isClient(session) : !isNode && home.yields(session)) {
+      return client;
+    }
+    if (attachment == null ? isClient(session) : !isNode && home.yields(session)) {
       RoutedClient client = new RoutedClient(this, session);
       session.attach(client);
-      client.intake.run(command);
-    } else {
-      runnerOf(session).run(session, command);
+      return client;
     }
+    return null;
   }
 
   private boolean isClient(Session session) {
@@ -241,6 +252,14 @@ public final class Router implements CommandRunner {
     if (!client.session.isClosing()) {
       inner.run(client.session, command);
     }
+  }
+
+  @Override
+  public RequestStream stream(Session session, Arguments outline) {
+    RoutedClient client = clientOf(session);
+    return client == null
+        ? runnerOf(session).stream(session, outline)
+        : client.intake.stream(outline);
   }
 
   @Override

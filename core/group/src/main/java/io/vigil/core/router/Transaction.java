@@ -261,6 +261,7 @@ final class Transaction {
       lane.send(request, Arguments.of(REFUSAL));
       return;
     }
+    dropped |= request.streamed != null;
     client.dispatch.send(lane, request);
   }
 

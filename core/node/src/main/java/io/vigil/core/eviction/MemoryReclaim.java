@@ -118,8 +118,7 @@ public final class MemoryReclaim implements MemorySupply {
       current = demand;
       passesLeft = PASSES_PER_ROUND;
     }
-    boolean diskBusy =
-        primary.shrinkBacklog() || aof.bufferBytes() > budget.floorBytes() && aof.failure() == null;
+    boolean diskBusy = isFreedByDisk();
     // Other writers may keep the disk busy forever, so a large request does not wait for it.
     boolean waitsForDisk =
         diskBusy && (demand.bufferBytes() < budget.reserveBytes() / 2 || waitedMs < STALL_MS);
@@ -144,6 +143,12 @@ public final class MemoryReclaim implements MemorySupply {
       return overdue ? Progress.EXHAUSTED : Progress.PENDING;
     }
     return evictStep(demand);
+  }
+
+  @Override
+  public boolean isFreedByDisk() {
+    return primary.shrinkBacklog()
+        || aof.bufferBytes() > budget.floorBytes() && aof.failure() == null;
   }
 
   private Progress evictStep(MemoryDemand demand) {
@@ -201,12 +206,25 @@ public final class MemoryReclaim implements MemorySupply {
 
   @Override
   public void reclaimNow(long bufferBytes, long dataBytes) {
-    long missing = shortfall(bufferBytes, dataBytes);
+    if (shortfall(bufferBytes, dataBytes) <= 0) {
+      return;
+    }
+    primary.shrinkBacklog();
+    // This blocks the event loop, but the primary may have evicted keys for this very command.
+    keyspace.compactUntil(
+        () -> !exceedsDataLimit(dataBytes) && overdraft(bufferBytes, dataBytes) <= 0);
+    if (overdraft(bufferBytes, dataBytes) > budget.floorBytes() / 2) {
+      primary.dropHistory();
+    }
+    long missing =
+        overdraft(bufferBytes, dataBytes) - sessions.backpressure().streamOverdraftBytes();
     if (missing > 0 && !exceedsDataLimit(dataBytes)) {
-      primary.shrinkBacklog();
       sessions.backpressure().closeLargestUntilFree(budget.freeBytes() + missing);
     }
-    // Last, because it blocks the event loop.
-    keyspace.compactUntil(() -> shortfall(bufferBytes, dataBytes) <= 0);
+  }
+
+  /** As {@link #shortfall}, without the margin that a client's write leaves. */
+  private long overdraft(long bufferBytes, long dataBytes) {
+    return bufferBytes + MemoryBudget.borrowable(newPageBytes(dataBytes)) - budget.freeBytes();
   }
 }

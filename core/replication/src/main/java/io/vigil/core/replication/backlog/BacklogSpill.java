@@ -26,6 +26,7 @@ public final class BacklogSpill {
   private static final int FILE_BYTES = 4 << 20;
   private static final int SMALL_FILE_BYTES = 512 << 10;
   private static final long RETRY_MS = 10_000;
+  private static final long STALL_MS = 1_000;
   private static final String PREFIX = "vigil-backlog-";
   private static final String SUFFIX = ".tmp";
   private static final String LANE = "backlog";
@@ -35,6 +36,7 @@ public final class BacklogSpill {
   private final Settings settings;
   private long number;
   private long retryMs;
+  private long writeBeganMs;
   private MemoryBudget budget = new MemoryBudget();
   private boolean writing;
   private boolean failed;
@@ -120,10 +122,19 @@ public final class BacklogSpill {
    * would keep in memory.
    */
   public void check(boolean memoryWanted) {
-    if (memoryWanted && settings.replBacklogBytes.isAutomatic()) {
-      stream.backlogBytes(BacklogSize.MIN_BYTES); // Until its next update.
+    if (memoryWanted && (settings.replBacklogBytes.isAutomatic() || failed || isStalled())) {
+      dropHistory();
     }
     spill(memoryWanted);
+  }
+
+  private boolean isStalled() {
+    return writing && env.clock().monotonicMs() - writeBeganMs > STALL_MS;
+  }
+
+  /** Shrinks the backlog until the next {@link BacklogSize#update}. */
+  public void dropHistory() {
+    stream.backlogBytes(Math.min(stream.backlogBytes(), BacklogSize.MIN_BYTES));
   }
 
   /** As {@link #check(boolean)}, but gives up no history. */
@@ -143,6 +154,7 @@ public final class BacklogSpill {
     String path = prefix() + ++number + SUFFIX;
     failed = false;
     writing = true;
+    writeBeganMs = env.clock().monotonicMs();
     env.offload()
         .submit(
             LANE,

@@ -240,7 +240,12 @@ public final class PrimarySide {
     if (last != null) {
       drop(last, "backlog-memory", "its backlog fits neither in memory nor on disk");
     }
-    return spill.isWriting();
+    return spill.isWriting() && spill.crowdsBudget();
+  }
+
+  /** Frees the part of the backlog that no replica waits for. */
+  public void dropHistory() {
+    spill.dropHistory();
   }
 
   // ---- REPLCONF

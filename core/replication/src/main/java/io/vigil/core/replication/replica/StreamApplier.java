@@ -18,8 +18,9 @@ import io.vigil.core.session.Sessions;
  * half of it applied nor half of it in the stream, and the offset stands before its MULTI.
  *
  * <p>The stream waits while a script of a client has the core to itself, and from the first command
- * on that a pause of clients holds back, and while a snapshot takes the last free memory. What
- * comes meanwhile is kept, up to a bound; beyond it the primary keeps it.
+ * on that a pause of clients holds back, and while a snapshot, or what has yet to be written to
+ * disk, takes the last free memory. What comes meanwhile is kept, up to a bound; beyond it the
+ * primary keeps it.
  *
  * <p>A stream that cannot be parsed or applied is not gone on with: what had been applied of the
  * failed command is not known, so that all data are asked for anew.
@@ -56,8 +57,11 @@ final class StreamApplier {
 
   void apply(byte[] buffer, int offset, int length) {
     parser.feed(buffer, offset, length);
-    yields = false;
-    if (mustWait()) {
+    yields = side.sessions.backpressure().streamAwaitsDisk();
+    if (yields) {
+      retryIn(1);
+    }
+    if (yields || mustWait()) {
       parser.retain();
       readWhileThereIsRoom();
       return;
@@ -66,6 +70,13 @@ final class StreamApplier {
     long endOfWork = side.sessions.costlyNanos + Sessions.COSTLY_BURST_NANOS;
     RequestParser.Outcome outcome = parser.next(arguments, index);
     while (outcome == RequestParser.Outcome.COMMAND) {
+      // Every forwarded write is in a transaction. Its copies would not fit where the primary's
+      // did.
+      boolean shared =
+          parser.commandLength() > 2 * READ_BYTES
+              && session.inTransaction()
+              && parser.giveUpArray();
+      arguments.immutable(shared);
       side.runner.run(session, arguments);
       if (session.hasFailed()) {
         arguments.clear();
@@ -77,7 +88,7 @@ final class StreamApplier {
         parser.stepBack();
         break;
       }
-      passOn();
+      passOn(shared);
       side.passedOn();
       if (session.isClosing()) {
         break;
@@ -193,11 +204,13 @@ final class StreamApplier {
     }
   }
 
-  private void passOn() {
+  private void passOn(boolean shared) {
     byte[] array = parser.commandArray();
     int offset = parser.commandOffset();
     int length = parser.commandLength();
-    if (session.inTransaction()) {
+    if (shared) {
+      transaction.writeShared(array, offset, length);
+    } else if (session.inTransaction()) {
       transaction.write(array, offset, length);
     } else if (transaction.pendingBytes() > 0) {
       transaction.write(array, offset, length);
