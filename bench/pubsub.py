@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Pub/Sub with the subscribers on two replicas: deliveries per second, and what a message costs the primary.
 
-usage: pubsub.py [--valkey SERVER_COMMAND] [--subscribers 10 1000] [--seconds 4] [--bytes 100] [--pipeline 100]
+usage: pubsub.py [--valkey SERVER_COMMAND] [--subscribers 10 1000] [--seconds 3] [--bytes 100] [--pipeline 100]
 
 One client of the primary publishes a pipeline of messages, and the next once every subscriber has them all.
 Vigil runs as a group of three, and Valkey as a primary with two replicas.
+The primary's costs are measured at 1,000 messages per second, so that its idle work weighs the same in every row.
 """
 import argparse
+import math
 import resource
 import time
 from contextlib import ExitStack, closing
@@ -14,6 +16,8 @@ from contextlib import ExitStack, closing
 from comparison import PORT, Build, start, wait_until
 from forwarding import SERVER, info, start_group
 from servers import Client, Server
+
+PACED_RATE = 1000
 
 
 def start_valkey(cleanup: ExitStack, command: str) -> list[Server]:
@@ -34,24 +38,31 @@ def measure(nodes: list[Server], count: int, options: argparse.Namespace) -> str
         for each in subscribers:
             each.call("SUBSCRIBE", "news")
         readers = [cleanup.enter_context(each.sock.makefile("rb")) for each in subscribers]
+
+        def publish(rate: float) -> tuple[int, float]:
+            """How many messages every subscriber has received, and in how many seconds."""
+            messages, began = 0, time.monotonic()
+            while time.monotonic() - began < options.seconds:
+                publisher.pipeline([["PUBLISH", "news", payload]] * options.pipeline)
+                if any(reader.read(len(expected)) != expected for reader in readers):
+                    raise SystemExit("a subscriber has missed a message")
+                messages += options.pipeline
+                time.sleep(max(0, began + messages / rate - time.monotonic()))
+            return messages, time.monotonic() - began
+
+        most, seconds = publish(math.inf)
         before, cpu_before = publisher.info(), sum(primary.cpu_s())
-        messages, began = 0, time.monotonic()
-        while time.monotonic() - began < options.seconds:
-            publisher.pipeline([["PUBLISH", "news", payload]] * options.pipeline)
-            if any(reader.read(len(expected)) != expected for reader in readers):
-                raise SystemExit("a subscriber has missed a message")
-            messages += options.pipeline
-        seconds, cpu = time.monotonic() - began, sum(primary.cpu_s()) - cpu_before
-        after = publisher.info()
-    sent, grown = (int(after[name]) - int(before[name]) for name in ("total_net_output_bytes", "used_memory"))
-    return f"{messages * count / seconds / 1e6:.2f} | {cpu / messages * 1e6:.1f} | {sent / messages:.0f} | {grown / 1e6:.1f}"
+        paced, _ = publish(PACED_RATE)
+        cpu, after = sum(primary.cpu_s()) - cpu_before, publisher.info()
+    sent, grown = (int(after[name]) - int(before[name]) for name in ("total_net_repl_output_bytes", "used_memory"))
+    return f"{most * count / seconds / 1e6:.2f} | {cpu / paced * 1e6:.0f} | {sent / paced:.0f} | {grown / 1e6:.1f}"
 
 
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("--valkey", metavar="SERVER_COMMAND")
     parser.add_argument("--subscribers", type=int, nargs="+", default=[10, 1000])
-    parser.add_argument("--seconds", type=float, default=4)
+    parser.add_argument("--seconds", type=float, default=3)
     parser.add_argument("--bytes", type=int, default=100)
     parser.add_argument("--pipeline", type=int, default=100)
     options = parser.parse_args()
@@ -62,7 +73,7 @@ def main() -> None:
     for name in ["Vigil", "Valkey"] if options.valkey else ["Vigil"]:
         with ExitStack() as cleanup:
             nodes = start_group(cleanup, SERVER, PORT) if name == "Vigil" else start_valkey(cleanup, options.valkey)
-            for count in options.subscribers * (2 if name == "Vigil" else 0):  # Warms up the JVMs.
+            for count in options.subscribers if name == "Vigil" else []:  # Warms up the JVMs.
                 measure(nodes, count, options)
             for count in options.subscribers:
                 print(f"| {name} | {count:,} | {measure(nodes, count, options)} |", flush=True)
