@@ -74,6 +74,21 @@ class MessageFeedTest implements GroupFixture {
         .allMatch(each -> each.readAll(expected.length()).contentEquals(expected));
   }
 
+  @ParameterizedTest
+  @CsvSource({"CLIENT TRACKING ON BCAST", "MONITOR"})
+  void otherPushesThatWaitForALinkEvictNoKeys(String command) {
+    IntStream.range(0, 10).forEach(i -> client(proxy, "HELLO 3", command));
+    primary.require("SET", "kept", "v", "EX", "1000");
+    long limit = Long.parseLong(primary.info("used_memory")) + 3_000_000;
+    primary.require("CONFIG", "SET", "maxmemory", "" + limit, "maxmemory-policy", "volatile-lru");
+    deafenProxy(2_000);
+    for (int i = 0; i < 100; i++) {
+      primary.require("SET", "k".repeat(10_000), "v");
+    }
+    assertThat(primary.call("EXISTS", "kept")).isEqualTo("1");
+    assertThat(bufferBytes(primary)).isGreaterThan(5_000_000);
+  }
+
   @Test
   void messagesKeepTheirPlaceAmongReplies() {
     client(proxy, "SUBSCRIBE c");

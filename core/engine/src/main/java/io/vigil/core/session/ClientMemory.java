@@ -36,6 +36,13 @@ public final class ClientMemory {
   private long connectionBytes;
   private final long[] bytesByType = new long[ClientType.values().length];
   private long evictableBytes;
+
+  /**
+   * The output of relayed clients that get pushes. Like a replica's, it waits for a link and must
+   * evict no keys.
+   */
+  private long linkBytes;
+
   private long awaitedBytes;
 
   /** What is counted of one client; its base rather than a part of it, as there are thousands. */
@@ -43,6 +50,7 @@ public final class ClientMemory {
     private long bytes;
     private long chargedBytes;
     private long transitBytes;
+    private long linkBytes;
     private int connectionBytes;
     private long awaitedBytes;
     private ClientType type = ClientType.NORMAL;
@@ -74,7 +82,10 @@ public final class ClientMemory {
 
   /** Bytes that count as used memory beside the data; replicas are told apart. */
   public long countedBytes() {
-    return bytes(ClientType.NORMAL) + bytes(ClientType.PUBSUB) + bytes(ClientType.PRIMARY);
+    return bytes(ClientType.NORMAL)
+        + bytes(ClientType.PUBSUB)
+        + bytes(ClientType.PRIMARY)
+        - linkBytes;
   }
 
   /**
@@ -161,6 +172,8 @@ public final class ClientMemory {
     connectionBytes += share.connectionBytes;
     budget.charge(share.chargedBytes + share.connectionBytes);
     share.countsOutput = outputBytes > 0;
+    share.linkBytes = outputBytes > 0 && getsRelayedPushes(session) ? outputBytes : 0;
+    linkBytes += share.linkBytes;
     long transit = session.attachment() == null ? 0 : session.attachment().transitBytes();
     share.transitBytes = transit > MIN_TRANSIT_BYTES ? transit : 0;
     transitBytes += share.transitBytes;
@@ -178,6 +191,11 @@ public final class ClientMemory {
     awaitedBytes += share.awaitedBytes;
   }
 
+  private static boolean getsRelayedPushes(Session session) {
+    return session.isRelayed()
+        && (session.cacheMode() != null || session.isMonitor() || session.isSubscribed());
+  }
+
   /** A client is gone. */
   void forget(Session session) {
     Share share = session;
@@ -190,6 +208,8 @@ public final class ClientMemory {
     share.transitBytes = 0;
     share.chargedBytes = 0;
     share.connectionBytes = 0;
+    linkBytes -= share.linkBytes;
+    share.linkBytes = 0;
     share.bytes = 0;
     share.awaitedBytes = 0;
   }
