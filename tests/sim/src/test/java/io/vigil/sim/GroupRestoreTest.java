@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A restore reaches the whole group once, and lasts, under Sentinel and in a cluster. */
+/** A restore reaches the whole group once, and lasts, in every mode. */
 @Tag("extended")
 final class GroupRestoreTest {
   private static final String KEY = "{b}key";
@@ -140,6 +140,30 @@ final class GroupRestoreTest {
     first = nodes.get(1).kill();
     startWithBackup();
     assertAllHold("mistake");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void theOtherNodesOfASelfManagedGroupSaveTheirDataAndRejoin(boolean foreignFile) {
+    OneLineGroup own = OneLineGroup.start(scenario, 3);
+    first = own.primary();
+    SimMachine source = foreignFile ? scenario.server("10.0.9.1") : first;
+    scenario.run(100);
+    source.require("SET", KEY, "backup");
+    source.require("SAVE");
+    backup = source.disk().contentOf("dump.rdb");
+    first.require("SET", KEY, "mistake");
+    scenario.run(500);
+    own.nodes().forEach(SimMachine::kill);
+    startWithBackup();
+    scenario.run(3_000);
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    own.others(first).forEach(SimMachine::start);
+    own.awaitWhole();
+    for (SimMachine node : own.others(first)) {
+      assertThat(new RawClient(scenario, node).call("READONLY", "GET " + KEY)).endsWith("backup");
+      assertThat(node.info("vigil_kept_tail")).endsWith(".rdb");
+    }
   }
 
   @ParameterizedTest

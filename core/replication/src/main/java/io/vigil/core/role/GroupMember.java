@@ -4,8 +4,10 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Handshakes;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
 import io.vigil.core.persist.load.DataLoader.Origin;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.primary.PrimarySide;
@@ -128,8 +130,7 @@ public final class GroupMember {
     Position theirs =
         replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
     Status voter = voterStatus(replica);
-    // A group that has restarted empty may have lost its lineage, but not its view.
-    boolean member = voter != null && node.consensus().view().hasMember(voter.id());
+    boolean member = voter != null && isOfSameView(voter);
     if (isStranger(theirs) && !isEmptyFounder(theirs) && !member) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
@@ -183,6 +184,18 @@ public final class GroupMember {
     return theirs.has(Position.EMPTY)
         && node.entry.hasGroup()
         && node.consensus().leadership() != null;
+  }
+
+  /**
+   * A group that has restarted empty, or from a restored file, has lost its lineage but not its
+   * view. The ACCEPT-LOSS after a restore leaves only this node in that view.
+   */
+  private boolean isOfSameView(Status voter) {
+    View view = node.consensus().view();
+    return view.hasMember(voter.id())
+        || (!node.lineage.restore().equals(RestoreId.NONE)
+            && view.isActive()
+            && view.group().equals(voter.group()));
   }
 
   private boolean isStranger(Position theirs) {

@@ -36,6 +36,7 @@ public record Voters(Replication node) {
 
   /** This node's address in its group, or empty while that is unknown. */
   public String ownName() {
-    return new Controls(node.consensus()).status().nodeId();
+    Controls controls = new Controls(node.consensus());
+    return controls.isRunning() ? controls.status().nodeId() : "";
   }
 }
