@@ -137,5 +137,12 @@ class StandbyCostTest {
     fill(60);
     sites.awaitEqualData();
     assertThat(primary.call("DBSIZE")).isEqualTo("60");
+    for (SimMachine node : sites.nodes()) {
+      assertThat(node.call("CONSISTENCY", "SWITCH", WEST))
+          .startsWith("ERR")
+          .contains("would evict");
+    }
+    standby.require("CONFIG", "SET", "maxmemory", "0");
+    sites.switchTo(WEST, false);
   }
 }

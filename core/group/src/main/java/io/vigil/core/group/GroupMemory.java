@@ -47,8 +47,8 @@ public final class GroupMemory {
     MemoryLimits lowest = lowestVoter(withJoining);
     for (Peer peer : group.roster.peers()) {
       if (counts(peer, withJoining)
-          && isStandby(peer.id(), peer.heartbeat())
-          && hasSimilarHeap(peer.heartbeat())) {
+          && isStandby(peer.id(), peer.heartbeat().site())
+          && hasSimilarHeap(peer.heartbeat().limits())) {
         lowest =
             lowest.min(
                 new MemoryLimits(peer.heartbeat().limits().dataBytes(), MemoryLimits.UNLIMITED));
@@ -60,7 +60,7 @@ public final class GroupMemory {
   private MemoryLimits lowestVoter(boolean withJoining) {
     MemoryLimits lowest = MemoryLimits.NONE;
     for (Peer peer : group.roster.peers()) {
-      if (counts(peer, withJoining) && !isStandby(peer.id(), peer.heartbeat())) {
+      if (counts(peer, withJoining) && !isStandby(peer.id(), peer.heartbeat().site())) {
         lowest = lowest.min(peer.heartbeat().limits());
       }
     }
@@ -74,12 +74,12 @@ public final class GroupMemory {
   }
 
   /** By its heartbeat, since the view lists a new standby only after its first sync. */
-  private boolean isStandby(String id, Heartbeat said) {
+  private boolean isStandby(String id, String site) {
     Sites sites = group.sites.stored();
     String voting = sites.exist() ? sites.wanted() : group.sites.own();
     return !voting.isEmpty()
-        && !said.site().isEmpty()
-        && !said.site().equals(voting)
+        && !site.isEmpty()
+        && !site.equals(voting)
         && !group.consensus().view().contains(id);
   }
 
@@ -87,15 +87,14 @@ public final class GroupMemory {
     return group.consensus().isVoter() ? lowestVoter(false).min(own.get()) : lowestVoter(false);
   }
 
-  private boolean hasSimilarHeap(Heartbeat said) {
-    return said.limits().dataBytes() >= SIMILAR * activeLimits().dataBytes();
+  private boolean hasSimilarHeap(MemoryLimits limits) {
+    return limits.dataBytes() >= SIMILAR * activeLimits().dataBytes();
   }
 
   /** Why that node, if it is a standby, cannot hold this node's data; otherwise null. */
-  String shortageOf(String id, Heartbeat said) {
-    long roomBytes =
-        said.limits().dataBytes() - MemoryAccount.marginBytes(said.limits().dataBytes());
-    if (usedBytes.getAsLong() <= roomBytes || !isStandby(id, said) || hasSimilarHeap(said)) {
+  String shortageOf(String id, String site, MemoryLimits limits) {
+    long roomBytes = limits.dataBytes() - MemoryAccount.marginBytes(limits.dataBytes());
+    if (usedBytes.getAsLong() <= roomBytes || !isStandby(id, site) || hasSimilarHeap(limits)) {
       return null;
     }
     return "the standby's heap holds "
@@ -106,10 +105,20 @@ public final class GroupMemory {
   }
 
   /** True for a standby whose vote would make the group evict keys or refuse writes at once. */
-  boolean isTooSmall(String id, Heartbeat said) {
-    long maxMemory = said.limits().maxMemoryBytes();
-    return shortageOf(id, said) != null
-        || (isStandby(id, said)
+  boolean isTooSmall(String id) {
+    return id.equals(group.controls().id())
+        ? isTooSmall(id, group.sites.own(), own.get())
+        : group.roster.any(
+            peer ->
+                peer.isMember()
+                    && peer.id().equals(id)
+                    && isTooSmall(id, peer.heartbeat().site(), peer.heartbeat().limits()));
+  }
+
+  private boolean isTooSmall(String id, String site, MemoryLimits limits) {
+    long maxMemory = limits.maxMemoryBytes();
+    return shortageOf(id, site, limits) != null
+        || (isStandby(id, site)
             && maxMemory < usedBytes.getAsLong()
             && maxMemory < SIMILAR * activeLimits().maxMemoryBytes());
   }

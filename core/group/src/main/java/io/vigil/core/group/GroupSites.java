@@ -93,7 +93,12 @@ public final class GroupSites {
     List<SwitchVerdict.Node> nodes = new ArrayList<>();
     for (View.Voter each : stored().nodesOf(site)) {
       long offsetMs = offsetsMs.getOrDefault(Address.parse(each.name()), 0L);
-      nodes.add(new SwitchVerdict.Node(group.health.voter(each), lagMs(each.id()), offsetMs));
+      nodes.add(
+          new SwitchVerdict.Node(
+              group.health.voter(each),
+              lagMs(each.id()),
+              offsetMs,
+              group.memory.isTooSmall(each.id())));
     }
     return SwitchVerdict.of(site, nodes, group.health.verdict().primary());
   }

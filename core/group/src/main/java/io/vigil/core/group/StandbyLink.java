@@ -14,6 +14,6 @@ record StandbyLink(Group group, String id, Heartbeat said) implements Standby {
 
   @Override
   public String shortage() {
-    return group.memory.shortageOf(id, said);
+    return group.memory.shortageOf(id, said.site(), said.limits());
   }
 }

@@ -12,6 +12,7 @@ public record Defect(Voter voter, Kind kind, long ms, String peer) {
   /** Causes come before their effects, and a voter is given the first that applies. */
   public enum Kind {
     UNREACHABLE,
+    TOO_SMALL,
     DISK_FAILING,
     SLOW_DISK,
     STALLING,
@@ -48,6 +49,7 @@ public record Defect(Voter voter, Kind kind, long ms, String peer) {
   public String cause() {
     return switch (kind) {
       case UNREACHABLE -> "does not reply";
+      case TOO_SMALL -> "has too small a heap or maxmemory for the data";
       case DISK_FAILING -> "cannot write to its disk";
       case SLOW_DISK -> "has a slow disk: an fsync takes " + seconds();
       case STALLING -> "gets too little CPU: its event loop stalls for " + seconds();

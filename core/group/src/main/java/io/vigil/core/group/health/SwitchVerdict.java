@@ -24,11 +24,12 @@ public record SwitchVerdict(
     NOT_IN_SYNC,
     NO_CANDIDATE,
     WRONG_CLOCK,
+    TOO_SMALL,
     CANNOT_ELECT
   }
 
   /** A node of the site. */
-  public record Node(Voter voter, long lagMs, long clockOffsetMs) {}
+  public record Node(Voter voter, long lagMs, long clockOffsetMs, boolean isTooSmall) {}
 
   public SwitchVerdict {
     Invariant.check(
@@ -46,7 +47,9 @@ public record SwitchVerdict(
     for (Node node : nodes) {
       Voter voter = node.voter;
       Defect defect = null;
-      if (voter.canVote() && node.lagMs > SpareVerdict.MAX_LAG_MS) {
+      if (node.isTooSmall) {
+        defect = new Defect(voter, Defect.Kind.TOO_SMALL, 0, "");
+      } else if (voter.canVote() && node.lagMs > SpareVerdict.MAX_LAG_MS) {
         defect = new Defect(voter, Defect.Kind.LAGGING, node.lagMs, "");
       } else if (voter.canVote() && primary != null) {
         inSync.add(voter);
@@ -57,7 +60,7 @@ public record SwitchVerdict(
       }
       Defect own = health.defectOf(voter.key());
       if (own != null || defect != null) {
-        defects.add(own == null ? defect : own);
+        defects.add(own == null || node.isTooSmall ? defect : own);
       }
     }
     List<Voter> successors = health.leadersAmong(reached);
@@ -69,6 +72,8 @@ public record SwitchVerdict(
     Outcome outcome = successors.isEmpty() ? Outcome.CANNOT_ELECT : Outcome.YES;
     if (primary == null || primary.state() != Voter.State.SERVING) {
       outcome = Outcome.NO_PRIMARY;
+    } else if (nodes.stream().anyMatch(Node::isTooSmall)) {
+      outcome = Outcome.TOO_SMALL;
     } else if (inSync.size() < majority) {
       outcome = Outcome.NOT_IN_SYNC;
     } else if (inSync.stream().noneMatch(Voter::mayLead)) {
@@ -99,7 +104,9 @@ public record SwitchVerdict(
 
   /** True if waiting will not help. */
   public boolean isMisconfigured() {
-    return outcome == Outcome.NO_CANDIDATE || outcome == Outcome.WRONG_CLOCK;
+    return outcome == Outcome.NO_CANDIDATE
+        || outcome == Outcome.WRONG_CLOCK
+        || outcome == Outcome.TOO_SMALL;
   }
 
   /** Why the switch would not work, in words; empty if it would. */
@@ -113,6 +120,7 @@ public record SwitchVerdict(
               + " one that is left";
       case NOT_IN_SYNC -> "No majority of the site " + site + " is online and in sync" + because;
       case NO_CANDIDATE -> "The nodes of the site " + site + " have replica-priority 0";
+      case TOO_SMALL -> "The site " + site + " would evict keys or refuse writes" + because;
       case WRONG_CLOCK -> clockWarning();
       case CANNOT_ELECT -> "The site " + site + " could not elect a primary and commit" + because;
     };

@@ -37,7 +37,8 @@ final class Snapshots {
                     new SwitchVerdict.Node(
                         group.voter(each),
                         group.number(each + "lag"),
-                        group.number(each + "clock")))
+                        group.number(each + "clock"),
+                        group.number(each + "small") > 0))
             .toList();
     return SwitchVerdict.of("west", nodes, group.voter("p"));
   }

@@ -23,6 +23,7 @@ class SwitchVerdictTest {
           abc | a.state=SILENT b.state=RECOVERING   | NOT_IN_SYNC  | ''  | a does not reply; b has not
           abc | ab.priority=0 c.state=SILENT        | NO_CANDIDATE | ''  | replica-priority 0
           abc | b.clock=-1500                       | WRONG_CLOCK  | ''  | b is 1.5 s off
+          abc | c.small=1                           | TOO_SMALL    | ''  | c has too small a heap
           a   | a.flags=f                           | CANNOT_ELECT | ''  | a cannot write to its disk
           a   | a.fsync=900                         | CANNOT_ELECT | ''  | a has a slow disk
           a   | p.>a=NO_CONNECTION                  | CANNOT_ELECT | ''  | no new connection from p
