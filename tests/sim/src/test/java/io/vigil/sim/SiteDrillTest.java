@@ -100,6 +100,20 @@ class SiteDrillTest {
   }
 
   @Test
+  void aLinkThatHealsDuringTheElectionBringsNoOverruledData() {
+    start(3, 1);
+    forceWest();
+    primary.require("SET", "production", "1");
+    sites.in(EAST).forEach(each -> each.disk().syncLatency(150));
+    SimClient operator = primary.connect().send("CONSISTENCY", "SWITCH", EAST, "FORCE");
+    scenario.awaitLog("The site east has been promoted", 10_000);
+    scenario.network.heal();
+    assertThat(SimClient.text(operator.read())).startsWith("OK east stays active");
+    sites.awaitEqualData();
+    assertThat(west.call("GET", "production")).isEqualTo("1");
+  }
+
+  @Test
   void overrulingOutlastsTheLossOfThePrimary() {
     start(3, 1);
     forceWest();

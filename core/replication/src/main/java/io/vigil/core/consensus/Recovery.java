@@ -82,7 +82,9 @@ final class Recovery {
 
   /** The statuses of the other nodes that reply. */
   List<Status> others() {
-    boolean onlyVoters = node.hasBug(PlantedBug.NON_VOTER_COPY_IGNORED);
+    // A site that overrules the other must not catch up from it.
+    boolean onlyVoters =
+        node.promotion.isRenewing() || node.hasBug(PlantedBug.NON_VOTER_COPY_IGNORED);
     return node.peers.members().stream()
         .map(peer -> peer.status)
         .filter(
