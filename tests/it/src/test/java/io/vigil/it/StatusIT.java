@@ -89,11 +89,13 @@ class StatusIT {
           .containsPattern(old.address() + " +primary +yes .* east")
           .containsPattern(west.address() + " +replica +no .* west")
           .containsPattern(
-              "Sites: east is active; west is the standby, [\\d.]+ s behind, with 3 of 3");
+              "Sites: east is active; west is the standby, [\\d.]+ s behind, with 3 of 3")
+          .contains("Can switch sites now: ");
       assertThat(Diagnosis.expect(west.port())).contains("A forced switch to west loses");
       assertThat(Client.text(Resp.ask(west.port(), "SENTINEL", "REPLICAS", group.name())))
-          .contains(west.address())
-          .doesNotContain("err");
+          .as("a standby without a read port")
+          .contains("slave")
+          .doesNotContain(west.address(), "err");
       assertThat(Client.text(Resp.ask(old.port(), "SENTINEL", "REPLICAS", group.name())))
           .doesNotContain(west.address());
 
