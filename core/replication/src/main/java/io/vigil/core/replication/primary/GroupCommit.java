@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Batches the stream while several clients wait in strong mode. Only the voters that a majority
@@ -19,13 +20,22 @@ final class GroupCommit {
   /** With fewer waiting clients, latency matters more than system calls. */
   private static final int MIN_WAITING = 3;
 
+  /** So much is worth a write. Waiting with more would limit the rate that a replica can follow. */
+  static final int FULL_BATCH_BYTES = 64 * 1024;
+
   private final Timers timers;
+  private final ToLongFunction<Replica> unsentBytes;
   private final Consumer<Replica> feed;
   private final Runnable feedAll;
   private boolean scheduled;
 
-  GroupCommit(Timers timers, Consumer<Replica> feed, Runnable feedAll) {
+  GroupCommit(
+      Timers timers,
+      ToLongFunction<Replica> unsentBytes,
+      Consumer<Replica> feed,
+      Runnable feedAll) {
     this.timers = timers;
+    this.unsentBytes = unsentBytes;
     this.feed = feed;
     this.feedAll = feedAll;
   }
@@ -41,7 +51,7 @@ final class GroupCommit {
       checkLater(quorum, replicas, slowestOffset(quorum, replicas), MAX_CHECKS);
     }
     for (Replica replica : List.copyOf(replicas)) {
-      if (quorum.test(replica)) {
+      if (quorum.test(replica) || unsentBytes.applyAsLong(replica) >= FULL_BATCH_BYTES) {
         feed.accept(replica);
       }
     }

@@ -101,7 +101,7 @@ public final class PrimarySide {
       Role role,
       Group group) {
     this.env = env;
-    this.groupCommit = new GroupCommit(env.timers(), this::feed, this::feedAll);
+    this.groupCommit = new GroupCommit(env.timers(), Replica::heldBytes, this::feed, this::feedAll);
     this.propagation = propagation;
     this.stream = stream;
     this.settings = settings;

@@ -17,12 +17,14 @@ class GroupCommitTest {
   private final List<Replica> all = List.of(first, second, spare);
   private final List<Replica> fed = new ArrayList<>();
   private final Queue<Runnable> checks = new ArrayDeque<>();
+  private long unsentBytes;
   private final GroupCommit commit =
       new GroupCommit(
           (delayMs, action) -> {
             checks.add(action);
             return () -> checks.remove(action);
           },
+          replica -> unsentBytes,
           fed::add,
           () -> fed.addAll(all));
 
@@ -48,6 +50,13 @@ class GroupCommitTest {
     }
     assertThat(fed).contains(spare);
     assertThat(checks).isEmpty();
+  }
+
+  @Test
+  void theSpareGetsAFullBatchAtOnce() {
+    unsentBytes = GroupCommit.FULL_BATCH_BYTES;
+    send(MANY);
+    assertThat(fed).isEqualTo(all);
   }
 
   @Test
