@@ -189,6 +189,18 @@ public final class Arguments {
     return bytes;
   }
 
+  /** Views of a copy, which takes {@link #totalBytes} of {@code target}. */
+  public Arguments copyTo(byte[] target, int offset) {
+    Arguments copy = new Arguments(count);
+    int at = offset;
+    for (int i = 0; i < count; i++) {
+      System.arraycopy(arrays[i], offsets[i], target, at, lengths[i]);
+      copy.add(target, at, lengths[i]);
+      at += lengths[i];
+    }
+    return copy;
+  }
+
   /** A copy that owns its bytes. */
   public Arguments retain() {
     Arguments copy = new Arguments(count);

@@ -301,7 +301,9 @@ public final class ClientInput {
   }
 
   private void retainInput() {
-    if ((continueScheduled || parser.inMediumBulk())
+    // The rest of a relayed request is in the next frame.
+    boolean spansFrames = session.isRelayed() && !session.isBlocked() && parser.partialWords() > 0;
+    if ((continueScheduled || spansFrames || parser.inMediumBulk())
         && sessions.backpressure().readBytes() >= RequestMemory.RESERVED_FROM_BYTES) {
       parser.retainForNextTurn();
     } else {

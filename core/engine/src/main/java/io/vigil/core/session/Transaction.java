@@ -20,12 +20,31 @@ public final class Transaction {
   private boolean failed;
   private long selected = -1;
 
+  /** Holds the queued words as far as they fit; may be null. */
+  private byte[] room;
+
+  private int usedBytes;
+
   /** One queued command; the words own their bytes. */
   public record Queued(Command command, Arguments arguments) {}
 
+  /** Lends an array until the transaction has ended, so that its commands leave less garbage. */
+  public void queueIn(byte[] array) {
+    room = array;
+  }
+
+  private Arguments copy(Arguments arguments) {
+    if (room == null || arguments.totalBytes() > room.length - usedBytes) {
+      return arguments.retain();
+    }
+    Arguments copy = arguments.copyTo(room, usedBytes);
+    usedBytes += (int) arguments.totalBytes();
+    return copy;
+  }
+
   /** Queues a copy of a command. */
   void add(Command command, Arguments arguments) {
-    commands.add(new Queued(command, arguments.retain()));
+    commands.add(new Queued(command, copy(arguments)));
     long flags = command.spec().flagsOf(arguments);
     union |= flags;
     if (command.fullName().equals("select")) {

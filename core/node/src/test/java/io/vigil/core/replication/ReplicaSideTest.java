@@ -25,6 +25,28 @@ class ReplicaSideTest extends PlayedPrimary {
   }
 
   @Test
+  void transactionsOfAnyLengthKeepTheirValuesAcrossReads() {
+    String payload = snapshot("new", "1");
+    follow();
+    handshake();
+    StringBuilder stream =
+        new StringBuilder("+FULLRESYNC " + ID + " 0\r\n$" + payload.length() + "\r\n" + payload);
+    int keys = 0;
+    for (int length : new int[] {1, 5, 70, 2, 9}) {
+      stream.append(TestClient.encode("MULTI"));
+      for (int i = 0; i < length; i++, keys++) {
+        stream.append(TestClient.encode("SET", "k" + keys, (keys + ",").repeat(2500)));
+      }
+      stream.append(TestClient.encode("EXEC"));
+    }
+    sendInPieces(lastLink(), stream.toString(), 30_000);
+    lastLink().pump();
+    for (int i = 0; i < keys; i++) {
+      assertThat(tester.text("GET", "k" + i)).endsWith("\n" + (i + ",").repeat(2500) + "\r\n");
+    }
+  }
+
+  @Test
   void aFullSynchronisationArrivesInPiecesOfAnySize() {
     String payload = snapshot("new", "1", "big", "x".repeat(3000));
     String stream =

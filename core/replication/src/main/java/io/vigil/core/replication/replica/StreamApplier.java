@@ -46,6 +46,9 @@ final class StreamApplier {
 
   private boolean retries;
 
+  /** Lent to each transaction in turn; it grows with them. */
+  private byte[] queueRoom = NOTHING;
+
   /** Costly commands go on in the next iteration. Reading waits, lest the link end before them. */
   private boolean yields;
 
@@ -90,6 +93,7 @@ final class StreamApplier {
       }
       passOn(shared);
       side.passedOn();
+      lendQueueRoom();
       if (session.isClosing()) {
         break;
       }
@@ -117,6 +121,17 @@ final class StreamApplier {
     }
     readWhileThereIsRoom();
     session.flush();
+  }
+
+  private void lendQueueRoom() {
+    if (!session.inTransaction()) {
+      return;
+    }
+    int most = KEPT_TRANSACTION_BLOCKS * OutputBuffer.BLOCK_BYTES;
+    if (queueRoom.length < Math.min(transaction.pendingBytes(), most)) {
+      queueRoom = new byte[(int) Math.min(2 * transaction.pendingBytes(), most)];
+    }
+    session.transaction().queueIn(queueRoom);
   }
 
   /** Allocates a long command at its announced size, since doubling would take twice as much. */
