@@ -2,7 +2,8 @@
 """Compares this build with the previous release and Valkey, and prints a Markdown table for RESULTS.md.
 
 The servers take turns in each round, and figures are medians. With the defaults it takes about an hour,
-half of it for `tail`. Needs redis-benchmark, openssl and gcc, and etcd for `durable`.
+half of it for `tail`. Needs redis-benchmark, openssl and gcc, etcd for `durable`,
+and Node.js with the package bullmq in NODE_PATH for its rows.
 """
 import argparse
 import math
@@ -19,6 +20,7 @@ from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 
+from applications import bullmq_lock_rows, bullmq_rows, large_value_rows
 from background import sync_rows, tail_rows
 from comparison import PORT, ROOT, Build, Row, medians, start, start_all
 from durable import durable_rows
@@ -95,6 +97,9 @@ ROWS: dict[str, Callable[[argparse.Namespace], Iterator[Row]]] = {
     "memory": partial(level_rows, "memory"),
     "everysec": partial(level_rows, "everysec"),
     "forwarded": forwarded_rows,
+    "values-8k": large_value_rows,
+    "bullmq": bullmq_rows,
+    "bullmq-locks": bullmq_lock_rows,
     "shard-own": own_shard_rows,
     "shard-other": other_shard_rows,
     "shard-pipeline": shard_pipeline_rows,
@@ -157,6 +162,8 @@ def parse_arguments() -> argparse.Namespace:
     for program in [peer.server, peer.cli, "redis-benchmark", "gcc"] + [args.etcd] * ("durable" in args.rows):
         if not shutil.which(program):
             parser.error(f"{program} not found")
+    if any(name.startswith("bullmq") for name in args.rows) and subprocess.getstatusoutput("node -e 'require(\"bullmq\")'")[0]:
+        parser.error("the bullmq rows need node, and the package bullmq in NODE_PATH")
     homes = {"vigil": ROOT}
     if args.previous != "none":
         homes["previous"] = Path(args.previous) if args.previous else previous_release()
