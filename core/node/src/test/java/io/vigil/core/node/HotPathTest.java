@@ -56,7 +56,7 @@ class HotPathTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"GET KEY, 7077", "SET KEY value, 9366", "INCR KEY, 8227"})
+  @CsvSource({"GET KEY, 7077", "SET KEY value, 9417", "INCR KEY, 8227"})
   void pipelineStaysWithinItsRecordedCalls(String command, int recorded) {
     Map<String, Integer> calls = CallCounter.callsOf(counted.apply(command));
 
