@@ -233,7 +233,7 @@ final class ClusterWorld {
             trace,
             rng,
             new GroupTotals(),
-            (level, message) -> log(machine, message));
+            (_, message) -> log(machine, message));
     processes.put(machine, process);
     return process;
   }
@@ -481,7 +481,7 @@ final class ClusterWorld {
               && role.elements().size() == 5
               && role.elements().get(3) instanceof Reply.Bulk state
               && state.text().equals("connected")) {
-            admin.send(replica, ignored -> {}, words.toArray(String[]::new));
+            admin.send(replica, _ -> {}, words.toArray(String[]::new));
           }
         },
         "ROLE");
@@ -554,7 +554,7 @@ final class ClusterWorld {
           }
         });
     words.addAll(List.of("NODE", idOf(target)));
-    admin.send(source, ignored -> {}, words.toArray(String[]::new));
+    admin.send(source, _ -> {}, words.toArray(String[]::new));
     if (dies) {
       String victim = faultRng.nextInt(2) == 0 ? source : target;
       long afterNanos = faultRng.nextLong(15 * MS);

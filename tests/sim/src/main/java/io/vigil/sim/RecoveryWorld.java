@@ -214,7 +214,7 @@ final class RecoveryWorld {
     for (SimMachine node : leaders) {
       Leadership leadership = consensus(node).leadership();
       if (leadership.epoch() < servedEpoch) {
-        long end = outdatedAt.computeIfAbsent(leadership, ignored -> node.node().stream().offset());
+        long end = outdatedAt.computeIfAbsent(leadership, _ -> node.node().stream().offset());
         Violation.check(leadership.committedOffset() <= end, "Two primaries commit: " + leaders);
       }
     }

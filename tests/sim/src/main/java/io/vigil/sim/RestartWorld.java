@@ -50,7 +50,7 @@ final class RestartWorld {
     this.scenario = scenario;
     rng = scenario.rng("restart world");
     group = new OneLineGroup(scenario);
-    scenario.onLog((ignored, line) -> counts.read(line));
+    scenario.onLog((_, line) -> counts.read(line));
   }
 
   static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {

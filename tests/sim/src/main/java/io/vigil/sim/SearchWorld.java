@@ -207,7 +207,7 @@ final class SearchWorld {
           // Many words make a build take many steps.
           String words =
               IntStream.range(0, 20)
-                  .mapToObj(ignored -> "w" + rng.nextInt(100))
+                  .mapToObj(_ -> "w" + rng.nextInt(100))
                   .collect(Collectors.joining(",", ",", ","));
           send(
               "HSET"
@@ -281,7 +281,7 @@ final class SearchWorld {
     String tag = "t" + rng.nextInt(4);
     String word = "w" + rng.nextInt(100);
     int least = rng.nextInt(100);
-    expect(scanned, "*", ignored -> true);
+    expect(scanned, "*", _ -> true);
     expect(
         scanned,
         "@t:{" + tag + "} @n:[" + least + " inf]",
@@ -324,7 +324,7 @@ final class SearchWorld {
 
   private List<Reply> ask(SimClient connection, List<String[]> queries) {
     queries.forEach(connection::send);
-    List<Reply> replies = queries.stream().map(ignored -> connection.read()).toList();
+    List<Reply> replies = queries.stream().map(_ -> connection.read()).toList();
     replies.forEach(reply -> Violation.check(reply instanceof Reply.Array, "a query got " + reply));
     counts.queries += replies.size();
     return replies;

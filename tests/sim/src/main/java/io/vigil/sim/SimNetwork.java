@@ -128,7 +128,7 @@ final class SimNetwork {
 
   /** Takes one cut of this way back. */
   void mend(Way way) {
-    cuts.computeIfPresent(way, (key, count) -> count == 1 ? null : count - 1);
+    cuts.computeIfPresent(way, (_, count) -> count == 1 ? null : count - 1);
     pumpAll();
   }
 
@@ -209,7 +209,7 @@ final class SimNetwork {
 
   /** Takes one slowing of this way back. */
   void quicken(Way way, long extraNanos) {
-    slowNanos.computeIfPresent(way, (key, sum) -> sum == extraNanos ? null : sum - extraNanos);
+    slowNanos.computeIfPresent(way, (_, sum) -> sum == extraNanos ? null : sum - extraNanos);
   }
 
   /** Adds a DNS name that resolves to the current address of {@code machine}. */
