@@ -56,7 +56,7 @@ record Options(
         - the replicas differ, or the backup has a gap or restores other data;
         - in three of four rounds, the heap at rest grows by more than 1 byte per request plus 32 KiB per failover, or
           descriptors, threads or the objects of one class grow by more than one for every two failovers.
-          Under 5 minutes is too short to judge this.
+          Under 10 minutes is too short to judge this.
       Run ./vigil build first, so that nodes start cheaply, and edit nothing meanwhile: a node that restarts would rebuild.
 
       Exit status: 0 if the check passes, 1 if it fails, 2 for bad options. A failed run keeps its logs.

@@ -16,10 +16,16 @@ import java.util.Set;
 
 /** Saturates one group and its proxy through rounds of faults; see {@link Options#USAGE}. */
 final class SaturatingSoak {
-  /** More than a node remembers of past failovers, so that those lists are full from the start. */
+  /** Fills the lists of recent epochs and timelines. */
   private static final int WARM_UP_FAILOVERS = 21;
 
-  private static final int MIN_JUDGED_MINUTES = 5;
+  /** The console's history keeps so many failovers, more than a warm-up has time for. */
+  private static final long KEPT_OBSERVATIONS = 180;
+
+  /** Until its first segments expire, the archive is meant to grow. */
+  private static final long ARCHIVE_WARM_UP_MS = 180_000;
+
+  private static final int MIN_JUDGED_MINUTES = 10;
   private static final int LOAD_MS = 5_000;
   private static final int SLOW_LINK_BYTES_PER_SECOND = 1_000_000;
   private static final int LEAKED_BYTES_PER_REQUEST = 16;
@@ -215,7 +221,11 @@ final class SaturatingSoak {
         Files.createDirectories(directory.resolve("histograms"))
             .resolve(usage.name + "-round" + rounds);
     progress.report(usage.sample(deployment, histogram));
+    if (member == deployment.backup && progress.elapsedMs() < ARCHIVE_WARM_UP_MS) {
+      return;
+    }
     Map<String, Long> counts = Growth.objectsIn(Files.readString(histogram));
+    counts.merge("io.vigil.core.group.status.Observation", KEPT_OBSERVATIONS, Math::max);
     for (Resource resource : List.of(Resource.DESCRIPTORS, Resource.THREADS)) {
       counts.put(resource.label, usage.samples.get(resource).getLast());
     }

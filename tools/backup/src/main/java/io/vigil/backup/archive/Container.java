@@ -32,6 +32,8 @@ public final class Container implements Closeable {
   private static final int VERSION = 1;
   private static final int ENCRYPTED_VERSION = 2;
   private static final int SECTION_PREFIX_BYTES = 8;
+  private static final int SAMPLES = 3;
+  private static final int SAMPLE_BYTES = 32 << 10;
 
   private final String name;
   private final InputStream in;
@@ -45,11 +47,35 @@ public final class Container implements Closeable {
 
   /** Compresses and checksums one section. */
   public static byte[] section(byte[] data, int length) throws IOException {
+    return section(
+        data,
+        0,
+        length,
+        isCompressible(data, length) ? Deflater.BEST_SPEED : Deflater.NO_COMPRESSION);
+  }
+
+  /**
+   * Compressed or encrypted values are the slowest to deflate, and the archive would fall behind.
+   */
+  private static boolean isCompressible(byte[] data, int length) throws IOException {
+    if (length < 2 * SAMPLES * SAMPLE_BYTES) {
+      return true;
+    }
+    for (int i = 0; i < SAMPLES; i++) {
+      int from = (length - SAMPLE_BYTES) / (SAMPLES - 1) * i;
+      if (section(data, from, SAMPLE_BYTES, Deflater.BEST_SPEED).length < SAMPLE_BYTES / 5 * 4) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static byte[] section(byte[] data, int from, int length, int level) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream(length / 2 + 64);
     out.write(new byte[SECTION_PREFIX_BYTES]);
-    Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+    Deflater deflater = new Deflater(level);
     try (DeflaterOutputStream zlib = new DeflaterOutputStream(out, deflater, 16 << 10)) {
-      zlib.write(data, 0, length);
+      zlib.write(data, from, length);
     } finally {
       deflater.end();
     }
