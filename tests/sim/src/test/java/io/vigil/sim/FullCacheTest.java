@@ -166,6 +166,11 @@ class FullCacheTest implements GroupFixture {
   }
 
   @Test
+  void manyLargeValuesFillTheCacheThroughAReplica() {
+    write(connect(Entry.REPLICA, 70), 1, MIB);
+  }
+
+  @Test
   void writesBetweenLongRepliesSurviveFailovers() {
     String page = "x".repeat(400_000);
     primary.require("SET", "{n}page", page);

@@ -106,6 +106,11 @@ public final class MemoryBudget {
     return chargedBytes + (usage == null ? 0 : usage.serverBufferBytes());
   }
 
+  /** The buffers without the backlog and the AOF, which a write to disk can free. */
+  public long chargedBytes() {
+    return chargedBytes;
+  }
+
   /** Negative while the budget is overdrawn. */
   public long freeBytes() {
     return capacityBytes() - bufferBytes();

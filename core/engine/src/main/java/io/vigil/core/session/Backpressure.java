@@ -30,6 +30,9 @@ public final class Backpressure {
   /** A client that holds no more than this is never closed to free memory. */
   private static final int IDLE_BYTES = 2048;
 
+  /** Well within what the heap has beyond the budget. */
+  private static final int MAX_TRANSIT_OVERDRAFT_BYTES = 4 << 20;
+
   private static final int MIN_READ_BYTES = 1024;
   private static final int MAX_READ_BYTES = 256 * 1024;
 
@@ -87,8 +90,12 @@ public final class Backpressure {
       return true;
     }
     boolean hasTurn = session == leader || bytes <= MemoryBudget.SMALL_BYTES;
-    // Two shards that forward to each other must not wait for each other.
-    boolean entersHere = !session.isRelayed() && session.client == null;
+    // Nodes that forward to or probe each other must not wait for each other.
+    boolean entersHere =
+        !session.isRelayed()
+            && session.client == null
+            && !session.isNodeLink()
+            && !session.isGroupPeer();
     return hasTurn && bytes <= budget.availableBytes() && !(entersHere && isCongested());
   }
 
@@ -109,7 +116,9 @@ public final class Backpressure {
 
   /** Failing costs a full sync, so the primary's stream may overdraw the budget by so much. */
   public long streamOverdraftBytes() {
-    return 2 * budget.floorBytes();
+    // The primary has made room for its own copies of a command, but not for ours.
+    return 2 * budget.floorBytes()
+        + Math.min(sessions.memory().transitBytes(), MAX_TRANSIT_OVERDRAFT_BYTES);
   }
 
   /** Frees memory at once for the primary's stream; false if too little can be freed. */

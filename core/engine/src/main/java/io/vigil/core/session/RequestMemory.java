@@ -121,9 +121,14 @@ public final class RequestMemory {
   }
 
   private boolean isTooLargeToKeep() {
-    long bytes = FORWARDED_COPIES * nextInputCapacity();
-    sessions.budget().growFor(bytes);
-    return bytes > sessions.budget().capacityBytes();
+    MemoryBudget budget = sessions.budget();
+    long bytes = FORWARDED_COPIES * MemoryBudget.arrayBytes(nextInputCapacity());
+    budget.growFor(bytes);
+    // Waiting frees the commands in transit, but not the other half-read requests.
+    long room = budget.capacityBytes() - budget.chargedBytes() + sessions.memory().transitBytes();
+    return bytes > budget.capacityBytes()
+        || (nextInputCapacity() > RESERVED_FROM_BYTES
+            && bytes / 2 + session.parser().overheadBytes() > room);
   }
 
   /** False if the request must be read whole, because it runs here or its route is still open. */
@@ -254,6 +259,9 @@ public final class RequestMemory {
   /** For a link that carries the requests of many clients. */
   void linkReceived(int bytes) {
     sendsLargeValues = bytes >= RESERVED_FROM_BYTES / 2;
+    // Its windows bound what it brings, so pressure need not shrink its reads.
+    reservedReadBytes =
+        sessions.backpressure().readBytes() < RESERVED_FROM_BYTES ? RESERVED_FROM_BYTES : 0;
   }
 
   void requestEnded() {

@@ -437,7 +437,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     }
     if (owesCredit()) {
       credited = inbox.start();
-      link.begin().number(number).number(credited);
+      link.begin().number(number).number(credited).number(reservedInputBytes());
       link.send(Frame.CREDIT, 0);
     }
     if (output.isEmpty() && output.consumedBytes() > sentBefore) {
@@ -475,6 +475,16 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
         || (taken >= Frame.MIN_INPUT_WINDOW_BYTES
             && inbox.isEmpty()
             && (inputAt.keepFrom() < inbox.start() || outputAt.isAtLimit()));
+  }
+
+  /**
+   * The input that takes no further memory, because a long request has reserved it or is dropped.
+   */
+  private int reservedInputBytes() {
+    if (paused) {
+      return 0;
+    }
+    return session.parser().isSkipping() ? Frame.INPUT_WINDOW_BYTES : session.parser().spareBytes();
   }
 
   /** A throttled session waits for its output to be read, which nobody will do. */

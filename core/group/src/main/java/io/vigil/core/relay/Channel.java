@@ -80,6 +80,9 @@ public final class Channel implements Attachment {
   /** Its part of the link's {@link SendWindow}. */
   private long windowBytes;
 
+  /** Up to here the primary has reserved memory for a long request. */
+  private long reservedEnd;
+
   /** Where the last request ends that is not kept; {@link Long#MAX_VALUE} while it arrives. */
   private long streamedEnd;
 
@@ -415,6 +418,7 @@ public final class Channel implements Attachment {
     sent = input.start();
     taken = sent;
     windowBytes = 0;
+    reservedEnd = 0;
     outputLimit = received;
     opening().encode(link.begin().number(number));
     link.send(Frame.OPEN);
@@ -446,7 +450,8 @@ public final class Channel implements Attachment {
       return;
     }
     boolean granted = grantOutput();
-    long limit = Math.min(input.end(), taken + link.window.bytesFor(windowBytes));
+    long limit =
+        Math.min(input.end(), Math.max(reservedEnd, taken + link.window.bytesFor(windowBytes)));
     while (sent < limit && link.hasRoom()) {
       sendInput((int) Math.min(limit - sent, Frame.CHUNK_BYTES));
       granted = false;
@@ -588,7 +593,10 @@ public final class Channel implements Attachment {
         suspicion = suspicion == null ? new Suspicion() : suspicion;
         suspicion.report(in.number(), relay.epoch(), in.flag());
       }
-      case CREDIT -> taken = Math.max(taken, in.number());
+      case CREDIT -> {
+        taken = Math.max(taken, in.number());
+        reservedEnd = taken + Math.min(in.numberOr(0), Frame.INPUT_WINDOW_BYTES);
+      }
       case WAITING -> {
         suspicion = null;
         attempts.clear();

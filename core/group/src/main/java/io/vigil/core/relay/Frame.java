@@ -42,7 +42,9 @@ public enum Frame {
   OUTPUT(17),
   /** Channel, input done, length of the open transaction, state if changed, output. */
   CHECKPOINT(18),
-  /** Channel, input taken. */
+  /**
+   * Channel, input taken, how much more the session has room for outside the {@link SendWindow}.
+   */
   CREDIT(19),
   /** Channel, resolved command or null. Its first unanswered command waits for keys or replicas. */
   WAITING(20),
