@@ -229,7 +229,9 @@ public final class RequestMemory {
     if (!awaitsInputMemory) {
       session.input().runPostponed();
     } else if (granted) {
-      growInput();
+      if (!isTooLargeToKeep() || !beginStream()) {
+        growInput();
+      }
     } else if (!beginStream() && !session.parser().skipRequest()) {
       sessions.inputFindsNoRoom(session);
     }

@@ -23,6 +23,7 @@ final class Recorder {
   private static final byte[] PING = Ascii.bytes("PING");
   private static final byte[] PREFIX = Ascii.bytes(new SharedRecord(SharedRecord.RELAY, "").text());
   private static final int RECORD_BYTES = 64 * 1024;
+  private static final int TRANSACTION_BYTES = 256 * 1024;
 
   private final Propagation propagation;
   private final ReplyTable table;
@@ -43,6 +44,11 @@ final class Recorder {
       connection.awaitsRecord = true;
       pending.add(connection);
     }
+  }
+
+  /** One read can complete many large requests, and a replica must hold a transaction whole. */
+  boolean isTransactionLong(long offset) {
+    return offset - propagation.transactionStart() > TRANSACTION_BYTES;
   }
 
   /** The most output that the next record will hold. */

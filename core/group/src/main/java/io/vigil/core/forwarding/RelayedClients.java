@@ -219,6 +219,9 @@ final class RelayedClients {
   void endBurst(RelayedConnection connection) {
     beginBatch();
     connection.endBurst();
+    if (node.recorder.isTransactionLong(node.offset())) {
+      node.recorder.flush();
+    }
     endBatch();
   }
 

@@ -161,8 +161,15 @@ final class SaturatingSoak {
     }
     failedOver();
     deployment.startNode(nodes, victim);
-    deployment.awaitWhole(nodes);
+    load();
+    clients.atRest(this::awaitWhole); // A slow machine takes minutes to catch up under load.
+
     handOver(nodes.getFirst());
+  }
+
+  private Void awaitWhole() throws IOException {
+    deployment.awaitWhole(nodes);
+    return null;
   }
 
   private void handOver(Member node) throws IOException {
@@ -204,6 +211,12 @@ final class SaturatingSoak {
           leakedBytes += 50_000) {
         call(connection, "SCRIPT", "LOAD", "return " + leakedBytes + " ".repeat(50_000));
       }
+    }
+    for (Member node : nodes) {
+      Poll.patiently(
+          "a snapshot to release the flushed keys",
+          () ->
+              deployment.number(node, "used_memory_dataset") < FULL_CACHE_BYTES / 10 ? node : null);
     }
     data.awaitBackup();
     List<String> gaps = data.gaps();
