@@ -158,6 +158,42 @@ class MessageFeedTest implements GroupFixture {
     assertThat(flooded.isClosed()).isTrue();
   }
 
+  private SimMachine smallProxy() {
+    scenario.dataLimitBytes = 1 << 20;
+    SimMachine small =
+        scenario.proxy("10.0.1.2", List.of(new Address(primary.address(), primary.port())));
+    scenario.run(300);
+    return small;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200000", "700000"})
+  @Tag("slow")
+  void aSubscriberThatFillsItsRelayCostsNoOther(int length) {
+    SimMachine small = smallProxy();
+    RawClient slow = client(small, "SUBSCRIBE flood").stopReading();
+    RawClient fast = client(small, "SUBSCRIBE c");
+    int encodedLength = RawClient.encode("message", "c", "x".repeat(length)).length();
+    for (int i = 0; i < 20; i++) {
+      primary.call("PUBLISH", "flood", "x".repeat(i < 4 ? 800_000 : 150_000));
+      primary.call("PUBLISH", "c", "x".repeat(length));
+      assertThat(fast.readAll(encodedLength).length()).isEqualTo(encodedLength);
+    }
+    slow.readAll(6_000_000);
+    assertThat(slow.isClosed()).isTrue();
+  }
+
+  @Test
+  void aBatchThatExceedsItsRelayClosesOnlyTheSubscribersOfTheFlood() {
+    SimMachine small = smallProxy();
+    RawClient flooded = client(small, "PSUBSCRIBE f*");
+    RawClient quiet = client(small, "SUBSCRIBE c");
+    String script = "for i = 1, 3000 do redis.call('PUBLISH', ARGV[1] .. i, '') end";
+    primary.call("EVAL", script + " redis.call('PUBLISH', 'c', 'm')", "0", "f".repeat(2_000));
+    assertThat(quiet.read(2_000)).isEqualTo("*3 $7 message $1 c $1 m");
+    assertThat(flooded.isClosed()).isTrue();
+  }
+
   @Test
   void aReadIsNotOlderThanADeliveredMessage() {
     RawClient subscriber = client(replica, "SUBSCRIBE c");

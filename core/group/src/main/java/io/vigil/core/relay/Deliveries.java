@@ -18,7 +18,6 @@ import java.util.Map;
  * <p>A shared slice that starts with a message holds only whole messages. A router relies on that.
  */
 final class Deliveries {
-  static final String DROPPED = "there was no memory for its messages";
 
   /** A reference to fewer bytes would take about as much memory as a copy. */
   private static final int SHARED_FROM_BYTES = 256;
@@ -52,8 +51,7 @@ final class Deliveries {
   void add(FeedReceiver.Message message, List<Audience> audiences) {
     if (message.payload() == null) {
       flush();
-      audiences.forEach(
-          each -> List.copyOf(each.members).forEach(channel -> relay.close(channel, DROPPED)));
+      audiences.forEach(each -> relay.closeForLackOfMemory(each.members));
       return;
     }
     byte[] payload = message.payload().array();

@@ -1,16 +1,23 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.SharedBytes;
 import io.vigil.core.config.OutputLimits;
+import io.vigil.core.relay.Audiences.Audience;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
+import io.vigil.core.session.Session;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The relay's end of a link's Pub/Sub messages. It applies them and the subscribers' frames in
@@ -23,7 +30,11 @@ final class FeedReceiver {
 
   /** {@code payload} is null if either side had no memory for it. See {@link Frame#MESSAGE}. */
   record Message(long replayedAt, boolean toShard, ByteString channel, SharedBytes payload)
-      implements Entry {}
+      implements Entry {
+    long heapBytes() {
+      return (long) ENTRY_BYTES + channel.length() + (payload == null ? 0 : payload.array().length);
+    }
+  }
 
   private record ChannelFrame(Channel channel, long number, Frame frame, ByteString fields)
       implements Entry {}
@@ -98,28 +109,104 @@ final class FeedReceiver {
     int payloadBytes = in.below(Integer.MAX_VALUE);
     totalBytes = (long) nameBytes + payloadBytes;
     readBytes = 0;
-    boolean kept = !dropped && fits(totalBytes + relay.budget().floorBytes());
+    boolean kept = !dropped && makeRoomForMessage();
     reserve(kept ? totalBytes : nameBytes);
     name = new byte[nameBytes];
     payload = kept ? new byte[payloadBytes] : null;
   }
 
-  /** A batch of ordinary size passes even when clients that do not read have taken the memory. */
-  private boolean fits(long bytes) {
-    return chargedBytes + bytes <= 2 * relay.budget().floorBytes()
-        || bytes <= relay.budget().freeBytes();
+  /** False if the arriving message has to be dropped. */
+  private boolean makeRoomForMessage() {
+    while (!makeRoom(totalBytes + relay.budget().floorBytes())) {
+      // Behind a deferred checkpoint, the audiences are not known yet.
+      if (totalBytes >= chargedBytes || !deferred.isEmpty()) {
+        return false;
+      }
+      shed();
+    }
+    return true;
+  }
+
+  /** A batch of ordinary size passes even when other clients have taken the memory. */
+  private boolean makeRoom(long bytes) {
+    if (chargedBytes + bytes <= 2 * relay.budget().floorBytes()) {
+      return true;
+    }
+    relay.budget().growFor(2 * (chargedBytes + bytes));
+    evictSlowSubscribers(bytes);
+    return bytes <= relay.budget().freeBytes();
+  }
+
+  /** Without this, the memory that they hold would cost whoever gets the next message. */
+  private void evictSlowSubscribers(long wantedBytes) {
+    MemoryBudget budget = relay.budget();
+    if (wantedBytes <= budget.freeBytes()) {
+      return;
+    }
+    List<Session> slow =
+        relay.channels().stream()
+            .filter(Channel::subscribes)
+            .flatMap(channel -> Stream.of(channel.session, channel.session.client()))
+            .filter(
+                session ->
+                    session != null
+                        && !session.isClosing()
+                        && unreadBytes(session) > 2 * budget.floorBytes())
+            .sorted(Comparator.comparingLong(FeedReceiver::unreadBytes).reversed())
+            .toList();
+    if (wantedBytes
+        <= budget.freeBytes() + slow.stream().mapToLong(FeedReceiver::unreadBytes).sum()) {
+      for (int i = 0; i < slow.size() && wantedBytes > budget.freeBytes(); i++) {
+        relay.sessions.evictClient(slow.get(i));
+      }
+    }
+  }
+
+  private static long unreadBytes(Session session) {
+    return session.connection().written().pendingBytes();
+  }
+
+  /** Drops about half of the batch, and closes the audiences that would get the most of it. */
+  private void shed() {
+    long targetBytes = chargedBytes / 2;
+    dropUnwantedMessages();
+    Map<Audience, Long> bytes = new LinkedHashMap<>();
+    for (Entry entry : batch) {
+      if (entry instanceof Message message) {
+        audiences.of(message).forEach(each -> bytes.merge(each, message.heapBytes(), Long::sum));
+      }
+    }
+    List<Audience> sorted = new ArrayList<>(bytes.keySet());
+    sorted.sort(Comparator.comparing(bytes::get));
+    for (long left = chargedBytes; left > targetBytes; left -= bytes.get(sorted.removeLast())) {
+      relay.closeForLackOfMemory(sorted.getLast().members);
+    }
+    dropUnwantedMessages();
+  }
+
+  private void dropUnwantedMessages() {
+    for (int left = batch.size(); left > 0; left--) {
+      Entry entry = batch.remove();
+      if (entry instanceof Message message && audiences.of(message).isEmpty()) {
+        charge(-message.heapBytes());
+      } else {
+        batch.add(entry);
+      }
+    }
+  }
+
+  private void charge(long bytes) {
+    chargedBytes += bytes;
+    relay.budget().charge(bytes);
   }
 
   private void reserve(long bytes) throws Malformed {
-    if (!fits(bytes)) {
+    if (!makeRoom(bytes)) {
       // Resumed, they would be sent the same batch again.
-      relay.channels().stream()
-          .filter(Channel::subscribes)
-          .forEach(channel -> relay.close(channel, Deliveries.DROPPED));
+      relay.closeForLackOfMemory(relay.channels().stream().filter(Channel::subscribes).toList());
       throw new Malformed("a batch of messages exceeds the memory");
     }
-    chargedBytes += ENTRY_BYTES + bytes;
-    relay.budget().charge(ENTRY_BYTES + bytes);
+    charge(ENTRY_BYTES + bytes);
   }
 
   /** True if the frame is part of the batch, and is applied at its end. */
@@ -159,6 +246,9 @@ final class FeedReceiver {
   void endBatch(Fields in) throws Malformed {
     long end = in.number();
     outputLimit = new OutputLimits.Limit(in.number(), in.number(), in.number());
+    if (!batch.isEmpty()) {
+      evictSlowSubscribers(relay.budget().floorBytes() / 4 * 3); // Output overflows at one half.
+    }
     release(); // The subscribers' buffers are charged instead.
     Deliveries deliveries = new Deliveries(relay, end);
     for (Entry entry = batch.poll(); entry != null; entry = batch.poll()) {
@@ -181,7 +271,6 @@ final class FeedReceiver {
   }
 
   void release() {
-    relay.budget().charge(-chargedBytes);
-    chargedBytes = 0;
+    charge(-chargedBytes);
   }
 }

@@ -19,6 +19,7 @@ import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.Identity;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -516,6 +517,17 @@ public final class Relay implements CommandRunner {
       String address = session.connection().remoteAddress();
       env.log().verbose("Closing the relayed client " + address + ": " + reason);
       session.dismiss(reason);
+    }
+  }
+
+  void closeForLackOfMemory(Collection<Channel> subscribers) {
+    if (!subscribers.isEmpty()) {
+      env.log()
+          .warning(
+              "Closing "
+                  + subscribers.size()
+                  + " subscribers: there was no memory for their messages.");
+      List.copyOf(subscribers).forEach(each -> close(each, "there was no memory for its messages"));
     }
   }
 
