@@ -82,7 +82,7 @@ def main() -> None:
         admins = [server.client() for server in servers]
         for case in filter(re.compile(args.only).search, CASES):
             row = f"{case.split(';')[-1].strip():36.36}"
-            for server, admin in zip(servers, admins):
+            for server, admin in zip(servers, admins, strict=True):
                 try:
                     # The first run warms the JIT up.
                     first, small, large = (measure(server, admin, case, size) for size in (args.size, args.size // 10, args.size))
