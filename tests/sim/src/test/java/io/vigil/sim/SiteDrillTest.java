@@ -159,6 +159,31 @@ class SiteDrillTest {
     assertThat(proxy.call("GET", "key")).isEqualTo("west");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void otherShardsStopAnOverruledOneWhoseSuccessorIsDown(boolean first) {
+    TwoSites second = startShards(1);
+    SimMachine secondWest = second.in(WEST).getFirst();
+    List<SimMachine> east = List.of(primary, second.primary());
+    scenario.network.reject(Scenario.ways(east, List.of(west, secondWest)));
+    forceWest();
+    west.require("MSET", "a", "3", "b", "4");
+    scenario.run(2_000);
+    west.kill();
+    secondWest.kill();
+    SimMachine survivor = first ? secondWest : west;
+    survivor.start();
+    scenario.network.heal();
+    scenario.run(1_000);
+    SimClient client = survivor.connect().send("INCR", first ? "b" : "a");
+    scenario.run(1_000);
+    assertThat(east.get(first ? 0 : 1).node().group().primary()).isNull();
+    sites.repair();
+    second.repair();
+    assertThat(SimClient.text(client.read())).isEqualTo(first ? "5" : "4");
+    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(WEST);
+  }
+
   @Test
   void aLoadingNodeDoesNotForwardToAnOverruledSite() {
     start(1, 1);

@@ -24,10 +24,13 @@ public final class Generations {
     return of(later) > of(earlier);
   }
 
-  public void observe(String group, long epoch) {
-    if (of(epoch) > 0) {
-      latestByGroup.merge(group, epoch, Math::max);
+  /** True if that generation is news. */
+  public boolean observe(String group, long epoch) {
+    boolean later = separate(latestByGroup.getOrDefault(group, 0L), epoch);
+    if (later) {
+      latestByGroup.put(group, epoch);
     }
+    return later;
   }
 
   public boolean overrule(String group, long epoch) {

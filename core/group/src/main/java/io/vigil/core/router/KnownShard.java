@@ -53,6 +53,16 @@ public final class KnownShard {
     return finder.primary();
   }
 
+  /** The shard is known to have reached that epoch. */
+  public void observe(long epoch) {
+    finder.observe(id(), epoch);
+  }
+
+  /** The nodes that still lead although a forced promotion has replaced them. */
+  public List<Address> overruledPrimaries() {
+    return finder.overruledPrimaries();
+  }
+
   public boolean isPrimaryBusy() {
     return finder.isPrimaryBusy();
   }

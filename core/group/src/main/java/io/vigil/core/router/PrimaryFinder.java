@@ -90,14 +90,23 @@ final class PrimaryFinder {
     return watch != null && watch.isBusy(env.clock().monotonicMs());
   }
 
+  void observe(String groupId, long epoch) {
+    if (generations.observe(groupId, epoch)) {
+      choose();
+    }
+  }
+
+  List<Address> overruledPrimaries() {
+    return watches.values().stream()
+        .filter(each -> counts(each) && each.report().leads() && isOverruled(each.report()))
+        .map(each -> each.address)
+        .toList();
+  }
+
   /** Why there is no primary. */
   String problem(String asker) {
     Map<Address, String> reasons = new LinkedHashMap<>(failures);
-    for (NodeWatch watch : watches.values()) {
-      if (counts(watch) && watch.report().leads() && isOverruled(watch.report())) {
-        reasons.put(watch.address, "a forced promotion has overruled it");
-      }
-    }
+    overruledPrimaries().forEach(each -> reasons.put(each, "a forced promotion has overruled it"));
     return reasons.entrySet().stream()
         .map(each -> "; " + each.getKey() + ": " + each.getValue())
         .collect(

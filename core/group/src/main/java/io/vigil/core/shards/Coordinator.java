@@ -108,6 +108,9 @@ final class Coordinator {
       if (report != null && admission.recall(ShardMap.parse(report.map()))) {
         return true;
       }
+      if (report != null) {
+        node.generations.record(report);
+      }
       boolean same = report == null || shard.consistsOf(report.nodes());
       shards.add(same ? shard : new Shard(shard.id(), report.nodes(), shard.leaving()));
       keys.putAll(report == null ? new TreeMap<>() : report.voterKeys());

@@ -26,6 +26,7 @@ import java.util.SortedMap;
  *   TOTALS                                    to the first group, from any node
  *   SITE, SWITCH sender site -|FORCE          between any nodes; see ShardSwitch
  *   CAN-SWITCH site                           likewise
+ *   FORCED id epoch                           between any nodes; see ShardGenerations
  *   ESTABLISH ..., OUTCOME ...                of a move, as in CLUSTER SYNCSLOTS
  *   POLL  first epoch -|sizes                 from the first group; each gets a ShardReport
  *   COPY  first epoch changes
@@ -67,6 +68,10 @@ final class Orders {
     }
     if (in.is(2, Totals.REQUEST)) {
       in.reply().bulk(node.coordinator == null ? "" : node.totals.text());
+      return;
+    }
+    if (node.generations.receive(in.arguments().text(2, Byte.MAX_VALUE))) {
+      in.reply().ok();
       return;
     }
     if (node.siteSwitch.receive(in)) {
@@ -126,7 +131,7 @@ final class Orders {
   }
 
   private void requireLatest(String id, long epoch) {
-    if (id.equals(firstId) && epoch < firstEpoch) {
+    if ((id.equals(firstId) && epoch < firstEpoch) || node.generations.overrule(id, epoch)) {
       throw new CommandError("ERR The first group has a later primary");
     }
     firstId = id;
@@ -303,7 +308,8 @@ final class Orders {
         node.own.isSettled() ? new BitSet() : node.own.stored(),
         failed ? last.failedSlot() : -1,
         withSizes ? sizes() : null,
-        false);
+        false,
+        consensus.view().epoch());
   }
 
   /** Null until they are measured, and the memory of the slots that have left is free. */

@@ -28,6 +28,7 @@ import java.util.TreeMap;
  * @param failedSlot the one to blame for {@code failure}, or -1
  * @param sizes null unless they were asked for and are known
  * @param outdated true for release 0.4.0, whose exports lose some of the writes made meanwhile
+ * @param epoch 0 up to release 0.5.0
  */
 record ShardReport(
     String id,
@@ -45,7 +46,8 @@ record ShardReport(
     BitSet stored,
     int failedSlot,
     SizeReport sizes,
-    boolean outdated) {
+    boolean outdated,
+    long epoch) {
 
   /** True until a move has ended in both ledgers. */
   boolean isBusy() {
@@ -68,7 +70,7 @@ record ShardReport(
     if (sizes != null) {
       sizes.encode(out);
     }
-    return out.copy();
+    return out.number(epoch).copy();
   }
 
   /** Fields that a later version appends are ignored. */
@@ -77,16 +79,17 @@ record ShardReport(
     ShardReport head = decodeHead(in);
     if (in.remaining() == 0) { // Release 0.4.0 ends here.
       long spreadBytes = Math.max(0, head.load.usedBytes() - head.load.wholeBytes());
-      return head.with(-1, SizeReport.even(spreadBytes, head.slots()), true);
+      return head.with(-1, SizeReport.even(spreadBytes, head.slots()), true, 0);
     }
     int failedSlot = (int) Math.min(in.number(), KeySlot.COUNT) - 1;
-    return head.with(failedSlot, in.flag() ? SizeReport.decode(in, head.slots()) : null, false);
+    SizeReport sizes = in.flag() ? SizeReport.decode(in, head.slots()) : null;
+    return head.with(failedSlot, sizes, false, in.remaining() == 0 ? 0 : in.number());
   }
 
-  private ShardReport with(int slot, SizeReport known, boolean old) {
+  private ShardReport with(int slot, SizeReport known, boolean old, long itsEpoch) {
     return new ShardReport(
         id, nodes, version, ledger, settled, fit, digest, map, move, failure, load, voterKeys,
-        stored, slot, known, old);
+        stored, slot, known, old, itsEpoch);
   }
 
   private static ShardReport decodeHead(Fields in) throws Malformed {
@@ -107,7 +110,8 @@ record ShardReport(
         slots(in.text()),
         -1,
         null,
-        false);
+        false,
+        0);
   }
 
   private static List<Address> nodes(String text) throws Malformed {

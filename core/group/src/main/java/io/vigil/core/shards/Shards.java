@@ -63,6 +63,7 @@ public final class Shards {
   final Joining joining = new Joining(this);
   final Totals totals = new Totals(this);
   final ShardSwitch siteSwitch = new ShardSwitch(this);
+  final ShardGenerations generations = new ShardGenerations(this);
   final ListedNodes listed;
   private final ShardsLine line;
   private final Standing standing = new Standing(this);
@@ -145,6 +146,7 @@ public final class Shards {
     }
     resign();
     directory.stop();
+    generations.close();
     listed.close();
   }
 
@@ -280,6 +282,7 @@ public final class Shards {
         listed.close();
       }
     }
+    generations.step();
     if (log.isBusy()) {
       return;
     }
