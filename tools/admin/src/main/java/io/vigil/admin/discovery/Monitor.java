@@ -2,6 +2,7 @@ package io.vigil.admin.discovery;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
+import io.vigil.core.base.Generations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -21,6 +22,7 @@ public final class Monitor implements AutoCloseable {
   private final Survey<Address, Sample> survey;
   private List<Address> remembered = List.of();
   private Set<String> histories = Set.of();
+  private Generations generations = new Generations();
   private Layout layout;
   private List<Primary> primaries = List.of();
   private boolean polled;
@@ -37,6 +39,17 @@ public final class Monitor implements AutoCloseable {
   public void remember(List<Address> nodes, Set<String> knownHistories) {
     remembered = nodes;
     histories = knownHistories;
+  }
+
+  /** The forced promotions that an earlier run has seen. Call before the first poll. */
+  public void remember(Generations known) {
+    generations = known;
+  }
+
+  public boolean hearsOverruledPrimary() {
+    return survey.answers().values().stream()
+        .anyMatch(
+            each -> each.isPrimary() && generations.overrule(each.groupId(), each.lossEpoch()));
   }
 
   /**
@@ -71,7 +84,10 @@ public final class Monitor implements AutoCloseable {
     }
     if (layout == null && !samples.isEmpty()) {
       boolean cluster = !samples.getFirst().clusterNodes().isEmpty();
-      layout = cluster ? new ClusterLayout() : new ShardsLayout(new GroupLayout(seeds, histories));
+      layout =
+          cluster
+              ? new ClusterLayout()
+              : new ShardsLayout(new GroupLayout(seeds, histories), generations);
     }
     primaries = layout == null ? List.of() : layout.primaries(samples, nowMs);
     return wanted();

@@ -25,7 +25,7 @@ final class ShardsLayout implements Layout {
   private static final long FAREWELL_MS = 3000;
 
   private final GroupLayout group;
-  private final Generations generations = new Generations();
+  private final Generations generations;
   private final Map<String, Primary> lastById = new HashMap<>();
 
   /** By id: when a shard last answered, if that was recently. */
@@ -37,7 +37,8 @@ final class ShardsLayout implements Layout {
   /** Of the seeds' primary. */
   private String ownId = "";
 
-  ShardsLayout(GroupLayout group) {
+  ShardsLayout(GroupLayout group, Generations generations) {
+    this.generations = generations;
     this.group = group;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.vigil.admin.client.Address;
+import io.vigil.core.base.Generations;
 import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -55,7 +56,9 @@ class LayoutTest {
 
   @Test
   void noShardIsFollowedBackToAnOverruledPrimary() throws IOException {
-    Layout shards = new ShardsLayout(new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of()));
+    Layout shards =
+        new ShardsLayout(
+            new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of()), new Generations());
     Sample first =
         node(
             1,
@@ -71,7 +74,9 @@ class LayoutTest {
 
   @Test
   void theSamplesOfARemovedShardAreReleased() throws IOException {
-    Layout shards = new ShardsLayout(new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of()));
+    Layout shards =
+        new ShardsLayout(
+            new GroupLayout(List.of(new Address.Tcp("n", 1)), Set.of()), new Generations());
     String alone = "role:master vigil_shard_id:a vigil_shards_member0:id=a,nodes=n:1";
     Sample[] both = {
       node(1, alone + " vigil_shards_member1:id=b,nodes=n:2"),

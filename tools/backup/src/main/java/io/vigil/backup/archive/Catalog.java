@@ -1,5 +1,6 @@
 package io.vigil.backup.archive;
 
+import io.vigil.core.base.Generations;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -84,6 +85,24 @@ public final class Catalog {
         .max(Comparator.comparingLong(each -> Math.min(ms, each.time().to())))
         .map(this::source)
         .orElse(null);
+  }
+
+  /** The generation in which each group was last archived. */
+  public Generations generations() {
+    Map<String, Long> epochs = new HashMap<>();
+    for (Span span :
+        summary.spans().stream()
+            .sorted(Comparator.comparingLong(each -> each.time().to()))
+            .toList()) {
+      Source source = sources.get(span.history());
+      if (source != null) {
+        source.ids().forEach(epochs::remove);
+        epochs.putAll(source.forcedEpochs());
+      }
+    }
+    Generations generations = new Generations();
+    epochs.forEach(generations::observe);
+    return generations;
   }
 
   /** Null unless the shard has left this history. */

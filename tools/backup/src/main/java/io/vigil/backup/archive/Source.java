@@ -10,6 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The deployment that data come from. It is stored unencrypted, so it must hold no secret.
@@ -23,6 +25,7 @@ public record Source(
     String name, List<String> addresses, List<String> ids, Map<String, String> processes) {
   private static final String CLAIM = "first-source";
   private static final int SHOWN_ADDRESSES = 3;
+  private static final Pattern FORCED_ID = Pattern.compile("(.+)@([0-9]{1,18})");
 
   /** For archives of 0.3.0, which record only the nodes of each span. */
   static Source of(List<Span> spans) {
@@ -43,6 +46,23 @@ public record Source(
   public boolean isSameDeployment(Source other) {
     boolean renamed = !name.isEmpty() && !other.name.isEmpty() && !name.equals(other.name);
     return sharesDataWith(other) || (!renamed && (hasAddressOf(other) || other.hasAddressOf(this)));
+  }
+
+  /** One of the {@link #ids}: that group has been promoted by force, and has reached that epoch. */
+  public static String forcedId(String group, long epoch) {
+    return group + "@" + epoch;
+  }
+
+  /** By group id; see {@link #forcedId}. */
+  Map<String, Long> forcedEpochs() {
+    Map<String, Long> epochs = new TreeMap<>();
+    for (String id : ids) {
+      Matcher forced = FORCED_ID.matcher(id);
+      if (forced.matches()) {
+        epochs.put(forced.group(1), Long.parseLong(forced.group(2)));
+      }
+    }
+    return epochs;
   }
 
   /** Qualifies a loopback address or socket path, which every machine may have. */

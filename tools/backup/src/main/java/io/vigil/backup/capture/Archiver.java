@@ -187,6 +187,9 @@ public final class Archiver {
     monitor.remember(
         last.stream().flatMap(each -> each.nodes().stream()).map(Address::parse).toList(),
         last.stream().map(Span::history).collect(Collectors.toSet()));
+    if (!settings.newSource) {
+      monitor.remember(journal.withCatalog(Catalog::generations));
+    }
     monitor.poll(); // Never names a primary, and is slow while the program warms up.
     long beganMs = run.nowMs();
     List<Primary> primaries = monitor.poll();
@@ -204,6 +207,10 @@ public final class Archiver {
   }
 
   private static String whyNoPrimary(Monitor monitor) {
+    if (monitor.hearsOverruledPrimary()) {
+      return "a forced promotion has overruled the one that answers. If the promoted nodes are gone"
+          + " for good, pass --new-source";
+    }
     return monitor.hasFailures() ? monitor.failures() : "no node has said that it is one";
   }
 

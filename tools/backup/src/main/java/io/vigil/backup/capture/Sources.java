@@ -5,6 +5,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Source;
+import io.vigil.core.base.Generations;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +57,9 @@ public final class Sources {
         ids.addAll(List.of(sample.history(), sample.previousHistory()));
         if (sample.info().has("vigil_group_id")) {
           ids.add(sample.info().text("vigil_group_id"));
+        }
+        if (Generations.of(sample.lossEpoch()) > 0) {
+          ids.add(Source.forcedId(sample.groupId(), sample.lossEpoch()));
         }
         processes.put(sample.history(), sample.runId());
       }

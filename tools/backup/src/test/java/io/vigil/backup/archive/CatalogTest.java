@@ -12,7 +12,7 @@ class CatalogTest {
   private final Catalog catalog = new Catalog();
 
   /** Primary {@code n} takes over, and writes 100 bytes in its minute. */
-  private void addPrimary(long n) {
+  private void addPrimary(long n, String... ids) {
     String history = "h" + n;
     Interval time = new Interval(n * TERM_MS, (n + 1) * TERM_MS);
     long end = 100 * (n + 1);
@@ -20,8 +20,18 @@ class CatalogTest {
     summary.add(new Span(history, new Interval(100 * n, end), time, end, end, true, 0, List.of()));
     summary.cover(time);
     summary.branches().add(new Branch("h" + (n - 1), history, 100 * n, time.from(), true));
-    summary.sources().add(new Source("g", List.of(), List.of(history), Map.of(history, "run")));
+    summary.sources().add(new Source("g", List.of(), List.of(ids), Map.of(history, "run")));
     catalog.add(summary);
+  }
+
+  @Test
+  void aPromotionIsRememberedUntilItsGroupIsArchivedWithoutIt() {
+    addPrimary(0, "a", Source.forcedId("a", 1L << 50));
+    addPrimary(1, "b");
+    assertThat(catalog.generations().overrule("a", 0)).isTrue();
+    assertThat(catalog.generations().overrule("b", 0)).isFalse();
+    addPrimary(2, "a");
+    assertThat(catalog.generations().overrule("a", 0)).isFalse();
   }
 
   @Test
