@@ -88,6 +88,40 @@ class SiteDrillTest {
     assertThat(west.info("vigil_kept_tail")).contains("vigil-tail");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aStandbyThatWasRemovedMeanwhileCanBeOverruled(int size) {
+    start(size, 1);
+    SimMachine proxy = proxy();
+    forceWest();
+    primary.require("SET", "production", "1");
+    primary.require("CONSISTENCY", "REMOVE", west.address() + ":" + west.port());
+    scenario.run(1_000);
+    SimMachine asked = size == 1 ? primary : easternReplica();
+    assertThat(asked.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK east stays");
+    sites.repair();
+    scenario.run(3_000);
+    assertThat(sites.primary()).isIn(sites.in(EAST));
+    assertThat(west.node().replication().consensus().isServing()).isFalse();
+    assertThat(proxy.call("GET", "production")).isEqualTo("1");
+  }
+
+  @Test
+  void aForceThatHasFailedHalfwayCanBeOverruled() {
+    start(1, 1);
+    west.disk().full(true);
+    scenario.network.reject(sites.link());
+    scenario.run(1_500);
+    west.connect().send("CONSISTENCY", "SWITCH", WEST, "FORCE");
+    primary.require("SET", "production", "1");
+    scenario.run(31_000);
+    sites.repair();
+    scenario.run(2_000);
+    assertThat(primary.node().group().waitingFor()).contains("whose writes should stay");
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK");
+    assertThat(primary.call("GET", "production")).isEqualTo("1");
+  }
+
   @Test
   void aFastClockDoesNotSaveAMistakenForce() {
     start(3, 3);
@@ -203,8 +237,8 @@ class SiteDrillTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"requirepass first", ""})
-  void aRemovedSiteStopsAlthoughThePasswordHasChanged(String config) {
+  @CsvSource({"requirepass first, second", "'', second", "requirepass first, ''"})
+  void aRemovedSiteStopsAlthoughThePasswordHasChanged(String config, String password) {
     start(1, 1, config);
     scenario.run(1_000);
     scenario.network.reject(sites.link());
@@ -213,7 +247,7 @@ class SiteDrillTest {
     operator.call("AUTH", "default", "first");
     assertThat(operator.call("CONSISTENCY", "SWITCH", WEST, "FORCE")).startsWith("OK");
     assertThat(operator.call("CONSISTENCY", "REMOVE", TwoSites.addresses(0, 1))).isEqualTo("OK");
-    assertThat(operator.call("CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
+    assertThat(operator.call("CONFIG", "SET", "requirepass", password)).isEqualTo("OK");
     scenario.run(3_000);
     west.kill().start();
     scenario.run(1_500);

@@ -33,7 +33,7 @@ public final class NodeProof {
 
   private static final Pattern CHALLENGE =
       Pattern.compile("\\+CHALLENGE \\S+ (\\S+) (" + KEYS + ")");
-  private static final Pattern NOTICE = Pattern.compile("(-.*) FORCED (\\d{1,18}) (" + KEYS + ")");
+  private static final Pattern NOTICE = Pattern.compile("(.+) FORCED (\\d{1,18}) (" + KEYS + ")");
   private static final int SHOWN_CHARACTERS = 300;
 
   /**

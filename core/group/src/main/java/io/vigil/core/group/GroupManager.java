@@ -383,7 +383,7 @@ final class GroupManager implements Manager {
 
   @Override
   public boolean mayOverruleOtherSite() {
-    return group.siteSwitch.mayOverrule(site());
+    return group.sites.stored().exist() && group.siteSwitch.mayOverrule(site());
   }
 
   // ---- clients

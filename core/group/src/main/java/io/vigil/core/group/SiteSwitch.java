@@ -140,16 +140,24 @@ public final class SiteSwitch {
 
   /** True if only that site votes, and this node is or follows its primary. */
   public boolean isActive(String site) {
-    return sites().active().equals(site)
-        && !view().isSwitching()
-        && (group.consensus().isViewFinal()
-            || (group.primary() != null && group.consensus().handshakes().isVoting()));
+    return sites().active().equals(site) && !view().isSwitching() && hasPrimary();
+  }
+
+  private boolean hasPrimary() {
+    return group.consensus().isViewFinal()
+        || (group.primary() != null && group.consensus().handshakes().isVoting());
   }
 
   /** True if this node's site is that one and serves, while a standby may have been promoted. */
   public boolean mayOverrule(String site) {
-    return site.equals(group.sites.own())
-        && isActive(site)
+    if (site.isEmpty() || !site.equals(group.sites.own())) {
+      return false;
+    }
+    if (!sites().exist()) {
+      // A standby that was removed while the link was down does not know it.
+      return hasPrimary() && !view().removed().isEmpty();
+    }
+    return isActive(site)
         && sites().hasMajority(site, group.sites::replies)
         && !sites().nodesOf(group.sites.standby()).stream()
             .allMatch(each -> group.sites.replies(each.id()));
@@ -295,14 +303,15 @@ public final class SiteSwitch {
 
   private SwitchOutcome outcomeOfOverruling(Order order, boolean late) {
     String other = sites().otherThan(order.site);
-    if (!sites().wanted().equals(order.site)) {
+    if (sites().exist() && !sites().wanted().equals(order.site)) {
       return failed("ERR The site " + other + " has taken over meanwhile");
     }
-    if (isActive(order.site) && view().overrules(order.before)) {
+    boolean serves = sites().exist() ? isActive(order.site) : hasPrimary();
+    if (serves && view().overrules(order.before)) {
       return SwitchOutcome.succeeded(
           order.site
               + " stays active. When the sites meet, the one that was forced last, by their clocks,"
-              + " wins, and the other discards its writes");
+              + " wins, and the other discards its writes unless it has locked the winner out");
     }
     return late ? failed("TRYAGAIN No primary has confirmed it. Repeat the command") : null;
   }

@@ -37,7 +37,7 @@ final class SwitchDriver {
     Consensus consensus = group.consensus();
     View view = consensus.view();
     Sites sites = view.sites();
-    if (!sites.exist()) {
+    if (group.sites.own().isEmpty()) {
       return;
     }
     boolean decides = consensus.isViewFinal() && !group.replication.handOver.isActive();
@@ -54,7 +54,8 @@ final class SwitchDriver {
       group.controls().wantSite(other);
     } else if (group.nowMs() - unaskedMs >= NEXT_GENERATION_MS) {
       consensus.promotion.renew(group.clocks.latestMs());
-    } else if (isAskedToSwitch(sites)
+    } else if (sites.exist()
+        && isAskedToSwitch(sites)
         && (other.equals(group.sites.own()) || group.sites.verdict(other).canSwitch())) {
       group.controls().wantSite(other);
     }

@@ -27,6 +27,9 @@ import java.util.stream.Collectors;
 record ShardSwitch(Shards node) implements SiteSwitch.Runner {
   private static final String CHECK = "CAN-SWITCH";
 
+  /** The reply of that release to FORCE on a site that serves. */
+  private static final String IGNORED_BY_0_5_0 = "OK already active";
+
   /** Stands for this node's shard among the ids. */
   private static final String OWN = "";
 
@@ -36,7 +39,8 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
 
   @Override
   public void run(String site, boolean force, Consumer<SwitchOutcome> outcome) {
-    if (!hasOthers() || !sites().has(site)) {
+    boolean known = sites().has(site) || (force && node.group.siteSwitch().mayOverrule(site));
+    if (!hasOthers() || !known) {
       node.group.siteSwitch().run(site, force, outcome);
     } else if (force) {
       runHere(site, true, own -> forceOthers(site, own, outcome));
@@ -104,7 +108,17 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
   /** After a disaster there are no primaries to carry the order. */
   private Message order(String site, boolean force) {
     List<String> words = List.of("SWITCH", node.own.groupId(), site, force ? "FORCE" : "-");
-    return new Message(words, site, !force, SWITCH_MS, SwitchOutcome::of);
+    return new Message(
+        words, site, !force, SWITCH_MS, force ? ShardSwitch::readForced : SwitchOutcome::of);
+  }
+
+  private static SwitchOutcome readForced(Reply reply) {
+    SwitchOutcome outcome = SwitchOutcome.of(reply);
+    return outcome.text().equals(IGNORED_BY_0_5_0)
+        ? SwitchOutcome.succeeded(
+            "already active, but release 0.5.0 cannot overrule the other site. If that was promoted"
+                + " later, upgrade this shard and repeat the command before the sites meet")
+        : outcome;
   }
 
   /** Release 0.5.0 does not know the question, and decides when it gets the order. */
@@ -122,7 +136,11 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
   private void runHere(String site, boolean force, Consumer<SwitchOutcome> outcome) {
     SiteSwitch own = node.group.siteSwitch();
     if (own.isActive(site) && !(force && own.mayOverrule(site))) {
-      node.env.timers().schedule(0, () -> outcome.accept(SwitchOutcome.ALREADY_ACTIVE));
+      SwitchOutcome active =
+          force
+              ? SwitchOutcome.succeeded("already active, and left as it is")
+              : SwitchOutcome.ALREADY_ACTIVE;
+      node.env.timers().schedule(0, () -> outcome.accept(active));
     } else {
       own.run(site, force, outcome);
     }

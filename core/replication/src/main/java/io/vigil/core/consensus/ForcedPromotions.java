@@ -100,7 +100,7 @@ final class ForcedPromotions {
         ? "The site "
             + promotedSite()
             + " has been promoted by force, and this node has yet to synchronize with its primary."
-            + " If that site has none, repeat the command there"
+            + " If that site has none, send SWITCH with FORCE to the site whose writes should stay"
         : OVERRULED;
   }
 

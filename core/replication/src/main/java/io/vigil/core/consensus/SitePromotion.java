@@ -91,7 +91,7 @@ public final class SitePromotion {
       return "ERR This node is not a member of its site. Run the command on another one, or use"
           + " CONSISTENCY ACCEPT-LOSS";
     }
-    if (!view.sites().hasMajority(node.manager.site(), present::contains)
+    if ((!renewsAlone() && !view.sites().hasMajority(node.manager.site(), present::contains))
         || (renewing && !view.hasMajority(present::contains))) {
       return "ERR No majority of this site's nodes replies. If they are gone for good, run"
           + " CONSISTENCY ACCEPT-LOSS on the node with the newest data";
@@ -111,14 +111,25 @@ public final class SitePromotion {
     String site = node.manager.site();
     Sites sites = node.view().sites();
     View promoted =
-        node.view().withVoters(sites.nodesOf(site)).withSites(sites.wanting(site).switched());
+        renewsAlone()
+            ? node.view().withVoters(node.view().voters())
+            : node.view().withVoters(sites.nodesOf(site)).withSites(sites.wanting(site).switched());
     return new Recovery.Plan(promoted, participants(all), true, true, true);
+  }
+
+  /** True while this site overrules one that it has removed. */
+  private boolean renewsAlone() {
+    return renewing && !node.view().sites().exist();
   }
 
   private List<String> participants(List<Status> all) {
     return all.stream()
         .map(Status::id)
-        .filter(id -> node.view().sites().siteOf(id).equals(node.manager.site()))
+        .filter(
+            id ->
+                renewsAlone()
+                    ? node.view().contains(id)
+                    : node.view().sites().siteOf(id).equals(node.manager.site()))
         .toList();
   }
 

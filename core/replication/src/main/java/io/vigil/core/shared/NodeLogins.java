@@ -145,7 +145,9 @@ final class NodeLogins {
       session.markProvedNode();
       takeKeys(login);
     }
-    return "PROVED " + mac;
+    // A dialer with a password does not believe a node that has dropped its own.
+    boolean unproved = mac.equals(NONE) && !proof.group(2).equals(NONE);
+    return "PROVED " + mac + (unproved ? notice(login, transcript) : "");
   }
 
   /** Otherwise whatever listens at another address could pass a node's proof on to this one. */
@@ -191,21 +193,22 @@ final class NodeLogins {
     throw refusal(login, transcript);
   }
 
-  /** The dialer may still serve, unaware that an operator has replaced and then locked it out. */
   private CommandError refusal(Login login, String transcript) {
+    return new CommandError(WRONG_SECRET.text() + notice(login, transcript));
+  }
+
+  /** The dialer may still serve, unaware that an operator has replaced and then locked it out. */
+  private String notice(Login login, String transcript) {
     Voters voters = new Voters(node);
     if (Generations.of(voters.epoch()) == 0) {
-      return WRONG_SECRET;
+      return "";
     }
     String notice = NodeProof.notice(voters.group(), voters.epoch(), transcript);
     List<String> macs =
         keys.own().stream()
             .map(own -> prover.crypto.sign(own, login.keys.getFirst(), notice))
             .toList();
-    return macs.contains(null)
-        ? WRONG_SECRET
-        : new CommandError(
-            WRONG_SECRET.text() + " FORCED " + voters.epoch() + " " + String.join(",", macs));
+    return macs.contains(null) ? "" : " FORCED " + voters.epoch() + " " + String.join(",", macs);
   }
 
   /** A node announces a new key by logging in again, while its other links stay open. */
