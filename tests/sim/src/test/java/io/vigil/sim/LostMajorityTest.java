@@ -311,7 +311,7 @@ class LostMajorityTest {
   }
 
   @Test
-  void anOldSideThatANewPasswordLocksOutStopsOnceItHasThatPassword() {
+  void anOldSideThatANewPasswordLocksOutStillStops() {
     start("always");
     try (SimClient operator = second.connect()) {
       assertThat(operator.call("CONFIG", "SET", "requirepass", "old")).isEqualTo("OK");
@@ -330,11 +330,7 @@ class LostMajorityTest {
     }
     scenario.run(5_000);
     scenario.network.heal();
-    scenario.run(5_000);
-    try (SimClient operator = primary.connect()) {
-      operator.call("AUTH", "old");
-      assertThat(operator.call("CONFIG", "SET", "requirepass", "new")).isEqualTo("OK");
-    }
+
     scenario.await("the end", 10_000, () -> !consensus(primary).isServing());
     assertThat(group.primary()).isSameAs(second);
   }
