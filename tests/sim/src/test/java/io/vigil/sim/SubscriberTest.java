@@ -140,6 +140,22 @@ class SubscriberTest implements GroupFixture {
   }
 
   @Test
+  void aMessageTooLargeForTheLogClosesOnlyItsOwnSubscribers() {
+    RawClient other = new RawClient(scenario, proxy);
+    RawClient byName = new RawClient(scenario, proxy);
+    RawClient byPattern = new RawClient(scenario, proxy);
+    other.call("SUBSCRIBE c");
+    byName.call("SUBSCRIBE large");
+    byPattern.call("PSUBSCRIBE l*");
+    deafen(proxy, 60_000);
+    primary.call("PUBLISH", "c", "m");
+    primary.call("PUBLISH", "large", "x".repeat(2_000_000));
+    primary.kill();
+    assertThat(other.read(3_000)).isEqualTo("*3 $7 message $1 c $1 m");
+    assertThat(List.of(byName, byPattern)).allMatch(RawClient::isClosed);
+  }
+
+  @Test
   void aSubscriberIsClosedIfTheLogHasMovedOn() {
     RawClient subscriber = new RawClient(scenario, proxy);
     subscriber.call("SUBSCRIBE c");

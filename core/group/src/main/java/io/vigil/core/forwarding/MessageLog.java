@@ -1,11 +1,13 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Glob;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
+import io.vigil.core.session.SubscriptionLog;
 import java.util.ArrayDeque;
 
 /**
@@ -20,7 +22,23 @@ final class MessageLog {
 
   private static final long MAX_BYTES = 64 << 20;
 
+  private static final int MAX_OMITTED = 128;
+  private static final int MAX_OMITTED_NAME_BYTES = 512;
+
+  /** A message that was too large to keep. Only its own subscribers have a gap. */
+  private record Omitted(long offset, ByteString channel) {
+    boolean mayConcern(SubscriptionLog subscriptions) {
+      return SubscriptionLog.since(subscriptions, null).stream()
+          .anyMatch(
+              each ->
+                  each.kind() == SubscriptionLog.PATTERN
+                      ? Glob.matches(each.name().array(), channel.array())
+                      : each.name().equals(channel));
+    }
+  }
+
   private final MemoryBudget budget;
+  private final ArrayDeque<Omitted> omitted = new ArrayDeque<>();
   private final ArrayDeque<Segment> segments = new ArrayDeque<>();
   private long completeFrom = 1;
   private long heapBytes;
@@ -42,9 +60,11 @@ final class MessageLog {
     this.budget = budget;
   }
 
-  /** True if it has every message at {@code offset} and later. */
-  boolean covers(long offset) {
-    return offset >= completeFrom;
+  /** True if it has every message for these subscriptions at {@code offset} and later. */
+  boolean covers(long offset, SubscriptionLog subscriptions) {
+    return offset >= completeFrom
+        && omitted.stream()
+            .noneMatch(each -> each.offset >= offset && each.mayConcern(subscriptions));
   }
 
   boolean isEmpty() {
@@ -65,7 +85,7 @@ final class MessageLog {
       int length) {
     long limit = Math.min(MAX_BYTES, budget.capacityBytes() / SHARE);
     if ((long) channel.length + length > limit / 2) {
-      restartAt(offset + 1);
+      omit(offset, channel);
       return;
     }
     if (segments.isEmpty() || segments.getLast().bytes.size() + length > SEGMENT_BYTES) {
@@ -79,6 +99,17 @@ final class MessageLog {
     charge(last, last.bytes.heapBytes());
     while (heapBytes > limit) {
       dropOldest();
+    }
+  }
+
+  private void omit(long offset, byte[] channel) {
+    if (channel.length > MAX_OMITTED_NAME_BYTES) {
+      restartAt(offset + 1);
+      return;
+    }
+    omitted.add(new Omitted(offset, ByteString.wrap(channel.clone())));
+    if (omitted.size() > MAX_OMITTED) {
+      completeFrom = Math.max(completeFrom, omitted.remove().offset + 1);
     }
   }
 
@@ -103,6 +134,7 @@ final class MessageLog {
   /** The messages before {@code offset} are unknown from now on. */
   void restartAt(long offset) {
     dropBefore(Long.MAX_VALUE);
+    omitted.clear();
     completeFrom = Math.max(offset, 1);
   }
 

@@ -187,7 +187,9 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     if (from.state().has(ConnectionState.MONITOR)) {
       return "MONITOR would miss commands";
     }
-    boolean covered = log.covers(from.messagesFrom()) && from.messagesFrom() <= node.offset() + 1;
+    boolean covered =
+        log.covers(from.messagesFrom(), from.state().subscriptions())
+            && from.messagesFrom() <= node.offset() + 1;
     return from.state().subscriptions() == null || covered
         ? null
         : "it may have missed messages that the primary no longer has";
