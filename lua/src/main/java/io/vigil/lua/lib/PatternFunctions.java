@@ -58,16 +58,15 @@ final class PatternFunctions {
     LuaString text = call.checkString(1);
     LuaString pattern = call.checkString(2);
     int[] position = {0};
-    NativeFunction.Body step =
-        inner -> next(inner, new LuaPattern(inner, text, pattern), text, position);
+    NativeFunction.Body step = inner -> next(new LuaPattern(inner, text, pattern), text, position);
     return call.one((Object) call.engine().function("gmatch_step", step, text, pattern));
   }
 
-  private static int next(Call call, LuaPattern matcher, LuaString text, int[] position) {
+  private static int next(LuaPattern matcher, LuaString text, int[] position) {
     for (int from = position[0]; from <= text.length(); from++) {
       if (matcher.isLong()) {
         position[0] = from;
-        return matcher.rest(then -> next(then, matcher, text, position));
+        return matcher.rest(then -> next(matcher, text, position));
       }
       int end = matcher.matchAt(from, false);
       if (end >= 0) {
