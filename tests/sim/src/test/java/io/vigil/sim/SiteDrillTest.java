@@ -72,11 +72,15 @@ class SiteDrillTest {
     SimMachine proxy = proxy();
     String[] words = ("CONSISTENCY " + command).split(" ", -1);
     assertThat(primary.call(words)).startsWith("ERR");
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST)).isEqualTo("OK");
     forceWest();
     west.require("SET", "drill", "1");
     primary.require("SET", "production", "1");
 
     SimClient operator = (onPrimary ? primary : easternReplica()).connect();
+    assertThat(operator.call("CONSISTENCY", "SWITCH", EAST))
+        .startsWith("OK ")
+        .contains("cannot know", "CONSISTENCY SWITCH east FORCE");
     assertThat(operator.call(words)).startsWith("OK east stays active");
 
     scenario.run(200);
@@ -134,6 +138,86 @@ class SiteDrillTest {
   }
 
   @Test
+  void theEpochsShowBeforehandWhetherAnUnseenClockLeadWouldWin() {
+    start(1, 1);
+    // The simulated date precedes the one from which generations count.
+    sites.nodes().forEach(each -> each.jumpClock(Duration.ofDays(1_000).toMillis()));
+    scenario.run(500);
+    scenario.network.reject(sites.link());
+    scenario.run(500);
+    west.jumpClock(15_000);
+    forceWest();
+    primary.require("SET", "production", "1");
+
+    String reply = primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE");
+    assertThat(reply).contains("in epoch " + epochOf(primary));
+    assertThat(epochOf(primary)).isLessThan(epochOf(west));
+    scenario.run(15_000);
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK");
+    assertThat(epochOf(primary)).isGreaterThan(epochOf(west));
+
+    sites.repair();
+    sites.awaitEqualData();
+    assertThat(west.call("GET", "production")).isEqualTo("1");
+  }
+
+  private static long epochOf(SimMachine node) {
+    return Long.parseLong(node.info("vigil_epoch"));
+  }
+
+  @Test
+  void aLockedOutSiteCannotStopTheOtherAndSaysSo() {
+    start(1, 1, "requirepass first");
+    scenario.run(1_000);
+    scenario.network.reject(sites.link());
+    scenario.run(1_500);
+    SimClient western = west.connect();
+    western.call("AUTH", "first");
+    assertThat(western.call("CONSISTENCY", "SWITCH", WEST, "FORCE")).startsWith("OK");
+    assertThat(western.call("CONSISTENCY", "REMOVE", TwoSites.addresses(0, 1))).isEqualTo("OK");
+    assertThat(western.call("CONFIG", "SET", "requirepass", "second")).isEqualTo("OK");
+    SimClient eastern = primary.connect();
+    eastern.call("AUTH", "first");
+
+    assertThat(eastern.call("CONSISTENCY", "SWITCH", EAST, "FORCE"))
+        .contains("stop the other one", "if it has removed this site");
+    sites.repair();
+
+    scenario.awaitLog("The site west refuses this node's login", 5_000);
+    scenario.run(1_000);
+    assertThat(west.node().replication().consensus().isServing()).isTrue();
+  }
+
+  @Test
+  void aPlainSwitchReportsTheSilentSiteOfAnotherShard() {
+    TwoSites second = startShards(1);
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST)).isEqualTo("OK");
+    scenario.network.reject(second.link());
+    scenario.run(1_500);
+
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST))
+        .startsWith("OK ")
+        .contains("CONSISTENCY SWITCH east FORCE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {EAST, WEST})
+  void aSwitchWhoseNodeHasFailedCanBeRepeatedForEitherSite(String site) {
+    TwoSites second = startShards(1);
+    west.connect().send("CONSISTENCY", "SWITCH", WEST);
+    scenario.awaitLog("Switching to the site west", 5_000);
+    west.kill().start();
+    scenario.run(4_000);
+    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsExactly(EAST, WEST);
+    primary.require("MSET", "a", "3", "b", "4");
+
+    sites.switchTo(site, false);
+
+    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(site);
+    assertThat(primary.call("MGET", "a", "b")).isEqualTo("[3, 4]");
+  }
+
+  @Test
   void aLinkThatHealsDuringTheElectionBringsNoOverruledData() {
     start(3, 1);
     forceWest();
@@ -172,6 +256,7 @@ class SiteDrillTest {
             List.of(primary, second.primary()), List.of(west, second.in(WEST).getFirst())));
     forceWest();
     primary.require("MSET", "a", "3", "b", "4");
+    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST)).contains("SWITCH east FORCE");
     assertThat(primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK");
     sites.repair();
     assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(EAST);

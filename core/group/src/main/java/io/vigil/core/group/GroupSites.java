@@ -207,7 +207,8 @@ public final class GroupSites {
               "The site "
                   + standby()
                   + " refuses this node's login. If it was promoted and has removed this site,"
-                  + " every write here will be lost: stop this site's nodes.");
+                  + " both serve, and neither can stop the other. Stop the site whose writes you"
+                  + " give up.");
     }
   }
 

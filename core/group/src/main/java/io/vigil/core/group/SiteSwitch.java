@@ -80,7 +80,7 @@ public final class SiteSwitch {
     check(
         site,
         checked -> {
-          if (checked.hasFailed()) {
+          if (checked.hasFailed() || checked.isUnconfirmed()) {
             outcome.accept(checked);
           } else {
             add(Kind.PLANNED, site, "", outcome);
@@ -246,7 +246,10 @@ public final class SiteSwitch {
 
   private SwitchOutcome outcomeOfCheck(String site, boolean late) {
     if (isActive(site)) {
-      return SwitchOutcome.ALREADY_ACTIVE;
+      // FORCE needs a majority of the standby, so any other majority would have heard of it.
+      return sites().hasMajority(group.sites.standby(), group.sites::replies)
+          ? SwitchOutcome.ALREADY_ACTIVE
+          : SwitchOutcome.unconfirmed(site);
     }
     boolean leads =
         group.primary() != null && sites().siteAt(group.primary().toString()).equals(site);
@@ -310,8 +313,10 @@ public final class SiteSwitch {
     if (serves && view().overrules(order.before)) {
       return SwitchOutcome.succeeded(
           order.site
-              + " stays active. When the sites meet, the one that was forced last, by their clocks,"
-              + " wins, and the other discards its writes unless it has locked the winner out");
+              + " stays active, in epoch "
+              + view().epoch()
+              + ". Before the sites meet, stop the other one if its vigil_epoch is higher,"
+              + " or if it has removed this site");
     }
     return late ? failed("TRYAGAIN No primary has confirmed it. Repeat the command") : null;
   }

@@ -19,11 +19,25 @@ public record SwitchOutcome(Kind kind, String text) {
   public enum Kind {
     SUCCEEDED,
     NEEDLESS,
+    /** The site is active as far as it knows, but the other one is silent. */
+    UNCONFIRMED,
     FAILED
   }
 
   public static SwitchOutcome succeeded(String report) {
     return new SwitchOutcome(Kind.SUCCEEDED, "OK " + report);
+  }
+
+  /** For a planned switch to a site that serves while it is cut off from the other. */
+  public static SwitchOutcome unconfirmed(String site) {
+    return new SwitchOutcome(
+        Kind.UNCONFIRMED,
+        "OK "
+            + site
+            + " is active, but cannot know whether the silent site has been promoted. If it has,"
+            + " the writes here will be discarded. To keep them, run CONSISTENCY SWITCH "
+            + site
+            + " FORCE before the sites meet");
   }
 
   public static SwitchOutcome failed(String error) {
@@ -35,6 +49,15 @@ public record SwitchOutcome(Kind kind, String text) {
     return reply instanceof Reply.Failure error
         ? failed(error.text())
         : new SwitchOutcome(Kind.SUCCEEDED, reply.asText());
+  }
+
+  public boolean isUnconfirmed() {
+    return kind == Kind.UNCONFIRMED;
+  }
+
+  /** True if the site was active already. */
+  public boolean wasNeedless() {
+    return kind == Kind.NEEDLESS || isUnconfirmed();
   }
 
   public boolean hasFailed() {

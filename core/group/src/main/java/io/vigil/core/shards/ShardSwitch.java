@@ -78,7 +78,10 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
           if (moves.hasFailed()) {
             move(sites().otherThan(site), checks, back -> outcome.accept(undone(moves, back)));
           } else {
-            outcome.accept(SwitchOutcome.OK);
+            outcome.accept(
+                checks.any(SwitchOutcome::isUnconfirmed)
+                    ? SwitchOutcome.unconfirmed(site)
+                    : SwitchOutcome.OK);
           }
         });
   }
@@ -112,12 +115,13 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
         words, site, !force, SWITCH_MS, force ? ShardSwitch::readForced : SwitchOutcome::of);
   }
 
-  private static SwitchOutcome readForced(Reply reply) {
+  static SwitchOutcome readForced(Reply reply) {
     SwitchOutcome outcome = SwitchOutcome.of(reply);
     return outcome.text().equals(IGNORED_BY_0_5_0)
-        ? SwitchOutcome.succeeded(
-            "already active, but release 0.5.0 cannot overrule the other site. If that was promoted"
-                + " later, upgrade this shard and repeat the command before the sites meet")
+        ? SwitchOutcome.failed(
+            "ERR It serves in that site, but release 0.5.0 cannot overrule the other one. If that"
+                + " was promoted later, keep the link down, upgrade this shard and repeat the"
+                + " command. Otherwise this shard needs nothing")
         : outcome;
   }
 
@@ -273,12 +277,15 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     }
 
     boolean hasFailed() {
-      return resultsById.values().stream().anyMatch(each -> each.outcome.hasFailed());
+      return any(SwitchOutcome::hasFailed);
+    }
+
+    boolean any(Predicate<SwitchOutcome> which) {
+      return resultsById.values().stream().map(Result::outcome).anyMatch(which);
     }
 
     boolean wasNeedless(String id) {
-      return resultsById.containsKey(id)
-          && resultsById.get(id).outcome.kind() == SwitchOutcome.Kind.NEEDLESS;
+      return resultsById.containsKey(id) && resultsById.get(id).outcome.wasNeedless();
     }
 
     String failures() {
