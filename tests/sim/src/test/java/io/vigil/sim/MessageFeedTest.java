@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.vigil.core.base.Address;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +108,54 @@ class MessageFeedTest implements GroupFixture {
     assertThat(client(proxy, "HELLO 3").call(commands)).contains("pmessage").isEqualTo(direct);
   }
 
+  @ParameterizedTest
+  @CsvSource({"PING", "EVAL for\ti=1;3e6\tdo\tend 0"})
+  void aTransactionGetsItsMessagesWhileItIsSubscribed(String pause) {
+    assumeFalse(this instanceof Routed, "a router refuses subscriptions in a transaction");
+    RawClient other = client(proxy, "SUBSCRIBE c d e");
+    List<String> outputs = new ArrayList<>();
+    for (SimMachine at : List.of(primary, proxy)) {
+      RawClient client = client(at, "HELLO 3", "SUBSCRIBE c");
+      client.send(
+          "MULTI",
+          "PUBLISH c m1",
+          "UNSUBSCRIBE c",
+          "PUBLISH c m2",
+          "PUBLISH d m3",
+          pause.replace(';', ','),
+          "PSUBSCRIBE d e",
+          "PUBLISH d m4",
+          "PUBLISH e m5",
+          "PUNSUBSCRIBE e",
+          "EXEC");
+      outputs.add(client.read(2_000) + client.call("PUBLISH d m6", "PUNSUBSCRIBE"));
+      assertThat(other.read(0)).containsSubsequence("m1", "m2", "m3", "m4", "m5", "m6");
+    }
+    assertThat(outputs.getLast())
+        .contains("m1", "m4", "m5", "m6")
+        .doesNotContain("m2", "m3", "ERR")
+        .isEqualTo(outputs.getFirst());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PUBLISH d m;PSUBSCRIBE d*, true",
+    "PUBLISH c m;UNSUBSCRIBE, true",
+    "SUBSCRIBE d;PUBLISH d m;UNSUBSCRIBE d, true",
+    "MULTI;UNSUBSCRIBE c;PUBLISH c m;SUBSCRIBE c;EXEC, true",
+    "PUBLISH c m;SUBSCRIBE d;SUBSCRIBE e, false"
+  })
+  void aFailoverClosesOnlyAClientWhoseMessagesAreInDoubt(String pipeline, boolean closes) {
+    assumeFalse(this instanceof Routed, "a router sends nothing behind an unconfirmed SUBSCRIBE");
+    RawClient client = client(proxy, "HELLO 3", "SUBSCRIBE c");
+    deafenProxy(60_000);
+    client.call((pipeline + ";INCRBY a 7").split(";"));
+    primary.kill();
+    assertThat(client.read(3_000)).matches(closes ? "" : "[^m]* :7 >3 .7 message .1 c .1 m");
+    assertThat(client.isClosed()).isEqualTo(closes);
+    assertThat(group.primary().call("GET", "a")).contains("7");
+  }
+
   @Test
   void aSubscriptionWhoseConfirmationWasLostMissesNothing() {
     assumeFalse(this instanceof Routed, "a router sends nothing behind an unconfirmed SUBSCRIBE");
@@ -191,6 +240,20 @@ class MessageFeedTest implements GroupFixture {
     String script = "for i = 1, 3000 do redis.call('PUBLISH', ARGV[1] .. i, '') end";
     primary.call("EVAL", script + " redis.call('PUBLISH', 'c', 'm')", "0", "f".repeat(2_000));
     assertThat(quiet.read(2_000)).isEqualTo("*3 $7 message $1 c $1 m");
+    assertThat(flooded.isClosed()).isTrue();
+  }
+
+  @Test
+  void anOversizedBatchWithASubscribersReplyClosesNoOther() {
+    SimMachine small = smallProxy();
+    RawClient flooded = client(small, "HELLO 3", "PSUBSCRIBE f*");
+    RawClient quiet = client(small, "SUBSCRIBE c");
+    String script = "for i = 1, 3000 do redis.call('PUBLISH', ARGV[1] .. i, '') end";
+    flooded
+        .send("PING", "EVAL " + script.replace(' ', '\t') + " 0 " + "f".repeat(2_000))
+        .read(2_000);
+    primary.call("PUBLISH", "c", "m");
+    assertThat(quiet.read(100)).isEqualTo("*3 $7 message $1 c $1 m");
     assertThat(flooded.isClosed()).isTrue();
   }
 

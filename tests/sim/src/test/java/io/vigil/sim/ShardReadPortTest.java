@@ -27,6 +27,28 @@ class ShardReadPortTest extends ShardFixture {
   }
 
   @Test
+  void aReadIsNotOlderThanAnotherShardsMessage() {
+    start(2, ReadPortTest.LINE);
+    RawClient subscriber = connect(replica(1));
+    RawClient reader = reader(1);
+    call(subscriber, "SSUBSCRIBE A");
+    scenario.run(600);
+    replica(1)
+        .node()
+        .sessions()
+        .forEach(
+            session -> {
+              if (session.isPrimary()) {
+                session.connection().pauseReading();
+              }
+            });
+    groups.primary(1).require("SET", b, "new");
+    groups.primary(0).call("SPUBLISH", a, "m");
+    assertThat(subscriber.read(20)).endsWith("m");
+    assertThat(call(reader, "GET B")).isEqualTo("$3 new");
+  }
+
+  @Test
   @Tag("slow")
   void noKeyIsMissingWhileSlotsMove() {
     start(1, ReadPortTest.LINE);

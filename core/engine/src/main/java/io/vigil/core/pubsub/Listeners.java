@@ -43,6 +43,11 @@ final class Listeners {
     return session.connection() instanceof Outlet.Remote connection ? connection.outlet() : null;
   }
 
+  boolean hasRemote(Session session) {
+    Set<Session> sessions = remote == null ? null : remote.get(outletOf(session));
+    return sessions != null && sessions.contains(session);
+  }
+
   int size() {
     return size;
   }

@@ -41,6 +41,7 @@ public final class PubSub {
   /** Null unless a message is replayed. */
   private Predicate<Session> replayedFor;
 
+  private Session bypassesOutlet;
   private ByteString inspectedChannel;
   private Consumer<String> inspector;
   private ByteString reservedChannel;
@@ -80,6 +81,11 @@ public final class PubSub {
   /** Sets the listener that is called before each message is written to a subscriber. */
   public void beforeMessage(Consumer<Session> listener) {
     beforeMessage = listener;
+  }
+
+  /** Sets the one client behind an {@link Outlet} that gets messages in its own output, or null. */
+  public void bypassOutlet(Session session) {
+    bypassesOutlet = session;
   }
 
   /** Sets who sees, and may refuse, what clients publish to {@code channel}; once. */
@@ -340,6 +346,9 @@ public final class PubSub {
         replayedFor == null
             ? new ArrayList<>(sessions.local)
             : sessions.local.stream().filter(replayedFor).toList();
+    if (bypassesOutlet != null && replayedFor == null && sessions.hasRemote(bypassesOutlet)) {
+      receivers.add(bypassesOutlet);
+    }
     for (Session session : receivers) {
       beforeMessage.accept(session);
       ReplyWriter late = lateWriters.apply(session);

@@ -2,7 +2,9 @@ package io.vigil.core.session;
 
 import io.vigil.core.base.ByteString;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A client's subscriptions as an immutable list of changes, latest first. Keeping or sending a
@@ -40,6 +42,36 @@ public final class SubscriptionLog {
       changes.add(each);
     }
     return changes.reversed();
+  }
+
+  /** The subscriptions that only one of the two has. Null stands for none. */
+  public static SubscriptionLog difference(SubscriptionLog first, SubscriptionLog second) {
+    SubscriptionLog result = null;
+    for (int kind = 0; kind < KINDS; kind++) {
+      Set<ByteString> names = names(first, kind);
+      for (ByteString name : names(second, kind)) {
+        if (!names.remove(name)) {
+          names.add(name);
+        }
+      }
+      for (ByteString name : names) {
+        result = new SubscriptionLog(result, kind, true, name);
+      }
+    }
+    return result;
+  }
+
+  /** The subscriptions of one kind that the changes leave. */
+  public static Set<ByteString> names(SubscriptionLog latest, int kind) {
+    Set<ByteString> names = new LinkedHashSet<>();
+    for (SubscriptionLog change : since(latest, null)) {
+      if (change.kind == kind && change.added) {
+        names.add(change.name);
+      } else if (change.kind == kind) {
+        names.remove(change.name);
+      }
+    }
+    return names;
   }
 
   public SubscriptionLog previous() {

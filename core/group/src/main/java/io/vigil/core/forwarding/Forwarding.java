@@ -340,7 +340,8 @@ public final class Forwarding
     if (entry != null && env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
       entry.done = 0;
     }
-    return Resumption.of(opening, entry);
+    Resumption from = Resumption.of(opening, entry);
+    return from == null || subscribers.isAmbiguous(opening, from, entry) ? null : from;
   }
 
   /** Restores a connection's state after its login; returns why it cannot, or null. */

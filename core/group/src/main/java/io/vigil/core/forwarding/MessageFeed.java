@@ -36,7 +36,8 @@ final class MessageFeed implements Outlet {
   private sealed interface Entry {}
 
   /** {@code payload} is null once it has been dropped. See {@link Frame#MESSAGE}. */
-  private record Message(long replayedAt, boolean toShard, ByteString channel, SharedBytes payload)
+  private record Message(
+      long replayedAt, long excluded, boolean toShard, ByteString channel, SharedBytes payload)
       implements Entry {
     int length() {
       return payload == null ? 0 : payload.array().length;
@@ -85,8 +86,9 @@ final class MessageFeed implements Outlet {
 
   @Override
   public void publish(boolean toShard, ByteString channel, SharedBytes payload) {
-    unordered.add(
-        charge(new Message(node.subscribers.replayedOffset(), toShard, channel, payload)));
+    long replayedAt = node.subscribers.replayedOffset();
+    long excluded = replayedAt == 0 ? node.subscribers.channelBypassing(this) : 0;
+    unordered.add(charge(new Message(replayedAt, excluded, toShard, channel, payload)));
     openHasMessages = true;
   }
 
@@ -207,7 +209,7 @@ final class MessageFeed implements Outlet {
     byte[] name = message.channel.array();
     ByteQueue fields = link.begin();
     if (sentBytes == 0) {
-      fields.number(message.replayedAt).number(message.toShard ? 1 : 0);
+      fields.number(message.replayedAt).number(message.excluded).number(message.toShard ? 1 : 0);
       fields.number(message.payload == null ? 1 : 0).number(name.length).number(message.length());
     }
     int left = name.length + message.length() - sentBytes;
@@ -249,7 +251,7 @@ final class MessageFeed implements Outlet {
             && entry instanceof Message message
             && busiest.contains(message.channel)) {
           refund(message);
-          Message dropped = new Message(0, message.toShard, message.channel, null);
+          Message dropped = new Message(0, 0, message.toShard, message.channel, null);
           if (reported.add(dropped)) {
             queue.add(charge(dropped));
           }

@@ -9,6 +9,8 @@ import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.SubscriptionLog;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * The latest Pub/Sub messages of the replication stream, each with the offset at which its
@@ -26,16 +28,7 @@ final class MessageLog {
   private static final int MAX_OMITTED_NAME_BYTES = 512;
 
   /** A message that was too large to keep. Only its own subscribers have a gap. */
-  private record Omitted(long offset, ByteString channel) {
-    boolean mayConcern(SubscriptionLog subscriptions) {
-      return SubscriptionLog.since(subscriptions, null).stream()
-          .anyMatch(
-              each ->
-                  each.kind() == SubscriptionLog.PATTERN
-                      ? Glob.matches(each.name().array(), channel.array())
-                      : each.name().equals(channel));
-    }
-  }
+  private record Omitted(long offset, ByteString channel) {}
 
   private final MemoryBudget budget;
   private final ArrayDeque<Omitted> omitted = new ArrayDeque<>();
@@ -64,7 +57,34 @@ final class MessageLog {
   boolean covers(long offset, SubscriptionLog subscriptions) {
     return offset >= completeFrom
         && omitted.stream()
-            .noneMatch(each -> each.offset >= offset && each.mayConcern(subscriptions));
+            .noneMatch(each -> each.offset >= offset && mayConcern(each.channel, subscriptions));
+  }
+
+  /**
+   * False if no message for these subscriptions lies at {@code start} or later, before {@code end}.
+   */
+  boolean mayHaveHad(SubscriptionLog subscriptions, long start, long end) {
+    if (!covers(start, subscriptions)) {
+      return true;
+    }
+    Set<ByteString> channels = new LinkedHashSet<>();
+    read(
+        start,
+        (offset, toShard, channel, array, from, length) -> {
+          if (offset < end) {
+            channels.add(channel);
+          }
+        });
+    return channels.stream().anyMatch(channel -> mayConcern(channel, subscriptions));
+  }
+
+  private static boolean mayConcern(ByteString channel, SubscriptionLog subscriptions) {
+    return SubscriptionLog.since(subscriptions, null).stream()
+        .anyMatch(
+            each ->
+                each.kind() == SubscriptionLog.PATTERN
+                    ? Glob.matches(each.name().array(), channel.array())
+                    : each.name().equals(channel));
   }
 
   boolean isEmpty() {

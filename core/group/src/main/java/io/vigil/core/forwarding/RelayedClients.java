@@ -286,6 +286,7 @@ final class RelayedClients {
   /** A long command ends, and a snapshot that has waited for that may begin at once. */
   void longCommandEnds() {
     links.forEach(link -> link.running.endScript());
+    node.subscribers.endBypass(longRunning);
     if (longRunning != null && node.propagation.isBatchOpen()) {
       node.recorder.add(longRunning);
       flushFinished(longRunning, true);

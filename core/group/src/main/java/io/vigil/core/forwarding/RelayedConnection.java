@@ -17,6 +17,7 @@ import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.SubscriptionLog;
 import io.vigil.core.spec.Identity;
 
 /**
@@ -90,6 +91,14 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   /** Until its first checkpoint has left: the offset from which its messages are replayed, or 0. */
   private long replayFrom;
 
+  /** Its open transaction subscribes or unsubscribes. */
+  private boolean queuesSubscription;
+
+  // Its last change of subscriptions: where the command ends, and the node's count of messages
+  // then.
+  private long subscriptionEnd;
+  private long messagesAtSubscription = -1;
+
   /** Its next command is suspended until the relay renews its lease. */
   private boolean awaitsLease;
 
@@ -139,6 +148,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     outputAt.advance(false);
     outputAt.markRecorded();
     stateSince = state == from.state() ? 0 : from.done();
+    subscriptionEnd = stateSince;
     if (from.presumed()) {
       stateSince =
           from.done() + 1; // An AUTH may leave the state as it is, but ends the presumption.
@@ -229,6 +239,11 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     if (session.inTransaction()) {
       noteState(inputAt.commandStart()); // EXEC may change it, and then go on in a later iteration.
     }
+    SubscriptionLog subscriptions = subscriptions();
+    if (queuesSubscription) {
+      noteSubscription();
+      node.subscribers.beginBypass(this);
+    }
     boolean silent = session.reply().output() != output;
     if (Relay.isSpool(session, command)) {
       showsSecret(); // It may carry any reply.
@@ -241,10 +256,50 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       }
     }
     link.running.end(session.blockedReason() == BlockedReason.RUNNING);
+    if (link.feed != null) {
+      trackSubscriptions(subscriptions);
+    }
     noteChange();
     if (silent) {
       needs = Long.MAX_VALUE;
     }
+  }
+
+  private SubscriptionLog subscriptions() {
+    return session.isSubscribed() ? session.subscriptions().log() : null;
+  }
+
+  /** Call after each command. */
+  private void trackSubscriptions(SubscriptionLog before) {
+    boolean running = session.blockedReason() == BlockedReason.RUNNING;
+    if (!running) {
+      node.subscribers.endBypass(this);
+    }
+    if (subscriptions() != before) {
+      noteSubscription();
+    }
+    queuesSubscription =
+        !running
+            && session.inTransaction()
+            && (queuesSubscription
+                || (session.lastCommand() != null
+                    && session.lastCommand().fullName().endsWith("subscribe")));
+  }
+
+  /** A record has only the last subscriptions, so it cannot place a message between two changes. */
+  private void noteSubscription() {
+    long messages = node.subscribers.messageCount();
+    if (messages != messagesAtSubscription && !inputAt.isAcknowledged(subscriptionEnd)) {
+      forbidReplay();
+    }
+    subscriptionEnd = inputAt.commandEnd();
+    messagesAtSubscription = messages;
+  }
+
+  /** No other primary could tell its messages, so this command's reply stays out of the records. */
+  void forbidReplay() {
+    inputAt.markSecret();
+    wasSubscribed = true; // The reply must be in one batch with those messages.
   }
 
   /** True for a write whose record would lack earlier replies that the relay is about to get. */
@@ -640,6 +695,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
 
   /** Ends the session without a word to the relay, which may resume the connection elsewhere. */
   void drop(String reason) {
+    node.subscribers.endBypass(this);
     closeReason = reason;
     closesAfterFlush = false;
     session.closed(reason);

@@ -11,6 +11,7 @@ import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.shared.SharedState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,21 @@ final class ReplyTable implements SharedState.RelayRecords {
 
     /** The output has all messages before this offset of the stream; 0 if that is unknown. */
     long messagesFrom;
+
+    // The values of done and messagesFrom in the first record that had this state.
+    private long stateDone;
+    private long stateFrom;
+
+    /** An offset from which the state has held, for a relay with answers up to {@code answered}. */
+    long stateKnownFrom(long answered) {
+      long offset = stateDone > answered ? stateFrom : messagesFrom;
+      return offset == 0 ? Long.MAX_VALUE : offset;
+    }
+
+    private void forgetOffsets() {
+      messagesFrom = 0;
+      stateFrom = 0;
+    }
 
     private long heapBytes() {
       return ENTRY_BYTES + output.heapBytes() + (state == null ? 0 : state.length);
@@ -217,7 +233,12 @@ final class ReplyTable implements SharedState.RelayRecords {
     try {
       entry.keepFrom = in.number();
       entry.done = entry.keepFrom + in.number();
-      entry.state = in.bytesOrNull();
+      byte[] state = in.bytesOrNull();
+      if (!Arrays.equals(state, entry.state)) {
+        entry.stateDone = entry.done;
+        entry.stateFrom = messagesFrom;
+      }
+      entry.state = state;
       String login = in.textOrNull();
       entry.login = login == null ? entry.login : login;
       entry.output.dropTo(in.number());
@@ -265,7 +286,7 @@ final class ReplyTable implements SharedState.RelayRecords {
 
   /** The entries have come from a file, whose offsets are not those of the stream. */
   void forgetMessageOffsets() {
-    relays.values().forEach(channels -> channels.values().forEach(each -> each.messagesFrom = 0));
+    relays.values().forEach(channels -> channels.values().forEach(Entry::forgetOffsets));
   }
 
   private void epochEnded(long epoch, EpochEnd end, boolean inStream) {

@@ -8,10 +8,12 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Opening;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.Session;
+import io.vigil.core.session.SubscriptionLog;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Origin;
 import java.util.Collections;
@@ -43,6 +45,10 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   /** The sessions that are subscribed again but have yet to catch up, and their offsets. */
   private final Map<Session, Long> behind = new LinkedHashMap<>();
 
+  /** The client whose running transaction changes its subscriptions, or null. */
+  private RelayedConnection bypassing;
+
+  private long messageCount;
   private boolean recordsEvents;
   private long replayedOffset;
   private Timer timer;
@@ -56,7 +62,31 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     return log.heapBytes();
   }
 
+  // ---- transactions that change subscriptions
+
+  /** A relay knows the subscriptions only between commands, so the primary delivers meanwhile. */
+  void beginBypass(RelayedConnection connection) {
+    bypassing = connection;
+    node.services.pubSub().bypassOutlet(connection.session);
+  }
+
+  void endBypass(RelayedConnection connection) {
+    if (bypassing == connection) {
+      bypassing = null;
+      node.services.pubSub().bypassOutlet(null);
+    }
+  }
+
+  /** The number of the channel that gets no messages from {@code feed} now, or 0. */
+  long channelBypassing(MessageFeed feed) {
+    return bypassing != null && bypassing.outlet() == feed ? bypassing.number : 0;
+  }
+
   // ---- the log
+
+  long messageCount() {
+    return messageCount;
+  }
 
   /** Wraps PUBLISH, SPUBLISH or PING. */
   CommandSpec adapt(CommandSpec plain) {
@@ -127,6 +157,10 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   }
 
   private void add(boolean toShard, byte[] channel, byte[] message, int offset, int length) {
+    messageCount++;
+    if (bypassing != null) {
+      bypassing.forbidReplay();
+    }
     log.add(
         node.propagation.transactionStart(),
         node.nowMs(),
@@ -193,6 +227,20 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     return from.state().subscriptions() == null || covered
         ? null
         : "it may have missed messages that the primary no longer has";
+  }
+
+  /**
+   * True if the recorded commands have changed a subscription, and one of its messages may have
+   * come either before or after that.
+   */
+  boolean isAmbiguous(Opening opening, Resumption from, ReplyTable.Entry entry) {
+    if (!opening.messagesApart() || from.state() == opening.state()) {
+      return false;
+    }
+    SubscriptionLog changed =
+        SubscriptionLog.difference(opening.state().subscriptions(), from.state().subscriptions());
+    return changed != null
+        && log.mayHaveHad(changed, opening.messagesFrom(), entry.stateKnownFrom(opening.done()));
   }
 
   /** {@link #catchUp} must follow before any command runs. */

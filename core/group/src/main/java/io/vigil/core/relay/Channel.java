@@ -16,9 +16,7 @@ import io.vigil.core.session.Attachment;
 import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * One client of a relay. It keeps the client's input until the primary reports it done, and passes
@@ -342,15 +340,8 @@ public final class Channel implements Attachment {
 
   /** Delivers a message of this process, if it matches a pattern that the client has. */
   public void publish(ByteString channel, ByteString message) {
-    Set<ByteString> patterns = new LinkedHashSet<>();
-    for (SubscriptionLog change : SubscriptionLog.since(state.subscriptions(), null)) {
-      if (change.kind() == SubscriptionLog.PATTERN && !change.isAdded()) {
-        patterns.remove(change.name());
-      } else if (change.kind() == SubscriptionLog.PATTERN) {
-        patterns.add(change.name());
-      }
-    }
-    for (ByteString pattern : patterns) {
+    for (ByteString pattern :
+        SubscriptionLog.names(state.subscriptions(), SubscriptionLog.PATTERN)) {
       if (!isTorn() && Glob.matches(pattern.array(), channel.array())) {
         ReplyWriter writer = session.pushWriter();
         writer.push(4);
@@ -663,7 +654,7 @@ public final class Channel implements Attachment {
     messagesApart = hasFeed;
     resuming = false;
     if (ofSubscriber && !hasFeed) {
-      relay.delivered(this, nowMessagesFrom);
+      relay.delivered(nowMessagesFrom);
     } else if (ofSubscriber && link != null) {
       link.feed.update(this, nowMessagesFrom);
     }

@@ -34,7 +34,13 @@ final class Deliveries {
 
   /** Part of a block: whole messages, or else the start of one whose {@code payload} follows. */
   private record Range(
-      Audience audience, long replayedAt, Block block, int from, int to, SharedBytes payload) {}
+      Audience audience,
+      long replayedAt,
+      long excluded,
+      Block block,
+      int from,
+      int to,
+      SharedBytes payload) {}
 
   private final Relay relay;
   private final long offset;
@@ -73,10 +79,19 @@ final class Deliveries {
       if (last != null
           && last.audience == audience
           && last.payload == null
+          && last.excluded == message.excluded()
           && last.replayedAt == message.replayedAt()) {
         from = ranges.removeLast().from;
       }
-      ranges.add(new Range(audience, message.replayedAt(), block, from, block.bytes.size(), apart));
+      ranges.add(
+          new Range(
+              audience,
+              message.replayedAt(),
+              message.excluded(),
+              block,
+              from,
+              block.bytes.size(),
+              apart));
     }
     if (runBytes >= RUN_BYTES) {
       flush();
@@ -112,6 +127,7 @@ final class Deliveries {
     for (Range range : ranges) {
       for (Channel channel : range.audience.members) {
         if ((range.replayedAt == 0 || range.replayedAt >= channel.replayFrom)
+            && channel.number != range.excluded
             && !channel.session.isClosing()
             && !channel.session.isClosingAfterReply()) {
           write(range, channel.session.pushWriter().output());
@@ -128,7 +144,7 @@ final class Deliveries {
     // Only now, because a client that exceeds its limit leaves its audiences.
     for (Channel channel : receivers) {
       channel.hasDelivery = false;
-      relay.delivered(channel, offset);
+      relay.delivered(offset);
       if (!channel.session.isClosing()) {
         channel.session.pushed();
       }

@@ -29,7 +29,8 @@ final class FeedReceiver {
   private sealed interface Entry {}
 
   /** {@code payload} is null if either side had no memory for it. See {@link Frame#MESSAGE}. */
-  record Message(long replayedAt, boolean toShard, ByteString channel, SharedBytes payload)
+  record Message(
+      long replayedAt, long excluded, boolean toShard, ByteString channel, SharedBytes payload)
       implements Entry {
     long heapBytes() {
       return (long) ENTRY_BYTES + channel.length() + (payload == null ? 0 : payload.array().length);
@@ -59,6 +60,7 @@ final class FeedReceiver {
   private byte[] name;
   private byte[] payload;
   private long replayedAt;
+  private long excluded;
   private boolean toShard;
   private long totalBytes;
   private long readBytes;
@@ -93,6 +95,7 @@ final class FeedReceiver {
       batch.add(
           new Message(
               replayedAt,
+              excluded,
               toShard,
               ByteString.wrap(name),
               payload == null ? null : new SharedBytes(payload, 1)));
@@ -103,6 +106,7 @@ final class FeedReceiver {
 
   private void begin(Fields in) throws Malformed {
     replayedAt = in.number();
+    excluded = in.number();
     toShard = in.flag();
     boolean dropped = in.flag();
     int nameBytes = in.below(Integer.MAX_VALUE);
@@ -178,7 +182,9 @@ final class FeedReceiver {
     }
     List<Audience> sorted = new ArrayList<>(bytes.keySet());
     sorted.sort(Comparator.comparing(bytes::get));
-    for (long left = chargedBytes; left > targetBytes; left -= bytes.get(sorted.removeLast())) {
+    for (long left = chargedBytes;
+        left > targetBytes && !sorted.isEmpty();
+        left -= bytes.get(sorted.removeLast())) {
       relay.closeForLackOfMemory(sorted.getLast().members);
     }
     dropUnwantedMessages();
@@ -200,7 +206,25 @@ final class FeedReceiver {
     relay.budget().charge(bytes);
   }
 
+  /** Closes the clients that have frames in the batch, after which its audiences are known. */
+  private void dropDeferredFrames() {
+    relay.closeForLackOfMemory(deferred.stream().filter(Channel::isForwarded).toList());
+    deferred.clear();
+    for (Entry entry : batch) {
+      if (entry instanceof ChannelFrame frame) {
+        charge(-ENTRY_BYTES - frame.fields.length());
+      }
+    }
+    batch.removeIf(ChannelFrame.class::isInstance);
+  }
+
   private void reserve(long bytes) throws Malformed {
+    if (!makeRoom(bytes)) {
+      dropDeferredFrames();
+    }
+    if (!makeRoom(bytes)) {
+      shed();
+    }
     if (!makeRoom(bytes)) {
       // Resumed, they would be sent the same batch again.
       relay.closeForLackOfMemory(relay.channels().stream().filter(Channel::subscribes).toList());
@@ -220,6 +244,10 @@ final class FeedReceiver {
     int length = in.remaining();
     int from = in.skip(length);
     reserve(length);
+    if (!channel.isForwarded()) {
+      charge(-ENTRY_BYTES - length); // It was closed to make room.
+      return true;
+    }
     batch.add(
         new ChannelFrame(
             channel,
@@ -261,7 +289,7 @@ final class FeedReceiver {
         resumed.forEach(channel -> channel.replayFrom = Long.MAX_VALUE);
         resumed.clear();
       } else if (each.channel.number == each.number) {
-        relay.delivered(each.channel, end); // Its output may have redirected invalidations.
+        relay.delivered(end); // Its output may have redirected invalidations.
         each.channel.received(each.frame, Fields.of(each.fields.array()));
       }
     }

@@ -61,9 +61,9 @@ public enum Frame {
    */
   SUBSCRIBER_CHECKPOINT(23),
   /**
-   * The offset if it is replayed or else 0, whether it is for a shard channel, whether its payload
-   * was dropped, two lengths, the channel's name and the payload. Further frames carry the rest of
-   * a long one.
+   * The offset if it is replayed or else 0, the channel that must not get it or else 0, whether it
+   * is for a shard channel, whether its payload was dropped, two lengths, the channel's name and
+   * the payload. Further frames carry the rest of a long one.
    */
   MESSAGE(24),
   /** Later replayed messages are not for the subscribers that have been resumed so far. */

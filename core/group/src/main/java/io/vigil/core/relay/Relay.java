@@ -554,11 +554,11 @@ public final class Relay implements CommandRunner {
     return readFloor;
   }
 
-  /** The client has been given messages from before {@code offset} of the primary's stream. */
-  void delivered(Channel channel, long offset) {
+  /** A client has been given messages from before {@code offset} of the primary's stream. */
+  void delivered(long offset) {
     if (!isSibling) {
       readFloor.delivered(epoch, offset);
-    } else if (channel.session.isReadOnly()) {
+    } else {
       homeFloor.deliveredFromOtherShard();
     }
   }
