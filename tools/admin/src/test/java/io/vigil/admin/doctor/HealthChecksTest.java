@@ -35,8 +35,9 @@ class HealthChecksTest {
     assertThat(examine("", "ok").text()).isEqualTo("\nNo problems found.\n");
   }
 
+  /** Only a standby can be too small, which the verdict on a switch of sites reports. */
   @ParameterizedTest
-  @EnumSource(Defect.Kind.class)
+  @EnumSource(names = "TOO_SMALL", mode = EnumSource.Mode.EXCLUDE)
   void everySicknessIsAWarningWhileThereAreEnoughSpares(Defect.Kind kind) {
     assertThat(examine("", kind.code()).exitCode()).isEqualTo(kind.isSickness() ? 1 : 0);
   }
