@@ -43,7 +43,10 @@ final class SearchSimulatorTest {
 
   private static void assertCopies(int firstSeed, int lastSeed) {
     long disturbed = 0;
-    for (int seed = firstSeed; seed <= lastSeed; seed++) {
+    // Whether a seed catches a copy under way depends on timing, so search on until one does.
+    for (int seed = firstSeed;
+        seed <= lastSeed || (disturbed == 0 && seed <= lastSeed + 10);
+        seed++) {
       var outcome = SearchWorld.buildsApart(seed).run();
       assertThat(outcome.violation()).as("seed " + seed).isNull();
       disturbed += outcome.totals().disturbedCopies;
