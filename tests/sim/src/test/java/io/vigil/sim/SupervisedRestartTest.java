@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.PlantedBug;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,6 +144,44 @@ class SupervisedRestartTest {
     assertThat(scenario.runUntil(20_000, node.start()::hasStarted)).isFalse();
     scenario.network.heal();
     scenario.await("readiness", 10_000, node::hasStarted);
+  }
+
+  private SimMachine stop(SimMachine node) {
+    node.terminate();
+    awaitEnd(node, 20_000);
+    return node;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aFirewallThatRejectsBothDirectionsStopsARolloutBeforeTheLastHolder(int placeOfPrimary) {
+    SimMachine primary = start("memory");
+    List<SimMachine> order = new ArrayList<>(group.others(primary));
+    order.add(placeOfPrimary, primary);
+    for (SimMachine node : order) {
+      refuseConnections(stop(node), true);
+      refuseConnections(node, false);
+      if (!scenario.runUntil(20_000, node.start()::hasStarted)) {
+        break;
+      }
+    }
+    scenario.network.heal();
+    assertThat(group.awaitWhole().primary().call("GET", "key")).isEqualTo("value");
+    assertThat(order.get(1).disk().paths()).noneMatch(path -> path.endsWith(".last-holder"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "5000, 0", "5000, 2"})
+  void aGroupThatWasStoppedInTurnStartsInTurn(long pauseMs, int first) {
+    start("memory");
+    for (SimMachine node : group.nodes()) {
+      stop(node);
+      scenario.run(pauseMs);
+    }
+    for (int i = 0; i < 3; i++) {
+      SimMachine node = group.nodes().get((first + i) % 3).start();
+      assertThat(scenario.runUntil(10_000, node::hasStarted)).as("%s", node.log()).isTrue();
+    }
   }
 
   @Test

@@ -18,13 +18,11 @@ import java.util.Map;
 public final class LastCopy {
   private static final String REASON = "other nodes have yet to confirm that they have the data";
 
-  /** Another node with the data may be ending too, so a node without them gets time to attach. */
-  private static final long ATTACH_MS = 1_500;
-
   /** A copy that keeps starting over makes no progress. */
   private static final int MAX_LINKS_PER_PEER = 4;
 
   private final Group group;
+  private final Startup startup;
 
   /** The last acknowledged offset of each link that has carried a copy, by session id. */
   private final Map<Long, Long> links = new LinkedHashMap<>();
@@ -37,7 +35,8 @@ public final class LastCopy {
   private boolean sentFullSync;
   private boolean gaveUp;
 
-  public LastCopy(Group group) {
+  public LastCopy(Group group, Startup startup) {
+    this.startup = startup;
     this.group = group;
   }
 
@@ -52,32 +51,34 @@ public final class LastCopy {
       beganMs = nowMs;
       progressMs = nowMs;
     }
+    ShutdownVerdict verdict = ShutdownVerdict.of(snapshot(nowMs));
+    switch (verdict) {
+      case NEEDED -> progressMs = nowMs;
+      case END_LEAVING_ONE_COPY -> startup.leavesOneCopy(beganMs);
+      case END_WITH_THE_DATA -> {
+        gaveUp = true;
+        group.log().warning("No other node is known to have the data, which end with this one.");
+      }
+      case END, MAY_BE_NEEDED -> {}
+    }
+    return verdict.waits() ? REASON : null;
+  }
+
+  private ShutdownVerdict.Snapshot snapshot(long nowMs) {
     List<Peer> members = group.roster.peers().stream().filter(this::isOther).toList();
     List<String> lacking = members.stream().filter(peer -> !hasCopy(peer)).map(Peer::id).toList();
-    boolean isLast = lacking.size() == members.size();
-    boolean inMemory = isUnsaved();
-    if ((isLast || inMemory) && sendsCopy(lacking)) {
-      progressMs = nowMs;
-      return REASON;
-    }
-    if (!inMemory || (!isLast && lacking.isEmpty())) {
-      return null;
-    }
-    if (isLast && group.roster.any(this::runs)) {
-      progressMs = nowMs;
-      return REASON;
-    }
-    if (isLast) {
+    int holders = members.size() - lacking.size();
+    if (holders == 0) {
       progressMs = Math.max(progressMs, group.callers.lastMs());
     }
-    if (nowMs - progressMs < (isLast ? timeoutMs() : ATTACH_MS)) {
-      return REASON;
-    }
-    if (isLast) {
-      gaveUp = true;
-      group.log().warning("No other node is known to have the data, which end with this one.");
-    }
-    return null;
+    return new ShutdownVerdict.Snapshot(
+        isUnsaved(),
+        holders,
+        lacking.size(),
+        sendsCopy(lacking),
+        group.roster.any(this::runs),
+        nowMs - progressMs,
+        timeoutMs());
   }
 
   private boolean isUnsaved() {

@@ -29,11 +29,35 @@ public final class Startup {
   }
 
   private final Group group;
+  private final LastHolderMark mark;
   private long progressMs;
 
   public Startup(Group group) {
     this.group = group;
     progressMs = group.nowMs();
+    mark = new LastHolderMark(group.env, group.settings);
+    group.onPrimaryChange((before, now) -> mark.set(false));
+    if (mark.isSet()) {
+      group
+          .log()
+          .notice(
+              "When this node stopped, another had the only copy of the data. This one tells its"
+                  + " supervisor that it has started only once another node replies. If all are"
+                  + " stopped, start the next without waiting for this one.");
+    }
+  }
+
+  /**
+   * Records that a shutdown, which began at that time, leaves one node with the data. If another
+   * node had only just stopped by then, no supervisor has waited for its return, so this is not a
+   * rolling restart.
+   */
+  void leavesOneCopy(long beganMs) {
+    long justNowMs = beganMs - Evidence.STOPPED.waitMs / 2;
+    if (group.settings.isMemoryOnly()
+        && !group.roster.any(peer -> !peer.isMember() && peer.contact().heardMs() > justNowMs)) {
+      mark.set(true);
+    }
   }
 
   /** True if only the start of other nodes can make this one ready. Call it periodically. */
@@ -47,14 +71,20 @@ public final class Startup {
         progresses
             ? Evidence.NONE
             : evidence(
-                group.roster.peers().stream().map(Presence::of).toList(), unreachableMayServe());
+                group.roster.peers().stream().map(Presence::of).toList(),
+                unreachableMayServe(),
+                mark.isSet());
     if (evidence == Evidence.NONE) {
       progressMs = group.nowMs();
     }
     return group.nowMs() - Math.max(progressMs, group.callers.primaryMs()) >= evidence.waitMs;
   }
 
-  static Evidence evidence(List<Presence> others, boolean unreachableMayServe) {
+  static Evidence evidence(
+      List<Presence> others, boolean unreachableMayServe, boolean leftOneCopy) {
+    if (leftOneCopy && !others.contains(Presence.WITHOUT_PRIMARY)) {
+      return Evidence.NONE;
+    }
     if (others.contains(Presence.WITH_PRIMARY) || others.contains(Presence.UNUSABLE)) {
       return Evidence.NONE;
     }

@@ -19,6 +19,12 @@ class StartupTest {
   })
   void aColdStartNeedsEvidence(
       Presence one, Presence other, boolean mayServe, Startup.Evidence expected) {
-    assertThat(Startup.evidence(List.of(one, other), mayServe)).isEqualTo(expected);
+    assertThat(Startup.evidence(List.of(one, other), mayServe, false)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"STOPPED, NONE", "UNREACHABLE, NONE", "WITHOUT_PRIMARY, STOPPED"})
+  void aNodeThatLeftOneCopyNeedsAReply(Presence other, Startup.Evidence expected) {
+    assertThat(Startup.evidence(List.of(Presence.STOPPED, other), false, true)).isEqualTo(expected);
   }
 }

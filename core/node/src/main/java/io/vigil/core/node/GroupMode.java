@@ -177,7 +177,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public Supplier<String> guard() {
-    return new LastCopy(group)::objection;
+    return new LastCopy(group, startup)::objection;
   }
 
   @Override
