@@ -69,6 +69,15 @@ class ManualTest {
   }
 
   @Test
+  void theIndexListsEveryDesignDecision() throws IOException {
+    Path index = CLONE.resolve("docs/adr/README.md");
+    assertThat(find("\\((\\d[\\w-]+\\.md)\\)", Files.readString(index)))
+        .map(index::resolveSibling)
+        .containsExactlyInAnyOrderElementsOf(
+            files(index.getParent()).stream().filter(file -> !file.equals(index)).toList());
+  }
+
+  @Test
   void everyAlertHasARemedy() throws IOException {
     String rules = Files.readString(CLONE.resolve("deploy/monitoring/alerts.yml"));
     assertThat(find("(?m)^\\| (Vigil[A-Z]\\w+) \\| .+ \\| .+ \\|$", prose(TROUBLESHOOTING)))
