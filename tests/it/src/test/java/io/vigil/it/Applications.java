@@ -33,8 +33,8 @@ import redis.clients.jedis.UnifiedJedis;
  * PASSWORD SENTINEL_GROUP PORT...}. They print lines of {@code LIBRARY acknowledged|done|error
  * VALUE}.
  */
-final class Applications implements AutoCloseable {
-  static final List<String> COUNTERS =
+public final class Applications implements AutoCloseable {
+  public static final List<String> COUNTERS =
       List.of("jedis", "lettuce", "redisson", "ioredis", "node-redis", "redis-py", "glide-5s");
 
   private static final List<String> NODE_JS =
@@ -44,8 +44,8 @@ final class Applications implements AutoCloseable {
   private static final List<String> DELIVERING =
       List.of("bullmq", "celery", "socket.io", "celery-results", "spring-session");
 
-  final String label;
-  final Map<String, Tally> tallies = new LinkedHashMap<>();
+  public final String label;
+  public final Map<String, Tally> tallies = new LinkedHashMap<>();
   private final Path folder;
   private final String sentinelGroup;
   private final List<Integer> ports;
@@ -54,14 +54,14 @@ final class Applications implements AutoCloseable {
   private volatile boolean running = true;
 
   /** {@code sentinelGroup} is empty unless {@code ports} are those of Sentinels. */
-  Applications(Path folder, String label, String sentinelGroup, List<Integer> ports) {
+  public Applications(Path folder, String label, String sentinelGroup, List<Integer> ports) {
     this.folder = folder;
     this.label = label;
     this.sentinelGroup = sentinelGroup;
     this.ports = ports;
   }
 
-  void start(List<String> libraries) throws IOException {
+  public void start(List<String> libraries) throws IOException {
     libraries.forEach(library -> tallies.put(library, new Tally(DELIVERING.contains(library))));
     String nodeJs = String.join(",", libraries.stream().filter(NODE_JS::contains).toList());
     script("node", "applications.js", nodeJs);
@@ -82,7 +82,7 @@ final class Applications implements AutoCloseable {
   }
 
   /** Returns once every application has had another reply. */
-  void awaitWork() {
+  public void awaitWork() {
     long now = System.nanoTime();
     Await.until(
         () -> "replies for " + tallies,

@@ -9,11 +9,11 @@ import org.assertj.core.api.Assertions;
  * published message) is waited for directly; this is for what has to be asked, the one place where
  * a test looks again and again.
  */
-final class Await {
+public final class Await {
   /** Bounds a hang and nothing else, so it is far longer than a slow, busy machine needs. */
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  public static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  static final int PATIENCE_MS = (int) PATIENCE.toMillis();
+  public static final int PATIENCE_MS = (int) PATIENCE.toMillis();
 
   private static final int POLL_MS = 20;
 
@@ -24,17 +24,17 @@ final class Await {
 
   /** A question whose failure only means "not yet". */
   @FunctionalInterface
-  interface Check {
+  public interface Check {
     boolean holds() throws Exception;
   }
 
   /** Asks until it holds, or fails with what was waited for. */
-  static void until(String what, Duration limit, Check check) {
+  public static void until(String what, Duration limit, Check check) {
     until(() -> what, limit, check);
   }
 
   /** Asks until it holds, or fails with what was waited for, put into words only then. */
-  static void until(Supplier<String> what, Duration limit, Check check) {
+  public static void until(Supplier<String> what, Duration limit, Check check) {
     long startNanos = System.nanoTime();
     while (true) {
       Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
@@ -53,11 +53,11 @@ final class Await {
     }
   }
 
-  static void pause() {
+  public static void pause() {
     sleep(POLL_MS);
   }
 
-  static void sleep(long ms) {
+  public static void sleep(long ms) {
     try {
       Thread.sleep(ms);
     } catch (InterruptedException e) {

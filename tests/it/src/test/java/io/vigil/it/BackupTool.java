@@ -23,27 +23,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** {@code vigil backup} inside the test's JVM, on one archive. */
-final class BackupTool implements AutoCloseable {
-  final Path archive;
-  final Map<String, String> environment = new HashMap<>();
+public final class BackupTool implements AutoCloseable {
+  public final Path archive;
+  public final Map<String, String> environment = new HashMap<>();
   private final ByteArrayOutputStream log = new ByteArrayOutputStream();
   private CompletableFuture<Void> stop;
   private CompletableFuture<Integer> running;
 
-  record Result(int code, String output) {
-    String expect(int wanted) {
+  public record Result(int code, String output) {
+    public String expect(int wanted) {
       assertThat(code).as(output).isEqualTo(wanted);
       return output;
     }
   }
 
-  BackupTool(Path folder) {
+  public BackupTool(Path folder) {
     archive = folder.resolve("archive");
     environment.put("TMPDIR", folder.toString());
   }
 
   /** Starts {@code run}, and waits until the present can be restored. */
-  BackupTool start(int port, Object... options) {
+  public BackupTool start(int port, Object... options) {
     stop = new CompletableFuture<>();
     running =
         CompletableFuture.supplyAsync(
@@ -56,7 +56,7 @@ final class BackupTool implements AutoCloseable {
   }
 
   /** Returns a restorable time that is after all earlier writes, once there is one. */
-  long awaitNow() {
+  public long awaitNow() {
     long nowMs = System.currentTimeMillis();
     // Writes are dated by their arrival, which may follow the reply to their client.
     long[] endMs = {0};
@@ -71,17 +71,17 @@ final class BackupTool implements AutoCloseable {
     return endMs[0];
   }
 
-  List<Interval> ranges() throws IOException {
+  public List<Interval> ranges() throws IOException {
     try (Store store = Stores.open(archive.toString())) {
       return Archive.open(store).catalog().ranges();
     }
   }
 
-  Result call(String command, Object... arguments) {
+  public Result call(String command, Object... arguments) {
     return answering("", command, arguments);
   }
 
-  Result answering(String input, String command, Object... arguments) {
+  public Result answering(String input, String command, Object... arguments) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     int code = execute(command, input, output, new CompletableFuture<>(), Stream.of(arguments));
     return new Result(code, output.toString(StandardCharsets.UTF_8));
@@ -105,11 +105,11 @@ final class BackupTool implements AutoCloseable {
         signal);
   }
 
-  String log() {
+  public String log() {
     return log.toString(StandardCharsets.UTF_8);
   }
 
-  void stop() {
+  public void stop() {
     stop.complete(null);
     assertThat(running.join()).as(log()).isZero();
   }

@@ -24,7 +24,7 @@ public final class Client implements Closeable {
     socket.setTcpNoDelay(true);
   }
 
-  void timeoutMs(int ms) throws IOException {
+  public void timeoutMs(int ms) throws IOException {
     socket.setSoTimeout(ms);
   }
 

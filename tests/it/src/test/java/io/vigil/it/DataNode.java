@@ -26,7 +26,7 @@ public final class DataNode implements AutoCloseable {
   }
 
   /** Starts it once more, as it was started first, and waits until it answers. */
-  DataNode startAgain() throws IOException {
+  public DataNode startAgain() throws IOException {
     process.onExit().join();
     process = program.start();
     return awaitAnswer();
@@ -43,13 +43,13 @@ public final class DataNode implements AutoCloseable {
   }
 
   /** As {@link #ours}, with variables of the environment as {@code NAME=value}. */
-  static DataNode oursWith(List<String> environment, Path parent, String... options)
+  public static DataNode oursWith(List<String> environment, Path parent, String... options)
       throws IOException {
     return start(environment, program(), parent, options).awaitAnswer();
   }
 
   /** As {@link #oursWith}, for a node whose port others must know in advance. */
-  static DataNode oursAt(int port, List<String> environment, Path parent, String... options)
+  public static DataNode oursAt(int port, List<String> environment, Path parent, String... options)
       throws IOException {
     return start(port, environment, program(), parent, options).awaitAnswer();
   }
@@ -60,7 +60,7 @@ public final class DataNode implements AutoCloseable {
   }
 
   /** Starts a server of ours that is not expected to come up. */
-  static DataNode oursThatFails(Path folder, String... options) throws IOException {
+  public static DataNode oursThatFails(Path folder, String... options) throws IOException {
     return start(List.of(), program(), folder, options);
   }
 
@@ -116,19 +116,19 @@ public final class DataNode implements AutoCloseable {
     return port;
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
-  Process process() {
+  public Process process() {
     return process;
   }
 
-  Path folder() {
+  public Path folder() {
     return folder;
   }
 
-  String output() {
+  public String output() {
     try {
       return Files.readString(log, java.nio.charset.StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
@@ -137,18 +137,18 @@ public final class DataNode implements AutoCloseable {
   }
 
   /** One command on a connection of its own. */
-  String call(String... words) throws IOException {
+  public String call(String... words) throws IOException {
     try (Client client = new Client(port)) {
       return client.call(words);
     }
   }
 
-  String info(String field) throws IOException {
+  public String info(String field) throws IOException {
     return Resp.field(call("INFO"), field);
   }
 
   /** Bytes of the objects that survive a full collection. */
-  long liveHeapBytes() throws IOException {
+  public long liveHeapBytes() throws IOException {
     Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     Process histogram =
         new ProcessBuilder(jcmd.toString(), "" + pid(), "GC.class_histogram")
@@ -162,24 +162,24 @@ public final class DataNode implements AutoCloseable {
     return Long.parseLong(total[2]);
   }
 
-  String digest() throws IOException {
+  public String digest() throws IOException {
     return call("DEBUG", "DIGEST");
   }
 
   /** Makes this node a replica of {@code primary} and waits until the link is up. */
-  void follow(DataNode primary) throws IOException {
+  public void follow(DataNode primary) throws IOException {
     call("REPLICAOF", "127.0.0.1", Integer.toString(primary.port));
     awaitLink();
   }
 
-  void awaitLink() {
+  public void awaitLink() {
     Await.until(
         () -> "the link of the replica on port " + port + " is up; it said:\n" + output(),
         PATIENCE,
         () -> info("master_link_status").equals("up"));
   }
 
-  void awaitOutput(String text) {
+  public void awaitOutput(String text) {
     Await.until(
         () -> "'" + text + "' in the output of port " + port + ":\n" + output(),
         PATIENCE,
@@ -189,7 +189,7 @@ public final class DataNode implements AutoCloseable {
   /**
    * Waits until this replica has applied all that {@code primary} has sent, and compares the data.
    */
-  void awaitEqualTo(DataNode primary) {
+  public void awaitEqualTo(DataNode primary) {
     Await.until(
         () -> "port " + port + " has the data of port " + primary.port + "; it said:\n" + output(),
         PATIENCE,
@@ -199,7 +199,7 @@ public final class DataNode implements AutoCloseable {
   }
 
   /** Ends the process at once. */
-  void kill() {
+  public void kill() {
     process.destroyForcibly();
   }
 

@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 
 /** Descriptors for tests with thousands of sockets. */
-final class DescriptorRoom {
+public final class DescriptorRoom {
   private DescriptorRoom() {}
 
   /** Makes sure that this process, and those it starts, may open {@code count} descriptors. */
-  static void need(long count) throws IOException, InterruptedException {
+  public static void need(long count) throws IOException, InterruptedException {
     if (limit() < count) {
       // The JVM has raised the soft limit to the hard one already; only root goes beyond that.
       String both = "--nofile=" + count + ":" + count;

@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the doctor in this process. */
-final class Diagnosis {
-  static final Duration PATIENCE = Await.PATIENCE;
+public final class Diagnosis {
+  public static final Duration PATIENCE = Await.PATIENCE;
   private static final Pattern FINDING = Pattern.compile("(?m)^(WARNING|CRITICAL) [a-z-]+");
 
   private Diagnosis() {}
 
-  static Report of(int port, String password) throws IOException {
+  public static Report of(int port, String password) throws IOException {
     Access.Login login =
         new Access.Login(null, password == null ? null : password.getBytes(StandardCharsets.UTF_8));
     return Doctor.examine(
@@ -31,11 +31,11 @@ final class Diagnosis {
   }
 
   /** Waits until the findings are exactly these, and returns the report. */
-  static String expect(int port, String... findings) {
+  public static String expect(int port, String... findings) {
     return expectWith(null, port, findings);
   }
 
-  static String expectWith(String password, int port, String... findings) {
+  public static String expectWith(String password, int port, String... findings) {
     AtomicReference<Report> last = new AtomicReference<>();
     Await.until(
         () -> List.of(findings) + " in\n" + last.get().text(),
@@ -63,7 +63,7 @@ final class Diagnosis {
   }
 
   /** Sends a command whose arguments are separated by spaces, and requires OK. */
-  static void ok(int port, String command) throws IOException {
+  public static void ok(int port, String command) throws IOException {
     assertThat(Resp.text(port, command.split(" ", -1))).as(command).isEqualTo("OK");
   }
 }

@@ -8,14 +8,14 @@ import java.io.IOException;
 /**
  * The one story every client is to live through: it writes, the primary is killed, it writes again.
  */
-final class Failover {
+public final class Failover {
   private static final int WRITES = 200;
 
   private Failover() {}
 
   /** How a client writes; any exception means that the write was not acknowledged. */
   @FunctionalInterface
-  interface Writer {
+  public interface Writer {
     void set(String key, String value) throws Exception;
   }
 
@@ -23,7 +23,7 @@ final class Failover {
    * Lets a client write, kills the primary with SIGKILL, and proves that the client goes on at the
    * new one.
    */
-  static void assertWritesGoOn(TestGroup group, Writer writer) throws Exception {
+  public static void assertWritesGoOn(TestGroup group, Writer writer) throws Exception {
     for (int i = 0; i < WRITES; i++) {
       writer.set("before:" + i, Integer.toString(i));
     }

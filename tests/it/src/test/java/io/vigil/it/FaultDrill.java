@@ -16,21 +16,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Takes applications through kills, freezes and planned failovers of their primary. */
-final class FaultDrill {
+public final class FaultDrill {
   /** A frozen primary stays so for this long after its successor has accepted a write. */
   private static final long OVERLAP_MS = 1_000;
 
   /** The drill then goes on without an application, and counts a late job as lost. */
-  static final Duration STUCK = Duration.ofSeconds(15);
+  public static final Duration STUCK = Duration.ofSeconds(15);
 
-  enum Fault {
+  public enum Fault {
     KILL,
     FREEZE,
     PLANNED
   }
 
   /** Three data nodes, and whatever fails them over. */
-  interface Deployment {
+  public interface Deployment {
     /** Returns the primary's port once any one node may fail. */
     int awaitWhole() throws IOException;
 
@@ -45,7 +45,7 @@ final class FaultDrill {
   }
 
   /** {@code excessMs} is the most by which a wait has exceeded the failover time of its round. */
-  record Row(
+  public record Row(
       String entry,
       String library,
       long errors,
@@ -61,7 +61,7 @@ final class FaultDrill {
   private final Map<Tally, Map<Fault, Long>> waitsMs = new LinkedHashMap<>();
   private final Map<Tally, Long> excessMs = new LinkedHashMap<>();
 
-  FaultDrill(Deployment deployment, List<Applications> entries) {
+  public FaultDrill(Deployment deployment, List<Applications> entries) {
     this.deployment = deployment;
     this.entries = entries;
     for (Applications entry : entries) {
@@ -70,11 +70,11 @@ final class FaultDrill {
   }
 
   /** Prints the results as a Markdown table. */
-  List<Row> run(int rounds) throws IOException {
+  public List<Row> run(int rounds) throws IOException {
     return run(rounds, Fault.values());
   }
 
-  List<Row> run(int rounds, Fault... faults) throws IOException {
+  public List<Row> run(int rounds, Fault... faults) throws IOException {
     entries.forEach(Applications::awaitWork);
     waitsMs.keySet().forEach(Tally::forgetErrors);
     for (int round = 0; round < rounds; round++) {
@@ -120,7 +120,7 @@ final class FaultDrill {
         });
   }
 
-  static void awaitUnlessStuck(long sinceNanos, BooleanSupplier condition) {
+  public static void awaitUnlessStuck(long sinceNanos, BooleanSupplier condition) {
     while (!condition.getAsBoolean() && System.nanoTime() - sinceNanos < STUCK.toNanos()) {
       Await.pause();
     }

@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
  * each.
  */
 public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseable {
-  static final String NAME = "orders";
-  static final String PASSWORD = "secret-password";
+  public static final String NAME = "orders";
+  public static final String PASSWORD = "secret-password";
   private static final int NODES = 3;
 
-  final List<Integer> ports;
+  public final List<Integer> ports;
   private final Path folder;
   private final Map<Integer, ServerProcess> processes = new LinkedHashMap<>();
   private final List<String> options = new ArrayList<>();
@@ -29,7 +29,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   private int neverElected;
   private boolean hasReadPorts;
 
-  GroupProcesses(Path folder) throws IOException {
+  public GroupProcesses(Path folder) throws IOException {
     this(folder, NODES);
   }
 
@@ -45,13 +45,13 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     return this;
   }
 
-  GroupProcesses withHeapMib(int mib) {
+  public GroupProcesses withHeapMib(int mib) {
     environment = List.of("VIGIL_HEAP=" + mib);
     return this;
   }
 
   /** For the nodes that start from now on. */
-  GroupProcesses withReadPorts(boolean wanted) {
+  public GroupProcesses withReadPorts(boolean wanted) {
     hasReadPorts = wanted;
     return this;
   }
@@ -73,7 +73,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     awaitWhole();
   }
 
-  void start(int port) throws IOException {
+  public void start(int port) throws IOException {
     processes.put(
         port,
         ServerProcess.start(
@@ -81,7 +81,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   }
 
   /** Starts a node with another server program, such as that of a {@link PreviousRelease}. */
-  void start(int port, String program) throws IOException {
+  public void start(int port, String program) throws IOException {
     List<String> command = arguments(port);
     command.addFirst(program);
     processes.put(port, ServerProcess.run(directory(port), environment, command));
@@ -110,25 +110,25 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   }
 
   /** Only the nodes of a shard have one. */
-  static int clusterPort(int port) {
+  public static int clusterPort(int port) {
     return port + 2 * NODES;
   }
 
   /** {@link Ports} keeps it free. */
-  static int readPort(int port) {
+  public static int readPort(int port) {
     return port + Ports.SENTINEL_DISTANCE;
   }
 
-  static int httpPort(int port) {
+  public static int httpPort(int port) {
     return port + NODES;
   }
 
   /** Starts a proxy with its default heap. */
-  ServerProcess startProxy(int port, String... more) throws IOException {
+  public ServerProcess startProxy(int port, String... more) throws IOException {
     return startProxy(Programs.root().resolve("vigil"), port, more);
   }
 
-  ServerProcess startProxy(Path launcher, int port, String... more) throws IOException {
+  public ServerProcess startProxy(Path launcher, int port, String... more) throws IOException {
     List<String> command = new ArrayList<>(List.of(launcher.toString()));
     command.addAll(List.of("proxy", "--port", Integer.toString(port), "--group"));
     ports.forEach(each -> command.add("127.0.0.1:" + each));
@@ -158,12 +158,12 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     return processes.get(port);
   }
 
-  static Reply ask(int port, String... words) throws IOException {
+  public static Reply ask(int port, String... words) throws IOException {
     return Resp.askWith(PASSWORD, port, words);
   }
 
   /** The port of the primary that a node names, or 0. */
-  static int primaryOf(int port) throws IOException {
+  public static int primaryOf(int port) throws IOException {
     List<Reply> address = ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME).elements();
     return address.isEmpty() ? 0 : Integer.parseInt(address.get(1).utf8());
   }
@@ -188,12 +188,12 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     return Resp.field(ask(primary, "INFO").utf8(), "vigil_voters_online").equals("" + ports.size());
   }
 
-  int otherThan(int port) {
+  public int otherThan(int port) {
     return ports.get((ports.indexOf(port) + 1) % ports.size());
   }
 
   /** Returns the port of the primary that has replaced {@code old}. */
-  int awaitSuccessor(int old) throws IOException {
+  public int awaitSuccessor(int old) throws IOException {
     int witness = otherThan(old);
     Await.until(
         "a successor of " + old + " in " + folder,

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 
 /** {@code vigil import} inside the test's JVM, where a fault can strike at an exact step. */
 public final class ImportTool {
-  static final int KILLED = 137;
+  public static final int KILLED = 137;
 
-  final Map<String, String> environment = new HashMap<>();
+  public final Map<String, String> environment = new HashMap<>();
   private final Map<String, Fault> faults = new ConcurrentHashMap<>();
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final int targetPort;
@@ -42,7 +42,7 @@ public final class ImportTool {
     environment.put("TMPDIR", spool.toString());
   }
 
-  static String uri(int port) {
+  public static String uri(int port) {
     return "redis://127.0.0.1:" + port;
   }
 
@@ -52,7 +52,7 @@ public final class ImportTool {
     return this;
   }
 
-  ImportTool killedAt(String step) {
+  public ImportTool killedAt(String step) {
     return at(
         step,
         () -> {

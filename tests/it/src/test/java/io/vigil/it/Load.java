@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Random;
 
 /** A client that goes on writing strings of many kinds until it is closed. */
-final class Load implements AutoCloseable {
+public final class Load implements AutoCloseable {
   private static final int KEYS = 5_000;
 
   private final Client client;
@@ -13,7 +13,7 @@ final class Load implements AutoCloseable {
   private volatile IOException failure;
   private volatile long writes;
 
-  Load(DataNode node, long seed) throws IOException {
+  public Load(DataNode node, long seed) throws IOException {
     client = new Client(node.port());
     thread = new Thread(() -> write(new Random(seed)), "load");
     thread.start();
@@ -50,7 +50,7 @@ final class Load implements AutoCloseable {
     }
   }
 
-  long writes() {
+  public long writes() {
     return writes;
   }
 

@@ -7,9 +7,9 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Hands out ports of loopback on which nobody listens. VIGIL_IT_PORT moves the range. */
-final class Ports {
+public final class Ports {
   /** Sentinels of a group that {@code up} starts listen that far above its nodes. */
-  static final int SENTINEL_DISTANCE = 20_000;
+  public static final int SENTINEL_DISTANCE = 20_000;
 
   /** The bus of a node of a cluster listens that far above its port. */
   private static final int BUS_DISTANCE = 10_000;
@@ -24,7 +24,7 @@ final class Ports {
   private Ports() {}
 
   /** The first of so many ports in a row that are free, as are those 10,000 and 20,000 above. */
-  static synchronized int block(int count) {
+  public static synchronized int block(int count) {
     for (int tries = 0; tries < RANGE; tries++) {
       int offset = NEXT.getAndAdd(1) % (RANGE - count + 1);
       if (areFree(FIRST + offset, count)) {
@@ -45,7 +45,7 @@ final class Ports {
     return true;
   }
 
-  static boolean isFree(int port) {
+  public static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 1);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * The releases, built from the Git history unless a variable such as VIGIL_RELEASE_0_2_0 names a
  * built checkout.
  */
-enum PreviousRelease {
+public enum PreviousRelease {
   RELEASE_0_1_0("a59095c7"),
   RELEASE_0_2_0("55527b6a"),
   RELEASE_0_3_0("a1f0ea21"),
@@ -24,7 +24,7 @@ enum PreviousRelease {
     this.commit = commit;
   }
 
-  String server() throws IOException {
+  public String server() throws IOException {
     String override = System.getenv("VIGIL_" + name());
     Path home =
         override != null ? Path.of(override) : Programs.root().resolve(".build/release-" + commit);

@@ -8,35 +8,35 @@ import java.nio.file.Path;
  * bin/compat}; the environment variable VIGIL_IT_PROGRAMS names another folder, such as {@code
  * /usr/bin}, to prove a test right against stock Redis.
  */
-final class Programs {
+public final class Programs {
   private static final String ELSEWHERE = System.getenv("VIGIL_IT_PROGRAMS");
 
   private Programs() {}
 
   /** The root of the clone: Maven runs tests in the folder of the module. */
-  static Path root() {
+  public static Path root() {
     Path here = Path.of("").toAbsolutePath();
     return Files.exists(here.resolve("vigil")) ? here : here.getParent().getParent();
   }
 
   /** Whether the programs are not this clone's own. */
-  static boolean areForeign() {
+  public static boolean areForeign() {
     return ELSEWHERE != null;
   }
 
-  static Path folder() {
+  public static Path folder() {
     return areForeign() ? Path.of(ELSEWHERE) : root().resolve("bin").resolve("compat");
   }
 
-  static String server() {
+  public static String server() {
     return folder().resolve("redis-server").toString();
   }
 
-  static String sentinel() {
+  public static String sentinel() {
     return folder().resolve("redis-sentinel").toString();
   }
 
-  static String cli() {
+  public static String cli() {
     return folder().resolve("redis-cli").toString();
   }
 }

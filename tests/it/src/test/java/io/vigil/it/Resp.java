@@ -6,19 +6,19 @@ import io.vigil.core.resp.Reply;
 import java.io.IOException;
 
 /** Single questions to a server on loopback, each on a connection of its own. */
-final class Resp {
+public final class Resp {
 
   private Resp() {}
 
   /** Asks; an error is a reply as any other. */
-  static Reply ask(int port, String... words) throws IOException {
+  public static Reply ask(int port, String... words) throws IOException {
     try (RedisConnection connection = open(port)) {
       return connection.call(words);
     }
   }
 
   /** Asks with a password; null for none. */
-  static Reply askWith(String password, int port, String... words) throws IOException {
+  public static Reply askWith(String password, int port, String... words) throws IOException {
     try (RedisConnection connection = open(port)) {
       if (password != null) {
         connection.call("AUTH", password);
@@ -28,16 +28,16 @@ final class Resp {
   }
 
   /** The text of a reply. */
-  static String text(int port, String... words) throws IOException {
+  public static String text(int port, String... words) throws IOException {
     return ask(port, words).utf8();
   }
 
   /** A field of a node's INFO, "" if it is not there. */
-  static String info(int port, String field) throws IOException {
+  public static String info(int port, String field) throws IOException {
     return field(text(port, "INFO", "everything"), field);
   }
 
-  static String field(String info, String field) {
+  public static String field(String info, String field) {
     for (String line : info.split("\r\n")) {
       if (line.startsWith(field + ":")) {
         return line.substring(field.length() + 1);

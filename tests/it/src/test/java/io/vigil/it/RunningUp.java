@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A `vigil up` in a process of its own, and what it prints. */
-final class RunningUp implements AutoCloseable {
+public final class RunningUp implements AutoCloseable {
   private static final Pattern ROW =
       Pattern.compile("(primary|replica|sentinel) +127\\.0\\.0\\.1:(\\d+) +(\\d+) +(/.*)");
 
@@ -32,7 +32,7 @@ final class RunningUp implements AutoCloseable {
   private final Path output;
 
   /** A row of the table of who is who. */
-  record Row(String role, int port, long pid, Path folder) {}
+  public record Row(String role, int port, long pid, Path folder) {}
 
   private RunningUp(Process process, Path output) {
     this.process = process;
@@ -40,14 +40,15 @@ final class RunningUp implements AutoCloseable {
   }
 
   /** Starts one; its output goes into a file of the given name in a folder. */
-  static RunningUp start(Path directory, String outputName, String... options) throws IOException {
+  public static RunningUp start(Path directory, String outputName, String... options)
+      throws IOException {
     List<String> command = new ArrayList<>(program());
     command.addAll(List.of(options));
     return start(new ProcessBuilder(command), directory.resolve(outputName));
   }
 
   /** Starts a complete {@code vigil up} command line. */
-  static RunningUp start(ProcessBuilder builder, Path output) throws IOException {
+  public static RunningUp start(ProcessBuilder builder, Path output) throws IOException {
     // Tests run in the background have SIGINT or SIGHUP ignored, which a child would inherit.
     builder.command().addAll(0, List.of("python3", "-c", WITH_DEFAULT_SIGNALS));
     builder.redirectErrorStream(true).redirectOutput(Redirect.to(output.toFile()));
@@ -70,18 +71,18 @@ final class RunningUp implements AutoCloseable {
         Programs.sentinel());
   }
 
-  String output() throws IOException {
+  public String output() throws IOException {
     return Files.readString(output);
   }
 
   /** Waits for a failover step or a resynchronisation, which stock servers do not report. */
-  void awaitStep(String regex) {
+  public void awaitStep(String regex) {
     assumeThat(Programs.areForeign()).isFalse();
     awaitLine(regex);
   }
 
   /** Waits for a line that contains the pattern. */
-  void awaitLine(String regex) {
+  public void awaitLine(String regex) {
     Pattern pattern = Pattern.compile(regex);
     Await.until(
         () -> "a line like '" + regex + "' in\n" + outputOrProblem(),
@@ -90,7 +91,7 @@ final class RunningUp implements AutoCloseable {
   }
 
   /** Waits until the whole table has been printed. */
-  List<Row> awaitTable(int members) {
+  public List<Row> awaitTable(int members) {
     Await.until(
         () -> members + " rows of the table in\n" + outputOrProblem(),
         PATIENCE,
@@ -107,7 +108,7 @@ final class RunningUp implements AutoCloseable {
     }
   }
 
-  List<Row> rows() throws IOException {
+  public List<Row> rows() throws IOException {
     List<Row> rows = new ArrayList<>();
     Matcher row = ROW.matcher(output());
     while (row.find()) {
@@ -130,7 +131,7 @@ final class RunningUp implements AutoCloseable {
   }
 
   /** Waits for its end and returns the exit code. */
-  int awaitEnd() throws InterruptedException {
+  public int awaitEnd() throws InterruptedException {
     if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
       throw new AssertionError("it does not end; it said\n" + outputOrProblem());
     }
@@ -138,7 +139,7 @@ final class RunningUp implements AutoCloseable {
   }
 
   /** Sends a signal by its name. */
-  void signal(String name) throws IOException, InterruptedException {
+  public void signal(String name) throws IOException, InterruptedException {
     new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor();
   }
 

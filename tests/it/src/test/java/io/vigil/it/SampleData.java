@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Writes and reads back data by commands alone, since DEBUG DIGEST differs between products. */
-final class SampleData {
-  static final String EXPIRY_MS = "4000000000000";
+public final class SampleData {
+  public static final String EXPIRY_MS = "4000000000000";
 
   private SampleData() {}
 
   /** Writes a small and a large value of each type, all in slot 3300. */
-  static void write(int port) throws IOException {
+  public static void write(int port) throws IOException {
     try (Client client = new Client(port)) {
       for (int size : new int[] {3, 600}) {
         String prefix = "{b}" + size + ":";
@@ -51,7 +51,7 @@ final class SampleData {
   }
 
   /** Runs one command per line; none may fail. */
-  static void run(Client client, String commands) throws IOException {
+  public static void run(Client client, String commands) throws IOException {
     List<String> lines = commands.lines().toList();
     for (String line : lines) {
       client.send(line.split(" "));
@@ -62,7 +62,7 @@ final class SampleData {
   }
 
   /** Every key with its expiry time and value. */
-  static Map<String, String> read(int port) throws IOException {
+  public static Map<String, String> read(int port) throws IOException {
     Map<String, String> data = new TreeMap<>();
     try (Client client = new Client(port)) {
       if (client.call("INFO", "cluster").contains("cluster_enabled:1")) {

@@ -12,23 +12,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs shell lines as a user would type them, with the programs under test first in PATH. */
-final class Script {
+public final class Script {
 
   private Script() {}
 
   /** What a script printed, errors included, and how it ended. */
-  record Result(int code, String output) {}
+  public record Result(int code, String output) {}
 
   /**
    * Runs lines in a folder; {@code $name} stands for the value of a variable. A script that does
    * not end in time, or that leaves a process holding its output, fails the test: a daemon has let
    * go of both.
    */
-  static Result run(Path folder, Map<String, String> variables, String lines) throws IOException {
+  public static Result run(Path folder, Map<String, String> variables, String lines)
+      throws IOException {
     return run(folder, variables, Await.PATIENCE, lines);
   }
 
-  static Result run(Path folder, Map<String, String> variables, Duration limit, String lines)
+  public static Result run(Path folder, Map<String, String> variables, Duration limit, String lines)
       throws IOException {
     Path output = Files.createTempFile(folder, "script", ".out");
     ProcessBuilder builder = new ProcessBuilder("sh", "-u", "-c", lines);

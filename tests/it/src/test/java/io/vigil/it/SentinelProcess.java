@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A Sentinel of a test, ours or stock, in a process and a folder of its own. */
-final class SentinelProcess implements AutoCloseable {
-  static final Duration PATIENCE = Await.PATIENCE;
+public final class SentinelProcess implements AutoCloseable {
+  public static final Duration PATIENCE = Await.PATIENCE;
 
   private final int port;
   private final Path folder;
@@ -24,17 +24,17 @@ final class SentinelProcess implements AutoCloseable {
   }
 
   /** Starts a Sentinel of ours with these lines in its file, and waits until it answers. */
-  static SentinelProcess ours(Path parent, String... lines) throws IOException {
+  public static SentinelProcess ours(Path parent, String... lines) throws IOException {
     return start(Programs.sentinel(), parent, lines).awaitAnswer();
   }
 
   /** The same with a stock redis-sentinel. */
-  static SentinelProcess stock(Path parent, String... lines) throws IOException {
+  public static SentinelProcess stock(Path parent, String... lines) throws IOException {
     return start("redis-sentinel", parent, lines).awaitAnswer();
   }
 
   /** Starts a Sentinel of ours and waits for nothing. */
-  static SentinelProcess oursThatFails(Path parent, String... lines) throws IOException {
+  public static SentinelProcess oursThatFails(Path parent, String... lines) throws IOException {
     return start(Programs.sentinel(), parent, lines);
   }
 
@@ -61,23 +61,23 @@ final class SentinelProcess implements AutoCloseable {
     return this;
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 
-  Path folder() {
+  public Path folder() {
     return folder;
   }
 
-  Process process() {
+  public Process process() {
     return process;
   }
 
-  Path configuration() {
+  public Path configuration() {
     return folder.resolve("conf");
   }
 
-  String output() {
+  public String output() {
     try {
       return Files.readString(folder.resolve("output.txt"), StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
@@ -86,24 +86,24 @@ final class SentinelProcess implements AutoCloseable {
   }
 
   /** One command on a connection of its own. */
-  String call(String... words) throws IOException {
+  public String call(String... words) throws IOException {
     try (Client client = new Client(port)) {
       return client.call(words);
     }
   }
 
   /** What it says of a field of the primary of a group, "" when it has no such field. */
-  String ofPrimary(String group, String field) throws IOException {
+  public String ofPrimary(String group, String field) throws IOException {
     return TestGroup.value(Resp.ask(port, "SENTINEL", "MASTER", group).elements(), field);
   }
 
   /** The port of the group's primary, in its eyes. */
-  int primaryPort(String group) throws IOException {
+  public int primaryPort(String group) throws IOException {
     return Integer.parseInt(
         Resp.ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", group).elements().get(1).utf8());
   }
 
-  void awaitOutput(String text) {
+  public void awaitOutput(String text) {
     Await.until(
         () -> "'" + text + "' in the output of port " + port + ":\n" + output(),
         PATIENCE,

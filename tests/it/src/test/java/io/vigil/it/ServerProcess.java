@@ -67,7 +67,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Starts any program in {@code folder}. */
-  static ServerProcess run(Path folder, List<String> environment, List<String> command)
+  public static ServerProcess run(Path folder, List<String> environment, List<String> command)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     for (String variable : environment) {

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Groups of real processes with the same {@code vigil-shards} line. */
-final class ShardProcesses implements AutoCloseable {
+public final class ShardProcesses implements AutoCloseable {
   private final Path folder;
   private final String[] options;
   private final List<GroupProcesses> shards = new ArrayList<>();
 
   /** A node of the first group that is always a replica. */
-  final int entry;
+  public final int entry;
 
   /** {@code options} are for the nodes of all shards. */
-  ShardProcesses(Path folder, String... options) throws IOException {
+  public ShardProcesses(Path folder, String... options) throws IOException {
     this.folder = folder;
     this.options = options.clone();
     entry = prepare().neverElectLast();
@@ -31,13 +31,13 @@ final class ShardProcesses implements AutoCloseable {
   }
 
   /** Starts the first group. */
-  void start() throws IOException {
+  public void start() throws IOException {
     shard(0).start();
     awaitBalanced(1);
   }
 
   /** Starts all shards with another server program, such as that of a {@link PreviousRelease}. */
-  void start(int count, String program) throws IOException {
+  public void start(int count, String program) throws IOException {
     for (int i = 0; i < count; i++) {
       GroupProcesses group = i == 0 ? shard(0) : prepare();
       for (int port : group.ports) {
@@ -49,7 +49,7 @@ final class ShardProcesses implements AutoCloseable {
   }
 
   /** Starts another group, and does not wait for it. */
-  GroupProcesses add() throws IOException {
+  public GroupProcesses add() throws IOException {
     GroupProcesses group = prepare();
     for (int port : group.ports) {
       group.start(port);
@@ -57,12 +57,12 @@ final class ShardProcesses implements AutoCloseable {
     return group;
   }
 
-  GroupProcesses shard(int index) {
+  public GroupProcesses shard(int index) {
     return shards.get(index);
   }
 
   /** Orders a shard's removal, and does not wait for it. */
-  void remove(GroupProcesses shard) throws IOException {
+  public void remove(GroupProcesses shard) throws IOException {
     String reply = ask("SHARDS", "REMOVE", "127.0.0.1:" + shard.ports.getFirst());
     if (!reply.equals("OK")) {
       throw new AssertionError("SHARDS REMOVE: " + reply);
@@ -74,7 +74,7 @@ final class ShardProcesses implements AutoCloseable {
   }
 
   /** Returns the first reply to SHARDS STATUS that meets the condition. */
-  InfoFields await(String what, Predicate<InfoFields> condition) {
+  public InfoFields await(String what, Predicate<InfoFields> condition) {
     String[] last = {""};
     Await.until(
         () -> what + " in " + folder + ":\n" + last[0],
@@ -86,7 +86,7 @@ final class ShardProcesses implements AutoCloseable {
     return InfoFields.parse(last[0]);
   }
 
-  InfoFields awaitBalanced(int count) {
+  public InfoFields awaitBalanced(int count) {
     return await(
         count + " balanced shards",
         status -> status.is("state", "balanced") && status.number("shards") == count);
@@ -95,7 +95,7 @@ final class ShardProcesses implements AutoCloseable {
   /**
    * Kills the primary at one end of a move, "from" or "to", and restarts it once it is replaced.
    */
-  void killDuringMove(String end) throws IOException {
+  public void killDuringMove(String end) throws IOException {
     InfoFields status = await("a move", each -> each.parts("move").has(end));
     InfoFields victim =
         status.numbered("shard").stream()

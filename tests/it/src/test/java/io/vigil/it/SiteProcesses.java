@@ -22,15 +22,15 @@ import java.util.stream.IntStream;
  * loopback address, whose ports lead through a {@link ProxyNetwork} to the same ports of 127.0.0.1.
  * Clients reach every node, without delay.
  */
-final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
-  static final String TLS_FILES =
+public final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
+  public static final String TLS_FILES =
       " --tls-ca-cert-file ../cert --tls-cert-file ../cert --tls-key-file ../key";
   private static final InetAddress EAST = InetAddress.ofLiteral("127.0.0.2");
   private static final InetAddress WEST = InetAddress.ofLiteral("127.0.0.3");
 
-  final List<Integer> ports;
-  final List<Integer> east;
-  final List<Integer> west;
+  public final List<Integer> ports;
+  public final List<Integer> east;
+  public final List<Integer> west;
   private final Path folder;
   private final String tlsFiles;
   private final ProxyNetwork network = new ProxyNetwork();
@@ -38,12 +38,12 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   private String password = GroupProcesses.PASSWORD;
   private String durability = "always";
 
-  SiteProcesses(Path folder, int standbys) throws IOException {
+  public SiteProcesses(Path folder, int standbys) throws IOException {
     this(folder, standbys, false);
   }
 
   /** With {@code tls}, the listed addresses need the files {@code cert} and {@code key}. */
-  SiteProcesses(Path folder, int standbys, boolean tls) throws IOException {
+  public SiteProcesses(Path folder, int standbys, boolean tls) throws IOException {
     this.folder = folder;
     int first = Ports.block(2 * (3 + standbys) + 1);
     ports = IntStream.range(first, first + 3 + standbys).boxed().toList();
@@ -60,7 +60,7 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     }
   }
 
-  static void createCertificate(Path folder) throws IOException {
+  public static void createCertificate(Path folder) throws IOException {
     String request =
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=sites"
             + " -addext subjectAltName=IP:127.0.0.2,IP:127.0.0.3 -keyout key -out cert";
@@ -68,7 +68,7 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   }
 
   /** The TLS port, if there is one. */
-  int listedPort(int port) {
+  public int listedPort(int port) {
     return tlsFiles.isEmpty() ? port : port + ports.size();
   }
 
@@ -76,20 +76,20 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     return east.contains(port) ? "east" : "west";
   }
 
-  InetAddress host(int port) {
+  public InetAddress host(int port) {
     return east.contains(port) ? EAST : WEST;
   }
 
-  Path directory(int port) throws IOException {
+  public Path directory(int port) throws IOException {
     return Files.createDirectories(folder.resolve(Integer.toString(port)));
   }
 
-  SiteProcesses at(String level) {
+  public SiteProcesses at(String level) {
     durability = level;
     return this;
   }
 
-  SiteProcesses start() throws IOException {
+  public SiteProcesses start() throws IOException {
     for (int port : ports) {
       start(port);
     }
@@ -97,7 +97,7 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
     return this;
   }
 
-  void start(int port) throws IOException {
+  public void start(int port) throws IOException {
     start(
         port,
         ServerProcess.script("vigil-server").toString(),
@@ -105,7 +105,7 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   }
 
   /** As a node of a group that has only the eastern nodes. */
-  void startWithoutSite(int port, String program) throws IOException {
+  public void startWithoutSite(int port, String program) throws IOException {
     start(port, program, addresses(east));
   }
 
@@ -117,7 +117,7 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   }
 
   /** Starts a proxy in the west, and returns its port. */
-  int startProxy() throws IOException {
+  public int startProxy() throws IOException {
     int port = ports.getLast() + ports.size() + 1;
     run(port, ServerProcess.script("launch").toString(), "proxy --group " + addresses(ports));
     process(port).awaitOutput("Forwarding to the primary");
@@ -139,30 +139,30 @@ final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   }
 
   /** Sends a command whose arguments are separated by spaces. */
-  String ask(int port, String command) throws IOException {
+  public String ask(int port, String command) throws IOException {
     return Client.text(Resp.askWith(password, port, command.split(" ", -1)));
   }
 
-  InfoFields info(int port) throws IOException {
+  public InfoFields info(int port) throws IOException {
     return InfoFields.parse(ask(port, "INFO replication"));
   }
 
   /** The nodes keep the first password in their options. */
-  void changePassword(int port, String next) throws IOException {
+  public void changePassword(int port, String next) throws IOException {
     assertThat(ask(port, "CONFIG SET requirepass " + next)).isEqualTo("OK");
     password = next;
   }
 
-  void partition() {
+  public void partition() {
     network.cut(EAST, WEST);
   }
 
-  void heal() {
+  public void heal() {
     network.heal();
   }
 
   /** Repeats FORCE until the site no longer hears a primary, and returns the reply. */
-  String force(int port) throws IOException {
+  public String force(int port) throws IOException {
     String command = "CONSISTENCY SWITCH " + site(port) + " FORCE";
     String[] reply = {""};
     Await.until(

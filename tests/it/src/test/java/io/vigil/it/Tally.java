@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** What one application has seen of its counter, or of its numbered jobs. */
-final class Tally {
+public final class Tally {
   private final boolean jobs;
   private final Set<Long> pending = new HashSet<>();
   private final Set<Long> done = new HashSet<>();
@@ -21,12 +21,12 @@ final class Tally {
   private long acknowledgedNanos;
   private long longestNanos;
 
-  Tally(boolean jobs) {
+  public Tally(boolean jobs) {
     this.jobs = jobs;
   }
 
   /** {@code number} is the reply to an increment, or the job that has been enqueued. */
-  synchronized void acknowledged(long number) {
+  public synchronized void acknowledged(long number) {
     if (!jobs) {
       lost += Math.max(0, last + 1 - number);
       duplicated += Math.max(0, number - last - 1 - inDoubt);
@@ -40,12 +40,12 @@ final class Tally {
     inDoubt = 0;
   }
 
-  synchronized void done(long job) {
+  public synchronized void done(long job) {
     pending.remove(job);
     duplicated += done.add(job) ? 0 : 1;
   }
 
-  synchronized void error(String text) {
+  public synchronized void error(String text) {
     errors++;
     inDoubt++;
     errorTexts.add(text);
@@ -64,29 +64,29 @@ final class Tally {
   }
 
   /** Errors of a slow start are not those of a fault. */
-  synchronized void forgetErrors() {
+  public synchronized void forgetErrors() {
     errors = 0;
     errorTexts.clear();
   }
 
-  synchronized long errors() {
+  public synchronized long errors() {
     return errors;
   }
 
-  synchronized long last() {
+  public synchronized long last() {
     return last;
   }
 
-  synchronized boolean hasPendingUpTo(long number) {
+  public synchronized boolean hasPendingUpTo(long number) {
     return pending.stream().anyMatch(job -> job <= number);
   }
 
   /** Counts the jobs up to {@code number} that have not been done yet. */
-  synchronized long lostUpTo(long number) {
+  public synchronized long lostUpTo(long number) {
     return lost + pending.stream().filter(job -> job <= number).count();
   }
 
-  synchronized long duplicated() {
+  public synchronized long duplicated() {
     return duplicated;
   }
 

@@ -15,13 +15,13 @@ import java.util.List;
  * of them of the first primary, and so on. Nodes wait long before they give one up, as machines of
  * tests are slow at times; only {@link #kill} makes them impatient.
  */
-final class TestCluster implements AutoCloseable {
-  static final Duration PATIENCE = Await.PATIENCE;
+public final class TestCluster implements AutoCloseable {
+  public static final Duration PATIENCE = Await.PATIENCE;
   private static final String PATIENT_MS = "8000";
   private static final String IMPATIENT_MS = Integer.toString(TestGroup.DOWN_AFTER_MS);
 
   /** Whose program a node runs. */
-  enum Maker {
+  public enum Maker {
     OURS,
     STOCK,
     REDIS_8,
@@ -34,7 +34,7 @@ final class TestCluster implements AutoCloseable {
   private TestCluster() {}
 
   /** Starts nodes that know nothing of each other. */
-  static TestCluster startApart(Path directory, Maker... makers) throws IOException {
+  public static TestCluster startApart(Path directory, Maker... makers) throws IOException {
     TestCluster cluster = new TestCluster();
     try {
       for (Maker maker : makers) {
@@ -57,7 +57,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Starts a cluster, and waits until all nodes agree and the replicas are in step. */
-  static TestCluster start(Path directory, int primaries, Maker... makers) throws IOException {
+  public static TestCluster start(Path directory, int primaries, Maker... makers)
+      throws IOException {
     TestCluster cluster = startApart(directory, makers);
     try {
       cluster.join(primaries);
@@ -69,7 +70,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Three primaries of ours, and a replica of the first. */
-  static TestCluster ours(Path directory) throws IOException {
+  public static TestCluster ours(Path directory) throws IOException {
     return start(directory, 3, Maker.OURS, Maker.OURS, Maker.OURS, Maker.OURS);
   }
 
@@ -92,13 +93,13 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Makes a node a replica, and waits until it is in step and all know of it. */
-  void follow(DataNode replica, DataNode primary) throws IOException {
+  public void follow(DataNode replica, DataNode primary) throws IOException {
     expectOk(replica, "CLUSTER", "REPLICATE", id(primary));
     awaitReplica(replica, primary);
   }
 
   /** Waits until a replica is in step with its primary and all know of it. */
-  void awaitReplica(DataNode replica, DataNode primary) throws IOException {
+  public void awaitReplica(DataNode replica, DataNode primary) throws IOException {
     replica.awaitLink();
     String id = id(replica);
     String primaryId = id(primary);
@@ -108,7 +109,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Waits until all nodes know each other and every slot is served. */
-  void awaitAgreement() {
+  public void awaitAgreement() {
     awaitAll(
         "all nodes agree",
         node -> {
@@ -121,12 +122,12 @@ final class TestCluster implements AutoCloseable {
 
   /** A question to a node whose failure only means "not yet". */
   @FunctionalInterface
-  interface Question {
+  public interface Question {
     boolean holds(DataNode node) throws Exception;
   }
 
   /** Waits until something holds for every node that runs. */
-  void awaitAll(String what, Question question) {
+  public void awaitAll(String what, Question question) {
     for (DataNode node : nodes) {
       if (node.process().isAlive()) {
         Await.until(
@@ -143,14 +144,14 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Kills a node with SIGKILL; the others are to notice soon. */
-  void kill(DataNode node) throws IOException {
+  public void kill(DataNode node) throws IOException {
     patience(IMPATIENT_MS);
     node.kill();
     node.process().onExit().join();
   }
 
   /** The nodes are patient again: what is slow from now on is not taken for dead. */
-  void calm() throws IOException {
+  public void calm() throws IOException {
     patience(PATIENT_MS);
   }
 
@@ -163,7 +164,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Waits until a node is a primary in its own eyes and in those of all others. */
-  void awaitPrimary(DataNode node) throws IOException {
+  public void awaitPrimary(DataNode node) throws IOException {
     String id = id(node);
     awaitAll(
         "port " + node.port() + " leads",
@@ -173,25 +174,25 @@ final class TestCluster implements AutoCloseable {
         });
   }
 
-  List<DataNode> nodes() {
+  public List<DataNode> nodes() {
     return nodes;
   }
 
-  DataNode node(int index) {
+  public DataNode node(int index) {
     return nodes.get(index);
   }
 
   /** The ports of the nodes that were primaries at first. */
-  List<Integer> primaryPorts() {
+  public List<Integer> primaryPorts() {
     return nodes.subList(0, primaries).stream().map(DataNode::port).toList();
   }
 
-  static String id(DataNode node) throws IOException {
+  public static String id(DataNode node) throws IOException {
     return node.call("CLUSTER", "MYID");
   }
 
   /** What a node says about the node of an id; "" when it knows none. */
-  static String line(DataNode node, String id) throws IOException {
+  public static String line(DataNode node, String id) throws IOException {
     return node.call("CLUSTER", "NODES")
         .lines()
         .filter(line -> line.startsWith(id))
@@ -199,12 +200,12 @@ final class TestCluster implements AutoCloseable {
         .orElse("");
   }
 
-  static int slot(String key) {
+  public static int slot(String key) {
     byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
     return KeySlot.of(bytes, 0, bytes.length);
   }
 
-  static void expectOk(DataNode node, String... words) throws IOException {
+  public static void expectOk(DataNode node, String... words) throws IOException {
     String reply = node.call(words);
     if (!reply.equals("OK")) {
       throw new AssertionError(String.join(" ", words) + " at " + node.port() + ": " + reply);

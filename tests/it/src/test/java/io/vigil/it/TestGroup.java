@@ -15,12 +15,12 @@ import java.util.TreeMap;
  * A primary, two replicas and three Sentinels in processes of their own, for tests that kill some
  * of them.
  */
-final class TestGroup implements AutoCloseable {
-  static final String NAME = "mymaster";
-  static final Duration PATIENCE = Await.PATIENCE;
+public final class TestGroup implements AutoCloseable {
+  public static final String NAME = "mymaster";
+  public static final Duration PATIENCE = Await.PATIENCE;
 
   /** Longer than a busy machine holds up a process, or a living primary is failed over. */
-  static final int DOWN_AFTER_MS = 3000;
+  public static final int DOWN_AFTER_MS = 3000;
 
   private static final int NODES = 3;
 
@@ -40,7 +40,7 @@ final class TestGroup implements AutoCloseable {
    * Starts a group in a folder and waits until every Sentinel knows every member and the replicas
    * are in step. {@code nodeOptions} are more lines for the configuration of the data nodes.
    */
-  static TestGroup start(Path directory, String... nodeOptions) throws IOException {
+  public static TestGroup start(Path directory, String... nodeOptions) throws IOException {
     String options = String.join("\n", nodeOptions) + "\n";
     TestGroup group = new TestGroup(directory, Ports.block(NODES), options);
     try {
@@ -62,39 +62,39 @@ final class TestGroup implements AutoCloseable {
     }
   }
 
-  List<Integer> nodePorts() {
+  public List<Integer> nodePorts() {
     return List.of(firstPort, firstPort + 1, firstPort + 2);
   }
 
-  List<Integer> sentinelPorts() {
+  public List<Integer> sentinelPorts() {
     return nodePorts().stream().map(port -> port + Ports.SENTINEL_DISTANCE).toList();
   }
 
   /** The port of the primary in the eyes of the first Sentinel. */
-  int primaryPort() throws IOException {
+  public int primaryPort() throws IOException {
     Reply reply = Resp.ask(sentinelPorts().getFirst(), "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME);
     return Integer.parseInt(reply.elements().get(1).utf8());
   }
 
   /** Kills the primary with SIGKILL and returns its port. */
-  int killPrimary() throws IOException {
+  public int killPrimary() throws IOException {
     int port = primaryPort();
     processes.get(port).destroyForcibly();
     return port;
   }
 
   /** Stops the node on {@code port}, in the middle of whatever it does; afterwards it stands. */
-  void suspend(int port) throws IOException {
+  public void suspend(int port) throws IOException {
     ServerProcess.stop(processes.get(port).pid());
   }
 
   /** Lets a suspended node go on. */
-  void resume(int port) throws IOException {
+  public void resume(int port) throws IOException {
     ServerProcess.signal(processes.get(port).pid(), "CONT");
   }
 
   /** Stops a node with SIGTERM and starts it from the files that it left. */
-  void restartNode(int port) throws IOException {
+  public void restartNode(int port) throws IOException {
     Process process = processes.get(port);
     process.destroy();
     Await.until("node " + port + " exits", PATIENCE, () -> !process.isAlive());
@@ -151,7 +151,7 @@ final class TestGroup implements AutoCloseable {
     return true;
   }
 
-  static String value(List<Reply> fields, String name) {
+  public static String value(List<Reply> fields, String name) {
     for (int i = 0; i + 1 < fields.size(); i += 2) {
       if (name.equals(fields.get(i).utf8())) {
         return fields.get(i + 1).utf8();

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The result of a program that a test has run to its end. */
-record Tool(int exitCode, String output) {
+public record Tool(int exitCode, String output) {
   /** Runs in {@code folder}; arguments are converted to strings. */
-  static Tool run(Path folder, Object... command) throws IOException {
+  public static Tool run(Path folder, Object... command) throws IOException {
     Path output = Files.createTempFile(folder, "tool", ".txt");
     Process process =
         new ProcessBuilder(Stream.of(command).map(Object::toString).toList())
@@ -29,7 +29,7 @@ record Tool(int exitCode, String output) {
   }
 
   /** Requires an exit code and returns the output. */
-  String expect(int code) {
+  public String expect(int code) {
     assertThat(exitCode).as(output).isEqualTo(code);
     return output;
   }

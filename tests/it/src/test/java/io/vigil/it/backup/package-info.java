@@ -1,0 +1,2 @@
+/** Continuous backups and restores. */
+package io.vigil.it.backup;

@@ -1,0 +1,2 @@
+/** Client libraries and frameworks, on a single server or behind Sentinels. */
+package io.vigil.it.clients;

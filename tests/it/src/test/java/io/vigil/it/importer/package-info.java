@@ -1,0 +1,2 @@
+/** {@code vigil import}. */
+package io.vigil.it.importer;

@@ -1,0 +1,2 @@
+/** The scripts that build and start the programs. */
+package io.vigil.it.launch;

@@ -1,0 +1,2 @@
+/** Servers at the limits of their memory. */
+package io.vigil.it.memory;

@@ -1,0 +1,163 @@
+package io.vigil.it.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.it.Await;
+import io.vigil.it.BackupTool;
+import io.vigil.it.DataNode;
+import io.vigil.it.Diagnosis;
+import io.vigil.it.GroupProcesses;
+import io.vigil.it.Ports;
+import io.vigil.it.Programs;
+import io.vigil.it.RunningUp;
+import io.vigil.it.Tool;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.json.JSONObject;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The metrics, alert rules and dashboard, against promtool and a real Prometheus. */
+@Tag("slow")
+@Tag("peer")
+@Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
+class PrometheusIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Path MONITORING = Programs.root().resolve("deploy/monitoring");
+
+  /** promtool dislikes these names, which redis_exporter or an earlier release has fixed. */
+  private static final String FIXED_NAMES =
+      "(redis_(rdb|aof)_\\w+_duration_sec|redis_last_key_groups_scrape_duration_milliseconds|vigil_writers_slowed_ms)"
+          + " .* unit.*";
+
+  @TempDir Path folder;
+
+  private static String get(int port, String path) throws IOException {
+    try (InputStream in = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static void awaitData(int port, String query) {
+    String path = "/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8);
+    Await.until(
+        "a result for " + query,
+        PATIENCE,
+        () -> new JSONObject(get(port, path)).optQuery("/data/result/0") != null);
+  }
+
+  @Test
+  void alertRulesPassTheirTests() throws IOException {
+    Tool.run(folder, "promtool", "test", "rules", MONITORING.resolve("alerts.test.yml")).expect(0);
+  }
+
+  @Test
+  void everyQueryFindsDataAfterAFailover() throws IOException {
+    int first = Ports.block(6);
+    int web = first + 4;
+    int backupMetrics = first + 5;
+    GroupProcesses group = new GroupProcesses(folder, 2);
+    int member = group.ports.getFirst();
+    group.with("--vigil-shards", "127.0.0.1:" + member);
+    List<Integer> targets =
+        List.of(
+            GroupProcesses.httpPort(member),
+            first + 3100,
+            first + 3101,
+            first + 3102,
+            first + 3200,
+            backupMetrics,
+            first + 3);
+    try (group;
+        RunningUp up =
+            RunningUp.start(
+                folder,
+                "up.txt",
+                "--port",
+                "" + first,
+                "--dir",
+                folder + "/group",
+                "--sentinels",
+                "1",
+                "--consistency",
+                "strong");
+        DataNode _ =
+            DataNode.ours(
+                folder, "--cluster-enabled", "yes", "--vigil-http-port", "" + targets.getLast());
+        BackupTool backup = new BackupTool(folder)) {
+      group.with("--vigil-group-site", "east").start(member);
+      group.with("--vigil-group-site", "west").start(group.otherThan(member));
+      up.awaitTable(4);
+      backup.start(first, "--metrics", backupMetrics);
+      Process prometheus = startPrometheus(web, targets);
+      try {
+        awaitData(web, "vigil_voters_online == 3 and on () vigil_sentinel_failover_possible == 1");
+        Diagnosis.ok(first, "SET key value");
+        Diagnosis.ok(first + Ports.SENTINEL_DISTANCE, "SENTINEL FAILOVER mymaster");
+        awaitData(web, "ALERTS{alertname='VigilFailover', alertstate='firing'}");
+        checkQueries(web);
+        for (int target : targets) {
+          Files.writeString(folder.resolve("metrics"), get(target, "/metrics"));
+          assertThat(
+                  Tool.run(folder, "sh", "-c", "promtool check metrics < metrics").output().lines())
+              .allMatch(line -> line.matches(FIXED_NAMES));
+        }
+      } finally {
+        prometheus.destroyForcibly().onExit().join();
+      }
+    }
+  }
+
+  private static void checkQueries(int web) throws IOException {
+    JSONObject dashboard = new JSONObject(Files.readString(MONITORING.resolve("dashboard.json")));
+    assertThat(dashboard.getJSONArray("panels")).isNotEmpty();
+    for (Object panel : dashboard.getJSONArray("panels")) {
+      for (Object target : ((JSONObject) panel).getJSONArray("targets")) {
+        awaitData(
+            web,
+            ((JSONObject) target)
+                .getString("expr")
+                .replace("$__rate_interval", "1m")
+                .replaceAll("\\$(job|instance)", ".+"));
+      }
+    }
+    // The rules' own tests invent their series, so they would miss a misspelled metric.
+    Pattern metric = Pattern.compile("(redis|vigil)_\\w+");
+    Files.readAllLines(MONITORING.resolve("alerts.yml")).stream()
+        .filter(line -> line.contains("expr:"))
+        .flatMap(line -> metric.matcher(line).results())
+        .forEach(name -> awaitData(web, name.group()));
+    assertThat(get(web, "/api/v1/rules")).doesNotContain("\"health\":\"err\"");
+  }
+
+  private Process startPrometheus(int port, List<Integer> targets) throws IOException {
+    Files.writeString(
+        folder.resolve("prometheus.yml"),
+        """
+        global: {scrape_interval: 1s, evaluation_interval: 1s}
+        rule_files: ['%s']
+        scrape_configs: [{job_name: vigil, static_configs: [{targets: %s}]}]
+        """
+            .formatted(
+                MONITORING.resolve("alerts.yml"),
+                targets.stream().map(each -> "'127.0.0.1:" + each + "'").toList()));
+    return new ProcessBuilder(
+            "prometheus",
+            "--config.file=prometheus.yml",
+            "--storage.tsdb.path=data",
+            "--web.listen-address=127.0.0.1:" + port)
+        .directory(folder.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(folder.resolve("prometheus.txt").toFile())
+        .start();
+  }
+}

@@ -1,0 +1,2 @@
+/** Status, the doctor, metrics and the console. */
+package io.vigil.it.monitoring;

@@ -1,0 +1,2 @@
+/** Data files, including those of earlier releases. */
+package io.vigil.it.persistence;

@@ -1,0 +1,2 @@
+/** Replication between Vigil, Redis and Valkey. */
+package io.vigil.it.replication;

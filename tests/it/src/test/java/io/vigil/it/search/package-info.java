@@ -1,0 +1,2 @@
+/** Search indexes and vector sets. */
+package io.vigil.it.search;

@@ -1,0 +1,2 @@
+/** TLS, secrets and sandboxes. */
+package io.vigil.it.security;

@@ -1,0 +1,2 @@
+/** Sentinels and the failovers that they lead. */
+package io.vigil.it.sentinel;

@@ -1,0 +1,2 @@
+/** One server's start, configuration and connections. */
+package io.vigil.it.server;

@@ -1,0 +1,119 @@
+package io.vigil.it.shards;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.observe.InfoFields;
+import io.vigil.it.Await;
+import io.vigil.it.GroupProcesses;
+import io.vigil.it.Ports;
+import io.vigil.it.PreviousRelease;
+import io.vigil.it.Resp;
+import io.vigil.it.ServerProcess;
+import io.vigil.it.Tool;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who can connect to two shards, of one node each. The keys a and b are on different ones. */
+@Tag("slow")
+class ShardLinksIT {
+  @TempDir Path folder;
+
+  @Test
+  @Tag("peer")
+  void everyPortAndLinkUsesTls() throws IOException {
+    String request =
+        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2"
+            + " -keyout key.pem -out cert.pem -subj /CN=node -addext subjectAltName=IP:127.0.0.1";
+    Tool.run(folder, (Object[]) request.split(" ")).expect(0);
+    String[] files = {
+      "--tls-cert-file", file("cert.pem"),
+      "--tls-key-file", file("key.pem"),
+      "--tls-ca-cert-file", file("cert.pem")
+    };
+    int proxyPort = Ports.block(1);
+    try (GroupProcesses first = new GroupProcesses(folder, 1);
+        GroupProcesses second = new GroupProcesses(folder, 1)) {
+      for (GroupProcesses group : List.of(first, second)) {
+        group.with("--port", "0", "--tls-port", "" + portOf(group)).with(files);
+        join(group, first);
+      }
+      awaitTwoShards(() -> cli(portOf(first), "SHARDS STATUS"));
+
+      assertThat(cli(portOf(second), "MSET a 1 b 2")).isEqualTo("OK");
+      assertThat(cli(portOf(first), "MGET a b")).isEqualTo("1\n2");
+      int clusterPort = GroupProcesses.clusterPort(portOf(first));
+      assertThat(cli(clusterPort, "GET a"))
+          .endsWith("127.0.0.1:" + GroupProcesses.clusterPort(portOf(second)));
+      assertThat(cli(clusterPort, "-c GET a")).isEqualTo("1");
+      assertThat(Tool.run(folder, "redis-cli", "-p", clusterPort, "PING").exitCode()).isNotZero();
+      try (ServerProcess proxy = second.startProxy(proxyPort, files)) {
+        proxy.awaitReady();
+        assertThat(GroupProcesses.ask(proxyPort, "EXISTS", "a", "b").utf8()).isEqualTo("2");
+      }
+    }
+  }
+
+  @Test
+  void aProxyWithoutARouterIsRefusedOnceThereAreSeveralShards() throws IOException {
+    Path launcher = Path.of(PreviousRelease.RELEASE_0_3_0.server()).resolveSibling("../vigil");
+    int port = Ports.block(1);
+    try (GroupProcesses first = new GroupProcesses(folder, 1);
+        GroupProcesses second = new GroupProcesses(folder, 1)) {
+      join(first, first);
+      try (ServerProcess proxy = first.startProxy(launcher, port)) {
+        proxy.awaitReady();
+        Await.until(
+            "the proxy forwards",
+            Await.PATIENCE,
+            () -> GroupProcesses.ask(port, "MSET", "a", "1", "b", "2").utf8().equals("OK"));
+
+        join(second, first);
+        awaitTwoShards(() -> GroupProcesses.ask(portOf(first), "SHARDS", "STATUS").utf8());
+        Await.until(
+            "the refusal",
+            Await.PATIENCE,
+            () -> Resp.ask(port, "PING").utf8().contains("upgrade the proxy"));
+        assertThat(GroupProcesses.ask(portOf(first), "EXISTS", "a", "b").utf8()).isEqualTo("2");
+      }
+    }
+  }
+
+  private interface Status {
+    String get() throws IOException;
+  }
+
+  private static void awaitTwoShards(Status status) {
+    Await.until(
+        "two shards",
+        Await.PATIENCE,
+        () -> {
+          InfoFields fields = InfoFields.parse(status.get());
+          return fields.is("state", "balanced") && fields.is("shards", "2");
+        });
+  }
+
+  private static void join(GroupProcesses group, GroupProcesses first) throws IOException {
+    group.with("--vigil-shards", "127.0.0.1:" + portOf(first)).start(portOf(group));
+  }
+
+  private static int portOf(GroupProcesses group) {
+    return group.ports.getFirst();
+  }
+
+  private String file(String name) {
+    return folder.resolve(name).toString();
+  }
+
+  private String cli(int port, String words) throws IOException {
+    String options = "redis-cli --tls --cacert cert.pem --cert cert.pem --key key.pem";
+    List<Object> command = new ArrayList<>(List.of(options.split(" ")));
+    command.addAll(List.of("--no-auth-warning", "-a", GroupProcesses.PASSWORD, "-p", port));
+    command.addAll(List.of(words.split(" ")));
+    return Tool.run(folder, command.toArray()).output().strip();
+  }
+}

@@ -1,0 +1,2 @@
+/** Shards and their clients. */
+package io.vigil.it.shards;

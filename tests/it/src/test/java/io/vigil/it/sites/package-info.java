@@ -1,0 +1,2 @@
+/** Standby sites. */
+package io.vigil.it.sites;

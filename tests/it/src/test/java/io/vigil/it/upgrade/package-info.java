@@ -1,0 +1,2 @@
+/** Rolling upgrades, and migrations from Redis and Valkey. */
+package io.vigil.it.upgrade;
