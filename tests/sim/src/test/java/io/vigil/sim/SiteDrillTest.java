@@ -16,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Switches of sites that are mistaken or cannot work. */
 @Tag("extended")
 class SiteDrillTest {
+  private static final String ROLLBACK = "A switch of sites has stopped halfway";
+
   private final Scenario scenario = new Scenario(1);
   private TwoSites sites;
   private SimMachine primary;
@@ -204,17 +206,169 @@ class SiteDrillTest {
   @ValueSource(strings = {EAST, WEST})
   void aSwitchWhoseNodeHasFailedCanBeRepeatedForEitherSite(String site) {
     TwoSites second = startShards(1);
-    west.connect().send("CONSISTENCY", "SWITCH", WEST);
-    scenario.awaitLog("Switching to the site west", 5_000);
-    west.kill().start();
-    scenario.run(4_000);
-    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsExactly(EAST, WEST);
+    interruptSwitch(second);
     primary.require("MSET", "a", "3", "b", "4");
 
     sites.switchTo(site, false);
 
-    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(site);
+    assertThat(activeSites(second)).containsOnly(site);
     assertThat(primary.call("MGET", "a", "b")).isEqualTo("[3, 4]");
+  }
+
+  /** The second shard switches, and the node that has the command dies before its own does. */
+  private void interruptSwitch(TwoSites second) {
+    west.connect().send("CONSISTENCY", "SWITCH", WEST);
+    scenario.awaitLog("Switching to the site west", 5_000);
+    west.kill().start();
+    scenario.run(4_000);
+    assertThat(activeSites(second)).containsExactly(EAST, WEST);
+  }
+
+  private List<String> activeSites(TwoSites second) {
+    return List.of(sites.awaitSettled(), second.awaitSettled());
+  }
+
+  @Test
+  void anInterruptedSwitchGoesBackOnceThatIsSafe() {
+    TwoSites second = startShards(1);
+    interruptSwitch(second);
+    second.in(EAST).forEach(SimMachine::kill);
+    primary.kill().start();
+    scenario.run(15_000);
+    primary.require("MSET", "a", "3", "b", "4");
+    assertThat(primary.log()).noneMatch(line -> line.startsWith(ROLLBACK));
+
+    second.repair();
+
+    scenario.awaitLog("Going back to the site east: OK", 20_000);
+    assertThat(activeSites(second)).containsOnly(EAST);
+    assertThat(primary.call("MGET", "a", "b")).isEqualTo("[3, 4]");
+  }
+
+  @Test
+  @Tag("slow")
+  void theShardsEndInOneSiteWhicheverStepIsInterrupted() {
+    TwoSites second = startShards(1);
+    List<SimMachine> all = scenario.machines();
+    int[] steps = {0};
+    int[] rollbacks = {0};
+    scenario.onLog(
+        (_, line) -> {
+          steps[0] +=
+              line.startsWith("Switching to")
+                      || SiteFaults.steps().stream().anyMatch(line::startsWith)
+                  ? 1
+                  : 0;
+          rollbacks[0] += line.startsWith(ROLLBACK) ? 1 : 0;
+        });
+    int writes = 0;
+    for (int step = 1; step <= 14; step++) {
+      for (int turn = 0; turn < 4; turn++) {
+        String from = sites.awaitSettled();
+        String to = TwoSites.otherThan(from);
+        SimMachine asked = (turn < 2 ? sites : second).in(turn % 2 == 0 ? from : to).getFirst();
+        int until = steps[0] + step;
+        asked.connect().send("CONSISTENCY", "SWITCH", to);
+        scenario.await("step " + step, 10_000, () -> steps[0] >= until);
+        if ((step + turn / 2) % 3 == 0) {
+          scenario.partition(List.of(asked), all, 5_000);
+        } else {
+          scenario.after(5_000, asked.kill()::start);
+        }
+        scenario.run(8_000);
+        writes++;
+        assertThat(asked.call("INCR", "a")).isEqualTo("" + (1 + writes));
+        assertThat(asked.call("INCR", "b")).isEqualTo("" + (2 + writes));
+        scenario.await(
+            "one site after step " + step,
+            60_000,
+            () ->
+                all.stream()
+                        .map(each -> each.node().group().sites())
+                        .map(each -> each.active() + each.switchingTo())
+                        .distinct()
+                        .count()
+                    == 1);
+        scenario.run(3_000);
+        assertThat(second.awaitSettled()).isEqualTo(sites.awaitSettled());
+      }
+    }
+    assertThat(rollbacks[0]).as("rollbacks").isPositive();
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(ints = {0, 60, 150, 400})
+  void aCommandPrevailsOverARollback(int afterMs) {
+    TwoSites second = startShards(1);
+    interruptSwitch(second);
+    scenario.awaitLog(ROLLBACK, 20_000);
+    scenario.run(afterMs);
+
+    second.switchTo(WEST, false);
+
+    scenario.run(25_000);
+    assertThat(activeSites(second)).containsOnly(WEST);
+  }
+
+  @Test
+  void aForcedShardIsNotMovedBack() {
+    TwoSites second = startShards(1);
+    scenario.network.reject(sites.link());
+    scenario.run(1_500);
+    assertThat(west.call("CONSISTENCY", "SWITCH", WEST, "FORCE")).startsWith("ERR Not every shard");
+    sites.repair();
+    sites.awaitSettled();
+    scenario.run(15_000);
+
+    assertThat(activeSites(second)).containsExactly(WEST, EAST);
+  }
+
+  /** Sends a write through a new proxy, which hears the east long before the western node. */
+  private SimClient writeThroughNewProxy(SimMachine western) {
+    SimMachine proxy = proxy().kill();
+    scenario.network.distance(Scenario.ways(List.of(proxy), List.of(western)), 100);
+    proxy.start();
+    scenario.run(10);
+    SimClient client = proxy.connect().send("SET", "b", "new");
+    scenario.run(1_000);
+    return client;
+  }
+
+  @Test
+  void aNewProxyWaitsForTheDistantSite() {
+    start(1, 1);
+    forceWest();
+
+    assertThat(SimClient.text(writeThroughNewProxy(west).read())).isEqualTo("OK");
+    assertThat(west.call("GET", "b")).isEqualTo("new");
+    assertThat(primary.call("EXISTS", "b")).isEqualTo("0");
+  }
+
+  @Test
+  void aNewProxyServesWithoutTheStandby() {
+    start(1, 1);
+    west.pause(60_000);
+
+    assertThat(SimClient.text(writeThroughNewProxy(west).read())).isEqualTo("OK");
+  }
+
+  @Test
+  void aNewProxyLearnsOfAPromotionFromAnotherShard() {
+    TwoSites second = startShards(1);
+    SimMachine secondWest = second.in(WEST).getFirst();
+    scenario.network.reject(
+        Scenario.ways(List.of(primary, second.primary()), List.of(west, secondWest)));
+    forceWest();
+    scenario.run(2_000);
+    west.kill();
+
+    SimClient client = writeThroughNewProxy(secondWest);
+
+    assertThat(primary.call("GET", "b")).isEqualTo("2");
+    west.start();
+    assertThat(SimClient.text(client.read())).isEqualTo("OK");
+    assertThat(west.call("GET", "b")).isEqualTo("new");
   }
 
   @Test
@@ -259,7 +413,7 @@ class SiteDrillTest {
     assertThat(primary.call("CONSISTENCY", "SWITCH", EAST)).contains("SWITCH east FORCE");
     assertThat(primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK");
     sites.repair();
-    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(EAST);
+    assertThat(activeSites(second)).containsOnly(EAST);
     scenario.run(1_000);
     assertThat(west.call("MGET", "a", "b")).isEqualTo("[3, 4]");
   }
@@ -300,11 +454,11 @@ class SiteDrillTest {
     sites.repair();
     second.repair();
     assertThat(SimClient.text(client.read())).isEqualTo(first ? "5" : "4");
-    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(WEST);
+    assertThat(activeSites(second)).containsOnly(WEST);
   }
 
   @Test
-  void aLoadingNodeDoesNotForwardToAnOverruledSite() {
+  void aLoadingNodeKeepsItselfAndProxiesFromAnOverruledSite() {
     start(1, 1);
     forceWest();
     for (int i = 0; i < 8; i++) {
@@ -316,7 +470,10 @@ class SiteDrillTest {
     scenario.run(500);
     west.kill().config(west.config() + slow).start();
     scenario.network.heal();
-    scenario.run(2_000);
+    writeThroughNewProxy(west);
+    scenario.run(1_000);
+
+    assertThat(primary.node().keyspace().size()).isZero();
     assertThat(west.node().group().isLoading()).isTrue();
     assertThat(west.node().group().primary()).isNull();
   }
@@ -391,7 +548,7 @@ class SiteDrillTest {
     SimClient operator = primary.connect().send("CONSISTENCY", "SWITCH", WEST);
     scenario.awaitLog("The switch to west is given up", 10_000);
     assertThat(SimClient.text(operator.read())).contains("the shards have gone back");
-    assertThat(List.of(sites.awaitSettled(), second.awaitSettled())).containsOnly(EAST);
+    assertThat(activeSites(second)).containsOnly(EAST);
     assertThat(primary.call("MGET", "a", "b")).isEqualTo("[1, 2]");
   }
 }

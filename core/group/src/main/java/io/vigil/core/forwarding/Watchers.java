@@ -93,7 +93,10 @@ final class Watchers {
               open ? node.group.members().stream().map(Member::address).toList() : List.of(),
               false,
               sharding == null ? null : newsOfShards(open),
-              node.lossEpoch());
+              node.lossEpoch(),
+              node.group.sites().own().isEmpty()
+                  ? NodeReport.NO_SITE
+                  : node.group.sites().promised());
       report.write(session.pushWriter());
       session.connection().whileBusy(report.encodeAsBusy());
       session.connection().flush();
@@ -103,7 +106,7 @@ final class Watchers {
       String map = open && !sharding.map().equals(sentMap) ? sharding.map() : "";
       sentMap = open ? sharding.map() : "";
       return new NodeReport.Sharding(
-          sharding.slots(), sharding.clusterPort(), map, sharding.first());
+          sharding.slots(), sharding.clusterPort(), map, sharding.first(), sharding.promotions());
     }
 
     @Override

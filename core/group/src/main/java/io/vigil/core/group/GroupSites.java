@@ -110,6 +110,11 @@ public final class GroupSites {
         && group.consensus().promotion.objection() == null;
   }
 
+  /** It shows a forced promotion before this node has synchronized, or has loaded its files. */
+  public long promised() {
+    return group.isLoading() ? group.hearsay.promised() : group.controls().status().promised();
+  }
+
   /** True if that member is this node, or answers its heartbeats. */
   boolean replies(String id) {
     return id.equals(group.controls().id())

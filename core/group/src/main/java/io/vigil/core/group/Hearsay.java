@@ -20,7 +20,7 @@ final class Hearsay {
   private final Group group;
   private final Map<Address, Heard> heard = new LinkedHashMap<>();
 
-  /** The latest that this node or a caller has promised; negative before the first heartbeat. */
+  /** The latest that this node or a caller has promised; negative until it is needed. */
   private long promised = -1;
 
   Hearsay(Group group) {
@@ -33,11 +33,17 @@ final class Hearsay {
     Introduction told = Introduction.of(status);
     boolean stranger = told != null && (told.isCopy() || !told.name().equals(group.name()));
     if (address != null && heartbeat != null && !stranger && listed().contains(address)) {
-      promised =
-          Math.max(promised < 0 ? group.controls().savedPromise() : promised, status.promised());
+      promised = Math.max(promised(), status.promised());
       heard.put(address, new Heard(address, status, heartbeat, group.nowMs()));
       heard.values().removeIf(each -> Generations.separate(each.status.promised(), promised));
     }
+  }
+
+  long promised() {
+    if (promised < 0) {
+      promised = group.controls().savedPromise();
+    }
+    return promised;
   }
 
   Address primary() {

@@ -6,6 +6,8 @@ import io.vigil.core.resp.Reply;
 import io.vigil.core.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What a node sends a proxy that has asked with {@code AUTH "vigil relay" watch}: at once, whenever
@@ -17,6 +19,8 @@ import java.util.List;
  * @param busy true for the repetitions during a slow command
  * @param sharding null without {@code vigil-shards}, and in those repetitions
  * @param lossEpoch see {@link Welcome#lossEpoch}; 0 in those repetitions, and up to release 0.5.0
+ * @param promised the epoch that a node with {@code vigil-group-site} has promised; {@link
+ *     #NO_SITE} for other nodes, in those repetitions, and up to release 0.5.0
  */
 public record NodeReport(
     String group,
@@ -24,8 +28,10 @@ public record NodeReport(
     List<Address> nodes,
     boolean busy,
     Sharding sharding,
-    long lossEpoch) {
+    long lossEpoch,
+    long promised) {
   public static final String REQUEST = "watch";
+  public static final long NO_SITE = -1;
 
   /**
    * What the node of a shard adds.
@@ -34,8 +40,10 @@ public record NodeReport(
    * @param clusterPort 0 for none
    * @param map the shard map; empty if it has none, has sent it before, or keeps addresses private
    * @param first false if its group is not the first; release 0.4.0 does not say
+   * @param promotions the epoch of each shard's latest forced promotion, by its id
    */
-  public record Sharding(String slots, int clusterPort, String map, boolean first) {
+  public record Sharding(
+      String slots, int clusterPort, String map, boolean first, Map<String, Long> promotions) {
     private static Sharding of(Reply reply) {
       return reply instanceof Reply.Array(List<Reply> fields)
               && fields.size() >= 3
@@ -46,8 +54,22 @@ public record NodeReport(
               slots.text(),
               (int) port.value(),
               map.text(),
-              fields.size() == 3 || !fields.get(3).equals(new Reply.Int(0)))
+              fields.size() == 3 || !fields.get(3).equals(new Reply.Int(0)),
+              promotionsIn(fields))
           : null;
+    }
+
+    private static Map<String, Long> promotionsIn(List<Reply> fields) {
+      Map<String, Long> epochs = new TreeMap<>();
+      if (fields.size() > 4 && fields.get(4) instanceof Reply.Array(List<Reply> pairs)) {
+        for (int at = 0; at + 1 < pairs.size(); at += 2) {
+          if (pairs.get(at) instanceof Reply.Bulk id
+              && pairs.get(at + 1) instanceof Reply.Int epoch) {
+            epochs.put(id.text(), epoch.value());
+          }
+        }
+      }
+      return epochs;
     }
   }
 
@@ -63,29 +85,39 @@ public record NodeReport(
   /** Without what it says of the shards and their slots. */
   public NodeReport withoutClaims() {
     Sharding rest =
-        sharding == null ? null : new Sharding("", sharding.clusterPort, "", sharding.first);
-    return new NodeReport(group, epoch, nodes, busy, rest, lossEpoch);
+        sharding == null
+            ? null
+            : new Sharding("", sharding.clusterPort, "", sharding.first, sharding.promotions);
+    return new NodeReport(group, epoch, nodes, busy, rest, lossEpoch, promised);
   }
 
   public void write(ReplyWriter out) {
-    out.array(lossEpoch > 0 ? 6 : sharding == null ? 3 : 5);
+    boolean hasEpochs = lossEpoch > 0 || promised != NO_SITE;
+    out.array(hasEpochs ? 7 : sharding == null ? 3 : 5);
     out.bulk(group);
     out.integer(epoch);
     out.array(nodes.size());
     nodes.forEach(node -> out.bulk(node.joined()));
     if (sharding != null) {
       out.integer(0);
-      out.array(4);
+      out.array(5);
       out.bulk(sharding.slots);
       out.integer(sharding.clusterPort);
       out.bulk(sharding.map);
       out.integer(sharding.first ? 1 : 0);
-    } else if (lossEpoch > 0) {
+      out.array(2 * sharding.promotions.size());
+      sharding.promotions.forEach(
+          (id, forced) -> {
+            out.bulk(id);
+            out.integer(forced);
+          });
+    } else if (hasEpochs) {
       out.integer(0);
       out.emptyArray();
     }
-    if (lossEpoch > 0) {
+    if (hasEpochs) {
       out.integer(lossEpoch);
+      out.integer(promised);
     }
   }
 
@@ -123,6 +155,8 @@ public record NodeReport(
     Sharding sharding = fields.size() > 4 ? Sharding.of(fields.get(4)) : null;
     long lossEpoch =
         fields.size() > 5 && fields.get(5) instanceof Reply.Int loss ? loss.value() : 0;
-    return new NodeReport(group.text(), epoch.value(), nodes, busy, sharding, lossEpoch);
+    long promised =
+        fields.size() > 6 && fields.get(6) instanceof Reply.Int promise ? promise.value() : NO_SITE;
+    return new NodeReport(group.text(), epoch.value(), nodes, busy, sharding, lossEpoch, promised);
   }
 }

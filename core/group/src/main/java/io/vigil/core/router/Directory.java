@@ -22,6 +22,7 @@ public final class Directory {
   final Dialer dialer;
   private final List<Runnable> listeners = new ArrayList<>();
   private final KnownShard[] owners = new KnownShard[KeySlot.COUNT];
+  private final FirstContact firstContact = new FirstContact(this::shards, this::changed);
   private List<KnownShard> shards;
   private ShardMap map;
 
@@ -128,7 +129,7 @@ public final class Directory {
 
   /** Takes a map if it is a later version, unless the first group's primary reports its own. */
   public void offer(ShardMap offered) {
-    boolean hearsAuthor = hasMapFromPrimary && first().isReachable(first().primary());
+    boolean hearsAuthor = hasMapFromPrimary && first().isReachable(first().finder.primary());
     if (offered != null && !hearsAuthor && (map == null || offered.version() > map.version())) {
       adopt(offered);
     }
@@ -138,13 +139,17 @@ public final class Directory {
     KnownShard shard = new KnownShard(listed);
     shard.finder =
         new PrimaryFinder(
-            dialer, listed.nodes(), this::changed, (from, report) -> heard(shard, from, report));
+            dialer,
+            listed.nodes(),
+            firstContact,
+            this::changed,
+            (from, report) -> heard(shard, from, report));
     return shard;
   }
 
   private void heard(KnownShard shard, Address from, NodeReport report) {
     NodeReport.Sharding news = report.sharding();
-    boolean isPrimary = from.equals(shard.primary());
+    boolean isPrimary = from.equals(shard.finder.primary());
     if (isPrimary && shard == first() && !report.busy()) {
       groupWithoutLine = news == null ? report.group() : null;
     }
@@ -179,6 +184,9 @@ public final class Directory {
       adopt(reported); // It is right even if its version has gone back.
     } else if (reported != null && (map == null || reported.first().id().equals(first().id()))) {
       offer(reported);
+    }
+    for (KnownShard each : shards) {
+      each.observe(news.promotions().getOrDefault(each.id(), 0L));
     }
     if (changed) {
       changed();

@@ -50,7 +50,7 @@ public final class KnownShard {
 
   /** Null while no node is known to lead. */
   public Address primary() {
-    return finder.primary();
+    return finder.usablePrimary();
   }
 
   /** The shard is known to have reached that epoch. */

@@ -1,6 +1,7 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Generations;
 import io.vigil.core.env.Clock;
 import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
@@ -21,6 +22,7 @@ final class NodeWatch extends Link {
   private final Consumer<NodeWatch> onChange;
   private NodeReport report;
   private String failure;
+  private long promised;
   private boolean awaitsReport = true;
   private long busyUntilMs = Long.MIN_VALUE;
 
@@ -43,6 +45,13 @@ final class NodeWatch extends Link {
   /** True during a slow command on that node, and briefly after it. */
   boolean isBusy(long nowMs) {
     return report != null && nowMs < busyUntilMs;
+  }
+
+  /** True if the node has promised a later generation. One that is loading names no group yet. */
+  boolean overrules(String group, long epoch) {
+    return report != null
+        && Generations.separate(epoch, promised)
+        && (report.group().isEmpty() || report.group().equals(group));
   }
 
   void tick(long nowMs) {
@@ -76,6 +85,7 @@ final class NodeWatch extends Link {
     report = NodeReport.of(reply);
     if (report != null) {
       isOfLaterShard = report.sharding() == null ? isOfLaterShard : !report.sharding().first();
+      promised = report.busy() ? promised : report.promised();
       busyUntilMs = report.busy() ? lastHeardMs() + PING_MS : busyUntilMs;
       onChange.accept(this);
     } else if (reply instanceof Reply.Failure error && error.text().startsWith("DENIED")) {

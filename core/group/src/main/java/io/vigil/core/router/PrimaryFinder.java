@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Watches every node of a group, and takes the one that leads the latest epoch for the primary. It
@@ -25,6 +26,7 @@ final class PrimaryFinder {
   private final Dialer dialer;
   private final BiConsumer<Address, NodeReport> onReport;
   private final Runnable onChange;
+  private final FirstContact firstContact;
   private final Map<Address, NodeWatch> watches = new LinkedHashMap<>();
 
   private final Generations generations = new Generations();
@@ -49,18 +51,30 @@ final class PrimaryFinder {
   PrimaryFinder(
       Dialer dialer,
       List<Address> listed,
+      FirstContact firstContact,
       Runnable onChange,
       BiConsumer<Address, NodeReport> onReport) {
     this.onReport = onReport;
     this.env = dialer.env();
     this.dialer = dialer;
     this.listed = listed;
+    this.firstContact = firstContact;
     this.onChange = onChange;
   }
 
   /** Null while no node is known to lead. */
   Address primary() {
     return primary;
+  }
+
+  /** As {@link #primary}, but null during the {@link FirstContact}. */
+  Address usablePrimary() {
+    return firstContact.isAwaited() ? null : primary;
+  }
+
+  boolean hasTriedAll() {
+    return Stream.concat(listed.stream(), learned.stream())
+        .allMatch(each -> hears(each) || failures.containsKey(each));
   }
 
   /** Null until there has been a primary. */
@@ -150,6 +164,9 @@ final class PrimaryFinder {
     }
     if (report != null) {
       generations.observe(report.group(), report.knownEpoch());
+      if (report.promised() != NodeReport.NO_SITE) {
+        firstContact.heardNodeWithSite();
+      }
     }
     choose();
     if (counts(watch) && (primary == null || primary.equals(watch.address))) {
@@ -162,6 +179,7 @@ final class PrimaryFinder {
     if (report != null && isOurs(report)) {
       onReport.accept(watch.address, isOverruled(report) ? report.withoutClaims() : report);
     }
+    firstContact.review();
   }
 
   private void choose() {
@@ -176,7 +194,7 @@ final class PrimaryFinder {
       group = best.report().group();
       primaryEpoch = best.report().epoch();
       follow(best.address);
-    } else if (primary != null && generations.overrule(group, primaryEpoch)) {
+    } else if (primary != null && isOverruled(group, primaryEpoch)) {
       follow(null);
     } else if (current != null && current.report() != null) {
       follow(null); // It says so itself. A lost watch alone is no reason to drop the relay's link.
@@ -198,7 +216,13 @@ final class PrimaryFinder {
   }
 
   private boolean isOverruled(NodeReport report) {
-    return generations.overrule(report.group(), report.knownEpoch());
+    return isOverruled(report.group(), report.knownEpoch());
+  }
+
+  /** A promise counts only while its node is heard, because that promotion may never happen. */
+  private boolean isOverruled(String groupId, long epoch) {
+    return generations.overrule(groupId, epoch)
+        || watches.values().stream().anyMatch(each -> each.overrules(groupId, epoch));
   }
 
   private boolean counts(NodeWatch watch) {

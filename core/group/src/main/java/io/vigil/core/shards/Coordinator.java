@@ -38,6 +38,7 @@ final class Coordinator {
   CopiedState state;
 
   private final Shards node;
+  private final SwitchRollback rollback;
   private final List<Waiting> waiting = new ArrayList<>();
   private CopiedState uncommitted;
 
@@ -50,6 +51,7 @@ final class Coordinator {
     admission = new Admission(node, succession);
     reconciler = new Reconciler(node, this);
     rebalancer = new Rebalancer(node, this);
+    rollback = new SwitchRollback(node, this);
   }
 
   /** Call while the view is final and the shared state may change. */
@@ -62,6 +64,7 @@ final class Coordinator {
       refreshState();
       // Without the lease, another primary may have changed this group's own ledger.
       if (leadership.holdsLease(node.nowMs())) {
+        rollback.step();
         links.values().forEach(ShardLink::step);
         if (!learnFromReports(map)) {
           rebalancer.step(map);

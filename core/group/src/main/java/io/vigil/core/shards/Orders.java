@@ -32,6 +32,7 @@ import java.util.SortedMap;
  *   COPY  first epoch changes
  *   MOVE  first epoch target slots
  *   GRANT first epoch version slots           what this shard owns from now on
+ *   RETURN first epoch switches site          see SwitchRollback
  * </pre>
  */
 final class Orders {
@@ -164,6 +165,11 @@ final class Orders {
             && waiting == null
             && number(words[3]) == viewVersion()) {
           grant(slots(words[4]));
+        }
+      }
+      case "RETURN/5" -> {
+        if (isOurs) {
+          node.siteSwitch.goBack(number(words[3]), words[4]);
         }
       }
       default -> throw CommandError.SYNTAX;
@@ -309,7 +315,8 @@ final class Orders {
         failed ? last.failedSlot() : -1,
         withSizes ? sizes() : null,
         false,
-        consensus.view().epoch());
+        consensus.view().epoch(),
+        SiteReport.of(consensus.view(), node.group.sites()));
   }
 
   /** Null until they are measured, and the memory of the slots that have left is free. */

@@ -9,6 +9,8 @@ import io.vigil.core.role.Voters;
 import io.vigil.core.router.KnownShard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Keeps each shard's latest forced promotion in the shared state. While the promoted nodes are
@@ -37,6 +39,18 @@ final class ShardGenerations {
 
   boolean overrule(String id, long epoch) {
     return Generations.separate(epoch, epochOf(id));
+  }
+
+  /** For proxies, which store nothing. */
+  Map<String, Long> promotions() {
+    Map<String, Long> epochs = new TreeMap<>();
+    for (KnownShard shard : node.directory.shards()) {
+      long epoch = epochOf(shard.id());
+      if (epoch > 0) {
+        epochs.put(shard.id(), epoch);
+      }
+    }
+    return epochs;
   }
 
   private long epochOf(String id) {

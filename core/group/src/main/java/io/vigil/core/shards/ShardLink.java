@@ -121,7 +121,10 @@ final class ShardLink implements RespLink.Events {
 
   /** Only while it awaits nothing and has no problem. */
   void order(String verb, String subject, BitSet slots) {
-    String rest = subject + " " + SlotRanges.text(slots);
+    order(verb, subject + " " + SlotRanges.text(slots));
+  }
+
+  void order(String verb, String rest) {
     if (isOwn()) {
       node.orders.obey(String.join(" ", words(verb, rest)).split(" ", -1));
     } else {

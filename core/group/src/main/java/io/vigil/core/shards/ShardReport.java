@@ -29,6 +29,7 @@ import java.util.TreeMap;
  * @param sizes null unless they were asked for and are known
  * @param outdated true for release 0.4.0, whose exports lose some of the writes made meanwhile
  * @param epoch 0 up to release 0.5.0
+ * @param sites null up to release 0.5.0
  */
 record ShardReport(
     String id,
@@ -47,7 +48,8 @@ record ShardReport(
     int failedSlot,
     SizeReport sizes,
     boolean outdated,
-    long epoch) {
+    long epoch,
+    SiteReport sites) {
 
   /** True until a move has ended in both ledgers. */
   boolean isBusy() {
@@ -70,7 +72,8 @@ record ShardReport(
     if (sizes != null) {
       sizes.encode(out);
     }
-    return out.number(epoch).copy();
+    sites.encode(out.number(epoch));
+    return out.copy();
   }
 
   /** Fields that a later version appends are ignored. */
@@ -79,17 +82,20 @@ record ShardReport(
     ShardReport head = decodeHead(in);
     if (in.remaining() == 0) { // Release 0.4.0 ends here.
       long spreadBytes = Math.max(0, head.load.usedBytes() - head.load.wholeBytes());
-      return head.with(-1, SizeReport.even(spreadBytes, head.slots()), true, 0);
+      return head.with(-1, SizeReport.even(spreadBytes, head.slots()), true, 0, null);
     }
     int failedSlot = (int) Math.min(in.number(), KeySlot.COUNT) - 1;
     SizeReport sizes = in.flag() ? SizeReport.decode(in, head.slots()) : null;
-    return head.with(failedSlot, sizes, false, in.remaining() == 0 ? 0 : in.number());
+    return in.remaining() == 0
+        ? head.with(failedSlot, sizes, false, 0, null)
+        : head.with(failedSlot, sizes, false, in.number(), SiteReport.decode(in));
   }
 
-  private ShardReport with(int slot, SizeReport known, boolean old, long itsEpoch) {
+  private ShardReport with(
+      int slot, SizeReport known, boolean old, long itsEpoch, SiteReport itsSites) {
     return new ShardReport(
         id, nodes, version, ledger, settled, fit, digest, map, move, failure, load, voterKeys,
-        stored, slot, known, old, itsEpoch);
+        stored, slot, known, old, itsEpoch, itsSites);
   }
 
   private static ShardReport decodeHead(Fields in) throws Malformed {
@@ -111,7 +117,8 @@ record ShardReport(
         -1,
         null,
         false,
-        0);
+        0,
+        null);
   }
 
   private static List<Address> nodes(String text) throws Malformed {

@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 
 /**
  * CONSISTENCY SWITCH for all shards. A planned switch first asks each of them, then moves all at
- * once, and moves them back if one fails. FORCE begins with this shard, and is never taken back.
+ * once, and moves them back if one fails. FORCE begins with this shard, and is never taken back. If
+ * this node fails midway, {@link SwitchRollback} moves the shards back.
  */
 record ShardSwitch(Shards node) implements SiteSwitch.Runner {
   private static final String CHECK = "CAN-SWITCH";
@@ -78,12 +79,30 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
           if (moves.hasFailed()) {
             move(sites().otherThan(site), checks, back -> outcome.accept(undone(moves, back)));
           } else {
-            outcome.accept(
-                checks.any(SwitchOutcome::isUnconfirmed)
-                    ? SwitchOutcome.unconfirmed(site)
-                    : SwitchOutcome.OK);
+            confirm(site, checks, outcome);
           }
         });
+  }
+
+  /** Repeats the order, since a rollback may have taken a shard that was waiting for the others. */
+  private void confirm(String site, Round checks, Consumer<SwitchOutcome> outcome) {
+    SwitchOutcome done =
+        checks.any(SwitchOutcome::isUnconfirmed)
+            ? SwitchOutcome.unconfirmed(site)
+            : SwitchOutcome.OK;
+    Consumer<Round> report = round -> outcome.accept(round.hasFailed() ? incomplete(round) : done);
+    new Round(order(site, false), any -> true, report).start(own -> runHere(site, false, own));
+  }
+
+  /** Does nothing if this shard has been switched or forced since it reported that number. */
+  void goBack(long switches, String site) {
+    if (sites().switches() == switches) {
+      runHere(
+          site,
+          false,
+          outcome ->
+              node.env.log().notice("Going back to the site " + site + ": " + outcome.text()));
+    }
   }
 
   /** Leaves alone the shards that {@code checks} found in the wanted site already. */
@@ -97,7 +116,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
         ? SwitchOutcome.failed(
             "ERR Not every shard has switched: "
                 + moves.failures()
-                + ". Nor has every shard gone back, so repeat the command for either site: "
+                + ". Nor has every shard gone back yet. Check the status, or repeat the command: "
                 + back.failures())
         : SwitchOutcome.failed(
             "ERR The switch has failed, and the shards have gone back: " + moves.failures());

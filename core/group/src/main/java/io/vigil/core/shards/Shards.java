@@ -342,7 +342,8 @@ public final class Shards {
     directory.offer(offers ? map : null);
     int port = settings.vigilShardsClusterPort.getInt();
     parts.announce.accept(
-        new NodeReport.Sharding(announcedSlots, port, offers ? mapText : "", isFirst()));
+        new NodeReport.Sharding(
+            announcedSlots, port, offers ? mapText : "", isFirst(), generations.promotions()));
     Membership membership = standing.review();
     if (membership != null) {
       parts.membership.accept(membership);
