@@ -30,11 +30,11 @@ final class Batching {
   void add(Command command, Arguments words) {
     int slot =
         client.session.database() == router.database ? slotOf(command, words) : Request.FIRST;
-    Request request = client.tail;
+    Request request = client.queue.tail;
     if (mayExtend(request, slot)) {
-      client.extendTail(words);
+      client.queue.extendTail(words);
     } else {
-      request = client.add(command, Kind.KEYED, words);
+      request = client.queue.add(command, Kind.KEYED, words);
       request.plain = true;
       request.slot = slot;
       request.version = router.version;
@@ -68,7 +68,7 @@ final class Batching {
    * other command becomes a request behind it.
    */
   void split(Request batch) {
-    RequestParser parser = client.parserOf(batch);
+    RequestParser parser = client.queue.parserOf(batch);
     Arguments words = new Arguments();
     long end = batch.start + batch.length;
     batch.plain = false;
@@ -89,8 +89,8 @@ final class Batching {
       last.next = request;
       last = request;
     }
-    if (client.tail == batch) {
-      client.tail = last;
+    if (client.queue.tail == batch) {
+      client.queue.tail = last;
     }
   }
 }

@@ -26,12 +26,10 @@ final class Dispatch {
 
   private final RoutedClient client;
   private final Router router;
+  private final RequestQueue queue;
 
   /** The shards that WAIT concerns. */
   private final List<Backend> written = new ArrayList<>(1);
-
-  /** The first request that has not been sent, or null. */
-  Request unsent;
 
   /** The exchanges that requests wait for. */
   int inFlight;
@@ -59,6 +57,7 @@ final class Dispatch {
   Dispatch(RoutedClient client) {
     this.client = client;
     this.router = client.router;
+    this.queue = client.queue;
   }
 
   /** True if a request could not be sent. */
@@ -87,7 +86,7 @@ final class Dispatch {
       if (rewinds) {
         rewinds = false;
         rewoundMs = router.nowMs();
-        unsent = client.head;
+        queue.unsent = queue.head;
         interruptLaterTransaction();
       }
       onlyLane = null;
@@ -97,13 +96,15 @@ final class Dispatch {
     }
     boolean isCurrent =
         version == router.version || router.env.hasBug(PlantedBug.SHARD_COMMAND_OVERTAKES);
-    while (unsent != null && !rewinds && !client.isEnding()) {
-      if (!unsent.done && !overlap(unsent) && !(isCurrent && !alone && place(unsent))) {
+    while (queue.unsent != null && !rewinds && !client.isEnding()) {
+      if (!queue.unsent.done
+          && !overlap(queue.unsent)
+          && !(isCurrent && !alone && place(queue.unsent))) {
         break;
       }
-      unsent = unsent.next;
+      queue.unsent = queue.unsent.next;
     }
-    stuck = unsent != null;
+    stuck = queue.unsent != null;
     wasInFlight = inFlight > 0;
   }
 
@@ -118,7 +119,7 @@ final class Dispatch {
     alone = true;
     if (request.kind == Kind.SUBSCRIPTION) {
       request.fanout = new StateChange(client, request);
-      return request.fanout.send(client.words(request));
+      return request.fanout.send(queue.words(request));
     }
     send(client.subscriber.laneTo(client.subscriber.lead()), request);
     return true;
@@ -126,7 +127,7 @@ final class Dispatch {
 
   /** An earlier request that is sent again must not be queued in a transaction behind it. */
   private void interruptLaterTransaction() {
-    Request returned = unsent;
+    Request returned = queue.unsent;
     while (returned != null && returned.done) {
       returned = returned.next;
     }
@@ -177,7 +178,7 @@ final class Dispatch {
     }
     if (request.replacement != null) {
       countIfCrossSlot(request, () -> client.lanes.to(router.anyUp()));
-      client.answer(request, request.replacement);
+      client.replies.answer(request, request.replacement);
       return true;
     }
     if (hasStalled(request)) {
@@ -201,7 +202,7 @@ final class Dispatch {
     if (onlyLane != null) {
       return false;
     }
-    if (!request.fanout.send(client.words(request))) {
+    if (!request.fanout.send(queue.words(request))) {
       return giveUp(request);
     }
     alone = request.kind.order != Kind.Order.SLOT && inFlight > 0;
@@ -221,8 +222,8 @@ final class Dispatch {
     boolean spread = router.isSpread();
     return switch (request.kind) {
       case MGET, MSET, COUNTING ->
-          spread && request.slot >= 0 && KeySplit.isNeeded(router, request, client.words(request))
-              ? new KeySplit(client, request, client.words(request))
+          spread && request.slot >= 0 && KeySplit.isNeeded(router, request, queue.words(request))
+              ? new KeySplit(client, request, queue.words(request))
               : null;
       case KEYS, DBSIZE, RANDOMKEY, FLUSHDB ->
           spread && isInSpreadDatabase() ? new SlotSplit(client, request) : null;
@@ -255,7 +256,7 @@ final class Dispatch {
     return switch (request.kind) {
       case NODE, LINK -> router.homeBackend;
       case ANY, EXEC, DISCARD, UNWATCH, CACHING -> anyShard();
-      case SCAN -> router.ownerOf(scansSlots() ? cursorSlot(client.words(request)) : Request.FIRST);
+      case SCAN -> router.ownerOf(scansSlots() ? cursorSlot(queue.words(request)) : Request.FIRST);
       default -> router.ownerOf(request.slot);
     };
   }
@@ -293,7 +294,7 @@ final class Dispatch {
       shareScript(request, lane);
     }
     if (request.kind == Kind.SCAN && scansSlots()) {
-      Arguments words = client.words(request);
+      Arguments words = queue.words(request);
       BitSet run = new BitSet();
       run.set(cursorSlot(words), backend.slots.nextClearBit(cursorSlot(words)));
       noteSent(lane, request);
@@ -301,7 +302,7 @@ final class Dispatch {
     } else if (request.kind == Kind.BLOCKING && request.sentMs != 0) {
       choose(lane, request);
       noteSent(lane, request);
-      lane.send(request, RemainingWait.of(request, client.words(request), router.nowMs()));
+      lane.send(request, RemainingWait.of(request, queue.words(request), router.nowMs()));
     } else {
       request.sentMs = request.kind == Kind.BLOCKING ? Math.max(1, router.nowMs()) : 0;
       send(lane, request);
@@ -316,7 +317,7 @@ final class Dispatch {
   void send(Lane lane, Request request) {
     choose(lane, request);
     noteSent(lane, request);
-    client.sendCopy(lane, request, request);
+    queue.sendCopy(lane, request, request);
   }
 
   void noteSent(Lane lane, Request request) {
@@ -356,7 +357,7 @@ final class Dispatch {
     if (router.backends.size() == 1) {
       return;
     }
-    Arguments words = client.words(request);
+    Arguments words = queue.words(request);
     if (!router.isNewScript(words)) {
       return;
     }
@@ -397,7 +398,7 @@ final class Dispatch {
     if (request.fanout != null) {
       request.fanout.fail(unserved(Request.NONE));
     } else {
-      client.answer(request, Replies.error(unserved(request.slot)));
+      client.replies.answer(request, Replies.error(unserved(request.slot)));
     }
     return true;
   }

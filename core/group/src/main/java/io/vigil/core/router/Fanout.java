@@ -68,7 +68,7 @@ abstract class Fanout {
     /** The request no longer waits for it. */
     void dismiss() {
       if (--pending == 0 && !incomplete) {
-        client.finish(Fanout.this);
+        client.replies.finish(Fanout.this);
       }
     }
 
@@ -86,7 +86,7 @@ abstract class Fanout {
     }
     incomplete = false;
     if (pending == 0) {
-      client.finish(this);
+      client.replies.finish(this);
     }
     return true;
   }
@@ -99,13 +99,13 @@ abstract class Fanout {
 
   final void fail(String text) {
     error = error == null ? text : error;
-    client.finish(this);
+    client.replies.finish(this);
   }
 
   /** Keeps a part's reply, and accounts for it. */
   final byte[] keep(byte[] reply) {
     keptBytes += reply.length;
-    client.keptBytes += reply.length;
+    client.replies.keptBytes += reply.length;
     return reply;
   }
 

@@ -65,7 +65,7 @@ final class Intake {
         router.release(client, words);
       }
     } else if (words.totalBytes() <= MemoryBudget.SMALL_BYTES || admits(words)) {
-      take(client.add(command, kind, words), words);
+      take(client.queue.add(command, kind, words), words);
     }
   }
 
@@ -76,7 +76,7 @@ final class Intake {
       return null;
     }
     session.lastCommand(command);
-    Request request = client.add(command, router.kindOf(command), outline);
+    Request request = client.queue.add(command, router.kindOf(command), outline);
     request.streamed = new StreamedRequest(client, request);
     client.streamed = request.streamed;
     take(request, outline);
@@ -161,7 +161,7 @@ final class Intake {
   /** Answers what never became a command, in its turn. {@code error} may be null if it closes. */
   void refuse(String error, boolean closes) {
     Request request =
-        client.add(null, closes ? Kind.QUIT : Kind.KEYED, Arguments.of(LocalSlots.PART));
+        client.queue.add(null, closes ? Kind.QUIT : Kind.KEYED, Arguments.of(LocalSlots.PART));
     request.replacement = error == null ? "" : Replies.error(error.replaceAll("[\r\n]", " "));
     if (closes) {
       session.input().divert((buffer, offset, length) -> {});

@@ -1,10 +1,15 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.base.PlantedBug;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -127,6 +132,66 @@ final class Lanes {
     lane.closeReason = reason;
     lane.session.closed(reason);
     lane.output().discard();
+  }
+
+  void ended(Lane lane) {
+    String reason = lane.closeReason;
+    NotRun promise = lane.promise();
+    boolean moved = promise == NotRun.MOVED;
+    boolean ranNothing =
+        promise != null
+            || (client.router.env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK)
+                && !lane.inputEnded);
+    // A shard that recovers from a loss may not have claimed its slots again yet.
+    boolean mattered =
+        lane.inFlight > 0
+            || (lane.backend.isNeeded() && !lane.inputEnded)
+            || Relay.DATA_LOST.equals(reason);
+    boolean fatal = mattered && (!ranNothing || lane.listens);
+    if (!moved && !fatal && lane.hasServed && tracks()) {
+      fatal = !invalidateAll(lane);
+    }
+    if (fatal) {
+      client.closeAfterReplies(reason);
+    }
+    ByteString resolved = lane.resolvedCommand();
+    close(lane, reason);
+    for (Exchange exchange : lane.awaited) {
+      Request request = exchange.request();
+      if (request == null) {
+        continue;
+      }
+      lane.settle();
+      request.lost = fatal;
+      if (resolved != null && request.kind == Kind.BLOCKING) {
+        request.resolved = resolved.array();
+      }
+      resolved = null;
+      if (!fatal) {
+        Invariant.check(
+            (!request.emitted || request.replies > 0) && lane.scanner.isBetweenValues(),
+            "a request is resent after its reply has begun");
+        client.dispatch.returned(request, moved);
+        if (exchange instanceof Exchange.Part part) {
+          part.returned();
+        }
+      }
+    }
+    lane.awaited.clear();
+    if (moved) {
+      complete();
+    }
+  }
+
+  /** The shard can no longer invalidate what it has served; false if nor can the router. */
+  private boolean invalidateAll(Lane lane) {
+    if (state.redirectId() != 0) {
+      return false;
+    }
+    if (state.has(ConnectionState.RESP3)) {
+      client.replies.push(lane, ByteString.of(">2\r\n$10\r\ninvalidate\r\n_\r\n").array());
+    }
+    return true;
   }
 
   boolean wasServedBy(Backend backend) {

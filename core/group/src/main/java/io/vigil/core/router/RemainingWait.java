@@ -12,7 +12,7 @@ final class RemainingWait {
     Arguments words =
         request.resolved == null
             ? sent
-            : RoutedClient.parse(request.resolved, 0, request.resolved.length);
+            : RequestQueue.parse(request.resolved, 0, request.resolved.length);
     Routing.Timeout declared = request.command.routing().timeout();
     boolean inMs = declared.inMs();
     int at = declared.index().applyAsInt(words);

@@ -84,7 +84,7 @@ final class Spool {
           return false;
         }
         int body = Replies.nextLine(chunk, 0);
-        client.writeToSession(chunk, body, chunk.length - body - 2);
+        client.replies.writeToSession(chunk, body, chunk.length - body - 2);
       }
     }
     boolean promoted = lane.backend.isHome() && client.router.home.serves();

@@ -53,7 +53,7 @@ final class Subscriber {
         && request.replacement == null
         && !staysHome
         && client.lanes.awaitOnlyListeners()
-        && !namesSentinelEvent(client.words(request));
+        && !namesSentinelEvent(client.queue.words(request));
   }
 
   /**
@@ -64,7 +64,7 @@ final class Subscriber {
     return (request.kind == Kind.SUBSCRIPTION || request.kind == Kind.MONITOR)
         && !isActive()
         && !client.router.knowsOwnShard()
-        && !namesSentinelEvent(client.words(request));
+        && !namesSentinelEvent(client.queue.words(request));
   }
 
   private boolean namesSentinelEvent(Arguments words) {

@@ -132,13 +132,14 @@ final class Transaction {
     }
     if (error != null) {
       if (request.isReliedOn()) {
-        client.closeAfterReplies(RoutedClient.UNSERVED);
+        client.closeAfterReplies(ReplyOrder.UNSERVED);
       }
-      client.answer(request, request == multi ? Replies.OK : replyAfterError(request));
+      client.replies.answer(request, request == multi ? Replies.OK : replyAfterError(request));
       return true;
     }
     if (slot == Request.NONE && !isBegun && (request == multi || request.kind == Kind.DISCARD)) {
-      client.answer(request, Replies.OK); // A shard that refuses MULTI fails all that follows.
+      client.replies.answer(
+          request, Replies.OK); // A shard that refuses MULTI fails all that follows.
       return true;
     }
     Backend backend =
@@ -209,7 +210,7 @@ final class Transaction {
     // If this MULTI were refused, commands behind it would run one by one.
     opening = true;
     client.dispatch.choose(target, multi);
-    client.sendCopy(
+    client.queue.sendCopy(
         target,
         new Exchange.Part(request) {
           @Override
@@ -235,7 +236,7 @@ final class Transaction {
     } else {
       Exchange ignored = new Exchange.Part(null);
       for (Span span : queued) {
-        client.sendCopy(lane, ignored, span.start, (int) (span.end - span.start));
+        client.queue.sendCopy(lane, ignored, span.start, (int) (span.end - span.start));
         for (int i = 1; i < span.commands; i++) {
           lane.await(ignored);
         }
