@@ -17,6 +17,11 @@ public interface Attachment {
     return false;
   }
 
+  /** True if its next request may be passed on in pieces, once the earlier ones allow that. */
+  default boolean mayStream() {
+    return isForwarded();
+  }
+
   /** True if the client waits or subscribes elsewhere, or if another process applies the limit. */
   default boolean isExemptFromTimeout() {
     return false;

@@ -224,8 +224,7 @@ public final class ClientInput {
       return;
     }
     memory.requestEnded();
-    commandCount +=
-        session.blockedReason() == BlockedReason.POSTPONED || afterInput != wasAfterInput ? 0 : 1;
+    commandCount += postponed != null || putBack || afterInput != wasAfterInput ? 0 : 1;
     if (!session.isBlocked()) {
       runningBytes = 0;
     }

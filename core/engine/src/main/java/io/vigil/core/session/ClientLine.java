@@ -87,12 +87,19 @@ public final class ClientLine {
         + (session.isWatching() ? session.watched().size() : 0)
         + " capa="
         + (session.canBeRedirected() ? "r" : "")
-        + " tot-net-in="
-        + session.input().receivedBytes
+        + totals(session);
+  }
+
+  /** A lane has seen only a part of its client's commands. */
+  private static String totals(Session session) {
+    Session whole = session.client == null ? session : session.client;
+    int unfinished = whole != session && session.input().argumentBytes() > 0 ? 1 : 0;
+    return " tot-net-in="
+        + whole.input().receivedBytes
         + " tot-net-out="
-        + session.connection().written().consumedBytes()
+        + whole.connection().written().consumedBytes()
         + " tot-cmds="
-        + session.input().commandCount;
+        + Math.max(0, whole.input().commandCount - unfinished);
   }
 
   private static String orNothing(ByteString label) {

@@ -100,14 +100,14 @@ public final class RequestMemory {
     if (session.parser().spareBytes() <= readSlackBytes()) {
       long bytes = MemoryBudget.arrayBytes(nextInputCapacity());
       if (isTooLargeToKeep()) {
-        if (session.isBlocked()
-            && session.attachment() != null
-            && session.attachment().isForwarded()) {
-          connection.pauseReading(); // Until the command that waits has been sent.
-          return;
-        }
         if (beginStream()) {
           session.input().continueNow();
+          return;
+        }
+        if (session.isBlocked()
+            && session.attachment() != null
+            && session.attachment().mayStream()) {
+          connection.pauseReading(); // Until the command that waits has been sent.
           return;
         }
       }

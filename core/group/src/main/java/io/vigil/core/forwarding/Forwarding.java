@@ -84,7 +84,7 @@ public final class Forwarding
   final RelayedClients relayed = new RelayedClients(this);
   final RollCall rollCall = new RollCall(this);
   private final ConfigRegistry config;
-  private final OwnClients own;
+  final OwnClients own;
   final Watchers watchers;
   private final Settings settings;
   private final LoadedScripts scripts;
@@ -642,7 +642,8 @@ public final class Forwarding
     sessions.forEach(
         session -> {
           boolean isClient =
-              session.attachment() instanceof Journal || session.attachment() instanceof Channel;
+              (session.attachment() instanceof Journal journal && journal.routed == null)
+                  || session.attachment() instanceof Channel;
           if ((isClient || (session.attachment() == null && session.isClosingAfterReply()))
               && session.peer() == null
               && session.client() == null

@@ -8,13 +8,15 @@ import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Welcome;
+import io.vigil.core.router.Bypass;
 import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.LocalSlots;
 import io.vigil.core.router.Router;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.session.Session;
 
 /** A node's own group, as its router sees it. */
-public record HomeShard(Forwarding node) implements Router.Home {
+public record HomeShard(Forwarding node, LocalSlots slots) implements Router.Home {
   @Override
   public Relay relay() {
     return node.relay;
@@ -88,6 +90,18 @@ public record HomeShard(Forwarding node) implements Router.Home {
   @Override
   public boolean serves() {
     return node.serves();
+  }
+
+  @Override
+  public boolean runsAtOnce(int slot) {
+    return node.serves()
+        && slots.objection() == null
+        && (slot < 0 ? slots.isFirst() : slots.owns(slot) && !slots.isHeld(slot));
+  }
+
+  @Override
+  public void bypass(Session session, Bypass.Client client) {
+    node.own.begin(session).routed = client;
   }
 
   @Override

@@ -12,7 +12,7 @@ import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.resp.ByteQueue;
-import io.vigil.core.session.Attachment;
+import io.vigil.core.router.Bypass;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
@@ -26,7 +26,7 @@ import java.util.Arrays;
  *
  * <p>A command whose reply leaves at once is not kept.
  */
-final class Journal implements Attachment {
+final class Journal implements Bypass {
   private static final byte[] PLACEHOLDER = {'\n'};
 
   final Session session;
@@ -38,6 +38,9 @@ final class Journal implements Attachment {
   private final Checkpoints messages = new Checkpoints();
 
   final Attempts attempts;
+
+  /** Null unless it bypasses a router. */
+  Client routed;
 
   /** True while {@link OwnClients} lists it to be swept. */
   boolean listed;
@@ -56,7 +59,7 @@ final class Journal implements Attachment {
   /** It was frozen in a command that replies later, and that must not run again. */
   private boolean deferred;
 
-  /** Memory is short, so its next command waits until the earlier ones need not be kept. */
+  /** Its next command waits for the earlier ones: memory is short, or it needs the router. */
   private boolean awaitsCommit;
 
   private Replay replay;
@@ -102,7 +105,10 @@ final class Journal implements Attachment {
 
   @Override
   public long heapBytes() {
-    return input.heapBytes() + answered.heapBytes() + messages.heapBytes();
+    return input.heapBytes()
+        + answered.heapBytes()
+        + messages.heapBytes()
+        + (routed == null ? 0 : routed.heapBytes());
   }
 
   @Override
@@ -130,12 +136,7 @@ final class Journal implements Attachment {
     if (closeReason != null) {
       closeReason = null; // That command has timed out, or starts over.
     }
-    if (openFrom >= 0 || stateIsStale) {
-      if (openFrom >= 0 && end == openEndInSession) {
-        dropOpen(); // It starts over.
-      }
-      settle();
-    }
+    settleBefore(end);
     if (input.end() - done > MemoryBudget.SMALL_BYTES
         && !answered.isEmpty()
         && replay == null
@@ -244,6 +245,16 @@ final class Journal implements Attachment {
     openFrom = -1;
   }
 
+  /** Call when the command that ends at {@code end} of the session's input is about to run. */
+  private void settleBefore(long end) {
+    if (openFrom >= 0 || stateIsStale) {
+      if (openFrom >= 0 && end == openEndInSession) {
+        dropOpen(); // It starts over.
+      }
+      settle();
+    }
+  }
+
   /** Takes account of the last command, which has finished. */
   private void settle() {
     boolean silent = state.has(ConnectionState.SILENT);
@@ -307,7 +318,7 @@ final class Journal implements Attachment {
     resolveOpen();
     settleIfFinished();
     trim(committed);
-    if (awaitsCommit && answered.isEmpty() && frozenEpoch == 0) {
+    if (awaitsCommit && (routed == null ? answered.isEmpty() && frozenEpoch == 0 : isSettled())) {
       awaitsCommit = false;
       session.input().resume();
     }
@@ -319,12 +330,16 @@ final class Journal implements Attachment {
       }
     }
     return session.isClosing()
-        || (answered.isEmpty() && messages.isEmpty() && !unresolved && closeReason == null);
+        || (answered.isEmpty()
+            && messages.isEmpty()
+            && !unresolved
+            && closeReason == null
+            && !awaitsCommit);
   }
 
   /** True if an earlier command is still in doubt; a later sweep then closes the client. */
   boolean defersClosing(NotRun reason) {
-    if (frozenEpoch == 0 && answered.isEmpty() && !session.connection().written().isHeld()) {
+    if (isSettled()) {
       return false;
     }
     closeReason = reason;
@@ -334,11 +349,49 @@ final class Journal implements Attachment {
     return true;
   }
 
+  private boolean isSettled() {
+    return frozenEpoch == 0 && answered.isEmpty() && !session.connection().written().isHeld();
+  }
+
   /** Frees the buffers of an idle client. */
   void release() {
     input.release();
     answered.release();
     messages.release();
+  }
+
+  // ---- for a router
+
+  @Override
+  public Client routed() {
+    return routed;
+  }
+
+  @Override
+  public boolean end(Arguments next) {
+    if (frozenEpoch == 0) {
+      settleBefore(next == null ? -1 : session.input().consumedBytes());
+    }
+    if (isSettled()) {
+      session.attach(routed);
+      return true;
+    }
+    awaitsCommit = true;
+    if (!listed) {
+      owner.list(this);
+    }
+    session.input().suspend(next, false);
+    return false;
+  }
+
+  @Override
+  public boolean mayStream() {
+    return routed != null;
+  }
+
+  @Override
+  public boolean hasBacklog() {
+    return routed != null && awaitsCommit && routed.hasBacklog();
   }
 
   // ---- when this node stops serving

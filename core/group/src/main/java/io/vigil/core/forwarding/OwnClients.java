@@ -181,6 +181,9 @@ final class OwnClients {
     if (from == null || !readAgain(session, journal.input(), from.done())) {
       session.attach(null);
       node.relay.close(session, "its commands cannot be read again");
+    } else if (journal.routed != null) {
+      session.attach(journal.routed);
+      journal.routed.routeAgain(journal.attempts);
     } else {
       node.restorer.strip(session);
       node.relay.takeOver(

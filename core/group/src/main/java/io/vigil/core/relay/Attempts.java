@@ -18,6 +18,12 @@ public final class Attempts {
     }
   }
 
+  /** The command comes from another session of its client. */
+  public void continueFrom(Attempts earlier) {
+    primaries = earlier.primaries;
+    lastEpoch = earlier.lastEpoch;
+  }
+
   /** The command has been answered, or waits harmlessly. */
   public void clear() {
     primaries = 0;

@@ -691,7 +691,7 @@ public final class Relay implements CommandRunner {
    * Until when the commands of a client whose input has ended may start. What was read after a
    * stall is of unknown age, and the client may have repeated it elsewhere.
    */
-  long startDeadlineMs(Session session) {
+  public long startDeadlineMs(Session session) {
     long readMs = session.lastInteractionMs();
     boolean afterStall = readMs - lastTickMs > PROMPT_MS || readMs <= stallEndedMs + TICK_MS;
     return afterStall ? readMs - PROMPT_MS : readMs + PROMPT_MS;

@@ -27,9 +27,7 @@ final class Batching {
     this.router = client.router;
   }
 
-  void add(Command command, Arguments words) {
-    int slot =
-        client.session.database() == router.database ? slotOf(command, words) : Request.FIRST;
+  void add(Command command, Arguments words, int slot) {
     Request request = client.queue.tail;
     if (mayExtend(request, slot)) {
       client.queue.extendTail(words);
@@ -54,7 +52,7 @@ final class Batching {
         && (slot == last.slot || (slot >= 0 && shard.slots.get(slot)));
   }
 
-  private static int slotOf(Command command, Arguments words) {
+  static int slotOf(Command command, Arguments words) {
     return KeySlot.of(words, command.spec().keyRange().first());
   }
 

@@ -329,8 +329,14 @@ final class Dispatch {
     }
     if (!lane.hasWritten && request.replicates) {
       lane.hasWritten = true;
-      written.removeIf(each -> each == lane.backend || each.hasLeft);
-      written.add(lane.backend);
+      noteWritten(lane.backend);
+    }
+  }
+
+  void noteWritten(Backend backend) {
+    if (written.isEmpty() || written.getLast() != backend) {
+      written.removeIf(each -> each == backend || each.hasLeft);
+      written.add(backend);
     }
   }
 

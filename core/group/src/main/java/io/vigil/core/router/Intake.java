@@ -20,6 +20,8 @@ final class Intake {
   /** A command is copied to the queue, to its lane, and by that lane's session. */
   private static final int COPIES = 3;
 
+  private static final int MAX_BYPASS_DELAY = 255;
+
   private final RoutedClient client;
   private final Router router;
   private final Session session;
@@ -39,6 +41,12 @@ final class Intake {
   private boolean suspended;
   private boolean needsIdle;
 
+  /** How many consecutive commands could have run in a {@link Bypass}. */
+  private long localCommands;
+
+  /** So many must precede the next bypass. It grows, because ending one waits for a commit. */
+  private int bypassDelay;
+
   Intake(RoutedClient client) {
     this.client = client;
     this.router = client.router;
@@ -57,7 +65,7 @@ final class Intake {
     if (!isSettled() && !Subscriber.isOwn(command, kind, words.count())) {
       suspend(words, false); // What it means depends on the subscriptions.
     } else if (kind == Kind.KEYED && isPlain(command, words)) {
-      client.batching.add(command, words);
+      takePlain(command, words);
     } else if (kind.order != Kind.Order.SLOT
         && transaction == null
         && router.opensLink(kind, words)) {
@@ -67,6 +75,44 @@ final class Intake {
     } else if (words.totalBytes() <= MemoryBudget.SMALL_BYTES || admits(words)) {
       take(client.queue.add(command, kind, words), words);
     }
+  }
+
+  private void takePlain(Command command, Arguments words) {
+    int slot = slotOf(command, words);
+    localCommands = isLocal(command, slot) ? localCommands + 1 : 0;
+    if (localCommands > bypassDelay && watch == null && !suspended && client.beginBypass()) {
+      localCommands = 0;
+      bypassDelay = Math.min(2 * bypassDelay + 1, MAX_BYPASS_DELAY);
+      router.run(session, words);
+    } else {
+      client.batching.add(command, words, slot);
+    }
+  }
+
+  /** True if the command is to run in the client's {@link Bypass}. */
+  boolean staysInBypass(Arguments words) {
+    Command command = router.commands.find(words, 0);
+    boolean stays =
+        command != null
+            && router.kindOf(command) == Kind.KEYED
+            && isPlainCommand(command, words)
+            && isLocal(command, slotOf(command, words));
+    if (stays && Request.replicates(command)) {
+      client.dispatch.noteWritten(router.homeBackend);
+    }
+    return stays;
+  }
+
+  /** The shard must never answer "moved" in a bypass, which would close the client itself. */
+  private boolean isLocal(Command command, int slot) {
+    return router.home.runsAtOnce(slot)
+        && command.routing().databases() == null
+        && router.gate.isKnown()
+        && !router.gate.isOutside();
+  }
+
+  private int slotOf(Command command, Arguments words) {
+    return session.database() == router.database ? Batching.slotOf(command, words) : Request.FIRST;
   }
 
   /** Null unless the arguments that have arrived decide on one shard. */
@@ -103,13 +149,17 @@ final class Intake {
     return transaction == null
         && replyMode == ReplyMode.ON
         && !chosen
-        && command.spec().hasOneKey()
-        && command.acceptsCount(words.count())
-        && command.effect() != Effect.UNRECORDED
-        && words.totalBytes() <= MemoryBudget.SMALL_BYTES
+        && isPlainCommand(command, words)
         && !session.needsAuthentication()
         && !session.isSubscribed()
         && !client.lanes.tracks();
+  }
+
+  private static boolean isPlainCommand(Command command, Arguments words) {
+    return command.spec().hasOneKey()
+        && command.acceptsCount(words.count())
+        && command.effect() != Effect.UNRECORDED
+        && words.totalBytes() <= MemoryBudget.SMALL_BYTES;
   }
 
   private boolean awaitsIdle(Arguments words) {
@@ -181,6 +231,7 @@ final class Intake {
   }
 
   private void take(Request request, Arguments words) {
+    localCommands = 0;
     mute(request);
     Command command = request.command;
     if (chosen) {

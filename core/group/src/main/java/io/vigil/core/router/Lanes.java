@@ -125,9 +125,8 @@ final class Lanes {
     if (lane.answered != null && (answered == null || lane.answered.start > answered.start)) {
       answered = lane.answered;
     }
-    if (lane.hasUsedPrimary() && !served.contains(lane.backend)) {
-      served.removeIf(each -> each.hasLeft);
-      served.add(lane.backend);
+    if (lane.hasUsedPrimary()) {
+      noteServedBy(lane.backend);
     }
     lane.closeReason = reason;
     lane.session.closed(reason);
@@ -192,6 +191,25 @@ final class Lanes {
       client.replies.push(lane, ByteString.of(">2\r\n$10\r\ninvalidate\r\n_\r\n").array());
     }
     return true;
+  }
+
+  /** True if they can be closed, and {@link #state} is all that the next command needs. */
+  boolean areDispensable() {
+    return !hasShownId
+        && prepared == null
+        && password == null
+        && state.user() != null
+        && all.stream()
+            .allMatch(
+                lane ->
+                    lane.awaited.isEmpty() && lane.closeReason == null && lane.output().isEmpty());
+  }
+
+  void noteServedBy(Backend backend) {
+    if (!served.contains(backend)) {
+      served.removeIf(each -> each.hasLeft);
+      served.add(backend);
+    }
   }
 
   boolean wasServedBy(Backend backend) {

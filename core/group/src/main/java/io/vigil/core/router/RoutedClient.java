@@ -1,14 +1,15 @@
 package io.vigil.core.router;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.config.OutputLimits;
+import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.FlowControl;
 import io.vigil.core.relay.Relay;
-import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
@@ -21,7 +22,7 @@ import java.util.List;
  *   session -> Intake -> RequestQueue -> Dispatch -> Lanes -> ReplyOrder -> session
  * </pre>
  */
-final class RoutedClient implements Attachment {
+final class RoutedClient implements Bypass.Client {
 
   private static final int OWN_BYTES = 500;
   private static final int REQUEST_BYTES = 130;
@@ -44,6 +45,9 @@ final class RoutedClient implements Attachment {
   boolean isDraining;
 
   boolean retries;
+
+  /** Earlier commands of this burst may have run in its own session. */
+  boolean hasLeftBypass;
 
   /** The request that is arriving, if it is too large to keep; otherwise null. */
   StreamedRequest streamed;
@@ -349,11 +353,51 @@ final class RoutedClient implements Attachment {
   /** Closes it after the replies that can still be given in order. */
   void closeAfterReplies(String reason) {
     endReason = endReason == null ? reason : endReason;
+    if (session.attachment() instanceof Bypass) {
+      router.home.relay().close(session, endReason);
+    }
     wakeSoon();
   }
 
   boolean isEnding() {
     return endReason != null;
+  }
+
+  // ---- without lanes
+
+  /** False unless nothing is under way, and its own session can hold all of its state. */
+  boolean beginBypass() {
+    if (isBusy()
+        || isEnding()
+        || streamed != null
+        || subscriber.isActive()
+        || session.isReadOnly()
+        || session.input().hasEnded()
+        || !router.home.routes(session)
+        || !lanes.areDispensable()) {
+      return false;
+    }
+    lanes.closeIf(lane -> true);
+    lanes.noteServedBy(router.homeBackend);
+    router.home.relay().mirror(session, lanes.state);
+    router.home.bypass(session, this);
+    return true;
+  }
+
+  boolean endBypass(Bypass bypass, Arguments next) {
+    hasLeftBypass = bypass.end(next);
+    return hasLeftBypass;
+  }
+
+  @Override
+  public void routeAgain(Attempts attempts) {
+    Relay relay = router.home.relay();
+    if (session.input().hasEnded() && router.nowMs() > relay.startDeadlineMs(session)) {
+      relay.close(session, "it may have repeated its commands elsewhere");
+    } else if (!session.isClosing()
+        && lanes.to(router.homeBackend).session.attachment() instanceof Channel channel) {
+      channel.attempts().continueFrom(attempts);
+    }
   }
 
   // ---- the router's calls

@@ -72,7 +72,7 @@ public final class Router implements CommandRunner {
   /** Checksums of the scripts that all shards were sent since the last tick. */
   private final Set<Long> sharedScripts = new HashSet<>();
 
-  private CommandRunner inner;
+  CommandRunner inner;
   private long unownedSinceMs = Long.MAX_VALUE;
   private boolean stepScheduled;
   private Timer timer;
@@ -109,6 +109,16 @@ public final class Router implements CommandRunner {
     /** True while this process is that shard's primary. */
     default boolean serves() {
       return false;
+    }
+
+    /** True if it serves the slot by its own ledger; a negative one stands for the first group. */
+    default boolean runsAtOnce(int slot) {
+      return false;
+    }
+
+    /** Attaches a {@link Bypass}, for a command that {@link #runsAtOnce}. */
+    default void bypass(Session session, Bypass.Client client) {
+      throw new IllegalStateException("only a primary runs commands");
     }
 
     /** False for a new connection that must not be routed. */
@@ -206,6 +216,15 @@ public final class Router implements CommandRunner {
 
   @Override
   public void run(Session session, Arguments command) {
+    if (session.attachment() instanceof Bypass bypass
+        && bypass.routed() instanceof RoutedClient routed) {
+      if (routed.intake.staysInBypass(command)) {
+        inner.run(session, command);
+      } else if (routed.endBypass(bypass, command)) {
+        routed.intake.run(command);
+      }
+      return;
+    }
     RoutedClient client = clientOf(session);
     if (client == null) {
       runnerOf(session).run(session, command);
@@ -256,6 +275,11 @@ public final class Router implements CommandRunner {
 
   @Override
   public RequestStream stream(Session session, Arguments outline) {
+    if (session.attachment() instanceof Bypass bypass
+        && bypass.routed() instanceof RoutedClient routed
+        && !routed.endBypass(bypass, null)) {
+      return null;
+    }
     RoutedClient client = clientOf(session);
     return client == null
         ? runnerOf(session).stream(session, outline)
@@ -281,6 +305,10 @@ public final class Router implements CommandRunner {
   @Override
   public void endBurst(Session session) {
     if (session.attachment() instanceof RoutedClient client) {
+      if (client.hasLeftBypass) {
+        client.hasLeftBypass = false;
+        inner.endBurst(session);
+      }
       client.step();
       return;
     }
@@ -495,7 +523,11 @@ public final class Router implements CommandRunner {
     List<RoutedClient> clients = new ArrayList<>();
     sessions.forEach(
         session -> {
-          if (session.attachment() instanceof RoutedClient client) {
+          Attachment attachment =
+              session.attachment() instanceof Bypass bypass
+                  ? bypass.routed()
+                  : session.attachment();
+          if (attachment instanceof RoutedClient client) {
             clients.add(client);
           }
         });

@@ -76,7 +76,7 @@ final class ShardsMode extends GroupMode {
             node.sessions,
             node.services.table(),
             directory,
-            new HomeShard(forwarding),
+            new HomeShard(forwarding, slots),
             slots.database());
     directory.onChange(router::refresh);
     super.bind(log);
