@@ -389,6 +389,57 @@ class RestoreTest {
   }
 
   @Test
+  void aStreamThatIsBehindKeepsItsTimes() throws IOException {
+    assertLateWritesKeepTheirTimes(false);
+  }
+
+  @Test
+  void aStreamThatIsBehindAtAFailoverKeepsItsTimes() throws IOException {
+    assertLateWritesKeepTheirTimes(true);
+  }
+
+  private void assertLateWritesKeepTheirTimes(boolean failsOver) throws IOException {
+    Feed other = recording.follow('c', 0).snapshot();
+    other.slots.clear();
+    other.slots.set(slot("c"));
+    feed.slots.clear(slot("c"));
+    long beforeMs = recording.watch(2000);
+    feed.behind = Recording.resp("SET", "a", "1").length;
+    long firstMs = recording.watch(500);
+    recording.watch(10_000);
+    other.write("SET c 1");
+    feed.behind *= 2;
+    long secondMs = recording.watch(500);
+    recording.watch(10_000);
+    if (failsOver) {
+      feed = feed.branch('b', feed.offset() + feed.behind, true);
+      feed.slots.clear(slot("c"));
+    }
+    feed.write("SET a 1", "SET a 2", "SET a 3").behind = 0;
+    long lastMs = recording.watch(500);
+
+    assertThat(Archive.open(recording.store).catalog().summary().gaps()).isEmpty();
+    assertThat(tool.at(beforeMs)).containsExactly("old=1");
+    assertThat(tool.at(firstMs)).containsExactly("a=1", "old=1");
+    assertThat(tool.at(secondMs - 1)).containsExactly("a=1", "c=1", "old=1");
+    assertThat(tool.at(secondMs + 9000)).containsExactly("a=2", "c=1", "old=1");
+    assertThat(tool.at(lastMs)).containsExactly("a=3", "c=1", "old=1");
+  }
+
+  @Test
+  void aTimeWithoutPollsIsAGapAlsoWhileTheStreamIsBehind() throws IOException {
+    recording.watch(1000);
+    feed.behind = 1;
+    long lastPollMs = recording.watch(1000);
+    recording.nowMs += 5000;
+    recording.watch(1000);
+    feed.write("SET a 1", "SET a 2").behind = 0;
+    recording.watch(1000);
+
+    assertThat(tool.refusal(time(lastPollMs + 3000))).contains("nearest earlier time");
+  }
+
+  @Test
   void aCommandThatFailsInTheReplayIsNamed() throws IOException {
     long beforeMs = recording.tick(0);
     feed.write("SET a 1 NEWOPTION");

@@ -43,7 +43,7 @@ record Options(
       nodes are killed, frozen, wiped and restarted, a shard joins and leaves, and the password changes. It checks that:
         - the history is linearizable, jobs and messages arrive once and in order, and keys expire on time;
         - the proxy's clients get no error, except that one with an old password may be closed while shards change;
-        - the replicas are equal, and the backup restores the same data, several times in each round;
+        - the replicas are equal, and the backup has no gap and restores the same data, several times in each round;
         - heap after collection, resident memory, descriptors, threads, disk use and log volume per round level off
           in the proxy, the backup and the nodes that are never ended. After a warm-up, the run has three equal parts.
           A resource fails if its minimum rises from each part to the next by more than the printed tolerance, or

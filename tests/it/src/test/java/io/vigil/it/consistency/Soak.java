@@ -45,7 +45,7 @@ final class Soak {
   private List<Usage> usages;
   private SoakClients clients;
   private int rounds;
-  private boolean backupHadGap;
+
   private volatile boolean interrupted;
 
   Soak(Options options, Path programs, Path directory) {
@@ -91,8 +91,7 @@ final class Soak {
 
   /** What a run that has passed shows. */
   String summary() {
-    return "The history is linearizable, the replicas are equal, and the backup restores"
-        + (backupHadGap ? ", except in the gaps noted above. " : ". ")
+    return "The history is linearizable, the replicas are equal, and the backup has no gap. "
         + (isLongEnough()
             ? "Resources level off within the printed tolerances, over %d rounds.".formatted(rounds)
             : "The run was too short to judge resources, which takes %d minutes."
@@ -166,9 +165,10 @@ final class Soak {
     } finally {
       clients.requests.writeLock().unlock();
     }
-    for (String gap : data.listBackup().lines().filter(line -> line.startsWith("gap")).toList()) {
-      backupHadGap = true;
-      progress.report("note: the backup has a " + gap);
+    List<String> gaps = new ArrayList<>(data.gaps());
+    data.listBackup().lines().filter(line -> line.startsWith("gap")).forEach(gaps::add);
+    if (!gaps.isEmpty()) {
+      throw new IllegalStateException("The backup has gaps:\n" + String.join("\n", gaps));
     }
   }
 

@@ -87,13 +87,24 @@ public final class Archive {
             .thenComparingLong(each -> -each.numbers().to()));
     List<List<Segment>> sequences = new ArrayList<>();
     listed.forEach(segment -> place(segment, sequences));
-    segments.sort(Comparator.comparingLong(each -> each.time().from()));
-    sequences.sort(Comparator.comparingLong(each -> each.getFirst().time().from()));
+    Comparator<Segment> order = orderOfUpload();
+    segments.sort(order);
+    sequences.sort(Comparator.comparing(List::getFirst, order));
     for (List<Segment> sequence : sequences) {
       summarize(sequence);
     }
     findUnexplainedHoles();
     expiryMarks.forEach(ms -> problems.removeIf(each -> each.time.to() <= ms));
+  }
+
+  /** By time, but within a run by number: a shard that is behind makes a segment begin early. */
+  private Comparator<Segment> orderOfUpload() {
+    Map<String, Long> latestOfRun = new HashMap<>();
+    Map<Segment, Long> times = new HashMap<>();
+    for (Segment each : segments) {
+      times.put(each, latestOfRun.merge(each.run(), each.time().from(), Math::max));
+    }
+    return Comparator.comparing(times::get);
   }
 
   /** Drops most replaced segments at once, since they follow the merged one in a listing. */

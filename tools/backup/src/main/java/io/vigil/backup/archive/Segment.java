@@ -45,7 +45,7 @@ public record Segment(Interval time, String run, Interval numbers, boolean plain
   /** The segment that holds this one, {@code later}, and all between them. */
   public Segment through(Segment later) {
     return new Segment(
-        new Interval(time.from(), later.time.to()),
+        new Interval(Math.min(time.from(), later.time.from()), later.time.to()),
         run,
         new Interval(numbers.from(), later.numbers.to()),
         plain && later.plain);

@@ -28,12 +28,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** The main loop: polls the nodes, keeps a follower on each primary, and seals the journal. */
+/** The main loop: keeps a follower on each primary, and seals the journal. */
 public final class Archiver {
   /** If the archive was not seen to be current for longer, the time between is a gap. */
   static final long GAP_MS = 1500;
 
-  private static final long TICK_MS = 200;
+  static final long TICK_MS = 200;
 
   /** Lets the stream catch up with the offset that a poll has just returned. */
   private static final long SETTLE_MS = 10;
@@ -160,13 +160,20 @@ public final class Archiver {
       requireSameSource(own);
     }
     upkeep.requireOwnArchive(primaries);
+    try (Poller poller = new Poller(run, monitor, () -> stopping)) {
+      tickUntilDone(poller);
+    }
+  }
+
+  private void tickUntilDone(Poller poller) throws IOException {
     long progress = 0;
     long foundMs = run.nowMs();
     long progressMs = foundMs;
     for (boolean last = false; !last; ) {
-      last = stopping;
+      Poller.Round round = poller.take();
+      last = round.isLast();
       long beganMs = run.nowMs();
-      tick(monitor, foundMs);
+      tick(round, foundMs);
       run.requireNoFailure();
       if (!settings.once) {
         upkeep.tick();
@@ -178,7 +185,6 @@ public final class Archiver {
       } else if (beganMs - progressMs > ONCE_STALL_MS || snapshots.failures() >= 3) {
         throw new IOException("the backup did not finish: " + run.log.lastWarning());
       }
-      Pause.forMs(last ? 0 : Math.min(TICK_MS, beganMs + TICK_MS - run.nowMs()));
     }
   }
 
@@ -226,8 +232,8 @@ public final class Archiver {
   }
 
   /** A lag counts from {@code foundMs} at the earliest, when the primaries were found. */
-  private void tick(Monitor monitor, long foundMs) throws IOException {
-    List<Primary> primaries = monitor.poll();
+  private void tick(Poller.Round round, long foundMs) throws IOException {
+    List<Primary> primaries = round.primaries();
     Source source = sources.of(primaries);
     if (source != null) {
       journal.source(source);
@@ -237,7 +243,7 @@ public final class Archiver {
     cover();
     long nowMs = run.nowMs();
     if (nowMs - Math.max(coverage.toMs(), foundMs) > IDLE_SEAL_MS) {
-      run.log.problem("lag", "The archive is not current" + lagging + "; " + monitor.failures());
+      run.log.problem("lag", "The archive is not current" + lagging + "; " + round.failures());
     } else {
       run.log.recovered("lag", "The archive is current again");
     }
@@ -287,15 +293,15 @@ public final class Archiver {
     Follower slowest =
         followers.values().stream()
             .filter(Follower::isRequired)
-            .min(Comparator.comparingLong(Follower::currentMs))
+            .min(Comparator.comparingLong(each -> each.progress().currentMs()))
             .orElse(null);
-    long currentMs = slowest == null ? 0 : slowest.currentMs();
-    if (currentMs <= coverage.toMs()) {
+    List<Timeline.Progress> shards =
+        followers.values().stream().filter(Follower::isRequired).map(Follower::progress).toList();
+    if (shards.isEmpty() || shards.stream().anyMatch(each -> each.currentMs() <= coverage.toMs())) {
       lagging = slowest == null ? lagging : " with " + slowest.address();
       return;
     }
-    coverage.advance(
-        currentMs, run.nowMs(), "the tool had no contact or could not keep up" + lagging);
+    coverage.advance(shards, run.nowMs(), "the tool had no contact or could not keep up" + lagging);
     lagging = "";
   }
 

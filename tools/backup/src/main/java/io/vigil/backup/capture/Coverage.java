@@ -1,11 +1,13 @@
 package io.vigil.backup.capture;
 
 import io.vigil.backup.archive.Interval;
+import java.util.List;
 
 /** Records the times at which the archive was keeping up, and the gaps between them. */
 final class Coverage {
   private final Journal journal;
   private long toMs;
+  private int shardCount;
 
   Coverage(Journal journal) {
     this.journal = journal;
@@ -16,9 +18,16 @@ final class Coverage {
     return toMs;
   }
 
-  /** Every write up to {@code currentMs}, which is after {@link #toMs}, has arrived by now. */
-  void advance(long currentMs, long nowMs, String reasonIfGap) {
-    if (currentMs - toMs <= Archiver.GAP_MS) {
+  /** Takes the progress of every shard, each of which is current beyond {@link #toMs}. */
+  void advance(List<Timeline.Progress> shards, long nowMs, String reasonIfGap) {
+    long currentMs = shards.stream().mapToLong(Timeline.Progress::currentMs).min().orElseThrow();
+    // A shard that has gone may be the one that was behind.
+    long sinceMs =
+        shards.stream()
+            .mapToLong(Timeline.Progress::sinceMs)
+            .reduce(shards.size() < shardCount ? currentMs : 0, Math::max);
+    shardCount = shards.size();
+    if (sinceMs - toMs <= Archiver.GAP_MS) {
       journal.cover(new Interval(toMs, currentMs));
       toMs = currentMs;
       return;
@@ -26,7 +35,7 @@ final class Coverage {
     if (toMs > 0) {
       journal.gap(reasonIfGap);
     }
-    // Writes from a backlog are dated by their arrival, so currentMs may lack very old ones.
+    // The writes of the gap are dated at its end, so currentMs may lack very old ones.
     toMs = nowMs + 1;
   }
 }

@@ -92,6 +92,9 @@ final class Follower {
       journal.gap(
           "the backlog of " + address + " no longer had the writes that the archive lacked");
     }
+    if (!resumed) {
+      run.timeline(start.history()).restart();
+    }
     begin(started, start, resumption);
     run.log.notice(
         (resumed ? "Resumed" : "Started") + " the stream of " + address + " at " + start.offset());
@@ -115,7 +118,7 @@ final class Follower {
     Resumption found = journal.withCatalog(catalog -> Resumption.find(catalog, now, !detached));
     Branch branch = found == null ? null : found.branch();
     if (branch != null) {
-      journal.branch(branch);
+      journal.branch(run.branchOff(branch));
       run.log.notice(
           (branch.failover() ? "Failover to " : "New history on ")
               + address
@@ -136,6 +139,7 @@ final class Follower {
     attachedMs = run.nowMs();
     track =
         new Track(
+            run,
             journal,
             start,
             same ? track.confirmation() : new Confirmation(hadReplicas ? attachedMs : 0),
@@ -191,7 +195,7 @@ final class Follower {
       return sample.ms() > attachedMs;
     }
     return sample.offset() > track.offset()
-        ? nowMs - track.currentMs() > SILENT_MS && nowMs - track.arrivedMs() > SILENT_MS
+        ? nowMs - track.progress().currentMs() > SILENT_MS && nowMs - track.arrivedMs() > SILENT_MS
         : isShuttingDown(sample);
   }
 
@@ -226,8 +230,8 @@ final class Follower {
     return link == null ? null : new Position(track.history(), track.offset());
   }
 
-  synchronized long currentMs() {
-    return track == null ? 0 : track.currentMs();
+  synchronized Timeline.Progress progress() {
+    return track == null ? Timeline.Progress.NONE : track.progress();
   }
 
   synchronized long writtenMs() {

@@ -2,10 +2,15 @@ package io.vigil.backup.capture;
 
 import io.vigil.admin.client.Pause;
 import io.vigil.admin.discovery.Connector;
+import io.vigil.admin.discovery.Primary;
+import io.vigil.backup.archive.Branch;
 import io.vigil.backup.store.Store;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -30,6 +35,7 @@ final class Run {
   private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
   private final LongSupplier clock;
+  private final Map<String, Timeline> timelines = new ConcurrentHashMap<>();
 
   interface Task {
     void run() throws IOException;
@@ -66,6 +72,34 @@ final class Run {
               ended.complete(null);
             });
     return ended;
+  }
+
+  Timeline timeline(String history) {
+    return timelines.computeIfAbsent(history, any -> new Timeline());
+  }
+
+  /** Notes how far each primary had written by {@code answeredMs}. */
+  void polled(List<Primary> primaries, long answeredMs) {
+    for (Primary primary : primaries) {
+      if (primary.sample() != null) {
+        timeline(primary.sample().history()).add(Timeline.Poll.of(primary, answeredMs));
+      }
+    }
+    timelines.values().removeIf(each -> each.expire(answeredMs));
+  }
+
+  /** Returns the branch as of the time from which the child's link supplies the writes. */
+  Branch branchOff(Branch branch) {
+    Timeline child = timeline(branch.child());
+    if (branch.failover()) {
+      child.inherit(timeline(branch.parent()), branch.offset());
+    }
+    return new Branch(
+        branch.parent(),
+        branch.child(),
+        branch.offset(),
+        child.dateOfNext(branch.ms()),
+        branch.failover());
   }
 
   void requireNoFailure() throws IOException {

@@ -33,6 +33,10 @@ final class StreamUploader {
   private volatile boolean hurried;
   private Summary previous = new Summary();
   private long number;
+
+  /** Never goes back, even for a shard that is behind, so that segments expire in order. */
+  private long endMs;
+
   private Batch unmerged = new Batch();
   private CompletableFuture<Void> merging = CompletableFuture.completedFuture(null);
   private volatile long coveredMs;
@@ -117,11 +121,10 @@ final class StreamUploader {
   private void upload(Batch batch) throws IOException {
     Summary summary = batch.summary;
     List<Interval> times = summary.spans().stream().map(Span::time).toList();
+    endMs = times.stream().mapToLong(Interval::to).reduce(endMs, Math::max);
     Segment segment =
         new Segment(
-            new Interval(
-                times.stream().mapToLong(Interval::from).min().orElseThrow(),
-                times.stream().mapToLong(Interval::to).max().orElseThrow()),
+            new Interval(times.stream().mapToLong(Interval::from).min().orElseThrow(), endMs),
             run.id,
             new Interval(number, number),
             summary.isPlainAfter(previous));

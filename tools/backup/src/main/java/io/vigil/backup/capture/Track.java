@@ -13,9 +13,7 @@ import io.vigil.backup.archive.Span;
 import io.vigil.core.base.Numbers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +26,7 @@ final class Track {
   private static final int CHUNK_BYTES = 256 << 10;
   private static final int MOST_FORMER_NODES = 16;
 
+  private final Run run;
   private final Journal journal;
   private final String history;
   private final Confirmation confirmation;
@@ -36,9 +35,6 @@ final class Track {
   private final List<Chunk.Mark> marks = new ArrayList<>();
   private final List<Checkpoint> checkpoints = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
-
-  /** Polls of the primary whose offset has not arrived yet. */
-  private final Deque<Sample> awaited = new ArrayDeque<>();
 
   private Checkpoint checkpoint;
   private List<String> nodes;
@@ -49,16 +45,22 @@ final class Track {
   private long flushedMs;
   private long arrivedMs;
   private long writtenMs;
-  private long currentMs;
+  private Timeline.Progress progress = Timeline.Progress.NONE;
+
+  /** The time in the archive, which is behind the clock while the stream is. */
+  private long datedMs;
+
   private long replicasOffset = -1;
 
   Track(
+      Run run,
       Journal journal,
       SyncLink.Start start,
       Confirmation confirmation,
       int database,
       List<String> nodes,
       long nowMs) {
+    this.run = run;
     this.journal = journal;
     this.history = start.history();
     this.confirmation = confirmation;
@@ -66,17 +68,38 @@ final class Track {
     this.database = database;
     this.nodes = nodes;
     this.flushedOffset = start.offset();
-    this.flushedMs = nowMs;
+    this.datedMs = timeline().dateOfNext(nowMs);
+    this.flushedMs = datedMs;
     this.arrivedMs = nowMs;
     this.writtenMs = nowMs;
-    mark(nowMs);
+    mark(datedMs);
+  }
+
+  private Timeline timeline() {
+    return run.timeline(history);
+  }
+
+  /** Moves {@link #datedMs} to the time of the next byte. */
+  private Timeline.Progress advance(long nowMs) {
+    Timeline.Progress reached = timeline().reach(scanner.offset(), checkpoints);
+    datedMs = Math.max(datedMs, timeline().dateOfNext(nowMs));
+    return reached;
   }
 
   void received(byte[] buffer, int length, long nowMs) throws IOException {
     arrivedMs = nowMs + 1; // Rounded up, so that no write is dated before it happened.
     bytes.write(buffer, 0, length);
-    scanner.feed(buffer, 0, length);
-    mark(arrivedMs);
+    for (int from = 0; from < length; ) {
+      advance(arrivedMs);
+      Timeline.Poll next = timeline().next();
+      int part =
+          next == null
+              ? length - from
+              : Math.clamp(next.offset() - scanner.offset(), 0, length - from);
+      scanner.feed(buffer, from, part);
+      mark(datedMs);
+      from += part;
+    }
     if (bytes.size() >= CHUNK_BYTES) {
       flush(nowMs);
     }
@@ -88,10 +111,10 @@ final class Track {
         return;
       }
       case SELECT -> database = (int) Numbers.parseLong(command.text(0)).orElse(-1);
-      case FLUSHALL -> events.add(new Event(history, command.boundary(), arrivedMs, "FLUSHALL"));
+      case FLUSHALL -> events.add(new Event(history, command.boundary(), datedMs, "FLUSHALL"));
       case FLUSHDB -> {
         String name = database < 0 ? "FLUSHDB" : "FLUSHDB of database " + database;
-        events.add(new Event(history, command.boundary(), arrivedMs, name));
+        events.add(new Event(history, command.boundary(), datedMs, name));
       }
       default -> {}
     }
@@ -117,21 +140,18 @@ final class Track {
       confirmation.update(sample, primary.members());
       nodes = nodesOf(sample, primary.members());
       needsEveryByte = !sample.clusterNodes().isEmpty() && !sample.isStrong();
-      checkpoint =
-          new Checkpoint(
-              sample.ms(), sample.offset(), primary.epoch(), primary.slots(), primary.open());
-      awaited.add(sample);
+      checkpoint = Timeline.Poll.of(primary, nowMs).checkpoint();
       replicasOffset = -1;
     }
-    awaited.removeIf(each -> nowMs - each.ms() > Catalog.MAX_LAG_MS);
-    while (!awaited.isEmpty() && awaited.getFirst().offset() <= scanner.boundary()) {
-      currentMs = Math.max(currentMs, awaited.removeFirst().ms());
-    }
+    progress = advance(nowMs);
     if (sample == null || nowMs - sample.ms() > Catalog.MAX_LAG_MS / 2) {
       watchOutage(primary.members(), nowMs);
+      progress = advance(nowMs);
     }
-    if (checkpoint != null) {
-      checkpoints.add(checkpoint);
+    Timeline.Poll next = timeline().next();
+    Checkpoint nearest = next == null || next.checkpoint() == null ? checkpoint : next.checkpoint();
+    if (nearest != null && !checkpoints.contains(nearest)) {
+      checkpoints.add(nearest);
     }
     flush(nowMs);
   }
@@ -168,20 +188,29 @@ final class Track {
     // The last moment's writes can wait for the next primary, unless they may be half a MIGRATE.
     boolean still =
         furthest <= scanner.boundary() || (furthest == replicasOffset && !needsEveryByte);
-    if (furthest >= 0 && still && !led && nowMs - currentMs <= Archiver.GAP_MS) {
-      currentMs = nowMs;
+    if (furthest >= 0 && still && !led && nowMs - progress.currentMs() <= Archiver.GAP_MS) {
+      timeline().standStill(nowMs);
+    } else if (!led) {
+      // The primary is slow to answer, or the stream was behind when it was lost.
+      replicas.stream()
+          .filter(each -> each.history().equals(history) && each.offset() == furthest)
+          .findFirst()
+          .ifPresent(
+              each -> timeline().extend(new Timeline.Poll(each.ms(), nowMs + 1, furthest, null)));
     }
     replicasOffset = furthest;
   }
 
   void flush(long nowMs) {
-    mark(Math.max(nowMs, arrivedMs));
+    advance(nowMs);
+    mark(datedMs);
+    long toMs = Math.max(flushedMs, Math.min(datedMs, nowMs));
     Chunk chunk = new Chunk(history, flushedOffset, bytes.toByteArray(), marks, checkpoints);
     journal.append(
         new Span(
             history,
             new Interval(chunk.start(), chunk.end()),
-            new Interval(flushedMs, nowMs),
+            new Interval(flushedMs, toMs),
             scanner.boundary(),
             confirmation.offset(),
             required,
@@ -189,7 +218,7 @@ final class Track {
             nodes),
         chunk,
         events);
-    flushedMs = nowMs;
+    flushedMs = toMs;
     flushedOffset = chunk.end();
     bytes.reset();
     marks.clear();
@@ -218,8 +247,8 @@ final class Track {
     return writtenMs;
   }
 
-  /** The latest time before which the journal has all of the shard's writes. */
-  long currentMs() {
-    return currentMs;
+  /** How far the journal has all of the shard's writes. */
+  Timeline.Progress progress() {
+    return progress;
   }
 }

@@ -36,6 +36,7 @@ public final class Recording implements AutoCloseable {
   private final Run run;
   private final Spool spool;
   private final Journal journal;
+  private final Coverage coverage;
   private final StreamUploader uploader;
   private final List<Feed> feeds = new ArrayList<>();
   private long coveredMs;
@@ -55,6 +56,7 @@ public final class Recording implements AutoCloseable {
             store, null, new RunLog(new PrintStream(OutputStream.nullOutputStream())), () -> nowMs);
     spool = new Spool(new Spool.Space(spoolFolder, spoolBytes));
     journal = new Journal(run, spool, new Catalog());
+    coverage = new Coverage(journal);
     uploader = new StreamUploader(run, spool, mergeMs, StreamUploader.SHORTEST_INTERVAL_MS);
   }
 
@@ -72,12 +74,15 @@ public final class Recording implements AutoCloseable {
     /** Writes beyond this offset are not confirmed. */
     public long confirmable = Long.MAX_VALUE;
 
+    /** Bytes that the primary has written, and that have not arrived. */
+    public long behind;
+
     private final Track track;
 
     private Feed(char letter, long offset) {
       slots.set(0, KeySlot.COUNT);
       SyncLink.Start start = new SyncLink.Start(history(letter), offset, false);
-      track = new Track(journal, start, new Confirmation(0), -1, List.of("node:1"), nowMs);
+      track = new Track(run, journal, start, new Confirmation(0), -1, List.of("node:1"), nowMs);
     }
 
     public long offset() {
@@ -125,20 +130,24 @@ public final class Recording implements AutoCloseable {
       track.flush(nowMs);
       feeds.remove(this);
       nowMs += 10;
-      journal.branch(new Branch(track.history(), history(letter), offset, nowMs, failover));
-      return follow(letter, offset);
+      journal.branch(
+          run.branchOff(new Branch(track.history(), history(letter), offset, nowMs, failover)));
+      return follow(letter, Math.min(offset, offset()));
     }
 
     private void poll() {
       String info =
           "master_replid:%s\nmaster_repl_offset:%d\nvigil_voters:3\nvigil_committed_offset:%d"
-              .formatted(track.history(), offset(), Math.min(offset(), confirmable));
+              .formatted(
+                  track.history(), offset() + behind, Math.min(offset() + behind, confirmable));
       Sample sample =
           new Sample(new Address.Tcp("node", 1), nowMs, InfoFields.parse(info), "", null);
       BitSet owned = (BitSet) slots.clone();
       BitSet moving = (BitSet) open.clone();
-      track.observe(
-          new Primary(sample.address(), sample, List.of(), epoch, owned, moving, true), nowMs);
+      Primary primary =
+          new Primary(sample.address(), sample, List.of(), epoch, owned, moving, true);
+      run.polled(List.of(primary), nowMs);
+      track.observe(primary, nowMs);
     }
   }
 
@@ -170,13 +179,23 @@ public final class Recording implements AutoCloseable {
    * found to have arrived. Then polls and uploads once more.
    */
   public void catchUp(long askedMs) throws IOException {
-    Coverage coverage = new Coverage(journal);
-    coverage.advance(askedMs, nowMs, "late");
-    nowMs += 200;
-    feeds.forEach(Feed::poll);
-    coverage.advance(nowMs, nowMs, "late");
-    journal.seal();
-    uploader.uploadNext();
+    coverage.advance(List.of(new Timeline.Progress(askedMs, askedMs)), nowMs, "late");
+    watch(200);
+  }
+
+  /** Polls and uploads for so long, and covers only what the tool would. Returns the new time. */
+  public long watch(long ms) throws IOException {
+    for (long endMs = nowMs + ms; nowMs < endMs; ) {
+      nowMs = Math.min(endMs, nowMs + 500);
+      feeds.forEach(Feed::poll);
+      List<Timeline.Progress> shards = feeds.stream().map(each -> each.track.progress()).toList();
+      if (shards.stream().allMatch(each -> each.currentMs() > coverage.toMs())) {
+        coverage.advance(shards, nowMs, "late");
+      }
+      journal.seal();
+      uploader.uploadNext();
+    }
+    return nowMs;
   }
 
   /** As {@link #spool}, and uploads. */
