@@ -151,9 +151,41 @@ class MessageFeedTest implements GroupFixture {
     deafenProxy(60_000);
     client.call((pipeline + ";INCRBY a 7").split(";"));
     primary.kill();
-    assertThat(client.read(3_000)).matches(closes ? "" : "[^m]* :7 >3 .7 message .1 c .1 m");
+    assertThat(client.read(3_000)).matches(closes ? "" : ":1 >3 .7 message .1 c .1 m [^m]* :7");
     assertThat(client.isClosed()).isEqualTo(closes);
     assertThat(group.primary().call("GET", "a")).contains("7");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, OFF", "false, ON"})
+  void recordedRepliesKeepTheirPlaceAmongReplayedMessages(boolean onSuccessor, String tracking) {
+    group.others(primary).getLast().require("CONFIG", "SET", "replica-priority", "0");
+    RawClient client =
+        client(
+            onSuccessor ? replica : proxy, "HELLO 3", "SUBSCRIBE c", "CLIENT TRACKING " + tracking);
+    scenario.network.cut(
+        SimNetwork.ways(
+            primary.id(), List.of(onSuccessor ? replica.id() : proxy.id()), true, false),
+        60_000);
+    primary.call("PUBLISH", "c", "m1");
+    client.send("STRLEN b").read(10);
+    primary.call("PUBLISH", "c", "m2");
+    client.send("INCRBY a 7", "PUBLISH c m3", "INCR a", "BLPOP q 0").read(10);
+    client(primary, "PUBLISH c m4", "LPUSH q x", "PUBLISH c m5");
+    assertThat(client.read(0)).isEmpty();
+    primary.kill();
+
+    String output = client.read(5_000).replace(">3 $7 message $1 c $2 ", "");
+    assertThat(output.replace(" >2 $10 invalidate _", ""))
+        .isEqualTo("m1 :0 m2 :7 :1 m3 :8 m4 *2 $1 q $1 x m5");
+    assertThat(client.call("INCR a")).isEqualTo(":9");
+  }
+
+  @Test
+  void aBlockedSubscriberIsServedAfterEarlierMessages() {
+    RawClient client = client(proxy, "HELLO 3", "SUBSCRIBE c", "BLPOP q 0");
+    client(primary, "PUBLISH c m1", "LPUSH q x", "PUBLISH c m2");
+    assertThat(client.read(100)).containsSubsequence("m1", "x", "m2");
   }
 
   @Test

@@ -39,7 +39,14 @@ final class MessageLog {
   /** The payload is valid only during the call. */
   @FunctionalInterface
   interface Reader {
-    void read(long offset, boolean toShard, ByteString channel, byte[] array, int from, int length);
+    void read(
+        long offset,
+        long number,
+        boolean toShard,
+        ByteString channel,
+        byte[] array,
+        int from,
+        int length);
   }
 
   private static final class Segment {
@@ -70,7 +77,7 @@ final class MessageLog {
     Set<ByteString> channels = new LinkedHashSet<>();
     read(
         start,
-        (offset, toShard, channel, array, from, length) -> {
+        (offset, number, toShard, channel, array, from, length) -> {
           if (offset < end) {
             channels.add(channel);
           }
@@ -97,6 +104,7 @@ final class MessageLog {
 
   void add(
       long offset,
+      long number,
       long nowMs,
       boolean toShard,
       byte[] channel,
@@ -112,7 +120,7 @@ final class MessageLog {
       segments.add(new Segment());
     }
     Segment last = segments.getLast();
-    last.bytes.number(offset).number(toShard ? 1 : 0).bytes(channel).number(length);
+    last.bytes.number(offset).number(number).number(toShard ? 1 : 0).bytes(channel).number(length);
     last.bytes.append(array, from, length);
     last.lastOffset = offset;
     last.lastMs = nowMs;
@@ -167,12 +175,13 @@ final class MessageLog {
             segment.bytes.array(), 0, segment.lastOffset < firstOffset ? 0 : segment.bytes.size());
         while (in.remaining() > 0) {
           long offset = in.number();
+          long number = in.number();
           boolean toShard = in.flag();
           ByteString channel = ByteString.wrap(in.bytes());
           int length = (int) in.number();
           int from = in.skip(length);
           if (offset >= firstOffset) {
-            reader.read(offset, toShard, channel, in.array(), from, length);
+            reader.read(offset, number, toShard, channel, in.array(), from, length);
           }
         }
       }

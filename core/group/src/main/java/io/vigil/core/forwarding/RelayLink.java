@@ -256,7 +256,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     }
     channels.put(number, channel);
     Session opened = node.sessions.open(channel, owns(opening.clientId()) ? opening.clientId() : 0);
-    String objection = channel.resume(opened, from);
+    String objection = channel.resume(opened, opening, from);
     if (objection == null) {
       node.trackers.restore(opened, from.state());
       node.sessions.noteMemory(opened);

@@ -91,6 +91,14 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   /** Until its first checkpoint has left: the offset from which its messages are replayed, or 0. */
   private long replayFrom;
 
+  /** What no record has yet; null until it runs a command as a subscriber. */
+  private ReplyOrder order;
+
+  private long messagesAtReply = -1;
+
+  /** What the relay had, while the missed replies are written in parts; otherwise null. */
+  private Opening resumedAt;
+
   /** Its open transaction subscribes or unsubscribes. */
   private boolean queuesSubscription;
 
@@ -139,14 +147,12 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   }
 
   /** Continues the connection in {@code opened}; returns why it cannot, or null. */
-  String resume(Session opened, Resumption from) {
+  String resume(Session opened, Opening opening, Resumption from) {
     session = opened;
     session.attach(this);
     inbox.restartAt(from.keepFrom());
     unacknowledged.restartAt(from.received());
-    from.writeReplies(session.pushWriter().output());
-    outputAt.advance(false);
-    outputAt.markRecorded();
+    writeReplies(from, link.feed == null ? MissedReplies.LAST : MissedReplies.FIRST);
     stateSince = state == from.state() ? 0 : from.done();
     subscriptionEnd = stateSince;
     if (from.presumed()) {
@@ -164,7 +170,25 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     // A proxy sends a password only once, so that login has yet to be recorded.
     login = from.password() == null ? passwordLogin() : null;
     flush();
-    return objection == null ? node.restore(session, from) : objection;
+    objection = objection == null ? node.restore(session, from) : objection;
+    if (objection == null && from.hasMoreReplies()) {
+      resumedAt = opening;
+      node.subscribers.catchUp(
+          from.replies(),
+          message -> {
+            link.feed.order(null);
+            writeReplies(from, message);
+            flush();
+          });
+      resumedAt = null;
+    }
+    return objection;
+  }
+
+  private void writeReplies(Resumption from, long beforeMessage) {
+    from.writeReplies(beforeMessage, session.pushWriter().output());
+    outputAt.advance(false);
+    outputAt.markRecorded();
   }
 
   // ---- input
@@ -230,6 +254,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     outputAt.commandBegins();
     if (link.feed != null) {
       link.feed.order(this);
+      beginReply();
     }
     link.running.begin(number, inputAt.commandEnd());
     if (awaitsRecord && readsFrom == NO_READS && !session.inTransaction() && replay == null) {
@@ -262,6 +287,18 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     noteChange();
     if (silent) {
       needs = Long.MAX_VALUE;
+    }
+  }
+
+  /** A subscriber's next reply follows the messages so far, also if another primary sends it. */
+  private void beginReply() {
+    noteChange();
+    if (session.isSubscribed() && messagesAtReply != node.subscribers.messageCount()) {
+      messagesAtReply = node.subscribers.messageCount();
+      order = order == null ? new ReplyOrder() : order;
+      // Output that is too long for a record needs no marks.
+      order.dropBefore(Math.max(outputAt.acknowledged(), outputAt.written() - MAX_RECORDED_BYTES));
+      order.add(outputAt.written(), messagesAtReply);
     }
   }
 
@@ -337,6 +374,9 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     boolean leased = link.holdsLease(node.nowMs());
     if (!leased) {
       link.awaitLease(this);
+    } else if (usesFeed()) {
+      link.feed.order(null);
+      beginReply();
     }
     return leased;
   }
@@ -444,6 +484,9 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       }
       long start = Math.max(from, outputAt.sent());
       out.append(output, start - outputAt.sent(), (int) (end - start));
+      if (order != null && !order.isEmpty()) {
+        ReplyTable.order(out, relayId(), number, order, node.subscribers.messageCount());
+      }
     }
     inputAt.markRecorded();
     outputAt.markRecorded(end);
@@ -586,6 +629,11 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
 
   /** A subscriber's checkpoint needs the offset before which it has all messages, and names it. */
   void queueCheckpoint(boolean starting) {
+    if (resumedAt != null) {
+      // Its commands count as answered only with the last part of their replies.
+      queue(resumedAt.done(), resumedAt.keepFrom());
+      return;
+    }
     advance(starting);
     boolean subscribes = tracksMessages(state);
     if (subscribes && node.propagation.isInUnit() && output.isHeld()) {
@@ -594,15 +642,19 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     if (inputAt.hasUnqueued() || outputAt.hasUnqueued() || repeatsCheckpoint) {
       repeatsCheckpoint = false;
       queuedOffset = needs != 0 || subscribes ? node.offset() : 0;
-      unsent.add(inputAt.done(), inputAt.keepFrom(), outputAt.end(), queuedOffset, 0, state);
-      if (usesFeed()) {
-        fedCheckpoints = sentCheckpoints + unsent.size();
-        link.feed.addCheckpoint(this, fedCheckpoints);
-      }
+      queue(inputAt.done(), inputAt.keepFrom());
       wasSubscribed = state.subscriptions() != null;
       inputAt.markQueued();
       outputAt.markQueued();
       needs = session.isBlocked() ? needs : 0;
+    }
+  }
+
+  private void queue(long done, long keepFrom) {
+    unsent.add(done, keepFrom, outputAt.end(), queuedOffset, 0, state);
+    if (usesFeed()) {
+      fedCheckpoints = sentCheckpoints + unsent.size();
+      link.feed.addCheckpoint(this, fedCheckpoints);
     }
   }
 
@@ -786,6 +838,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   @Override
   public long heapBytes() {
     long buffers = inbox.heapBytes() + unacknowledged.heapBytes() + unsent.heapBytes();
+    buffers += order == null ? 0 : order.heapBytes();
     return OWN_BYTES + buffers + (replay == null ? 0 : replay.heapBytes());
   }
 }

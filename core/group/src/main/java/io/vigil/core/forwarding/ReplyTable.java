@@ -39,6 +39,12 @@ final class ReplyTable implements SharedState.RelayRecords {
   private static final int SCRIPT = 8;
   private static final int FLUSH_SCRIPTS = 9;
 
+  /**
+   * Begins a {@link ReplyOrder} in the place of a relay's id. Release 0.5.0 passes over that, and
+   * would drop its table for an unknown operation.
+   */
+  private static final char ORDER = '#';
+
   private static final int ENTRY_BYTES = 240;
   private static final int EPOCHS = 16;
   private static final int SNAPSHOT_RECORD_BYTES = 64 * 1024;
@@ -54,6 +60,9 @@ final class ReplyTable implements SharedState.RelayRecords {
   private long generation;
   private long heapBytes;
 
+  /** How many Pub/Sub messages this node has seen in the stream; see {@link ReplyOrder}. */
+  long messages;
+
   /** One connection, as of its last record. */
   static final class Entry {
     final ByteQueue output = new ByteQueue();
@@ -62,6 +71,9 @@ final class ReplyTable implements SharedState.RelayRecords {
 
     /** Null if the relay has the current one. */
     byte[] state;
+
+    /** Null unless it is a subscriber. */
+    ReplyOrder order;
 
     /** Whom a proxy's client has logged in as, or null. */
     String login;
@@ -85,7 +97,10 @@ final class ReplyTable implements SharedState.RelayRecords {
     }
 
     private long heapBytes() {
-      return ENTRY_BYTES + output.heapBytes() + (state == null ? 0 : state.length);
+      return ENTRY_BYTES
+          + output.heapBytes()
+          + (state == null ? 0 : state.length)
+          + (order == null ? 0 : order.heapBytes());
     }
   }
 
@@ -158,6 +173,13 @@ final class ReplyTable implements SharedState.RelayRecords {
     out.number(acknowledged).number(from).number(length);
   }
 
+  /** Follows the {@link #output} of a subscriber, and empties {@code order}. */
+  static void order(ByteQueue out, String relay, long channel, ReplyOrder order, long messages) {
+    ByteQueue marks = new ByteQueue().number(ORDER).number(channel);
+    order.moveTo(marks, messages);
+    relay(out.number(RELAY).bytes(marks.copy()), relay);
+  }
+
   /** The relay has all that is recorded. */
   static void trim(ByteQueue out, long channel) {
     out.number(TRIM).number(channel);
@@ -202,7 +224,7 @@ final class ReplyTable implements SharedState.RelayRecords {
       while (in.remaining() > 0) {
         switch (in.below(Byte.MAX_VALUE)) {
           case RESET -> reset(in.number());
-          case RELAY -> relay = in.text();
+          case RELAY -> relay = relayOrOrder(relay, in.bytes());
           case PROGRESS -> progress(relay, in, inStream ? transactionStart.getAsLong() + 1 : 0);
           case TRIM -> trim(entry(relay, in.number()));
           case LOG_OUT -> logOut(entry(relay, in.number()));
@@ -218,6 +240,24 @@ final class ReplyTable implements SharedState.RelayRecords {
       log.warning("Dropping the replies of forwarded commands: " + malformed.getMessage());
       reset(generation + 1); // Relays then treat their outcomes as unknown.
     }
+  }
+
+  /** Returns the relay that the next operations concern. */
+  private String relayOrOrder(String relay, byte[] bytes) throws Malformed {
+    if (bytes.length == 0 || bytes[0] != ORDER) {
+      return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+    Fields in = new Fields().view(bytes, 1, bytes.length - 1);
+    Entry entry = entry(relay, in.number());
+    if (entry == null) {
+      throw new Malformed("an order has no replies");
+    }
+    long before = entry.heapBytes();
+    entry.order = entry.order == null ? new ReplyOrder() : entry.order;
+    entry.order.read(in, messages);
+    entry.order.dropBefore(entry.output.start());
+    charge(entry.heapBytes() - before);
+    return relay;
   }
 
   private void progress(String relay, Fields in, long messagesFrom) throws Malformed {
@@ -258,6 +298,9 @@ final class ReplyTable implements SharedState.RelayRecords {
       long before = entry.heapBytes();
       entry.output.dropTo(entry.output.end());
       entry.output.release();
+      if (entry.order != null) {
+        entry.order.dropBefore(entry.output.start());
+      }
       entry.state = null;
       charge(entry.heapBytes() - before);
     }

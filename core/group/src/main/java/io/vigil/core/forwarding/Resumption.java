@@ -4,7 +4,6 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Wait;
-import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields.Malformed;
 
 /**
@@ -22,7 +21,7 @@ record Resumption(
     long keepFrom,
     long done,
     long received,
-    ByteQueue replies,
+    MissedReplies replies,
     Wait blocked,
     long messagesFrom) {
 
@@ -56,7 +55,7 @@ record Resumption(
         entry.keepFrom,
         entry.done,
         opening.received(),
-        entry.output,
+        new MissedReplies(entry.output, opening.received(), entry.order),
         Wait.NONE,
         opening.messagesApart() && opening.messagesFrom() > 0
             ? opening.messagesFrom()
@@ -64,8 +63,18 @@ record Resumption(
   }
 
   void writeReplies(OutputBuffer output) {
+    writeReplies(MissedReplies.LAST, output);
+  }
+
+  /** Writes the missed replies that precede the message with that number. */
+  void writeReplies(long message, OutputBuffer output) {
     if (replies != null) {
-      output.write(replies.array(), replies.indexOf(received), (int) (replies.end() - received));
+      replies.writeBefore(message, output);
     }
+  }
+
+  /** True if the rest of the missed replies has to wait for missed messages. */
+  boolean hasMoreReplies() {
+    return replies != null && replies.precede(MissedReplies.LAST);
   }
 }

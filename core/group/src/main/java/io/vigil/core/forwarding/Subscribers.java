@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 
 /**
  * Resumes subscribers without a gap. Every node keeps a {@link MessageLog}, and a primary gives a
@@ -48,7 +49,6 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   /** The client whose running transaction changes its subscriptions, or null. */
   private RelayedConnection bypassing;
 
-  private long messageCount;
   private boolean recordsEvents;
   private long replayedOffset;
   private Timer timer;
@@ -85,7 +85,7 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   // ---- the log
 
   long messageCount() {
-    return messageCount;
+    return node.table.messages;
   }
 
   /** Wraps PUBLISH, SPUBLISH or PING. */
@@ -157,12 +157,13 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   }
 
   private void add(boolean toShard, byte[] channel, byte[] message, int offset, int length) {
-    messageCount++;
+
     if (bypassing != null) {
       bypassing.forbidReplay();
     }
     log.add(
         node.propagation.transactionStart(),
+        ++node.table.messages,
         node.nowMs(),
         toShard,
         channel,
@@ -252,13 +253,30 @@ final class Subscribers implements KeyspaceEvents.Recorder {
 
   /** Delivers what the resumed subscribers have missed, in one pass over the log. */
   void catchUp() {
+    replay(number -> {});
+  }
+
+  /** The same, with the rest of a client's missed replies in their places among the messages. */
+  void catchUp(MissedReplies replies, LongConsumer writeBefore) {
+    LongConsumer writeDue =
+        number -> {
+          if (replies.precede(number)) {
+            writeBefore.accept(number);
+          }
+        };
+    replay(writeDue);
+    writeDue.accept(MissedReplies.LAST);
+  }
+
+  private void replay(LongConsumer beforeMessage) {
     if (behind.isEmpty()) {
       return;
     }
     node.replication.gate.beginReplay();
     log.read(
         Collections.min(behind.values()),
-        (offset, toShard, channel, array, from, length) -> {
+        (offset, number, toShard, channel, array, from, length) -> {
+          beforeMessage.accept(number);
           replayedOffset = offset;
           node.services
               .pubSub()
