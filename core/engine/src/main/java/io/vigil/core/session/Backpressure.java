@@ -33,6 +33,9 @@ public final class Backpressure {
   /** Well within what the heap has beyond the budget. */
   private static final int MAX_TRANSIT_OVERDRAFT_BYTES = 4 << 20;
 
+  /** The buffer for another node's echo, with room for a TLS read. */
+  private static final int PROBE_BYTES = 80 * 1024;
+
   private static final int MIN_READ_BYTES = 1024;
   private static final int MAX_READ_BYTES = 256 * 1024;
 
@@ -80,6 +83,9 @@ public final class Backpressure {
 
   /** True if {@code session} may allocate a query buffer of {@code bytes} now. */
   boolean admitsInput(Session session, long bytes) {
+    if (session.isNodeLink() && bytes <= PROBE_BYTES && bytes <= budget.freeBytes()) {
+      return true; // A probe that waited behind clients would report a broken network.
+    }
     // Executing a request takes up to twice its size again, for replicas and the AOF.
     if (sessions.exclusive().isActive() && bytes > MemoryBudget.SMALL_BYTES) {
       return 3 * bytes

@@ -5,6 +5,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.SharedBytes;
 import io.vigil.core.relay.Audiences.Audience;
 import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -147,8 +148,15 @@ final class Deliveries {
       relay.delivered(offset);
       if (!channel.session.isClosing()) {
         channel.session.pushed();
+        growFor(channel.session);
       }
     }
+  }
+
+  /** A proxy's usual budget is below the output limit that one subscriber may use. */
+  private void growFor(Session session) {
+    Session client = session.client() == null ? session : session.client();
+    relay.budget().growFor(client.connection().written().pendingBytes());
   }
 
   private static void write(Range range, OutputBuffer output) {

@@ -111,8 +111,8 @@ public final class MemoryAdmission {
   public boolean isFull(Invocation in) {
     long bytes = EXTRA_DATA_BYTES + in.arguments().totalBytes();
     if (in.origin() == Origin.CLIENT) {
-      return (reclaim.exceedsDataLimit(bytes) || eviction.isReserved(bytes - EXTRA_DATA_BYTES))
-          && !eviction.isEnabled();
+      return (reclaim.exceedsDataLimit(bytes) && !reclaim.canFreeData())
+          || (eviction.isReserved(bytes - EXTRA_DATA_BYTES) && !eviction.isEnabled());
     }
     if (in.spec().has(RUNS_QUEUE) && in.session().inTransaction()) {
       bytes += in.session().transaction().argumentBytes();
@@ -138,7 +138,9 @@ public final class MemoryAdmission {
     if (session.inTransaction() && (!spec.has(NOT_QUEUED) || spec.has(RUNS_QUEUE))) {
       return checkTransaction(in, flags, size);
     }
-    if (smallRead || size <= MemoryBudget.SMALL_BYTES && isSentinelHello(in)) {
+    boolean probe =
+        session.isNodeLink() && (flags & PROPAGATES) == 0 && size <= 2 * MemoryBudget.SMALL_BYTES;
+    if (smallRead || probe || size <= MemoryBudget.SMALL_BYTES && isSentinelHello(in)) {
       return null;
     }
     long buffers = (flags & PROPAGATES) == 0 ? 0 : size * propagation.copies();
@@ -155,7 +157,7 @@ public final class MemoryAdmission {
     if (data > 0 && keyspace.usesIndexes) {
       data += indexBytes(spec, size);
     }
-    if (spec.has(RUNS_SCRIPT) && eviction.isEnabled()) {
+    if (spec.has(RUNS_SCRIPT) && reclaim.canFreeData()) {
       data = budget.floorBytes() + size; // Nothing can be evicted in the middle of a script.
     }
     boolean toBus = clustered && spec.has(PUBSUB) && spec.has(MAY_REPLICATE);
@@ -227,7 +229,7 @@ public final class MemoryAdmission {
     }
     if (scripts) {
       buffers += 2 * budget.floorBytes();
-      data += eviction.isEnabled() ? budget.floorBytes() : 0;
+      data += reclaim.canFreeData() ? budget.floorBytes() : 0;
     }
     return require(session, buffers, data);
   }

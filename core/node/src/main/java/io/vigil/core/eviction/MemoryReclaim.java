@@ -88,6 +88,15 @@ public final class MemoryReclaim implements MemorySupply {
     return dataBytes > 0 && beyondDataLimit(newPageBytes(dataBytes)) > 0;
   }
 
+  /** True if waiting can make room for data. */
+  boolean canFreeData() {
+    return eviction.isEnabled() || snapshotHoldsFlushedData();
+  }
+
+  private boolean snapshotHoldsFlushedData() {
+    return keyspace.snapshotOwnBytes() - keyspace.snapshotHeldBytes() >= Pages.PAGE_BYTES;
+  }
+
   private long beyondDataLimit(long newPageBytes) {
     return memory.pageBytes() + newPageBytes - keyspace.memory().writeLimitBytes();
   }
@@ -97,7 +106,7 @@ public final class MemoryReclaim implements MemorySupply {
     long kept = memory.countedDataBytes();
     if (eviction.isEnabled()) {
       kept = Math.min(kept, protectedBytes(demand));
-    } else if (exceedsDataLimit(demand.dataBytes())) {
+    } else if (exceedsDataLimit(demand.dataBytes()) && !snapshotHoldsFlushedData()) {
       return false;
     }
     long data = kept + demand.dataBytes();
@@ -132,17 +141,24 @@ public final class MemoryReclaim implements MemorySupply {
     }
     // Keys evicted now would only move into the snapshot.
     if (keyspace.snapshotHeldBytes() > budget.dataLimitBytes() / 32) {
-      bytesToEvict = 0;
-      if (waitedMs >= STALL_MS
-          && newPageBytes(demand.dataBytes()) > 0
-          && clock.monotonicMs() >= nextDropMs) {
-        nextDropMs = clock.monotonicMs() + STALL_MS;
-        primary.dropSlowestReceiver();
-      }
-      boolean overdue = demand.dataBytes() == 0 && waitedMs >= SNAPSHOT_WAIT_MS;
-      return overdue ? Progress.EXHAUSTED : Progress.PENDING;
+      return awaitSnapshot(demand, waitedMs);
     }
-    return evictStep(demand);
+    Progress progress = evictStep(demand);
+    return progress == Progress.EXHAUSTED && snapshotHoldsFlushedData()
+        ? awaitSnapshot(demand, waitedMs)
+        : progress;
+  }
+
+  private Progress awaitSnapshot(MemoryDemand demand, long waitedMs) {
+    bytesToEvict = 0;
+    if (waitedMs >= STALL_MS
+        && newPageBytes(demand.dataBytes()) > 0
+        && clock.monotonicMs() >= nextDropMs) {
+      nextDropMs = clock.monotonicMs() + STALL_MS;
+      primary.dropSlowestReceiver();
+    }
+    boolean overdue = demand.dataBytes() == 0 && waitedMs >= SNAPSHOT_WAIT_MS;
+    return overdue ? Progress.EXHAUSTED : Progress.PENDING;
   }
 
   @Override

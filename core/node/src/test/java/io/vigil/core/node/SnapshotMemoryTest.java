@@ -3,6 +3,8 @@ package io.vigil.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What an open snapshot may hold is bounded by {@code vigil-snapshot-memory-percent}: writers that
@@ -108,6 +110,32 @@ class SnapshotMemoryTest {
     }
     assertThat(reader.raw("DBSIZE")).isEqualTo(":" + KEYS / 2 + "\r\n");
     assertThat(field("persistence", "rdb_bgsave_in_progress")).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"noeviction", "allkeys-lru"})
+  void writersWaitForFlushedDataThatFillTheHeap(String policy) {
+    openSlowSnapshot();
+    String value = "b".repeat(VALUE_BYTES);
+    int key = 0;
+    while (reader.raw("SET", "more:" + key, value).startsWith("+")) {
+      key++;
+    }
+    reader.call("FLUSHDB");
+    tester.configure("maxmemory-policy", policy);
+    TestClient writer = tester.connect();
+    TestClient scripter = tester.connect();
+    assertThat(overwriteUntilHeldBack(writer)).isNotNegative();
+    scripter.send("EVAL", "return redis.call('SET', 'a', ARGV[1])", "0", value);
+    tester.world().advanceMs(15_000);
+    tester.configure("rdb-key-save-delay", "0");
+    for (int i = 0; i <= KEYS && field("persistence", "rdb_bgsave_in_progress") == 1; i++) {
+      tester.world().advanceMs(1000);
+    }
+    tester.world().advanceMs(100);
+
+    assertThat(writer.takeText() + scripter.takeText()).isEqualTo("+OK\r\n+OK\r\n");
+    assertThat(reader.call("INFO", "errorstats").asText()).contains("errorstat_OOM:count=1\r");
   }
 
   @Test
