@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
  * One load of {@link OverloadIT}. Small writes must succeed. A client with large requests may also
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 final class Overload implements Callable<Void> {
   private static final int KIB = 1024;
   private static final int MIB = 1024 * KIB;
+  private static final int PIPELINE = 25;
   private static final int HANG_SECONDS = 300;
 
   enum Kind {
@@ -150,6 +152,19 @@ final class Overload implements Callable<Void> {
         .isTrue();
   }
 
+  /** A round trip through a loaded group takes far longer than these commands. */
+  private static List<String> pipeline(Client client, int count, IntFunction<List<String>> command)
+      throws IOException {
+    List<String> replies = new ArrayList<>();
+    for (int sent = 0; sent < count; ) {
+      client.send(command.apply(sent++).toArray(String[]::new));
+      while ((sent % PIPELINE == 0 || sent == count) && replies.size() < sent) {
+        replies.add(Client.text(client.receive()));
+      }
+    }
+    return replies;
+  }
+
   private void smallWrites(int database, int bytes) throws IOException {
     Client client = connect();
     client.call("SELECT", "" + database);
@@ -200,7 +215,10 @@ final class Overload implements Callable<Void> {
 
   private void fanOut() throws Exception {
     for (int i = 0; i < 600; i++) {
-      connect().call("SUBSCRIBE", key);
+      connect().send("SUBSCRIBE", key);
+    }
+    for (Client subscriber : clients) {
+      subscriber.receive();
     }
     String message = value(500_000);
     converse(
@@ -292,9 +310,11 @@ final class Overload implements Callable<Void> {
         4,
         (client, i) -> {
           String series = key + i;
-          for (int n = 0; n < 2000; n++) {
-            expect(client.call("TS.ADD", series + ":" + n, "1", "1", "LABELS", "g", group), "1");
-          }
+          pipeline(
+                  client,
+                  2000,
+                  n -> List.of("TS.ADD", series + ":" + n, "1", "1", "LABELS", "g", group))
+              .forEach(reply -> expect(reply, "1"));
           client.call("TS.CREATE", series, "CHUNK_SIZE", "1048576", "LABELS", "g", group);
           client.call("TS.CREATERULE", series, series + ":0", "AGGREGATION", "avg", "10");
           for (long batch = 0; batch < 50; batch++) {
@@ -373,10 +393,9 @@ final class Overload implements Callable<Void> {
         3,
         (client, i) -> {
           client.call("CLIENT", "TRACKING", "ON");
-          for (int n = 0; n < 1500; n++) {
-            assertThat(client.call(List.of("GET", "WATCH", "SUBSCRIBE").get(i), n + name))
-                .doesNotStartWith("-ERR");
-          }
+          String command = List.of("GET", "WATCH", "SUBSCRIBE").get(i);
+          assertThat(pipeline(client, 1500, n -> List.of(command, n + name)))
+              .noneMatch(reply -> reply.startsWith("-ERR"));
         });
   }
 }

@@ -159,8 +159,11 @@ class OverloadIT {
   private DataNode member(int port, String group) throws IOException {
     String options =
         "--busy-reply-threshold 0 --maxmemory-policy allkeys-lru --vigil-group-timeout 10000"
-            + " --vigil-group ";
-    return DataNode.oursAt(port, HEAP, folder, (options + group).split(" "));
+            + " --save 86400 1 --auto-aof-rewrite-percentage 0 --vigil-group ";
+    // Three nodes would each spend more on compiling and snapshots than on the loads.
+    List<String> environment =
+        List.of(HEAP.getFirst(), "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1");
+    return DataNode.oursAt(port, environment, folder, (options + group).split(" "));
   }
 
   /** Whatever a node accepts until it is full loads again, from each kind of file. */
