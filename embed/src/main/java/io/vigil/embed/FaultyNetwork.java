@@ -29,6 +29,11 @@ record FaultyNetwork(Env real, Faults faults, int node) implements Network {
   }
 
   @Override
+  public long busyPeriods() {
+    return real.network().busyPeriods();
+  }
+
+  @Override
   public void beforeOutput(Runnable gate) {
     real.network().beforeOutput(gate);
   }

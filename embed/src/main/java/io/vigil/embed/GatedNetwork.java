@@ -15,6 +15,11 @@ record GatedNetwork(Network network, Runnable after) implements Network {
   }
 
   @Override
+  public long busyPeriods() {
+    return network.busyPeriods();
+  }
+
+  @Override
   public void beforeOutput(Runnable gate) {
     network.beforeOutput(
         () -> {

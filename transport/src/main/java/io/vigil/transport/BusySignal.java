@@ -7,6 +7,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -26,6 +27,7 @@ final class BusySignal {
   private final Set<Outlet> outlets = ConcurrentHashMap.newKeySet();
   private Thread thread;
   private volatile boolean stopped;
+  private final AtomicLong periods = new AtomicLong();
 
   /** A connection that this thread may write to. Its loop uses the socket only under this lock. */
   final class Outlet {
@@ -96,6 +98,10 @@ final class BusySignal {
     return outlet;
   }
 
+  long periods() {
+    return periods.get();
+  }
+
   /** An event loop has failed. */
   void signalEnd() {
     outlets.forEach(Outlet::sendLast);
@@ -126,6 +132,7 @@ final class BusySignal {
   private void signal(ByteBuffer plain, ByteBuffer encrypted) {
     try {
       if (isAnyLoopBusy()) {
+        periods.incrementAndGet();
         outlets.forEach(outlet -> outlet.send(plain, encrypted, false));
       }
     } catch (OutOfMemoryError shortage) {

@@ -80,6 +80,11 @@ final class SocketNetwork implements Network {
   }
 
   @Override
+  public long busyPeriods() {
+    return loops[0].busySignal.periods();
+  }
+
+  @Override
   public IoCounters ioCounters() {
     return loops[0].counters();
   }

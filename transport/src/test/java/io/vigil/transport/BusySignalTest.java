@@ -98,6 +98,7 @@ class BusySignalTest {
     InputStream in = connect(loops);
     transport.execute(this::compute);
     assertThat(in.readNBytes(3)).asString().isEqualTo("!!!");
+    assertThat(transport.env().network().busyPeriods()).isGreaterThanOrEqualTo(3);
   }
 
   @Test

@@ -50,6 +50,7 @@ final class SimProcess {
   private long wallSkewMicros;
   private long computedMicros;
   private long stalledUntilNanos;
+  private long busyPeriods;
   private final Set<SimNetwork.SimConnection> connections = new LinkedHashSet<>();
   private final Map<String, Lane> lanes = new LinkedHashMap<>();
   private final Set<Runnable> deferred = new LinkedHashSet<>();
@@ -146,12 +147,14 @@ final class SimProcess {
 
   /** Occupies the event loop, as a slow command does. */
   void compute(long durationMs) {
-    run(
-        () -> {
-          computedMicros += durationMs * 1_000;
-          loop.block(durationMs * 1_000_000);
-          signalBusyUntil(loop.nowNanos());
-        });
+    run(() -> block(durationMs));
+  }
+
+  private void block(long durationMs) {
+    computedMicros += durationMs * 1_000;
+    busyPeriods += durationMs * 1_000_000 / BUSY_SIGNAL_NANOS;
+    loop.block(durationMs * 1_000_000);
+    signalBusyUntil(loop.nowNanos());
   }
 
   private void signalBusyUntil(long endNanos) {
@@ -302,6 +305,11 @@ final class SimProcess {
 
   /** Sockets. */
   private final class NodeNetwork implements Network {
+    @Override
+    public long busyPeriods() {
+      return busyPeriods;
+    }
+
     @Override
     public Listener listen(ListenAddress address, Acceptor acceptor) throws IOException {
       if (!network.listen(SimProcess.this, address.port(), acceptor)) {
@@ -470,6 +478,11 @@ final class SimProcess {
 
     @Override
     public void changeDirectory(String path) {}
+
+    @Override
+    public void stall(long micros) {
+      block(micros / 1_000);
+    }
 
     @Override
     public void exit(int status) {

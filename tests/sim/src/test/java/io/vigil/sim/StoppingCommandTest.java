@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Address;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -58,5 +59,28 @@ class StoppingCommandTest implements GroupFixture {
     scenario.await("the client's end", 5_000, culprit::isClosed);
     assertThat(other.send("EXISTS {n}k").read(2_000)).isEqualTo(":2 :0");
     assertThat(relay.log()).anyMatch(line -> line.contains("name=culprit"));
+  }
+
+  @Test
+  void aScriptWhosePrimaryCrashesAtOnceStopsOnlyOneMore() {
+    SimMachine proxy =
+        scenario.proxy("10.0.1.1", List.of(new Address(primary.address(), primary.port())));
+    RawClient culprit = new RawClient(scenario, proxy);
+    culprit.call("INCR n");
+    group.nodes().forEach(node -> node.slowCpu(40));
+    culprit.send("EVAL " + LOOP + " 1 n").read(100);
+    primary.kill();
+    scenario.run(3_000);
+    assertThat(culprit.isClosed()).isFalse();
+
+    group.nodes().stream()
+        .filter(node -> node.node().sessions().exclusive().isActive())
+        .findFirst()
+        .orElseThrow()
+        .kill();
+    primary.start().slowCpu(40);
+    scenario.await("the client's end", 10_000, culprit::isClosed);
+    assertThat(new RawClient(scenario, proxy).send("INCR n", "EXISTS {n}k").read(2_000))
+        .isEqualTo(":2 :0");
   }
 }

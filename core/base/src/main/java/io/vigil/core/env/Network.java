@@ -45,6 +45,14 @@ public interface Network {
    */
   void beforeOutput(Runnable gate);
 
+  /**
+   * How often the core has been found computing, as for {@link Connection#whileBusy}. Unlike a
+   * clock, it stands still while the process is frozen.
+   */
+  default long busyPeriods() {
+    return 0;
+  }
+
   default IoCounters ioCounters() {
     return new IoCounters();
   }
