@@ -5,7 +5,7 @@ usage: pubsub.py [--valkey SERVER_COMMAND] [--subscribers 10 1000] [--seconds 3]
 
 One client of the primary publishes a pipeline of messages, and the next once every subscriber has them all.
 Vigil runs as a group of three, and Valkey as a primary with two replicas.
-The primary's costs are measured at 1,000 messages per second, so that its idle work weighs the same in every row.
+The primary's costs are measured at 1,000 messages per second, less the CPU time that it takes with the same subscribers and no messages.
 """
 import argparse
 import math
@@ -13,7 +13,7 @@ import resource
 import time
 from contextlib import ExitStack, closing
 
-from comparison import PORT, Build, start, wait_until
+from comparison import PORT, Build, cpu_seconds, start, wait_until
 from forwarding import SERVER, info, start_group
 from servers import Client, Server
 
@@ -51,11 +51,14 @@ def measure(nodes: list[Server], count: int, options: argparse.Namespace) -> str
             return messages, time.monotonic() - began
 
         most, seconds = publish(math.inf)
-        before, cpu_before = publisher.info(), sum(primary.cpu_s())
-        paced, _ = publish(PACED_RATE)
-        cpu, after = sum(primary.cpu_s()) - cpu_before, publisher.info()
+        before, cpu_before = publisher.info(), cpu_seconds(primary)
+        paced, paced_seconds = publish(PACED_RATE)
+        cpu, after = cpu_seconds(primary) - cpu_before, publisher.info()
+        idle_before = cpu_seconds(primary)
+        time.sleep(paced_seconds)
+        idle = cpu_seconds(primary) - idle_before
     sent, grown = (int(after[name]) - int(before[name]) for name in ("total_net_repl_output_bytes", "used_memory"))
-    return f"{most * count / seconds / 1e6:.2f} | {cpu / paced * 1e6:.0f} | {sent / paced:.0f} | {grown / 1e6:.1f}"
+    return f"{most * count / seconds / 1e6:.2f} | {(cpu - idle) / paced * 1e6:.0f} | {idle / paced_seconds * 1e3:.0f} | {sent / paced:.0f} | {grown / 1e6:.1f}"
 
 
 def main() -> None:
@@ -68,8 +71,8 @@ def main() -> None:
     options = parser.parse_args()
     _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-    print("| Server | Subscribers | Million deliveries/s | Primary: CPU µs per message | Bytes sent per message | Memory growth, MB |")
-    print("|---|--:|--:|--:|--:|--:|")
+    print("| Server | Subscribers | Million deliveries/s | Primary: CPU µs per message | Idle CPU, ms/s | Bytes sent per message | Memory growth, MB |")
+    print("|---|--:|--:|--:|--:|--:|--:|")
     for name in ["Vigil", "Valkey"] if options.valkey else ["Vigil"]:
         with ExitStack() as cleanup:
             nodes = start_group(cleanup, SERVER, PORT) if name == "Vigil" else start_valkey(cleanup, options.valkey)
