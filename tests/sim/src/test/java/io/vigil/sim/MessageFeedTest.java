@@ -159,6 +159,7 @@ class MessageFeedTest implements GroupFixture {
   @ParameterizedTest
   @CsvSource({"false, OFF", "false, ON"})
   void recordedRepliesKeepTheirPlaceAmongReplayedMessages(boolean onSuccessor, String tracking) {
+    assumeFalse(this instanceof Routed, "with shards, messages have no order relative to replies");
     group.others(primary).getLast().require("CONFIG", "SET", "replica-priority", "0");
     RawClient client =
         client(
@@ -183,6 +184,7 @@ class MessageFeedTest implements GroupFixture {
 
   @Test
   void aBlockedSubscriberIsServedAfterEarlierMessages() {
+    assumeFalse(this instanceof Routed, "with shards, messages have no order relative to replies");
     RawClient client = client(proxy, "HELLO 3", "SUBSCRIBE c", "BLPOP q 0");
     client(primary, "PUBLISH c m1", "LPUSH q x", "PUBLISH c m2");
     assertThat(client.read(100)).containsSubsequence("m1", "x", "m2");

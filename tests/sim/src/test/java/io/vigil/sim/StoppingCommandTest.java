@@ -73,7 +73,8 @@ class StoppingCommandTest implements GroupFixture {
     scenario.run(3_000);
     assertThat(culprit.isClosed()).isFalse();
 
-    group.others(primary).stream().filter(node -> node.node().sessions().exclusive().isActive())
+    group.others(primary).stream()
+        .filter(node -> node.node().sessions().exclusive().isActive())
         .findFirst()
         .orElseThrow()
         .kill();

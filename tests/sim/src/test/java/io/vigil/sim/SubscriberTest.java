@@ -118,7 +118,10 @@ class SubscriberTest implements GroupFixture {
     primary.call("PUBLISH", "c", "2");
     primary.kill();
     assertThat(client.read(3_000))
-        .isEqualTo(":0 :1 >3 $7 message $1 c $1 1 >3 $7 message $1 c $1 2");
+        .isEqualTo(
+            this instanceof Routed
+                ? ":0 :1 >3 $7 message $1 c $1 1 >3 $7 message $1 c $1 2"
+                : ">3 $7 message $1 c $1 1 :0 :1 >3 $7 message $1 c $1 2");
   }
 
   @Test

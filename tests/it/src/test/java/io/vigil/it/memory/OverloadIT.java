@@ -137,9 +137,14 @@ class OverloadIT {
               : new Overload.Entry(replica.port(), replica::output);
       try {
         // A full sync of every replica at once would take the majority away.
-// The module types load the engine of each node, and add nothing for forwarding.
+        // The module types load the engine of each node, and add nothing for forwarding.
         pass(
-            EnumSet.complementOf(EnumSet.of(Overload.Kind.FULL_SYNC, Overload.Kind.TIME_SERIES, Overload.Kind.JSON, Overload.Kind.SKETCHES)),
+            EnumSet.complementOf(
+                EnumSet.of(
+                    Overload.Kind.FULL_SYNC,
+                    Overload.Kind.TIME_SERIES,
+                    Overload.Kind.JSON,
+                    Overload.Kind.SKETCHES)),
             entry,
             primary,
             stalled,
