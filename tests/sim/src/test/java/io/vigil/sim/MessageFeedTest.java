@@ -157,7 +157,7 @@ class MessageFeedTest implements GroupFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, OFF", "false, ON"})
+  @CsvSource({"false, OFF", "false, ON", "true, OFF"})
   void recordedRepliesKeepTheirPlaceAmongReplayedMessages(boolean onSuccessor, String tracking) {
     assumeFalse(this instanceof Routed, "with shards, messages have no order relative to replies");
     group.others(primary).getLast().require("CONFIG", "SET", "replica-priority", "0");

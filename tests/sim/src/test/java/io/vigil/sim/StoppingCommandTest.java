@@ -1,6 +1,7 @@
 package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.vigil.core.base.Address;
 import java.util.List;
@@ -15,7 +16,8 @@ class StoppingCommandTest implements GroupFixture {
   private static final String LOOP = "redis.call('SET','{n}k',1)while(true)do\nend";
 
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = startGroup(scenario, "databases 1");
+  private final OneLineGroup group =
+      startGroup(scenario, "databases 1", "enable-debug-command yes");
   private final SimMachine primary = group.primary();
   private final SimMachine replica = group.others(primary).getFirst();
 
@@ -59,6 +61,24 @@ class StoppingCommandTest implements GroupFixture {
     scenario.await("the client's end", 5_000, culprit::isClosed);
     assertThat(other.send("EXISTS {n}k").read(2_000)).isEqualTo(":2 :0");
     assertThat(relay.log()).anyMatch(line -> line.contains("name=culprit"));
+  }
+
+  @Test
+  void aDeposedPrimaryClosesItsOwnClientOfASlowCommand() {
+    assumeFalse(this instanceof Routed, "a router refuses DEBUG in a transaction");
+    RawClient culprit = new RawClient(scenario, primary);
+    RawClient other = new RawClient(scenario, primary);
+    culprit.call("CLIENT SETNAME culprit", "MULTI", "INCR n", "DEBUG SLEEP 3");
+    scenario.network.cut(
+        SimNetwork.ways(
+            primary.id(), group.others(primary).stream().map(SimMachine::id).toList(), true, true),
+        4_000);
+    other.send("INCR n").read(10);
+
+    assertThat(culprit.send("EXEC").read(8_000)).isEmpty();
+    assertThat(culprit.isClosed()).isTrue();
+    assertThat(other.call("INCR n")).isEqualTo(":1 :2");
+    assertThat(primary.log()).anyMatch(line -> line.contains("name=culprit"));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
+import io.vigil.core.relay.Suspicion;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.router.Bypass;
@@ -90,6 +91,12 @@ final class Journal implements Bypass {
   /** Input up to here has a command that was too large to keep. */
   private long gapEnd;
 
+  /** Where the last command ends that has stopped this node for a second or more. */
+  private long stoppingEnd;
+
+  /** Output up to here has an earlier primary's replies, which cannot be produced again. */
+  long recordedEnd;
+
   /** Why the client is closed before its waiting command, once all replies have been released. */
   private NotRun closeReason;
 
@@ -146,6 +153,7 @@ final class Journal implements Bypass {
       return;
     }
     boolean replayed = false;
+    long busyPeriods = owner.busyPeriods();
     if (replay == null) {
       Replay.runOrRefuse(owner.core, session, command);
     } else {
@@ -160,6 +168,9 @@ final class Journal implements Bypass {
         || !input.isEmpty()) {
       keep(command, end);
       replayedEnd = replayed ? input.end() : replayedEnd;
+      if (owner.busyPeriods() - busyPeriods >= Suspicion.STOPPED_REPORTS) {
+        stoppingEnd = input.end();
+      }
     } else {
       attempts.clear();
     }
@@ -242,6 +253,7 @@ final class Journal implements Bypass {
   private void dropOpen() {
     input.truncate(openFrom);
     gapEnd = Math.min(gapEnd, openFrom);
+    stoppingEnd = stoppingEnd > openFrom ? 0 : stoppingEnd;
     openFrom = -1;
   }
 
@@ -435,6 +447,11 @@ final class Journal implements Bypass {
     return null;
   }
 
+  /** True if a command that has stopped this node is unanswered. */
+  boolean hasStoppingCommand() {
+    return stoppingEnd > done;
+  }
+
   /** True if an effect may or may not survive. */
   boolean isInDoubt() {
     return hasEffectAfter(frozenCommitted);
@@ -474,7 +491,7 @@ final class Journal implements Bypass {
     // That command's reply may have been written since, behind all others.
     boolean cutsDeferred = deferred && !(answered.isEmpty() && messages.isEmpty());
     output.releaseUpTo(deferred && !cutsDeferred ? output.writtenBytes() : kept);
-    if (gapEnd > input.start() || cutsDeferred) {
+    if (gapEnd > input.start() || cutsDeferred || kept < recordedEnd) {
       return null;
     }
     dropMessagesBefore(kept);

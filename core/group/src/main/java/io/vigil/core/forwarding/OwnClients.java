@@ -6,6 +6,7 @@ import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Relay;
+import io.vigil.core.relay.Suspicion;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.BlockedReason;
@@ -27,6 +28,9 @@ import java.util.SortedMap;
  * </pre>
  */
 final class OwnClients {
+  /** As a surviving offset: this node serves again, and has lost nothing. */
+  private static final long SAME_EPOCH = Long.MAX_VALUE;
+
   final CommandRunner core;
   private final Forwarding node;
   private final List<Journal> listed = new ArrayList<>();
@@ -101,6 +105,10 @@ final class OwnClients {
     return node.nowMs();
   }
 
+  long busyPeriods() {
+    return node.env.network().busyPeriods();
+  }
+
   boolean hasRoomFor(long bytes) {
     return node.sessions.budget().mayKeepCopy(MemoryBudget.arrayBytes(bytes));
   }
@@ -159,10 +167,11 @@ final class OwnClients {
       } else if (journal.frozenEpoch < lossEpoch) {
         frozen.remove(journal);
         close(journal.session, Relay.DATA_LOST);
-      } else if (!journal.isInDoubt() || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
+      } else if (!(journal.isInDoubt() || journal.hasStoppingCommand())
+          || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
         forward(journal, journal.frozenCommitted);
       } else if (epoch == journal.frozenEpoch) {
-        forward(journal, Long.MAX_VALUE);
+        forward(journal, SAME_EPOCH);
       } else if (epoch > journal.frozenEpoch && end != null && journal.isDecidedBy(end)) {
         forward(journal, end.offset());
       } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
@@ -178,7 +187,11 @@ final class OwnClients {
     long servedEpoch = journal.frozenEpoch;
     Resumption from = journal.rewind(survivingOffset);
     session.flush();
-    if (from == null || !readAgain(session, journal.input(), from.done())) {
+    if (journal.hasStoppingCommand() && survivingOffset != SAME_EPOCH) {
+      session.attach(null);
+      node.relay.warnOfStop(session);
+      node.relay.close(session, Suspicion.OBJECTION);
+    } else if (from == null || !readAgain(session, journal.input(), from.done())) {
       session.attach(null);
       node.relay.close(session, "its commands cannot be read again");
     } else if (journal.routed != null) {
@@ -247,9 +260,9 @@ final class OwnClients {
     if (objection == null && from == null) {
       objection = Resumption.REPLY_LOST;
     }
-    if (objection == null) {
-      from.writeReplies(session.pushWriter().output());
-      session.flush();
+    boolean hasReplies = objection == null;
+    if (hasReplies) {
+      writeReplies(session, from, MissedReplies.FIRST);
       objection = node.restorer.logIn(session, from, true);
     }
     if (objection == null) {
@@ -259,12 +272,33 @@ final class OwnClients {
       objection = "its command was too large to keep";
     }
     if (objection != null) {
+      if (hasReplies) {
+        writeReplies(session, from, MissedReplies.LAST);
+      }
       node.relay.close(channel, objection);
       return;
     }
     node.relay.remove(channel);
     Replay replay = Replay.of(from, session.input().finishedBytes());
-    session.attach(new Journal(this, session, replay, channel.attempts()));
+    resume(new Journal(this, session, replay, channel.attempts()), from);
+  }
+
+  private void resume(Journal journal, Resumption from) {
+    Session session = journal.session;
+    session.attach(journal);
+    if (from.hasMoreReplies()) {
+      node.subscribers.catchUp(
+          from.replies(),
+          message -> {
+            writeReplies(session, from, message);
+            journal.recordedEnd = session.connection().written().writtenBytes();
+          });
+    }
     node.trackers.restore(session, from.state());
+  }
+
+  private static void writeReplies(Session session, Resumption from, long beforeMessage) {
+    from.writeReplies(beforeMessage, session.pushWriter().output());
+    session.flush();
   }
 }

@@ -62,10 +62,6 @@ record Resumption(
             : entry.messagesFrom);
   }
 
-  void writeReplies(OutputBuffer output) {
-    writeReplies(MissedReplies.LAST, output);
-  }
-
   /** Writes the missed replies that precede the message with that number. */
   void writeReplies(long message, OutputBuffer output) {
     if (replies != null) {

@@ -4,11 +4,12 @@ package io.vigil.core.relay;
  * Judges from {@link Frame#RUNNING} whether a client's command has stopped a primary. It counts
  * reports rather than time, so that a pause of either process or of the network accuses nobody.
  */
-final class Suspicion {
-  static final String OBJECTION = "its command has stopped a primary, and is not sent to the next";
+public final class Suspicion {
+  public static final String OBJECTION =
+      "its command has stopped a primary, and is not sent to the next";
 
   /** About a second. */
-  private static final int STOPPED_REPORTS = 16;
+  public static final int STOPPED_REPORTS = 16;
 
   /** So many suffice from each of two primaries. */
   private static final int SLOW_REPORTS = 3;
