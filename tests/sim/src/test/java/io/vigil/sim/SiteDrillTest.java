@@ -346,6 +346,22 @@ class SiteDrillTest {
   }
 
   @Test
+  void aPromotionThatNeverHappensHoldsAProxyOnlyWhileItsNodeRuns() {
+    start(1, 1);
+    west.disk().full(true);
+    scenario.network.reject(sites.link());
+    scenario.run(1_500);
+    west.connect().send("CONSISTENCY", "SWITCH", WEST, "FORCE");
+    scenario.run(1_000);
+    SimClient client = writeThroughNewProxy(west);
+    assertThat(primary.call("EXISTS", "b")).isEqualTo("0");
+
+    west.kill();
+
+    assertThat(SimClient.text(client.read())).isEqualTo("OK");
+  }
+
+  @Test
   void aNewProxyServesWithoutTheStandby() {
     start(1, 1);
     west.pause(60_000);

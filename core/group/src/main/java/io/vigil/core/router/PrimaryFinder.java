@@ -177,7 +177,9 @@ final class PrimaryFinder {
       learned.forEach(this::dial);
     }
     if (report != null && isOurs(report)) {
-      onReport.accept(watch.address, isOverruled(report) ? report.withoutClaims() : report);
+      // A node sends its map only once, so a mere promise must not discard it.
+      boolean outdated = generations.overrule(report.group(), report.knownEpoch());
+      onReport.accept(watch.address, outdated ? report.withoutClaims() : report);
     }
     firstContact.review();
   }
