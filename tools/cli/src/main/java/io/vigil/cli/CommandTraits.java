@@ -42,6 +42,7 @@ enum CommandTraits {
       case "latency" ->
           (words == 3 && second.equals("graph")) || (words == 2 && second.equals("doctor"));
       case "proxy" -> second.equals("info");
+      case "shards" -> second.equals("status");
       default -> false;
     };
   }
