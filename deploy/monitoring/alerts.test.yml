@@ -13,7 +13,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
-            exp_annotations: {summary: "bad does not answer scrapes."}
+            exp_annotations:
+              summary: "bad does not answer scrapes."
+              runbook: docs/troubleshooting.md#check-a-silent-node
 
   - interval: 1m
     input_series:
@@ -24,7 +26,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
-            exp_annotations: {summary: "The primary of g is down and has not been replaced."}
+            exp_annotations:
+              summary: "The primary of g is down and has not been replaced."
+              runbook: docs/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -35,7 +39,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
-            exp_annotations: {summary: "SENTINEL CKQUORUM g fails on bad."}
+            exp_annotations:
+              summary: "SENTINEL CKQUORUM g fails on bad."
+              runbook: docs/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -48,7 +54,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
-            exp_annotations: {summary: "bad could not fail over g. Run vigil-cli --doctor."}
+            exp_annotations:
+              summary: "bad could not fail over g. Run vigil-cli --doctor."
+              runbook: docs/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -61,7 +69,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, master_name: g}
-            exp_annotations: {summary: "A dead Sentinel still counts toward the majority of g."}
+            exp_annotations:
+              summary: "A dead Sentinel still counts toward the majority of g."
+              runbook: docs/sentinel.md#replace-members
 
   - interval: 1m
     input_series:
@@ -72,7 +82,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad cannot save its configuration, so it cannot vote."}
+            exp_annotations:
+              summary: "bad cannot save its configuration, so it cannot vote."
+              runbook: docs/troubleshooting.md#restore-sentinels-failover
 
   - interval: 1m
     input_series:
@@ -83,7 +95,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: info, instance: bad}
-            exp_annotations: {summary: "bad saw a failover. Its console has the timeline."}
+            exp_annotations:
+              summary: "bad saw a failover. Its console has the timeline."
+              runbook: docs/troubleshooting.md#find-the-cause-of-a-failover
 
   - interval: 1m
     input_series:
@@ -94,7 +108,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad has no link to its primary."}
+            exp_annotations:
+              summary: "bad has no link to its primary."
+              runbook: docs/troubleshooting.md#repair-a-replica
 
   - interval: 1m
     input_series:
@@ -107,7 +123,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, slave_state: online}
-            exp_annotations: {summary: "A replica of bad is more than 30 seconds behind."}
+            exp_annotations:
+              summary: "A replica of bad is more than 30 seconds behind."
+              runbook: docs/troubleshooting.md#repair-a-replica
 
   - interval: 1m
     input_series:
@@ -119,12 +137,16 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: soon}
-            exp_annotations: {summary: "A TLS certificate of soon expires within 14 days."}
+            exp_annotations:
+              summary: "A TLS certificate of soon expires within 14 days."
+              runbook: docs/security.md#renew-a-certificate
       - alertname: VigilCertificateExpired
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
-            exp_annotations: {summary: "A TLS certificate of bad has expired, so new connections and failovers fail."}
+            exp_annotations:
+              summary: "A TLS certificate of bad has expired, so new connections and failovers fail."
+              runbook: docs/security.md#renew-a-certificate
 
   - interval: 1m
     input_series:
@@ -135,7 +157,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad was demoted and saved writes that the new primary may lack. See vigil_kept_tail in INFO."}
+            exp_annotations:
+              summary: "bad was demoted and saved writes that the new primary may lack. See vigil_kept_tail in INFO."
+              runbook: docs/saved-writes.md
 
   - interval: 1m
     input_series:
@@ -146,7 +170,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
-            exp_annotations: {summary: "The strongly consistent primary bad is not serving."}
+            exp_annotations:
+              summary: "The strongly consistent primary bad is not serving."
+              runbook: docs/group-recovery.md#recover-when-most-nodes-are-gone
 
   - interval: 1m
     input_series:
@@ -159,7 +185,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "A voter of bad is offline."}
+            exp_annotations:
+              summary: "A voter of bad is offline."
+              runbook: docs/group-nodes.md#bring-back-a-node-that-is-down
 
   - interval: 1m
     input_series:
@@ -170,7 +198,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
-            exp_annotations: {summary: "bad knows no primary of g. Its log says what it waits for."}
+            exp_annotations:
+              summary: "bad knows no primary of g. Its log says what it waits for."
+              runbook: docs/group-recovery.md#recover-when-most-nodes-are-gone
 
   - interval: 1m
     input_series:
@@ -183,7 +213,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, master_name: g}
-            exp_annotations: {summary: "g would not survive the loss of its primary. Run vigil-cli --doctor."}
+            exp_annotations:
+              summary: "g would not survive the loss of its primary. Run vigil-cli --doctor."
+              runbook: docs/group-health.md#repair-a-sick-node
 
   - interval: 1m
     input_series:
@@ -194,7 +226,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, state: slow-disk}
-            exp_annotations: {summary: "The group cannot rely on bad: slow-disk. Run vigil-cli --doctor."}
+            exp_annotations:
+              summary: "The group cannot rely on bad: slow-disk. Run vigil-cli --doctor."
+              runbook: docs/group-health.md#repair-a-sick-node
 
   - interval: 1m
     input_series:
@@ -205,7 +239,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, master_name: g}
-            exp_annotations: {summary: "The clock of bad differs from the time of g by over a second."}
+            exp_annotations:
+              summary: "The clock of bad differs from the time of g by over a second."
+              runbook: docs/group-reference.md#clocks
 
   - interval: 1m
     input_series:
@@ -216,7 +252,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "The group of bad recovered from a lost majority or site within the last hour, and answered writes may be gone."}
+            exp_annotations:
+              summary: "The group of bad recovered from a lost majority or site within the last hour, and answered writes may be gone."
+              runbook: docs/group-recovery.md#after-a-loss
       - alertname: VigilGroupLostWrites
         eval_time: 80m
 
@@ -233,12 +271,16 @@ tests:
         eval_time: 6m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad would refuse a planned switch of sites. vigil status tells why."}
+            exp_annotations:
+              summary: "bad would refuse a planned switch of sites. vigil status tells why."
+              runbook: docs/sites.md#check-that-a-switch-would-work
       - alertname: VigilStandbyBehind
         eval_time: 5m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad, site: east}
-            exp_annotations: {summary: "bad sees the standby 300 s behind the active site, east. A forced switch would lose those writes."}
+            exp_annotations:
+              summary: "bad sees the standby 300 s behind the active site, east. A forced switch would lose those writes."
+              runbook: docs/sites.md#monitor-the-standby
 
   - interval: 1m
     input_series:
@@ -251,7 +293,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
-            exp_annotations: {summary: "bad sees slots that are not served."}
+            exp_annotations:
+              summary: "bad sees slots that are not served."
+              runbook: docs/troubleshooting.md#bring-a-cluster-back
 
   - interval: 1m
     input_series:
@@ -264,7 +308,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
-            exp_annotations: {summary: "bad cannot write its snapshot or AOF."}
+            exp_annotations:
+              summary: "bad cannot write its snapshot or AOF."
+              runbook: docs/persistence.md#failing-disks
 
   - interval: 1m
     input_series:
@@ -279,7 +325,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad uses over 90% of its memory and does not evict."}
+            exp_annotations:
+              summary: "bad uses over 90% of its memory and does not evict."
+              runbook: docs/troubleshooting.md#free-memory
 
   - interval: 1m
     input_series:
@@ -290,7 +338,9 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad is rejecting connections."}
+            exp_annotations:
+              summary: "bad is rejecting connections."
+              runbook: docs/troubleshooting.md#make-room-for-connections
 
   - interval: 1m
     input_series:
@@ -309,17 +359,23 @@ tests:
         eval_time: 19m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad}
-            exp_annotations: {summary: "The archive of bad lacks more than a minute of writes."}
+            exp_annotations:
+              summary: "The archive of bad lacks more than a minute of writes."
+              runbook: docs/backup.md#repair-a-backup
       - alertname: VigilBackupDown
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: dead}
-            exp_annotations: {summary: "The backup dead does not answer scrapes."}
+            exp_annotations:
+              summary: "The backup dead does not answer scrapes."
+              runbook: docs/backup.md#repair-a-backup
       - alertname: VigilBackupGap
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "The archive of bad has a new gap. Run vigil backup list."}
+            exp_annotations:
+              summary: "The archive of bad has a new gap. Run vigil backup list."
+              runbook: docs/backup.md#repair-a-backup
 
   # Pods that are replaced after ten minutes, and a process that restarts under the same name.
   - interval: 1m
@@ -337,19 +393,27 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, job: crashing}
-            exp_annotations: {summary: "The job crashing no longer has a running backup."}
+            exp_annotations:
+              summary: "The job crashing no longer has a running backup."
+              runbook: docs/backup.md#repair-a-backup
           - exp_labels: {severity: critical, job: pending}
-            exp_annotations: {summary: "The job pending no longer has a running backup."}
+            exp_annotations:
+              summary: "The job pending no longer has a running backup."
+              runbook: docs/backup.md#repair-a-backup
       - alertname: VigilBackupGap
         eval_time: 65m
         exp_alerts:
           - exp_labels: {severity: warning, job: late, instance: e}
-            exp_annotations: {summary: "The archive of e has a new gap. Run vigil backup list."}
+            exp_annotations:
+              summary: "The archive of e has a new gap. Run vigil backup list."
+              runbook: docs/backup.md#repair-a-backup
       - alertname: VigilBackupGap
         eval_time: 110m
         exp_alerts:
           - exp_labels: {severity: warning, instance: f}
-            exp_annotations: {summary: "The archive of f has a new gap. Run vigil backup list."}
+            exp_annotations:
+              summary: "The archive of f has a new gap. Run vigil backup list."
+              runbook: docs/backup.md#repair-a-backup
 
   - interval: 1m
     input_series:
@@ -368,19 +432,27 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: critical, instance: bad, shard: "d:1"}
-            exp_annotations: {summary: "bad reaches no primary of the shard d:1."}
+            exp_annotations:
+              summary: "bad reaches no primary of the shard d:1."
+              runbook: docs/shards.md#give-up-a-lost-shard
       - alertname: VigilShardWaiting
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "The shard of bad cannot join, or slots cannot move. Run vigil status."}
+            exp_annotations:
+              summary: "The shard of bad cannot join, or slots cannot move. Run vigil status."
+              runbook: docs/shards.md#watch-or-pause-the-moves
       - alertname: VigilCrossSlotErrors
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad refuses commands whose keys are in several slots."}
+            exp_annotations:
+              summary: "bad refuses commands whose keys are in several slots."
+              runbook: docs/shards.md#libraries
       - alertname: VigilShardLost
         eval_time: 20m
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
-            exp_annotations: {summary: "bad reports that a shard's keys were given up within the last hour."}
+            exp_annotations:
+              summary: "bad reports that a shard's keys were given up within the last hour."
+              runbook: docs/shards.md#give-up-a-lost-shard

@@ -1,4 +1,5 @@
 # Prometheus alert rules. Scrape vigil-http-port of every data node and Sentinel, and --metrics of vigil backup run.
+# Each runbook is a section of the manual, which the Debian package installs under /usr/share/doc/vigil.
 groups:
   - name: vigil
     rules:
@@ -8,6 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer scrapes."
+          runbook: docs/troubleshooting.md#check-a-silent-node
 
       - alert: VigilPrimaryDown
         expr: max without (master_address, master_status) (redis_sentinel_master_status) == 0
@@ -15,6 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The primary of {{ $labels.master_name }} is down and has not been replaced."
+          runbook: docs/troubleshooting.md#restore-sentinels-failover
 
       - alert: VigilNoQuorum
         expr: redis_sentinel_master_ckquorum_status == 0
@@ -22,6 +25,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "SENTINEL CKQUORUM {{ $labels.master_name }} fails on {{ $labels.instance }}."
+          runbook: docs/troubleshooting.md#restore-sentinels-failover
 
       - alert: VigilCannotFailOver
         expr: vigil_sentinel_failover_possible == 0 and redis_sentinel_master_ckquorum_status == 1
@@ -29,6 +33,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} could not fail over {{ $labels.master_name }}. Run vigil-cli --doctor."
+          runbook: docs/troubleshooting.md#restore-sentinels-failover
 
       - alert: VigilSentinelMissing
         expr: redis_sentinel_master_ok_sentinels < redis_sentinel_master_sentinels
@@ -36,6 +41,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A dead Sentinel still counts toward the majority of {{ $labels.master_name }}."
+          runbook: docs/sentinel.md#replace-members
 
       - alert: VigilSentinelCannotSave
         expr: vigil_sentinel_config_writable == 0
@@ -43,12 +49,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot save its configuration, so it cannot vote."
+          runbook: docs/troubleshooting.md#restore-sentinels-failover
 
       - alert: VigilFailover
         expr: increase(vigil_failovers_total[10m]) > 0
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.instance }} saw a failover. Its console has the timeline."
+          runbook: docs/troubleshooting.md#find-the-cause-of-a-failover
 
       - alert: VigilReplicationDown
         expr: redis_master_link_up == 0
@@ -56,6 +64,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has no link to its primary."
+          runbook: docs/troubleshooting.md#repair-a-replica
 
       - alert: VigilReplicaLag
         expr: redis_connected_slave_offset_bytes{slave_state="online"} < on (job, instance) group_left () (redis_master_repl_offset offset 30s)
@@ -63,30 +72,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A replica of {{ $labels.instance }} is more than 30 seconds behind."
+          runbook: docs/troubleshooting.md#repair-a-replica
 
       - alert: VigilCertificateExpiring
         expr: 0 < vigil_tls_cert_expires_in_seconds < 14 * 86400
         labels: {severity: warning}
         annotations:
           summary: "A TLS certificate of {{ $labels.instance }} expires within 14 days."
+          runbook: docs/security.md#renew-a-certificate
 
       - alert: VigilCertificateExpired
         expr: vigil_tls_cert_expires_in_seconds == 0
         labels: {severity: critical}
         annotations:
           summary: "A TLS certificate of {{ $labels.instance }} has expired, so new connections and failovers fail."
+          runbook: docs/security.md#renew-a-certificate
 
       - alert: VigilWritesLost
         expr: vigil_kept_tail_bytes > 0 and (changes(vigil_kept_tail_bytes[1h]) > 0 or redis_uptime_in_seconds < 3600)
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} was demoted and saved writes that the new primary may lack. See vigil_kept_tail in INFO."
+          runbook: docs/saved-writes.md
 
       - alert: VigilNoVoterMajority
         expr: vigil_unavailable_seconds > 10
         labels: {severity: critical}
         annotations:
           summary: "The strongly consistent primary {{ $labels.instance }} is not serving."
+          runbook: docs/group-recovery.md#recover-when-most-nodes-are-gone
 
       - alert: VigilVoterOffline
         expr: vigil_voters_online < vigil_voters
@@ -94,6 +108,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A voter of {{ $labels.instance }} is offline."
+          runbook: docs/group-nodes.md#bring-back-a-node-that-is-down
 
       - alert: VigilGroupHasNoPrimary
         expr: vigil_group_has_primary == 0
@@ -101,6 +116,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} knows no primary of {{ $labels.master_name }}. Its log says what it waits for."
+          runbook: docs/group-recovery.md#recover-when-most-nodes-are-gone
 
       - alert: VigilGroupCannotFailOver
         expr: vigil_group_failover_possible == 0 and vigil_group_has_primary == 1
@@ -108,6 +124,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.master_name }} would not survive the loss of its primary. Run vigil-cli --doctor."
+          runbook: docs/group-health.md#repair-a-sick-node
 
       - alert: VigilGroupNodeSick
         expr: vigil_group_node_health{state!~"ok|catching-up"} == 1
@@ -115,6 +132,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The group cannot rely on {{ $labels.instance }}: {{ $labels.state }}. Run vigil-cli --doctor."
+          runbook: docs/group-health.md#repair-a-sick-node
 
       - alert: VigilGroupClockDiffers
         expr: abs(vigil_group_clock_offset_seconds) > 1
@@ -122,12 +140,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from the time of {{ $labels.master_name }} by over a second."
+          runbook: docs/group-reference.md#clocks
 
       - alert: VigilGroupLostWrites
         expr: vigil_group_last_loss_timestamp_seconds > 0 and time() - vigil_group_last_loss_timestamp_seconds < 3600
         labels: {severity: warning}
         annotations:
           summary: "The group of {{ $labels.instance }} recovered from a lost majority or site within the last hour, and answered writes may be gone."
+          runbook: docs/group-recovery.md#after-a-loss
 
       - alert: VigilStandbyBehind
         expr: vigil_group_standby_lag_seconds * on (job, instance) group_left (site) vigil_group_active_site > 10
@@ -135,6 +155,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} sees the standby {{ $value | printf \"%.0f\" }} s behind the active site, {{ $labels.site }}. A forced switch would lose those writes."
+          runbook: docs/sites.md#monitor-the-standby
 
       - alert: VigilCannotSwitchSites
         expr: vigil_group_can_switch == 0
@@ -142,6 +163,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} would refuse a planned switch of sites. vigil status tells why."
+          runbook: docs/sites.md#check-that-a-switch-would-work
 
       - alert: VigilShardUnreachable
         expr: vigil_shards_member_has_primary == 0 and on (job, instance) vigil_shards > 1
@@ -149,6 +171,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} reaches no primary of the shard {{ $labels.shard }}."
+          runbook: docs/shards.md#give-up-a-lost-shard
 
       - alert: VigilShardWaiting
         expr: vigil_shard_waiting == 1
@@ -156,18 +179,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The shard of {{ $labels.instance }} cannot join, or slots cannot move. Run vigil status."
+          runbook: docs/shards.md#watch-or-pause-the-moves
 
       - alert: VigilCrossSlotErrors
         expr: increase(vigil_shards_cross_slot_errors_total[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses commands whose keys are in several slots."
+          runbook: docs/shards.md#libraries
 
       - alert: VigilShardLost
         expr: vigil_shards_last_loss_timestamp_seconds > 0 and time() - vigil_shards_last_loss_timestamp_seconds < 3600
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} reports that a shard's keys were given up within the last hour."
+          runbook: docs/shards.md#give-up-a-lost-shard
 
       - alert: VigilClusterDown
         expr: redis_cluster_state == 0 or redis_cluster_slots_ok < 16384
@@ -175,6 +201,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} sees slots that are not served."
+          runbook: docs/troubleshooting.md#bring-a-cluster-back
 
       - alert: VigilPersistenceFailing
         expr: redis_rdb_last_bgsave_status == 0 or redis_aof_last_write_status == 0
@@ -182,6 +209,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot write its snapshot or AOF."
+          runbook: docs/persistence.md#failing-disks
 
       - alert: VigilMemoryNearLimit
         expr: redis_memory_used_bytes / vigil_maxmemory_effective > 0.9 and on (job, instance) redis_instance_info{maxmemory_policy="noeviction"}
@@ -189,12 +217,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses over 90% of its memory and does not evict."
+          runbook: docs/troubleshooting.md#free-memory
 
       - alert: VigilRejectedConnections
         expr: increase(redis_rejected_connections_total[10m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is rejecting connections."
+          runbook: docs/troubleshooting.md#make-room-for-connections
 
       - alert: VigilBackupBehind
         expr: vigil_backup_archive_age_seconds > 60 unless vigil_backup_archive_age_seconds - vigil_backup_upload_interval_seconds <= 60
@@ -202,6 +232,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The archive of {{ $labels.instance }} lacks more than a minute of writes."
+          runbook: docs/backup.md#repair-a-backup
 
       - alert: VigilBackupDown
         expr: up == 0 and on (job, instance) last_over_time(vigil_backup_archive_age_seconds[7d])
@@ -209,6 +240,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The backup {{ $labels.instance }} does not answer scrapes."
+          runbook: docs/backup.md#repair-a-backup
 
       # A replaced pod is a new instance, and one that is pending is no target at all.
       - alert: VigilBackupMissing
@@ -220,6 +252,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The job {{ $labels.job }} no longer has a running backup."
+          runbook: docs/backup.md#repair-a-backup
 
       # A process may count a gap before its first scrape, which increase() does not see.
       - alert: VigilBackupGap
@@ -230,3 +263,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The archive of {{ $labels.instance }} has a new gap. Run vigil backup list."
+          runbook: docs/backup.md#repair-a-backup

@@ -78,11 +78,15 @@ class ManualTest {
   }
 
   @Test
-  void everyAlertHasARemedy() throws IOException {
+  void everyAlertLinksToItsTask() throws IOException {
     String rules = Files.readString(CLONE.resolve("deploy/monitoring/alerts.yml"));
-    assertThat(find("(?m)^\\| (Vigil[A-Z]\\w+) \\| .+ \\| .+ \\|$", prose(TROUBLESHOOTING)))
-        .isNotEmpty()
-        .containsExactlyInAnyOrderElementsOf(find("- alert: (\\w+)", rules));
+    assertThat(find("(?m)^\\| (Vigil[A-Z]\\w+ \\| .+)\\) \\|$", prose(TROUBLESHOOTING)))
+        .map(row -> row.replace("](#", "](troubleshooting.md#").replaceAll(" .*]\\(", " docs/"))
+        .hasSameSizeAs(find("- alert: (\\w+)", rules))
+        .containsExactlyInAnyOrderElementsOf(
+            find("(?s)- alert: (.*?runbook: \\S+)", rules).stream()
+                .map(rule -> rule.replaceAll("(?s)\n.*runbook:", ""))
+                .toList());
   }
 
   /** Readers search the page for the message that they got. */

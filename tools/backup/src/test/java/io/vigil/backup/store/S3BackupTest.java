@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("peer")
 class S3BackupTest {
   private static final String DESTINATION = "s3://" + SeaweedFs.BUCKET + "/prod";
+  private static final String LAUNCHER = Path.of("../../bin/launch").toAbsolutePath().toString();
 
   @TempDir Path folder;
   private final List<Process> processes = new ArrayList<>();
@@ -40,10 +41,7 @@ class S3BackupTest {
   @Test
   @Timeout(300)
   void restoresWhatWasWrittenWhileUploadsFailed() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = freePort();
     try (SeaweedFs s3 = new SeaweedFs(Files.createDirectory(folder.resolve("s3")));
         FaultyProxy proxy = new FaultyProxy(s3.port());
         Store direct = Stores.open(DESTINATION, SeaweedFs.environment(s3.port()))) {
@@ -74,9 +72,45 @@ class S3BackupTest {
     }
   }
 
+  /** Pastes the commands of docs/backup.md#s3-buckets. */
+  @Test
+  @Timeout(300)
+  void theManualsTrialStoresASnapshot() throws Exception {
+    String page = Files.readString(Path.of("../../docs/backup.md"));
+    int from = page.indexOf("export", page.indexOf("# S3 buckets"));
+    Files.writeString(
+        folder.resolve("keys"),
+        "[default]\naws_access_key_id=from-file\naws_secret_access_key=key\n");
+    environment = Map.of();
+    int port = freePort();
+    Process server = start("server --repl-diskless-sync-delay 0 --port " + port);
+    await(server, () -> output(server).contains("Ready to accept"));
+    try (MockBucket bucket = new MockBucket(null)) {
+      String lines =
+          page.substring(from, page.indexOf("```", from))
+              .replaceAll("https://\\S+", "http://127.0.0.1:" + bucket.port())
+              .replace("/etc/vigil/s3-credentials", "keys")
+              .replace("-h db1", "-p " + port);
+      Process shell = start(List.of("sh", "-ec", "vigil() { \"$0\" \"$@\"; }\n" + lines, LAUNCHER));
+      assertThat(shell.waitFor()).as(output(shell)).isZero();
+      assertThat(output(shell)).contains("\nrestorable ");
+      assertThat(bucket.authorization).contains("from-file");
+    }
+  }
+
+  private static int freePort() throws IOException {
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return free.getLocalPort();
+    }
+  }
+
   private Process start(String arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(arguments.split(" ")));
-    command.addFirst(Path.of("../../bin/launch").toAbsolutePath().toString());
+    command.addFirst(LAUNCHER);
+    return start(command);
+  }
+
+  private Process start(List<String> command) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(folder.toFile())

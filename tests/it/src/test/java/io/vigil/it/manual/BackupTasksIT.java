@@ -1,0 +1,38 @@
+package io.vigil.it.manual;
+
+import io.vigil.it.manual.Terminal.Steps;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Follows docs/backup.md on a group. {@link ShardTasksIT} repeats the main task on shards. */
+@Tag("slow")
+@Tag("peer")
+class BackupTasksIT extends OperatorTasks {
+
+  @Test
+  void everyRestoreBringsTheKeysBack() throws IOException {
+    install("db1 db2 db3");
+    startGroup();
+    fill("db1");
+    startBackup();
+    String before =
+        terminal.run(
+            "vigil backup list --from /var/lib/vigil-backup | awk '/^restorable/ { print $4; exit"
+                + " }'");
+    flushAndUndo();
+    terminal.run("redis-cli -e -h db1 set cart:17 wrong");
+    terminal.steps("docs/backup.md#restore-some-keys").with("2026-03-03T14:29:00Z", before).rest();
+    terminal.follow("docs/backup.md#encryption");
+    terminal.follow("docs/backup.md#verify-and-monitor");
+
+    terminal.run(
+        "systemctl stop vigil-backup; destroy db1 db2 db3; cp -a /var/lib/vigil-backup"
+            + " db1/var/lib");
+    terminal.follow("docs/backup.md#recover-a-lost-site");
+
+    Steps file = terminal.steps("docs/backup.md#restore-a-file").next();
+    file.run("redis-cli -e -h db1 flushall").next();
+    file.run("cp copy.rdb db1/var/lib/vigil").configure("db1").rest();
+  }
+}

@@ -1,0 +1,72 @@
+package io.vigil.it.manual;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The deployment that the task pages assume, and the tasks that they offer for several modes. */
+abstract class OperatorTasks {
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path folder;
+
+  Terminal terminal;
+
+  @BeforeEach
+  void openTerminal() throws IOException {
+    terminal = new Terminal(folder);
+    terminal.run("export REDISCLI_AUTH=PASSWORD");
+  }
+
+  @AfterEach
+  void closeTerminal() {
+    terminal.close();
+  }
+
+  /** Creates machines with the configuration of the group {@code orders}. */
+  void install(String machines) throws IOException {
+    terminal.run(
+        """
+        machine %1$s
+        configure %1$s <<END
+        bind * -::*
+        requirepass PASSWORD
+        vigil-group db1:6379 db2:6379 db3:6379
+        vigil-group-name orders
+        END
+        """
+            .formatted(machines));
+  }
+
+  void startGroup() throws IOException {
+    terminal.run("start db1 db2 db3");
+    terminal.await("redis-cli -e -h db1 del probe");
+    terminal.run("lead db1");
+  }
+
+  /** Writes the 1,000 keys of the examples. */
+  void fill(String node) throws IOException {
+    terminal.run("redis-cli -e -h " + node + " mset cart:17 '3 books' $(seq -f 'key:%g x' 999)");
+  }
+
+  void startBackup() throws IOException {
+    Terminal.Steps steps = terminal.steps("docs/backup.md#start-a-backup");
+    steps.run("cat > /etc/default/vigil-backup <<'END'\n" + steps.text() + "END").next();
+    steps.await("curl -sf 127.0.0.1:9122/ready").rest();
+  }
+
+  void flushAndUndo() throws IOException {
+    terminal.run("redis-cli -e -h db2 flushall; redis-cli -e -h db2 mset a 1 b 2");
+    terminal.steps("docs/backup.md#undo-a-mistake").typing("yes").rest();
+  }
+
+  /** Restarts the first group, whose files are the ones that count. */
+  void rotatePassword(String machines) throws IOException {
+    Terminal.Steps steps = terminal.steps("docs/group-passwords.md#rotate-the-groups-password");
+    steps.next().configure(machines);
+    terminal.follow("docs/group-upgrade.md#restart-or-upgrade");
+    steps.run("[ $(redis-cli -h db1 ping) = PONG ]").rest();
+  }
+}
