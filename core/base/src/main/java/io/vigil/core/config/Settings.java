@@ -490,7 +490,7 @@ public final class Settings {
 
   // ---- Vigil's own; each field's Javadoc is its description in docs/configuration.md
 
-  /** Port for Prometheus metrics and health checks over HTTP. 0 disables it. */
+  /** The HTTP port for Prometheus metrics, health checks and the web console. 0 disables it. */
   public final NumberDirective vigilHttpPort = number("vigil-http-port", 0, 65_535, 0);
 
   /** Password for the HTTP port's metrics and console. Health checks need none. */
@@ -500,8 +500,8 @@ public final class Settings {
   public final FlagDirective vigilHttpTls = flag("vigil-http-tls", false);
 
   /**
-   * Number of files to keep of the unreplicated writes that a demoted primary saves. 0 disables
-   * saving them.
+   * How many files of saved writes a node keeps. A demoted primary saves the writes that it has to
+   * discard. 0 disables saving them.
    */
   public final NumberDirective vigilTailFiles = number("vigil-tail-files", 0, 1000, 8);
 
@@ -530,8 +530,8 @@ public final class Settings {
   public final GroupList vigilGroup = declare(new GroupList("vigil-group"));
 
   /**
-   * The nodes of the first group, to which this node's group is joined as a shard. Other shards'
-   * nodes may follow; a first group without files then waits for them.
+   * The nodes of the first group, which this node's group joins as a shard. If you also list the
+   * other shards' nodes, a first group that has no files waits for them.
    */
   public final GroupList vigilShards = declare(new GroupList("vigil-shards"));
 
@@ -539,18 +539,21 @@ public final class Settings {
   public final NumberDirective vigilShardsDatabase =
       with(number("vigil-shards-database", 0, INT_MAX, 0), IMMUTABLE, HIDDEN);
 
-  /** The port on which a node of a shard serves Redis Cluster clients; 0 for none. */
+  /** The port on which a node of a shard serves Redis Cluster clients. 0 disables it. */
   public final NumberDirective vigilShardsClusterPort =
       with(number("vigil-shards-cluster-port", 0, 65535, 0), IMMUTABLE, HIDDEN);
 
   /**
-   * A second port, on which a group's replica serves reads from its own copy, which may be old; 0
-   * for none. Sentinel lookups name it for replicas.
+   * A second port, on which a group's replica answers reads from its own data, which may be stale.
+   * Sentinel lookups name it for replicas. 0 disables it.
    */
   public final NumberDirective vigilGroupReadPort =
       with(number("vigil-group-read-port", 0, 65535, 0), IMMUTABLE, HIDDEN);
 
-  /** The name of a group, for Sentinel clients. A new node must have it to join. */
+  /**
+   * The name of a group, which Sentinel clients use as the master name. A new node can join only if
+   * it has the same name.
+   */
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);
 
@@ -559,8 +562,9 @@ public final class Settings {
       with(text("vigil-group-site", "").check(SiteName::check), IMMUTABLE, HIDDEN);
 
   /**
-   * What a majority of a group does before a write is answered: fsync it (always), write it to the
-   * AOF (everysec), or only hold it (memory, without data files).
+   * What a majority of a group does with a write before the reply. With {@code always} it fsyncs
+   * the write, with {@code everysec} it appends it to the AOF, and with {@code memory} it only
+   * receives it.
    */
   public final ChoiceDirective vigilGroupDurability =
       groupWide(choice("vigil-group-durability", "always", "always", "everysec", "memory"));
@@ -597,8 +601,8 @@ public final class Settings {
       groupWide(flag("vigil-group-open-discovery", true));
 
   /**
-   * Whether this node of a group sends its password to peers that cannot prove that they know it.
-   * Needed only to add a node to a group of 0.3.0, or to go back to that release.
+   * Lets a node of a group send its password to peers that cannot prove that they know it. Only an
+   * upgrade from an early release needs this, as the changelog describes.
    */
   public final FlagDirective vigilGroupLegacyAuth = flag("vigil-group-legacy-auth", false);
 
@@ -617,15 +621,14 @@ public final class Settings {
       choice("vigil-rdb-format", "redis", "redis", "valkey");
 
   /**
-   * Whether a full sync sends hash field TTLs to replicas that do not announce that they read them.
-   * Redis 7.4 needs it; older replicas then fail to sync.
+   * Sends hash field TTLs in a full sync even to replicas that do not announce support for them.
+   * Redis 7.4 replicas need this. Older replicas then fail to sync.
    */
   public final FlagDirective vigilAlwaysSyncFieldTtls = flag("vigil-always-sync-field-ttls", false);
 
   /**
-   * Whether Redis and Valkey replicas are served while the dataset has JSON, probabilistic types,
-   * time series, vector sets or indexes. Set it if they have the modules; one that does not would
-   * exit.
+   * Serves Redis and Valkey replicas even while the dataset has JSON, probabilistic types, time
+   * series, vector sets or indexes. A replica without those modules would exit.
    */
   public final FlagDirective vigilAlwaysSyncModuleTypes =
       flag("vigil-always-sync-module-types", false);
@@ -645,8 +648,8 @@ public final class Settings {
       groupWide(choice("vigil-redis-version", "7", "7", "8"));
 
   /**
-   * Sentinels that must grant a primary a lease before it accepts writes. A majority prevents split
-   * brain; 0 disables leases. Not allowed in cluster mode.
+   * The number of Sentinels that must grant a primary a lease before it accepts writes. A majority
+   * prevents split brain. 0 disables leases. Cluster mode does not allow them.
    */
   public final NumberDirective vigilMinSentinelsToWrite =
       number("vigil-min-sentinels-to-write", 0, 1000, 0);
@@ -673,8 +676,8 @@ public final class Settings {
       bytes("vigil-backlog-memory", 1L << 20, LONG_MAX, 64L << 20);
 
   /**
-   * Total backlog kept for replicas during a full sync. Writers are throttled from half of it; at
-   * the limit, the slowest replica is disconnected.
+   * The most backlog that is kept for replicas during a full sync. Above half of it, writers are
+   * throttled. At the limit, the slowest replica is disconnected.
    */
   public final NumberDirective vigilBacklogLimitBytes =
       bytes("vigil-backlog-limit", 1L << 20, LONG_MAX, 4L << 30);

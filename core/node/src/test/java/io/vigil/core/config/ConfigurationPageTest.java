@@ -26,6 +26,10 @@ class ConfigurationPageTest {
 
       ## Vigil directives
 
+      The column "CONFIG SET" says whether you can change a directive without a restart.
+      A directive with the scope `group` is replicated to all nodes, in a group or with
+      `vigil-shared-state yes`. One with the scope `node` must be set on each node.
+
       | Directive | Default | Range | CONFIG SET | [Scope](adr/0029-shared-state.md) | Meaning |
       |---|---|---|---|---|---|
       """;

@@ -11,9 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,18 +22,46 @@ import org.junit.jupiter.api.Test;
  * by running this test with {@code VIGIL_WRITE_PAGES=yes} in the environment.
  */
 class CommandsPageTest {
-  private static final String HEAD =
+  private static final String PAGE =
       """
       # Commands
 
-      Vigil's support for each command of Redis 7.2, Redis 8.10 (without its bundled modules) and
-      Valkey 9.1. An empty cell means that the server in that column lacks the command. See also
-      [Differences](differences.md).
+      This page lists the commands that Vigil supports. For the commands of Redis and Valkey, their
+      manuals apply, apart from [a few differences](differences.md).
 
       <!-- Generated: VIGIL_WRITE_PAGES=yes dev/quick test PageTest -->
 
+      ## Vigil's own commands
+
+      CONSISTENCY manages a [group](group.md) or [strong mode](guarantees.md#strong-mode).
+      SHARDS exists on the nodes of [shards](shards.md). Their HELP subcommands show the arguments.
+      The other commands are internal to `vigil import`, restores and slot moves.
+
+      | Command | Purpose |
+      |---|---|
+      %s
+      A node of a group also answers the [SENTINEL lookups](any-node.md#sentinel-clients) of clients.
+
+      ## Commands of the bundled modules
+
+      Redis 8 has these commands in modules. In Vigil, [the data types](data-types.md) and
+      [search](search.md) are built in. Most names with an underscore are internal to replication.
+
+      | Prefix | Commands |
+      |---|---|
+      %s
+      ## Commands of Redis and Valkey
+
+      The columns stand for Redis 7.2, Redis 8.10 and Valkey 9.1. "Yes" means that Vigil supports
+      that server's command, and "different" refers to [the list below](#what-is-different).
+      An empty cell means that the server in that column lacks the command.
+
       | | Redis 7.2 | Redis 8 | Valkey 9 |
       |---|---|---|---|
+      %s
+      ## What is different
+
+      %s\
       """;
 
   /**
@@ -45,7 +74,7 @@ class CommandsPageTest {
   private record Known(String servers, String differsFrom, String difference) {
     static Known of(String servers, String difference) {
       return difference != null && difference.startsWith("8: ")
-          ? new Known(servers, "8", "compared with Redis 8, " + difference.substring(3))
+          ? new Known(servers, "8", "Compared with Redis 8, " + difference.substring(3))
           : new Known(servers, difference == null ? "" : servers, difference);
     }
 
@@ -73,23 +102,69 @@ class CommandsPageTest {
     return known;
   }
 
-  private static TreeSet<String> declared() {
-    TreeSet<String> names = new TreeSet<>();
-    CommandTester tester = new CommandTester();
-    for (Reply each : ((Reply.Array) tester.run("COMMAND")).elements()) {
-      List<Reply> fields = ((Reply.Array) each).elements();
-      names.add(fields.getFirst().asText());
-      for (Reply sub : ((Reply.Array) fields.get(9)).elements()) {
-        String name = ((Reply.Array) sub).elements().getFirst().asText();
-        names.add(name.replace('|', ' '));
-      }
+  /** The summaries by command name, from a node of a shard, which has the commands of all modes. */
+  private static Map<String, String> declared() {
+    CommandTester tester =
+        new CommandTester(
+            "bind 127.0.0.1\nvigil-group 127.0.0.1:6379\nvigil-shards 127.0.0.1:6379");
+    Map<String, String> summaries = new TreeMap<>();
+    collect(tester.run("COMMAND", "DOCS"), summaries);
+    return summaries;
+  }
+
+  private static void collect(Reply docs, Map<String, String> summaries) {
+    pairs(docs)
+        .forEach(
+            (name, doc) -> {
+              Map<String, Reply> fields = pairs(doc);
+              summaries.put(name.replace('|', ' '), fields.get("summary").asText());
+              if (fields.containsKey("subcommands")) {
+                collect(fields.get("subcommands"), summaries);
+              }
+            });
+  }
+
+  private static Map<String, Reply> pairs(Reply reply) {
+    Map<String, Reply> pairs = new TreeMap<>();
+    List<Reply> elements = reply.elements();
+    for (int i = 0; i < elements.size(); i += 2) {
+      pairs.put(elements.get(i).asText(), elements.get(i + 1));
     }
-    return names;
+    return pairs;
+  }
+
+  private static String code(String name) {
+    return "`" + name.toUpperCase(Locale.ROOT) + "`";
   }
 
   private static String page() {
     Map<String, Known> known = known();
-    TreeSet<String> declared = declared();
+    Map<String, String> declared = declared();
+    StringBuilder own = new StringBuilder();
+    StringBuilder differences = new StringBuilder();
+    Map<String, String> byPrefix = new TreeMap<>();
+    declared.forEach(
+        (name, summary) -> {
+          if (known.containsKey(name)) {
+            if (known.get(name).difference != null) {
+              differences.append("- " + code(name) + ": " + known.get(name).difference + "\n");
+            }
+          } else if (name.contains(".")) {
+            // Some exist only so that a Redis primary's stream can be followed.
+            if (!BundledModule.leavesOut(name.toUpperCase(Locale.ROOT))) {
+              byPrefix.merge(
+                  code(name.substring(0, name.indexOf('.'))), code(name), (a, b) -> a + ", " + b);
+            }
+          } else if (!name.startsWith("sentinel")) {
+            own.append("| " + code(name) + " | " + summary + " |\n");
+          }
+        });
+    StringBuilder modules = new StringBuilder();
+    byPrefix.forEach((prefix, names) -> modules.append("| " + prefix + " | " + names + " |\n"));
+    return PAGE.formatted(own, modules, support(known, declared.keySet()), differences);
+  }
+
+  private static String support(Map<String, Known> known, Set<String> declared) {
     StringBuilder page = new StringBuilder();
     int[] here = new int[3];
     int[] all = new int[3];
@@ -97,7 +172,7 @@ class CommandsPageTest {
     known.forEach(
         (name, command) -> {
           boolean has = declared.contains(name);
-          rows.append("| `").append(name.toUpperCase(java.util.Locale.ROOT)).append("` |");
+          rows.append("| ").append(code(name)).append(" |");
           for (int i = 0; i < 3; i++) {
             char server = "789".charAt(i);
             boolean there = command.in(server);
@@ -108,33 +183,11 @@ class CommandsPageTest {
           }
           rows.append('\n');
         });
-    page.append(HEAD);
     page.append("| Supported |");
     for (int i = 0; i < 3; i++) {
       page.append(' ').append(here[i]).append(" of ").append(all[i]).append(" |");
     }
-    page.append('\n').append(rows).append("\n## What is different\n\n");
-    known.forEach(
-        (name, command) -> {
-          if (command.difference != null && declared.contains(name)) {
-            page.append("- `").append(name.toUpperCase(java.util.Locale.ROOT)).append("`: ");
-            page.append(command.difference).append('\n');
-          }
-        });
-    declared.removeAll(known.keySet());
-    // These exist only so that a Redis primary's stream can be followed.
-    declared.removeIf(name -> BundledModule.leavesOut(name.toUpperCase(java.util.Locale.ROOT)));
-    page.append("\n## Other commands\n\n");
-    page.append(
-        "These are the commands of Redis's bundled modules, and Vigil's own. A group also has\n");
-    page.append(
-        "`IMPORT-RUN`, which `vigil import` uses, and with shards [`SHARDS`](shards.md).\n\n");
-    declared.forEach(
-        name -> page.append("- `").append(name.toUpperCase(java.util.Locale.ROOT)).append("`\n"));
-    if (declared.isEmpty()) {
-      page.append("Nothing.\n");
-    }
-    return page.toString();
+    return page.append('\n').append(rows).toString();
   }
 
   @Test
