@@ -1,4 +1,7 @@
-"""The archive on a Debian without Java: read-only, under a path with spaces, as an ordinary user."""
+"""The archive on a Debian without Java: read-only, under a path with spaces, as an ordinary user.
+
+Covers docs/install.md#archive.
+"""
 
 import shutil
 import socket

@@ -1,4 +1,7 @@
-"""The package's life cycle beside Debian's redis-server. systemd checks the units, but does not run."""
+"""The package's life cycle beside Debian's redis-server. systemd checks the units, but does not run.
+
+Covers docs/install.md#debian-package.
+"""
 
 import shutil
 import socket

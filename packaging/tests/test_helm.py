@@ -1,4 +1,7 @@
-"""The chart against a real API server, and its pods through failures under writes."""
+"""The chart against a real API server, and its pods through failures under writes.
+
+Covers docs/containers.md#kubernetes.
+"""
 
 import json
 import signal

@@ -1,4 +1,7 @@
-"""The runnable jar, with no JVM flags."""
+"""The runnable jar, with no JVM flags.
+
+Covers docs/install.md#runnable-jar.
+"""
 
 import os
 import pty

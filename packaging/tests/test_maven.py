@@ -1,4 +1,7 @@
-"""The Maven artifacts: complete, compatible with every release, and usable on Java 21."""
+"""The Maven artifacts: complete, compatible with every release, and usable on Java 21.
+
+Covers docs/install.md#maven and docs/embedding.md#add-the-dependency.
+"""
 
 import os
 import shutil

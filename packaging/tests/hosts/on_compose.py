@@ -1,4 +1,7 @@
-"""The Compose files under a Docker engine, with clients on their published ports. Runs in the guest."""
+"""The Compose files under a Docker engine, with clients on their published ports. Runs in the guest.
+
+Covers docs/containers.md#docker-compose.
+"""
 
 import json
 import shutil

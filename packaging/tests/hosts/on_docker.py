@@ -1,4 +1,7 @@
-"""The image under a Docker engine, run as people run the official Redis image. Runs in the guest."""
+"""The image under a Docker engine, run as people run the official Redis image. Runs in the guest.
+
+Covers docs/containers.md#container-image.
+"""
 
 import json
 import shutil

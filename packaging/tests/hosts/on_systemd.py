@@ -1,4 +1,7 @@
-"""The Debian package under a running systemd. Runs in the guest."""
+"""The Debian package under a running systemd. Runs in the guest.
+
+Covers docs/production.md#change-the-unit.
+"""
 
 import os
 import re

@@ -26,7 +26,8 @@ class DocumentedOptionsTest {
 
   private static List<String> find(String page, String regex) throws IOException {
     String text = Files.readString(Path.of("../../docs", page));
-    List<String> found = Pattern.compile(regex).matcher(text).results().map(each -> each.group(1)).toList();
+    List<String> found =
+        Pattern.compile(regex).matcher(text).results().map(each -> each.group(1)).toList();
     assertThat(found).as("%s in %s", regex, page).isNotEmpty();
     return found;
   }
@@ -37,7 +38,8 @@ class DocumentedOptionsTest {
 
   static Stream<String> options() throws IOException {
     String strong = block("guarantees.md", "vigil-consistency");
-    return find("sentinel.md", "`(vigil-[^`]+)`\\.\\*\\*").stream().map(line -> strong.contains(line) ? strong : line);
+    return find("sentinel.md", "`(vigil-[^`]+)`\\.\\*\\*").stream()
+        .map(line -> strong.contains(line) ? strong : line);
   }
 
   static Stream<String> optionsWithoutLeases() throws IOException {
@@ -48,14 +50,19 @@ class DocumentedOptionsTest {
   @MethodSource("options")
   void underSentinel(String option) throws IOException {
     SentinelGroup group =
-        SentinelGroup.start(scenario, 3, block("security.md", "user replica") + option, block("security.md", "sentinel auth-user"));
+        SentinelGroup.start(
+            scenario,
+            3,
+            block("security.md", "user replica") + option,
+            block("security.md", "sentinel auth-user"));
     failOver(group::primary, group.servers());
   }
 
   @ParameterizedTest
   @MethodSource("optionsWithoutLeases")
   void inACluster(String option) throws IOException {
-    ClusterDeployment cluster = new ClusterDeployment(scenario, 2, block("security.md", "user replica"), option);
+    ClusterDeployment cluster =
+        new ClusterDeployment(scenario, 2, block("security.md", "user replica"), option);
     failOver(cluster::primary, cluster.nodes());
   }
 
@@ -63,12 +70,20 @@ class DocumentedOptionsTest {
   void slotsMoveWithTheReplicasUser() throws IOException {
     String added = find("security.md", "`([^`]+)` for atomic slot migration").getFirst();
     ClusterDeployment cluster =
-        new ClusterDeployment(scenario, 1, block("security.md", "user replica").replace("+psync", "+psync " + added));
+        new ClusterDeployment(
+            scenario, 1, block("security.md", "user replica").replace("+psync", "+psync " + added));
     SimMachine source = cluster.primary();
     SimMachine target = cluster.voters().getFirst();
     source.require("SET", KEY, "v");
     String slot = source.call("CLUSTER", "KEYSLOT", KEY);
-    source.require("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", target.call("CLUSTER", "MYID"));
+    source.require(
+        "CLUSTER",
+        "MIGRATESLOTS",
+        "SLOTSRANGE",
+        slot,
+        slot,
+        "NODE",
+        target.call("CLUSTER", "MYID"));
     scenario.run(3_000);
     assertThat(target.call("ACL", "LOG")).isEqualTo("[]");
     assertThat(target.call("GET", KEY)).isEqualTo("v");
@@ -85,6 +100,8 @@ class DocumentedOptionsTest {
     scenario.await("a failover", 30_000, () -> primary.get() != null && primary.get() != first);
     scenario.run(3_000);
     assertThat(primary.get().call("APPEND", KEY, "b")).isEqualTo("2");
-    assertThat(nodes).filteredOn(node -> node != first).allSatisfy(node -> assertThat(node.call("ACL", "LOG")).isEqualTo("[]"));
+    assertThat(nodes)
+        .filteredOn(node -> node != first)
+        .allSatisfy(node -> assertThat(node.call("ACL", "LOG")).isEqualTo("[]"));
   }
 }

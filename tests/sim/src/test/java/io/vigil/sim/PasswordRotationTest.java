@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The manual's procedure for changing a password, and old files afterwards. */
+/**
+ * The manual's procedure for changing a password, and old files afterwards. It includes
+ * docs/security.md#change-the-password-outside-a-group.
+ */
 class PasswordRotationTest {
   private static final String OLD = "old-word";
   private static final String NEW = "new-word";

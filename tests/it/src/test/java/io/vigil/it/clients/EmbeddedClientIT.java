@@ -22,7 +22,8 @@ import redis.clients.jedis.JedisSentinelPool;
 import redis.clients.jedis.RedisClusterClient;
 
 /**
- * Stock clients and what is embedded. The examples of docs/embedding.md stand here, word by word.
+ * Stock clients and what is embedded. It has the examples of docs/embedding.md#server,
+ * docs/embedding.md#group and docs/embedding.md#sentinel-and-cluster, word for word.
  */
 class EmbeddedClientIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);

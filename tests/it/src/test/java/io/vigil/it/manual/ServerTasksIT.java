@@ -1,0 +1,192 @@
+package io.vigil.it.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Follows the pages on production, clients, tools and the modes other than a group. */
+@Tag("slow")
+@Tag("peer")
+class ServerTasksIT {
+  private static final String NODES = "db1 db2 db3";
+  private static final String GROUP = "vigil-group db1:6379 db2:6379 db3:6379\n";
+  private static final String NOTHING_LISTENS = "! ss -Hltn | grep .";
+
+  @TempDir Path folder;
+  private Terminal terminal;
+
+  @BeforeEach
+  void open() throws IOException {
+    terminal = new Terminal(folder);
+  }
+
+  @AfterEach
+  void close() {
+    terminal.close();
+  }
+
+  @Test
+  void oneServer() throws IOException {
+    terminal.follow("docs/security.md#passwords-and-acls");
+    terminal.follow("docs/monitoring.md#prometheus-metrics-and-health-checks");
+    terminal.follow("docs/configuration.md#change-a-setting");
+    terminal.follow("docs/persistence.md#check-and-repair");
+    terminal.run("printf '*1\\r\\n?damage\\r\\n' >> $dir/appendonlydir/*.incr.aof");
+    terminal.follow("docs/persistence.md#repair-an-aof");
+    terminal.follow("docs/persistence.md#file-compatibility");
+    terminal.run("vigil-check-rdb --target redis-6.2 --drop-unsupported $dir/dump.rdb old.rdb");
+    followDataTypes();
+  }
+
+  private void followDataTypes() throws IOException {
+    terminal.follow("docs/data-types.md#try-them");
+    terminal.follow("docs/search.md#try-it");
+  }
+
+  @Test
+  void sentinel() throws IOException {
+    terminal.follow("docs/sentinel.md#set-up");
+    terminal.run("for n in 79 80; do redis-cli -p 63$n config set vigil-http-port 91$n; done");
+    startHaproxy(
+        terminal
+            .steps("docs/any-node.md#haproxy")
+            .with("/health", "/primary")
+            .with("rise 1", "rise 1 on-marked-down shutdown-sessions")
+            .with("bind :6379", "bind :7000")
+            .with("db1:6379", "127.0.0.1:6379 port 9179")
+            .with("db2:6379", "127.0.0.1:6380 port 9180")
+            .with("server db3 db3:6379", ""));
+    terminal.follow("docs/sentinel.md#planned-failover");
+    terminal.await("[ $(for n in 1 2 3 4; do redis-cli -p 7000 set a b; done | grep -c OK) = 4 ]");
+    terminal.run("kill $(< haproxy.pid)");
+    terminal.follow("docs/sentinel.md#stop-the-example");
+    terminal.await(NOTHING_LISTENS);
+  }
+
+  private void startHaproxy(Terminal.Steps configuration) throws IOException {
+    Files.writeString(folder.resolve("haproxy.cfg"), configuration.text());
+    terminal.run("haproxy -D -f haproxy.cfg -p haproxy.pid");
+  }
+
+  @Test
+  void cluster() throws IOException {
+    terminal.follow("docs/cluster.md#create-a-cluster");
+    terminal.follow("docs/cluster.md#add-a-node-and-reshard");
+    terminal.follow("docs/cluster.md#remove-a-node");
+    terminal.follow("docs/cluster.md#planned-failover");
+    terminal.follow("docs/cluster.md#stop-the-example");
+    terminal.await(NOTHING_LISTENS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docs/production.md#queue, noeviction, true",
+    "docs/production.md#sessions, volatile-lru, true",
+    "docs/production.md#cache, allkeys-lfu, false"
+  })
+  void profile(String section, String policy, boolean hasAof) throws IOException {
+    startProfile(section);
+    assertThat(terminal.run("redis-cli -h db2 set name vigil")).isEqualTo("OK");
+    assertThat(terminal.run("redis-cli -h db2 config get maxmemory-policy")).endsWith(policy);
+    assertThat(Files.exists(folder.resolve("db1/var/lib/vigil/appendonlydir"))).isEqualTo(hasAof);
+  }
+
+  private void startProfile(String section) throws IOException {
+    terminal.run("machine " + NODES);
+    terminal.steps("docs/production.md#profiles").configure(NODES);
+    terminal.steps(section).configure(NODES);
+    Terminal.Steps systemd = terminal.steps("docs/production.md#systemd");
+    terminal.run("for db in %s; do ssh $db '%s' & done; wait".formatted(NODES, systemd.text()));
+    systemd.rest();
+  }
+
+  @Test
+  void systemOfRecordBehindHaproxy() throws IOException {
+    startProfile("docs/production.md#system-of-record");
+    startHaproxy(terminal.steps("docs/any-node.md#haproxy"));
+    String app = "REDISCLI_AUTH=APP_PASSWORD redis-cli --user app ";
+    assertThat(terminal.run(app + "incr n")).isEqualTo("1");
+    assertThat(terminal.run(app + "flushall")).startsWith("NOPERM");
+
+    Terminal.Steps prometheus = terminal.steps("docs/monitoring.md#alerts-and-dashboard");
+    Files.writeString(folder.resolve("prometheus.yml"), prometheus.text());
+    prometheus.run("cp \"$clone/deploy/monitoring/alerts.yml\" .").rest();
+    terminal.run(
+        "curl -s --noproxy db1 --oauth2-bearer HTTP_PASSWORD db1:9121/metrics | grep '^redis_up"
+            + " 1'");
+
+    terminal.run("ssh db1 systemctl stop vigil-server");
+    assertThat(terminal.run("for db in " + NODES + "; do " + app + "incr n; done"))
+        .isEqualTo("2\n3\n4");
+  }
+
+  @Test
+  void clientsAndToolsOfAGroup() throws IOException {
+    prepareGroup("");
+    terminal.run(
+        "configure db1 <<< 'availability-zone a'; configure db2 <<< 'availability-zone b'");
+    Terminal.Steps readPort = terminal.steps("docs/any-node.md#read-from-replicas");
+    readPort.configure(NODES).run("start " + NODES).run("lead db1").rest();
+    terminal
+        .steps("docs/any-node.md#a-proxy-beside-the-application")
+        .next()
+        .await("redis-cli ping")
+        .rest();
+    followDataTypes();
+    Files.writeString(
+        folder.resolve("client.py"), terminal.steps("docs/any-node.md#sentinel-clients").text());
+    assertThat(terminal.run("/usr/bin/python3 client.py")).isEqualTo("1");
+
+    terminal.follow("docs/tools.md#verify");
+    terminal.run("lead db1; crash db3");
+    terminal.follow("docs/tools.md#status");
+    terminal.follow("docs/tools.md#doctor");
+  }
+
+  private void prepareGroup(String lines) throws IOException {
+    terminal.run("export REDISCLI_AUTH=PASSWORD; machine " + NODES);
+    terminal.steps("docs/production.md#profiles").configure(NODES);
+    terminal.run("configure " + NODES + " <<< '" + GROUP + lines + "'");
+  }
+
+  @Test
+  void aSelfSignedCertificateIsReplaced() throws IOException {
+    prepareGroup(
+        """
+        port 0
+        tls-port 6379
+        tls-cert-file cert.pem
+        tls-key-file key.pem
+        tls-ca-cert-file cert.pem
+        tls-auth-clients no
+        """);
+    String copy = "for db in db2 db3; do cp *.pem ~/$db/var/lib/vigil; done";
+    terminal.run(
+        """
+        cd db1/var/lib/vigil
+        openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=vigil \\
+          -addext subjectAltName=DNS:db1,DNS:db2,DNS:db3 -keyout key.pem -out cert.pem
+        """);
+    String healthy = "vigil status -h db1 --tls --cacert cert.pem --wait 100";
+    terminal.run(copy + "; start " + NODES + "; " + healthy);
+
+    terminal.steps("docs/security.md#replace-a-self-signed-certificate").next().run(copy).rest();
+    String serial = terminal.run("openssl x509 -in new-cert.pem -noout -serial | cut -d= -f2");
+    terminal
+        .steps("docs/security.md#renew-a-certificate")
+        .with("1105...", serial)
+        .next()
+        .run(copy)
+        .rest();
+    terminal.run("ssh db3 systemctl restart vigil-server; " + healthy);
+  }
+}
