@@ -121,7 +121,9 @@ class DocumentedRightsIT {
       String restore =
           row("Restore into a group or shards") + (sharded ? "" : row("Restore search indexes"));
       assertAll(
-          () -> examine(row("On the nodes of a group")),
+          () ->
+              examine(
+                  row("On the nodes of a group") + (sharded ? row("On the nodes of shards") : "")),
           () -> {
             BackupTool tool = backUpAndRestore("", restore);
             for (String kind : List.of("scripts", "settings", "users")) {
