@@ -31,7 +31,7 @@ from production import SCENARIOS, TLS_PORT_OFFSET, Scenario, create_certificate,
 from servers import Server
 from shards import far_move_rows, move_rows, other_shard_rows, own_shard_rows, shard_pipeline_rows
 
-PREVIOUS_RELEASE, PREVIOUS_COMMIT = "0.5.0", "90f59c64"
+PREVIOUS_RELEASE, PREVIOUS_COMMIT = (ROOT / "dev/releases").read_text().split()[-2:]
 CPU = "CPU per command, µs"
 PIPELINED = "set", "get", "incr", "lpush", "hset", "sadd", "zadd"
 

@@ -19,6 +19,11 @@ TIMEOUT_SECONDS = 300
 TRANSIENT = (OSError, redis.RedisError, redis.exceptions.RedisClusterException)
 
 
+def releases():
+    """Commits by version, the oldest first."""
+    return dict(line.split() for line in (CLONE / "dev/releases").read_text().splitlines())
+
+
 def artifact(pattern):
     (path,) = DIST.glob(pattern)
     return path

@@ -10,7 +10,7 @@ import yaml
 from control_plane import ControlPlane
 from hooks import Hooks
 from pods import Release
-from support import CLONE, InstallTest, eventually, run
+from support import CLONE, InstallTest, eventually, releases, run
 from test_helm import CHART
 from workload import Workload
 
@@ -37,7 +37,7 @@ class LifecycleTest(InstallTest):
         return {name.removeprefix("vigil-"): each["spec"]["replicas"] for name, each in sets.items()}
 
     def previous_chart(self) -> Path:
-        archive = subprocess.check_output(["git", "archive", "428a2dec:deploy/helm/vigil"], cwd=CLONE)
+        archive = subprocess.check_output(["git", "archive", releases()["0.4.0"] + ":deploy/helm/vigil"], cwd=CLONE)
         subprocess.run(["tar", "-x"], input=archive, cwd=self.directory("0.4.0"), check=True)
         return self.directory("0.4.0")
 

@@ -7,7 +7,7 @@ import os
 import shutil
 import zipfile
 
-from support import CLONE, JAVA_21, JAVA_25, InstallTest, artifact, run
+from support import CLONE, JAVA_21, JAVA_25, InstallTest, artifact, releases, run
 
 PUBLIC = ["lua", "embed", "junit"]
 RELEASED = ["core", "transport", *PUBLIC]
@@ -63,22 +63,14 @@ class MavenTest(InstallTest):
         self.assertIn("using Java 21", output)
         self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
 
-    def test_the_public_api_is_compatible_with_0_1_0(self):
-        reverse = self.assert_compatible("a59095c7")
+    def test_the_public_api_is_compatible_with_the_first_release(self):
+        reverse = self.assert_compatible(releases()["0.1.0"])
         # The other way round, methods disappear: the check can fail.
         self.assertIn("advanceClock", run(*reverse, status=1))
 
-    def test_the_public_api_is_compatible_with_0_2_0(self):
-        self.assert_compatible("55527b6a")
-
-    def test_the_public_api_is_compatible_with_0_3_0(self):
-        self.assert_compatible("a1f0ea21")
-
-    def test_the_public_api_is_compatible_with_0_4_0(self):
-        self.assert_compatible("428a2dec")
-
-    def test_the_public_api_is_compatible_with_0_5_0(self):
-        self.assert_compatible("90f59c64")
+    def test_the_public_api_is_compatible_with_the_latest_release(self):
+        """That release has passed this test against the one before it."""
+        self.assert_compatible(list(releases().values())[-1])
 
     def assert_compatible(self, commit):
         """Returns the command that compares in the other direction."""
@@ -88,7 +80,7 @@ class MavenTest(InstallTest):
             "-o",
             self.scratch / "old.tar",
             commit,
-            *(f"{module}/src/main/java" for module in RELEASED),
+            *(f":(glob){module}/**/src/main/java/**" for module in RELEASED),
             cwd=CLONE,
         )
         run("tar", "-xf", "old.tar", cwd=self.scratch)

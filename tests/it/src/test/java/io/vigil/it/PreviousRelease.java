@@ -8,32 +8,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The releases, built from the Git history unless a variable such as VIGIL_RELEASE_0_2_0 names a
- * built checkout.
+ * A line of {@code dev/releases}. It is built from the Git history, unless a variable such as
+ * VIGIL_RELEASE_0_2_0 names a built checkout. List each version that a test names in {@code
+ * dev/packages}.
  */
-public enum PreviousRelease {
-  RELEASE_0_1_0("a59095c7"),
-  RELEASE_0_2_0("55527b6a"),
-  RELEASE_0_3_0("a1f0ea21"),
-  RELEASE_0_4_0("428a2dec"),
-  RELEASE_0_5_0("90f59c64");
+public record PreviousRelease(String version, String commit) {
+  public static final String LATEST = "latest";
 
-  private final String commit;
-
-  PreviousRelease(String commit) {
-    this.commit = commit;
+  /** Takes a version or {@link #LATEST}. JUnit calls it to convert a test's arguments. */
+  public static PreviousRelease of(String version) throws IOException {
+    return Files.readAllLines(Programs.root().resolve("dev/releases")).reversed().stream()
+        .map(line -> line.split(" "))
+        .filter(fields -> version.equals(LATEST) || version.equals(fields[0]))
+        .map(fields -> new PreviousRelease(fields[0], fields[1]))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("dev/releases lacks " + version));
   }
 
   public String server() throws IOException {
-    String override = System.getenv("VIGIL_" + name());
+    String override = System.getenv("VIGIL_RELEASE_" + version.replace('.', '_'));
     Path home =
         override != null ? Path.of(override) : Programs.root().resolve(".build/release-" + commit);
-    String server = home.resolve("bin/vigil-server").toString();
-    if (override == null && !Files.exists(home.resolve(".built"))) {
+    if (override == null && !Files.exists(home.resolve("target/built"))) {
       assumeTrue(run("git", "cat-file", "-e", commit) == 0, "needs a clone with its history");
-      assertThat(run(Programs.root().resolve("dev/release").toString(), commit)).isZero();
+      assertThat(run(Programs.root().resolve("dev/release").toString(), commit, "--jars")).isZero();
     }
-    return server;
+    return home.resolve("bin/vigil-server").toString();
   }
 
   private static int run(String... command) throws IOException {

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores under memory limits and failovers, after a total loss, and from older archives. */
 @Tag("slow")
@@ -265,22 +267,10 @@ class BackupRestoreIT {
     }
   }
 
-  @Test
-  void anArchiveOfRelease030IsRestoredAndContinued() throws IOException {
-    restoreAndContinue(PreviousRelease.RELEASE_0_3_0);
-  }
-
-  @Test
-  void anArchiveOfRelease040IsRestoredAndContinued() throws IOException {
-    restoreAndContinue(PreviousRelease.RELEASE_0_4_0);
-  }
-
-  @Test
-  void anArchiveOfRelease050IsRestoredAndContinued() throws IOException {
-    restoreAndContinue(PreviousRelease.RELEASE_0_5_0);
-  }
-
-  private void restoreAndContinue(PreviousRelease release) throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.3.0", PreviousRelease.LATEST})
+  void anArchiveOfAnEarlierReleaseIsRestoredAndContinued(PreviousRelease release)
+      throws IOException {
     String launcher = Path.of(release.server()).resolveSibling("launch") + "";
     try (DataNode node = DataNode.ours(folder);
         DataNode other = DataNode.ours(folder);

@@ -34,7 +34,7 @@ import redis.clients.jedis.Jedis;
  * Sentinel clients that read from a group's replicas. Each keeps reading the key {@code round}, and
  * adds what it finds to a set with its library's name.
  */
-@Tag("slow")
+@Tag("extended")
 class ReadPortClientIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -72,6 +72,7 @@ class ReadPortClientIT {
   }
 
   @Test
+  @Tag("slow")
   @Tag("peer")
   void nodeAndPythonClientsReadFromReplicasThroughFailovers() throws IOException {
     try (GroupApplication ioredis = script("node", "group_reader.js", "ioredis");
@@ -82,6 +83,7 @@ class ReadPortClientIT {
   }
 
   @Test
+  @Tag("slow")
   void theDoctorStartsFromAReadPortAndFindsTheNodeWithoutOne() throws IOException {
     int lacking = group.otherThan(group.awaitWhole());
     group.process(lacking).close();

@@ -60,7 +60,7 @@ class ShardLinksIT {
 
   @Test
   void aProxyWithoutARouterIsRefusedOnceThereAreSeveralShards() throws IOException {
-    Path launcher = Path.of(PreviousRelease.RELEASE_0_3_0.server()).resolveSibling("../vigil");
+    Path launcher = Path.of(PreviousRelease.of("0.3.0").server()).resolveSibling("../vigil");
     int port = Ports.block(1);
     try (GroupProcesses first = new GroupProcesses(folder, 1);
         GroupProcesses second = new GroupProcesses(folder, 1)) {

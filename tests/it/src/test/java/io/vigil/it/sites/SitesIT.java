@@ -29,13 +29,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Planned and forced switches between two distant sites of real processes. */
-@Tag("slow")
+@Tag("extended")
 class SitesIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
   @ParameterizedTest
-  @CsvSource({"always, 3", "everysec, 1", "memory, 1"})
+  @Tag("slow")
+  @CsvSource({"always, 3", "memory, 1"})
+  void anIsolatedSiteSavesItsWritesAtTheOtherLevels(String level, int standbys) throws Exception {
+    anIsolatedSiteSavesItsWritesAndBecomesTheStandby(level, standbys);
+  }
+
+  @ParameterizedTest
+  @CsvSource("everysec, 1")
   void anIsolatedSiteSavesItsWritesAndBecomesTheStandby(String level, int standbys)
       throws Exception {
     try (SiteProcesses sites = new SiteProcesses(folder, standbys).at(level).start()) {
@@ -74,6 +81,7 @@ class SitesIT {
   }
 
   @Test
+  @Tag("slow")
   @Tag("peer")
   void aProxyAndABackupFollowBothSwitchesOverTlsWithAChangedPassword() throws Exception {
     try (SiteProcesses sites = new SiteProcesses(folder, 1, true).start();
@@ -145,11 +153,12 @@ class SitesIT {
   }
 
   @Test
+  @Tag("slow")
   @Tag("peer")
-  void aGroupOfTheLastReleaseIsUpgradedAndGetsAStandby() throws Exception {
+  void aGroupFromBeforeSitesIsUpgradedAndGetsAStandby() throws Exception {
     try (SiteProcesses sites = new SiteProcesses(folder, 3)) {
       for (int port : sites.east) {
-        sites.startWithoutSite(port, PreviousRelease.RELEASE_0_4_0.server());
+        sites.startWithoutSite(port, PreviousRelease.of("0.4.0").server());
       }
       int count = 0;
       for (int port : sites.east) {

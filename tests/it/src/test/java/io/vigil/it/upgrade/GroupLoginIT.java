@@ -40,7 +40,7 @@ class GroupLoginIT {
 
   private void startPreviousRelease() throws IOException {
     for (int port : group.ports) {
-      group.start(port, PreviousRelease.RELEASE_0_3_0.server());
+      group.start(port, PreviousRelease.of("0.3.0").server());
     }
   }
 

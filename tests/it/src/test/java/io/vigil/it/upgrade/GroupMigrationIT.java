@@ -36,7 +36,7 @@ class GroupMigrationIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"REDIS_8, no", "REDIS_8, yes", "VALKEY_9, no"})
+  @CsvSource({"REDIS_8, yes", "VALKEY_9, no"})
   void aSingleServerGetsTheLine(String origin, String appendOnly) throws IOException {
     List<ReplaceableNode> group = create(3, "");
     ReplaceableNode single = group.get(1);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The procedures of docs/migration.md: to Vigil and back, node by node, under writes. Each subclass
- * is one job, since all cases together exceed a job's time limit.
+ * is one job. Of the releases, it takes the first with its feature and the latest.
  */
 abstract class RollingMigration {
   static final String SERVER = "repl-diskless-sync-delay 0\n";
@@ -89,10 +89,11 @@ abstract class RollingMigration {
     }
   }
 
+  /** The server of a {@link Peer} or a {@link PreviousRelease}. */
   static String program(String origin) throws IOException {
-    return origin.startsWith("RELEASE")
-        ? PreviousRelease.valueOf(origin).server()
-        : Peer.valueOf(origin).server();
+    return Character.isUpperCase(origin.charAt(0))
+        ? Peer.valueOf(origin).server()
+        : PreviousRelease.of(origin).server();
   }
 
   private ReplaceableNode start(List<ReplaceableNode> group, String program, String directives)

@@ -21,12 +21,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Upgrades groups and shards with a password, and their proxies, from earlier releases. Every node
- * and a proxy of each release carry a writer and a subscriber throughout.
+ * and proxy carries a writer and a subscriber throughout.
  */
-@Tag("slow")
+@Tag("extended")
 class RollingUpgradeIT {
   private static final String[] PATIENT = {
     "--vigil-group-client-timeout", Integer.toString(Await.PATIENCE_MS)
@@ -51,41 +53,40 @@ class RollingUpgradeIT {
   }
 
   @Test
-  void aGroupOfRelease030() throws IOException {
-    upgradeGroup(PreviousRelease.RELEASE_0_3_0);
+  void aGroupIsUpgradedNodeByNode() throws IOException {
+    GroupProcesses group = startGroup(PreviousRelease.of(PreviousRelease.LATEST));
+    int primary = group.awaitWhole();
+    for (int port : group.ports) {
+      loads.add(new UpgradeLoad(port, "", false));
+    }
+    awaitProgress("the start");
+    int first = group.otherThan(primary);
+    upgrade(first);
+    handOver(first);
+    upgrade(group.otherThan(first));
+    upgrade(primary);
+    for (UpgradeLoad load : loads) {
+      load.verify();
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"0.3.0", PreviousRelease.LATEST})
+  void aGroupFailsOverBetweenReleases(PreviousRelease release) throws IOException {
+    upgradeGroup(release);
   }
 
   @Test
-  void aGroupOfRelease040() throws IOException {
-    upgradeGroup(PreviousRelease.RELEASE_0_4_0);
+  @Tag("slow")
+  void aMemoryGroupFailsOverBetweenReleases() throws IOException {
+    upgradeGroup(PreviousRelease.of(PreviousRelease.LATEST), "--vigil-group-durability", "memory");
   }
 
-  @Test
-  void aMemoryGroupOfRelease040() throws IOException {
-    upgradeGroup(PreviousRelease.RELEASE_0_4_0, "--vigil-group-durability", "memory");
-  }
-
-  @Test
-  void twoShardsOfRelease040() throws IOException {
-    upgradeShards(PreviousRelease.RELEASE_0_4_0);
-  }
-
-  @Test
-  void aGroupOfRelease050() throws IOException {
-    upgradeGroup(PreviousRelease.RELEASE_0_5_0);
-  }
-
-  @Test
-  void aMemoryGroupOfRelease050() throws IOException {
-    upgradeGroup(PreviousRelease.RELEASE_0_5_0, "--vigil-group-durability", "memory");
-  }
-
-  @Test
-  void twoShardsOfRelease050() throws IOException {
-    upgradeShards(PreviousRelease.RELEASE_0_5_0);
-  }
-
-  private void upgradeShards(PreviousRelease release) throws IOException {
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"0.4.0", PreviousRelease.LATEST})
+  void twoShardsFailOverBetweenReleases(PreviousRelease release) throws IOException {
     String previous = release.server();
     try (ShardProcesses shards = new ShardProcesses(folder, PATIENT)) {
       shards.start(2, previous);
@@ -101,7 +102,7 @@ class RollingUpgradeIT {
       for (GroupProcesses group : groups) {
         upgrade(group.ports.getFirst());
         handOver(group.ports.getFirst());
-        if (group == shards.shard(0) && release == PreviousRelease.RELEASE_0_4_0) {
+        if (group == shards.shard(0) && release.version().equals("0.4.0")) {
           assertSlotsStayOnOldShard(shards);
         }
       }
@@ -128,13 +129,18 @@ class RollingUpgradeIT {
     shards.awaitBalanced(2);
   }
 
-  private void upgradeGroup(PreviousRelease release, String... options) throws IOException {
-    String previous = release.server();
+  private GroupProcesses startGroup(PreviousRelease release, String... options) throws IOException {
     GroupProcesses group = new GroupProcesses(folder).with(PATIENT).with(options);
     groups.add(group);
     for (int port : group.ports) {
-      group.start(port, previous);
+      group.start(port, release.server());
     }
+    return group;
+  }
+
+  private void upgradeGroup(PreviousRelease release, String... options) throws IOException {
+    String previous = release.server();
+    GroupProcesses group = startGroup(release, options);
     int last = group.awaitWhole();
     int first = group.otherThan(last);
     int second = group.otherThan(first);
@@ -174,7 +180,7 @@ class RollingUpgradeIT {
     groups.forEach(each -> ports.addAll(each.ports));
     for (int port : ports) {
       for (String hashTag : hashTags) {
-        loads.add(new UpgradeLoad(port, hashTag, release == PreviousRelease.RELEASE_0_3_0));
+        loads.add(new UpgradeLoad(port, hashTag, release.version().equals("0.3.0")));
       }
     }
     awaitProgress("the start");

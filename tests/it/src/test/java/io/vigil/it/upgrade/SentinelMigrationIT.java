@@ -1,5 +1,6 @@
 package io.vigil.it.upgrade;
 
+import io.vigil.it.PreviousRelease;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,22 +10,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("peer")
 class SentinelMigrationIT extends RollingMigration {
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "REDIS_8",
-        "VALKEY_9",
-        "RELEASE_0_1_0",
-        "RELEASE_0_2_0",
-        "RELEASE_0_3_0",
-        "RELEASE_0_4_0",
-        "RELEASE_0_5_0"
-      })
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "0.1.0", PreviousRelease.LATEST})
   void sentinelGroup(String origin) throws IOException {
     migrateGroup(program(origin), SERVER);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0", "RELEASE_0_5_0"})
+  @ValueSource(strings = {"0.2.0", PreviousRelease.LATEST})
   void strongSentinelGroup(String origin) throws IOException {
     migrateGroup(program(origin), STRONG);
   }

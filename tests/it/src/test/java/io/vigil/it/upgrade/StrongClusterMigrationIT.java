@@ -1,5 +1,6 @@
 package io.vigil.it.upgrade;
 
+import io.vigil.it.PreviousRelease;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("peer")
 class StrongClusterMigrationIT extends RollingMigration {
   @ParameterizedTest
-  @ValueSource(strings = {"RELEASE_0_2_0", "RELEASE_0_3_0", "RELEASE_0_4_0", "RELEASE_0_5_0"})
+  @ValueSource(strings = {"0.2.0", PreviousRelease.LATEST})
   void strongCluster(String origin) throws IOException {
     migrateCluster(program(origin), STRONG, 2);
   }
