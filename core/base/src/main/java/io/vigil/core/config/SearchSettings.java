@@ -112,9 +112,10 @@ public final class SearchSettings {
   private <D extends Directive> D declare(D directive) {
     String regular =
         directive.name().substring("search-".length()).toUpperCase(Locale.ROOT).replace('-', '_');
+    String letters = regular.replace("_", "");
     options.put(
         IRREGULAR_OPTIONS.stream()
-            .filter(each -> each.replaceAll("^SEARCH_|_", "").equals(regular.replace("_", "")))
+            .filter(each -> each.replace("SEARCH_", "").replace("_", "").equals(letters))
             .findFirst()
             .orElse(regular),
         directive);
