@@ -70,6 +70,7 @@ final class GroupTotals implements Totals<GroupTotals> {
   public String missing() {
     return Totals.zeros(
         new Count("mixed operations", operations),
+        new Count("every incident", incidents.size() == Incident.values().length ? 1 : 0),
         new Count("failovers", failovers),
         new Count("partial resynchronisations", partialResynchronisations),
         new Count("full resynchronisations", fullResynchronisations),

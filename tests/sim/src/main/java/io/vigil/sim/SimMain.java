@@ -1,8 +1,10 @@
 package io.vigil.sim;
 
 import io.vigil.core.base.PlantedBug;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.LongFunction;
 
 /**
@@ -12,6 +14,7 @@ import java.util.function.LongFunction;
  *   SimMain --seeds 1..200     a line of totals; a line with its replay command for each seed that fails
  *   SimMain --seed 17 --loud   one seed, with every log line of every node
  *   SimMain --hashes 1..50     seed and trace hash, to compare two JVMs
+ *   SimMain --minutes 30       new seeds for so long, of every world in turn unless one is named
  * </pre>
  *
  * Each seed is a primary with replicas and Sentinels; with {@code --cluster} before the rest, a
@@ -47,22 +50,68 @@ public final class SimMain {
   /** Runs {@link ClusterIncidentWorld} instead of {@link ClusterWorld}. */
   private static final String CLUSTER_INCIDENTS = "--cluster-incidents";
 
+  private static final List<String> WORLDS =
+      List.of(
+          "--group",
+          "--shards",
+          "--sites",
+          "--relaxed",
+          "--restarts",
+          "--sick",
+          "--copies",
+          "--search",
+          "--strong",
+          "--liveness",
+          "--sentinel",
+          CLUSTER,
+          CLUSTER_INCIDENTS);
+
   private SimMain() {}
 
   public static void main(String[] arguments) {
     List<String> words = List.of(arguments);
+    if (String.join(" ", words).matches("--minutes \\d{1,6}( .*)?")
+        && WORLDS.containsAll(words.subList(2, words.size()))) {
+      List<String> worlds = words.size() == 2 ? WORLDS : words.subList(2, words.size());
+      System.exit(newSeedsHold(worlds, Duration.ofMinutes(Long.parseLong(words.get(1)))) ? 0 : 1);
+    }
     long[] range = range(words);
     if (range == null) {
       System.err.println(
-          "usage: sim [--cluster | --cluster-incidents | --strong [--async] [--bug NAME]"
-              + " | --liveness [--bug NAME] | --group [--bug NAME] | --relaxed [--bug NAME]"
-              + " | --restarts [--bug NAME] | --copies [--bug NAME] | --sites [--bug NAME]"
-              + " | --shards [--bug NAME] | --search [--bug NAME] | --sick [--bug NAME]]"
-              + " --seeds FIRST..LAST | --hashes FIRST..LAST"
-              + " | --seed N [--loud]");
+          "usage: sim [WORLD] [--async] [--bug NAME] --seeds FIRST..LAST | --hashes FIRST..LAST |"
+              + " --seed N [--loud]");
+      System.err.println("       sim --minutes N [WORLD...]");
+      System.err.println("worlds: " + String.join(" ", WORLDS));
       System.exit(2);
       return;
     }
+    Summary<?> summary = runWorld(words, range);
+    if (!words.contains("--hashes")) {
+      System.out.println(summary);
+    }
+    System.exit(summary.failures().isEmpty() ? 0 : 1);
+  }
+
+  private static boolean newSeedsHold(List<String> worlds, Duration duration) {
+    long startNanos = System.nanoTime();
+    Random random = new Random();
+    int runs = 0;
+    int failed = 0;
+    do {
+      String world = worlds.get(runs++ % worlds.size());
+      long seed = random.nextInt(Integer.MAX_VALUE);
+      System.out.println(world + " --seed " + seed); // First, in case it never ends.
+      Summary<?> summary = runWorld(List.of(world), new long[] {seed, seed});
+      if (!summary.failures().isEmpty()) {
+        failed++;
+        System.out.println(summary);
+      }
+    } while (System.nanoTime() - startNanos < duration.toNanos());
+    System.out.println(runs + " new seeds, " + failed + " failed");
+    return failed == 0;
+  }
+
+  private static Summary<?> runWorld(List<String> words, long[] range) {
     boolean loud = words.contains("--loud");
     boolean hashes = words.contains("--hashes");
     Summary<?> summary;
@@ -93,10 +142,7 @@ public final class SimMain {
     } else {
       summary = groups(range[0], range[1], loud, hashes);
     }
-    if (!hashes) {
-      System.out.println(summary);
-    }
-    System.exit(summary.failures().isEmpty() ? 0 : 1);
+    return summary;
   }
 
   private static long[] range(List<String> words) {

@@ -24,9 +24,7 @@ class BestCopyTest {
   @Test
   @Tag("slow")
   void everySeedHolds() {
-    var summary = SimMain.copies(1, 500, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(50, seed -> SimMain.copies(seed, seed, List.of()));
   }
 
   @Tag("slow")

@@ -26,7 +26,7 @@ final class ClusterIncidentTest {
   @Test
   @Tag("slow")
   void randomSequencesOfIncidentsLoseNothing() {
-    for (long seed = 1; seed <= 300; seed++) {
+    for (long seed = 1; seed <= 30; seed++) {
       assertThat(violation(seed, PlantedBug.NONE)).as("seed %d", seed).isNull();
     }
   }

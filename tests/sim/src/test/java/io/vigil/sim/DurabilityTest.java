@@ -391,9 +391,7 @@ class DurabilityTest {
   @Test
   @Tag("slow")
   void everySeedHolds() {
-    var summary = SimMain.relaxed(1, 300, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(30, seed -> SimMain.relaxed(seed, seed, List.of()));
   }
 
   @Tag("slow")

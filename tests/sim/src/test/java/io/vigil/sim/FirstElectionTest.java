@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Sentinel asks its replicas for INFO every ten seconds, and a primary dies at any moment. */
-@Tag("extended")
+@Tag("slow")
 final class FirstElectionTest {
   @Test
   void theFirstLeaderKnowsWhomToPromote() {

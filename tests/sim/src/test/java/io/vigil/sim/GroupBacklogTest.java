@@ -2,9 +2,11 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The backlog of a group without {@code repl-backlog-size}. */
+@Tag("extended")
 class GroupBacklogTest {
   private static final String SIZE = "repl-backlog-size";
   private static final String VALUE = "x".repeat(16_000);

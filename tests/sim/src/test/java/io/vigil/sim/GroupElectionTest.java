@@ -3,11 +3,13 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a self-managed group replaces its primary, how fast, and when it must not. */
+@Tag("extended")
 class GroupElectionTest {
   private final Scenario scenario = new Scenario(1);
 

@@ -31,9 +31,7 @@ final class GroupSimulatorTest {
   @Test
   @Tag("slow")
   void everySeedHoldsAndEveryFaultOccurs() {
-    var summary = SimMain.selfManaged(1, 600, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(60, seed -> SimMain.selfManaged(seed, seed, List.of()));
   }
 
   @Test

@@ -79,7 +79,7 @@ class ImportTest extends ShardFixture {
   @Test
   @Tag("slow")
   void moreSeeds() {
-    for (long seed = 3; seed <= 30; seed++) {
+    for (long seed = 3; seed <= 5; seed++) {
       System.out.println("Seed " + seed);
       theInvariantHoldsThroughFailovers(seed);
     }

@@ -89,8 +89,14 @@ class InvisibleMoveTest extends ShardFixture {
     return samples.toString();
   }
 
+  @Test
+  @Tag("slow")
+  void everyTypeArrivesAsItWasUnderLru() {
+    everyTypeArrivesAsItWas("allkeys-lru");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"allkeys-lfu", "allkeys-lru"})
+  @ValueSource(strings = "allkeys-lfu")
   void everyTypeArrivesAsItWas(String policy) {
     start(policy);
     List<String> types = new ArrayList<>(List.of("string"));

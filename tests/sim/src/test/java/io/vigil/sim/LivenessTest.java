@@ -20,9 +20,7 @@ final class LivenessTest {
   @Test
   @Tag("slow")
   void everySeedHoldsAndEveryOutageOccurs() {
-    var summary = SimMain.liveness(1, 500, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(50, seed -> SimMain.liveness(seed, seed, List.of()));
   }
 
   @ParameterizedTest

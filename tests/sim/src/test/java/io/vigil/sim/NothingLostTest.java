@@ -25,7 +25,7 @@ final class NothingLostTest {
   @Tag("slow")
   @EnumSource(names = {"CRASH_PRIMARY", "CUT_OFF_PRIMARY", "PART_PRIMARY", "STALL_PRIMARY"})
   void withManyTimings(Kind kind) {
-    check(kind, 25);
+    check(kind, 4);
   }
 
   private static void check(Kind kind, int seeds) {

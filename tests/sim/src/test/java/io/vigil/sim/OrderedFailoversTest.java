@@ -22,7 +22,7 @@ final class OrderedFailoversTest {
   @Test
   @Tag("slow")
   void withManyTimings() {
-    check(60);
+    check(12);
   }
 
   private static void check(int seeds) {

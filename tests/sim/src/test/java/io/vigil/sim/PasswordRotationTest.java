@@ -1,5 +1,6 @@
 package io.vigil.sim;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The manual's procedure for changing a password, and old files afterwards. It includes
  * docs/security.md#change-the-password-outside-a-group.
  */
+@Tag("extended")
 class PasswordRotationTest {
   private static final String OLD = "old-word";
   private static final String NEW = "new-word";

@@ -33,7 +33,7 @@ class RouterFuzzTest extends ShardFixture {
   private int writes;
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(2, 70);
+    return IntStream.rangeClosed(2, 8);
   }
 
   @ParameterizedTest

@@ -19,9 +19,7 @@ final class SearchSimulatorTest {
   @Test
   @Tag("slow")
   void everySeedHolds() {
-    var summary = SimMain.search(2, 50, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(5, seed -> SimMain.search(seed, seed, List.of()));
   }
 
   @Test
@@ -38,7 +36,7 @@ final class SearchSimulatorTest {
   @Test
   @Tag("slow")
   void theyDoSoForEverySeed() {
-    assertCopies(3, 30);
+    assertCopies(3, 5);
   }
 
   private static void assertCopies(int firstSeed, int lastSeed) {

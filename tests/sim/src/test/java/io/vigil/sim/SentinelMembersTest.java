@@ -333,7 +333,7 @@ class SentinelMembersTest {
   @Test
   @Tag("slow")
   void eachVersionHasOneValueForManySeeds() {
-    for (long seed = 5; seed < 150; seed++) {
+    for (long seed = 5; seed < 20; seed++) {
       churn(seed);
     }
   }

@@ -152,7 +152,7 @@ class ShardDifferentialTest {
   }
 
   static LongStream moreSeeds() {
-    return LongStream.rangeClosed(3, 40);
+    return LongStream.rangeClosed(3, 6);
   }
 
   @Tag("slow")

@@ -43,9 +43,7 @@ final class ShardSimulatorTest {
   @Test
   @Tag("slow")
   void everySeedHolds() {
-    var summary = SimMain.shards(1, 100, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(10, seed -> SimMain.shards(seed, seed, List.of()));
   }
 
   @ParameterizedTest

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.sim.SimNetwork.DialFailure;
 import io.vigil.sim.SimNetwork.Way;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that answer heartbeats, and cannot do their work. */
+@Tag("extended")
 class SickNodeTest {
   private static final String LARGE = "v".repeat(4_000);
 

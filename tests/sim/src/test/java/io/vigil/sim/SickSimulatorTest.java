@@ -38,8 +38,6 @@ final class SickSimulatorTest {
   @Test
   @Tag("slow")
   void everySicknessHolds() {
-    var summary = SimMain.sick(1, 4L * Sickness.all().size(), List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(Sickness.all().size(), seed -> SimMain.sick(seed, seed, List.of()));
   }
 }

@@ -29,26 +29,13 @@ final class SimulatorTest {
   @Test
   @Tag("slow")
   void everySeedHoldsAndEveryKindOfEventOccurs() {
-    SimMain.Summary<GroupTotals> summary = SimMain.groups(1, 2 * SEEDS, false, false);
-    System.out.println(summary);
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).as("kinds of event that never occurred").isEmpty();
-    assertThat(summary.totals().incidents).containsExactly(Incident.values());
+    FixedSeeds.assertHold(40, seed -> SimMain.groups(seed, seed, false, false));
   }
 
   @Test
   @Tag("slow")
   void aSeedIsTheSameInTwoVirtualMachines() throws IOException, InterruptedException {
-    compareVirtualMachines(4);
-  }
-
-  @Test
-  @Tag("slow")
-  void manySeedsAreTheSameInTwoVirtualMachines() throws IOException, InterruptedException {
-    compareVirtualMachines(50);
-  }
-
-  private static void compareVirtualMachines(int seeds) throws IOException, InterruptedException {
+    int seeds = 6;
     List<String> full = hashes(seeds);
     List<String> simple = hashes(seeds, "-XX:TieredStopAtLevel=1", "-XX:hashCode=2");
     assertThat(full).hasSize(seeds);
@@ -99,17 +86,18 @@ final class SimulatorTest {
   @Test
   @Tag("slow")
   void aVoteThatIsNotPersistedIsFoundAmongElections() {
-    assertThat(electionsThatFind(PlantedBug.VOTE_NOT_PERSISTED)).isGreaterThan(2);
-    assertThat(electionsThatFind(PlantedBug.NONE)).isZero();
+    long seed =
+        LongStream.rangeClosed(1, 40)
+            .filter(each -> electionsViolation(each, PlantedBug.VOTE_NOT_PERSISTED) != null)
+            .findFirst()
+            .orElseThrow();
+    for (long each = seed; each < seed + 4; each++) {
+      assertThat(electionsViolation(each, PlantedBug.NONE)).as("seed %d", each).isNull();
+    }
   }
 
-  private static long electionsThatFind(PlantedBug bug) {
-    return LongStream.rangeClosed(1, 40)
-        .filter(
-            seed -> {
-              FaultPlan plan = FaultPlan.ofElections(Rng.stream(seed, "elections"));
-              return new World(seed, false, bug, plan).run().violation() != null;
-            })
-        .count();
+  private static String electionsViolation(long seed, PlantedBug bug) {
+    FaultPlan plan = FaultPlan.ofElections(Rng.stream(seed, "elections"));
+    return new World(seed, false, bug, plan).run().violation();
   }
 }

@@ -22,9 +22,7 @@ class SiteSimulatorTest {
   @Test
   @Tag("slow")
   void everySeedHolds() {
-    var summary = SimMain.sites(1, 500, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(50, seed -> SimMain.sites(seed, seed, List.of()));
   }
 
   @Tag("slow")

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One slow disk delays no client of a group, and the work that moved to jobs survives crashes. */
+@Tag("extended")
 class SlowDiskTest {
   private static final long FSYNC_MS = 2_000;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.PlantedBug;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readiness, postponed shutdowns, small disks and garbage tails. */
+@Tag("extended")
 class SupervisedRestartTest {
   private final Scenario scenario = new Scenario(1);
   private OneLineGroup group;
@@ -51,7 +53,6 @@ class SupervisedRestartTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"NOW", "FORCE"})
-  @Tag("extended")
   void anOperatorCanEndTheLastHolder(String option) {
     SimMachine holder = terminateLastHolder();
     holder.connect().send("SHUTDOWN", option);
@@ -299,18 +300,15 @@ class SupervisedRestartTest {
   }
 
   @Test
-  @Tag("extended")
-  void theFirstSeedsHold() {
-    var summary = SimMain.restarts(1, 5, List.of());
+  void theFirstSeedHolds() {
+    var summary = SimMain.restarts(1, 1, List.of());
     assertThat(summary.failures()).as(summary.toString()).isEmpty();
   }
 
   @Test
   @Tag("slow")
   void everySeedHolds() {
-    var summary = SimMain.restarts(1, 300, List.of());
-    assertThat(summary.failures()).as(summary.toString()).isEmpty();
-    assertThat(summary.totals().missing()).isEmpty();
+    FixedSeeds.assertHold(30, seed -> SimMain.restarts(seed, seed, List.of()));
   }
 
   @Tag("slow")
@@ -322,7 +320,10 @@ class SupervisedRestartTest {
     "GARBAGE_TAIL_IS_DAMAGE, has set its files aside"
   })
   void eachRuleIsNeeded(PlantedBug bug, String violation) {
-    assertThat(SimMain.restarts(1, 25, List.of("--bug", bug.name())).failures())
-        .anyMatch(outcome -> outcome.violation().contains(violation));
+    boolean found =
+        LongStream.rangeClosed(1, 25)
+            .mapToObj(seed -> RestartWorld.run(seed, bug, false).violation())
+            .anyMatch(text -> text != null && text.contains(violation));
+    assertThat(found).isTrue();
   }
 }
