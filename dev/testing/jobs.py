@@ -68,8 +68,11 @@ class Job:
     load: float = WAITS
     folder: str = "."
     may_retry: bool = False
+    time_limits: int = 1  # how many times the usual limit it may take
     logs: Path = LOGS
     only_lists: bool = False  # JUnit discovers the tests, which count as skipped
+    sources: tuple[str, ...] = ()  # of its test classes
+    yields: bool = False  # it has a low priority and no timeouts, so it can use the CPU that others leave
     count: Count = field(default=Count(), init=False)
     seconds: float = field(default=0, init=False)
     cpu_seconds: float = field(default=0, init=False)
@@ -109,13 +112,13 @@ class Job:
         self.seconds = time.monotonic() - self._started
         cpu_before = children_cpu_seconds()
         running = self._process.poll() is None
-        if running and self.seconds < TIME_LIMIT_SECONDS:
+        if running and self.seconds < TIME_LIMIT_SECONDS * self.time_limits:
             return False
         self.stop()
         self.cpu_seconds = children_cpu_seconds() - cpu_before
         if running:
             with self.log.open("a") as log:
-                log.write(f"\nstopped: still running after {TIME_LIMIT_SECONDS} s\n")
+                log.write(f"\nstopped: still running after {self.seconds:.0f} s\n")
         status = self._process.returncode
         self.count = Count(failed=int(status != 0)) if self.only_lists else read_count(self.output(), status)
         if (self.only_lists or self.reports.exists()) and not self.count.failed:

@@ -12,6 +12,8 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 
+import costs
+import inputs
 import plan
 import scheduler
 from jobs import LOGS, Count, Job
@@ -27,14 +29,18 @@ def parse_options() -> argparse.Namespace:
     add("chosen", nargs="*", metavar="WHAT", help=f"a kind ({', '.join(plan.KINDS)}) or a job that --list names")
     tier = parser.add_mutually_exclusive_group().add_argument
     tier("--extended", action="store_true", help="the static checks, and the tests that CI runs after the fast tier")
-    tier("--all", action="store_true", help="every check and test; unless WHAT is given, skips the jobs that passed on the same sources")
+    tier("--all", action="store_true", help="every check and test; unless WHAT is given, skips the jobs that have passed and that no edit can affect")
     add("--restart", action="store_true", help="with --all: forget which jobs have passed")
+    add("--record-costs", action="store_true", help=f"after a whole tier, rewrite its file in {costs.RECORDS}")
     add("--list", action="store_true", help="print the jobs and run nothing")
     add("--no-build", action="store_true", help="use what the last test run built")
     add("--without-peers", action="store_true", help="skip what needs stock Redis or another peer")
     add("--cores", type=float, default=len(scheduler.own_cores()), metavar="N", help="cores to keep busy (default: all)")
     add("--missing", action="append", default=[], help=argparse.SUPPRESS)  # groups of dev/packages, from dev/test
-    return parser.parse_intermixed_args()
+    options = parser.parse_intermixed_args()
+    if options.record_costs and options.chosen:
+        parser.error("--record-costs needs a whole tier")
+    return options
 
 
 def make_plan(options: argparse.Namespace) -> plan.Plan:
@@ -43,10 +49,11 @@ def make_plan(options: argparse.Namespace) -> plan.Plan:
     return plan.Plan(tier, frozenset(["fast"] if options.without_peers else options.missing), isolated)
 
 
-def choose_jobs(options: argparse.Namespace, jobs: list[Job]) -> list[Job]:
+def choose_jobs(options: argparse.Namespace, tests: plan.Plan) -> list[Job]:
     def is_named(job: Job, word: str) -> bool:
         return word in (job.kind, job.name, *job.name.split())
 
+    jobs = tests.jobs()
     for word in options.chosen:
         if not any(is_named(job, word) for job in jobs):
             print(f"vigil test: this tier has no kind or job '{word}'; see --list, --extended and --all", file=sys.stderr)
@@ -54,7 +61,9 @@ def choose_jobs(options: argparse.Namespace, jobs: list[Job]) -> list[Job]:
     named = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
     jobs = [job for job in jobs if job in named or job.only_lists and any(each.folder == job.folder for each in named)]
     # Heavy jobs go first, so that they do not compete with those that have timeouts to meet.
-    return sorted(jobs, key=lambda job: -job.load)
+    # Among equals the longest go first, so that no core is idle at the end.
+    seconds = {name: cost.seconds for name, cost in costs.read(costs.RECORDS / tests.costs_name).items()}
+    return sorted(jobs, key=lambda job: (-job.load, job.yields, -seconds.get(job.name, float("inf"))))
 
 
 def retry_alone(jobs: list[Job], ended: Callable[[Job], None] = lambda _: None) -> list[str]:
@@ -122,13 +131,13 @@ def cheap_servers() -> Iterator[None]:
         yield
 
 
-def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> list[str]:
+def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sources: dict[str, inputs.File]) -> list[str]:
     settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_"))
-    progress = Progress(tests.logs / "passed.json", f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings}")
+    progress = Progress(tests.logs / "passed.json", f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings}", sources)
     left = jobs if options.chosen else [job for job in jobs if not progress.restore(job)]
-    notes = [f"sources: {progress.sources or 'not a Git clone, so a run cannot resume'}"]
+    notes = [] if sources else ["this is not a Git clone, so a run cannot resume"]
     if len(left) < len(jobs):
-        notes.append(f"{len(jobs) - len(left)} jobs passed in an earlier run on these sources; --restart repeats them")
+        notes.append(f"{len(jobs) - len(left)} jobs passed in an earlier run with the same inputs; --restart repeats them")
     print(*notes, sep="\n", flush=True)
     scheduler.run(left, options.cores, progress.record)
     return notes + retry_alone(left, progress.record)
@@ -137,7 +146,7 @@ def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> l
 def main() -> int:
     options = parse_options()
     tests = make_plan(options)
-    jobs = choose_jobs(options, tests.jobs())
+    jobs = choose_jobs(options, tests)
     if options.list:
         print(*(f"{job.kind:15} {job.name}" for job in jobs), sep="\n")
         return 0
@@ -150,6 +159,7 @@ def main() -> int:
     if options.restart or not options.all:
         shutil.rmtree(tests.logs, ignore_errors=True)
     tests.logs.mkdir(parents=True, exist_ok=True)
+    sources = inputs.tree() if options.all else {}
     if not build(options):
         print("the build failed", Count(failed=1), sep="\n")
         return 1
@@ -157,13 +167,15 @@ def main() -> int:
 
     notes = []
     with nullcontext() if options.all else cheap_servers():
-        jobs = choose_jobs(options, tests.jobs())  # again, with the class paths of this build
+        jobs = choose_jobs(options, tests)  # again, with the class paths of this build
         if options.all:
-            notes = run_all(options, tests, jobs)
+            notes = run_all(options, tests, jobs, sources)
         else:
             # A fresh clone lacks these, so a test of this tier that uses one must also fail where they are installed.
             os.environ["REDIS8_BIN"] = os.environ["VALKEY9_BIN"] = "/only-in-the-slow-tier"
             scheduler.run(jobs, options.cores)
+    notes += costs.compare(costs.read(costs.RECORDS / tests.costs_name), costs.measured(jobs))
+    costs.write((costs.RECORDS if options.record_costs else LOGS) / tests.costs_name, costs.measured(jobs))
     if not tests.isolated and tests.tier != "fast":
         notes.append("dev/isolate cannot make a network namespace here, so tests that use ports ran one at a time")
     if options.missing:

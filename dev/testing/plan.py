@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from jobs import ALONE, COMPUTES, LOGS, MANY_SERVERS, WAITS, Job
+from jobs import ALONE, COMPUTES, LOGS, MANY_SERVERS, WAITS, Count, Job
 
 SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
 KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "install", *SUITES]
@@ -17,6 +17,9 @@ TEST_CLASS = r".*(Test|Tests|IT)"
 ALL_CLASSES = "--scan-classpath=target/test-classes"
 ISOLATE = str(Path("dev/isolate").absolute())
 
+# The simulator's jobs in --all, by the initials of their classes. Each JVM spends about a minute compiling, so they are few.
+SIMULATOR_PARTS = {"sim/A-G": "[A-G]", "sim/H-R": "[H-R]", "sim/Sa-Sh": "S[a-h]", "sim/Si-Z": "S[^a-h]|[T-Z]"}
+
 # Without network namespaces, each integration job of the fast tier gets a range of ports (Ports.java).
 FIRST_PORT = 11100
 PORTS_PER_JOB = 50
@@ -24,6 +27,10 @@ PORTS_PER_JOB = 50
 MEMORY_DISK = "/dev/shm"
 MEMORY_DISK_BYTES = 2 << 30
 SMALL_HEAP_MIB = 240
+SMALL_HEAP = f"VIGIL_HEAP={SMALL_HEAP_MIB}"
+
+# Where Linux shares the CPU among sessions, only a session's own nice value has an effect.
+LOW_PRIORITY = ["sh", "-c", '[ ! -w /proc/self/autogroup ] || echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"', "sh"]
 
 
 def memory_disk() -> str | None:
@@ -44,6 +51,10 @@ class Plan:
         return LOGS / self.tier
 
     @property
+    def costs_name(self) -> str:
+        return f"{self.tier}.costs"
+
+    @property
     def other_tiers(self) -> list[str]:
         """The JUnit tag expressions of the tests that are not in this tier."""
         return {"fast": ["slow", "extended"], "extended": ["slow", "!extended"], "all": []}[self.tier]
@@ -57,22 +68,33 @@ class Plan:
     def jobs(self) -> list[Job]:
         jobs = list(junit_jobs(self))
         if self.tier == "extended":
-            # Beside the static checks, which start no program. The fast tier starts too few servers to repay it.
-            training = "env -u VIGIL_HEAP dev/build && echo 1 passed, 0 failed, 0 skipped"
-            jobs.insert(0, Job("integration", "AOT training", ["sh", "-c", training], COMPUTES))
+            # As heavy jobs, these precede the real servers. The fast tier starts too few of those to repay the training.
+            builds = {"AOT training": "env -u VIGIL_HEAP dev/build", "latest release": "dev/release latest --jars"}
+            jobs += [Job("integration", name, ["sh", "-c", f"{line} && echo {Count(passed=1)}"], COMPUTES) for name, line in builds.items()]
         else:
             jobs.append(Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"]))
         if self.tier != "fast":
             jobs = [Job("static", "lint java", ["dev/lint", "java"], COMPUTES), Job("static", "lint scripts", ["dev/lint", "scripts"]), *jobs]
             suites = [Job("static", "suite lists", ["tests/conformance/run", "--check-lists"])]
-            suites += suite_jobs(["extended", "slow", "alone", "replica"] if self.tier == "all" else ["extended"], self.isolated)
+            suites += suite_jobs(["extended", "slow", "large", "alone", "replica"] if self.tier == "all" else ["extended"], self.isolated)
             jobs += map(skipped, suites) if self.missing - {"slow"} else suites
         if self.tier == "all":
             rest = [*suite_jobs(["tls"], self.isolated), *model_jobs(), *install_jobs()]
-            isolating = [*redis_py_jobs(), Job("integration", "portability", ["tests/portability/run"], ALONE)]
+            isolating = [*redis_py_jobs(), portability_job(self)]
             jobs += map(skipped, rest) if self.missing else rest
             jobs += map(skipped, isolating) if self.missing or not self.isolated else isolating
+            jobs = [yielding(job) if job.kind == "simulator" or job.name == "lint java" else job for job in jobs]
         return [replace(job, logs=self.logs) for job in jobs]
+
+
+def yielding(job: Job) -> Job:
+    return replace(job, command=[*LOW_PRIORITY, *job.command], yields=True, time_limits=3)
+
+
+def portability_job(plan: Plan) -> Job:
+    """It repeats the part of the fast tier that uses the operating system."""
+    jobs = [job for job in junit_jobs(replace(plan, tier="fast")) if not job.folder.startswith(("core/", "lua", "tests/sim", "tests/arch"))]
+    return Job("integration", "portability", ["tests/portability/run"], ALONE, sources=tuple(path for job in jobs for path in job.sources))
 
 
 def skipped(job: Job) -> Job:
@@ -88,7 +110,7 @@ def is_in_tier(source: str, tier: str) -> bool:
 
 
 def class_tags(source: str) -> list[str]:
-    return re.findall(r'^@Tag\("(\w+)"\)', source, re.M)
+    return re.findall(r'^@Tag\("([\w-]+)"\)', source, re.M)
 
 
 def junit_jobs(plan: Plan) -> Iterator[Job]:
@@ -105,9 +127,11 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
         elif sources:
             load = WAITS if plan.isolated and module in ("embed", "junit") else COMPUTES
             name = str(directory) if directory.parent.name == "core" else module
-            parts = simulator_parts(sources) if module == "sim" and plan.tier == "all" else {name: []}
-            for part, filters in parts.items():
-                job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs)
+            parts = SIMULATOR_PARTS if module == "sim" and plan.tier == "all" else {name: ""}
+            for part, initials in parts.items():
+                own = paths(directory, [name for name in sources if re.match(initials, name.rpartition(".")[2])])
+                filters = [rf"--exclude-classname=(?!.*\.(?:{initials})).*"] if initials else []
+                job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs, sources=own)
                 yield with_junit(plan, job, [ALL_CLASSES, *filters])
         if plan.missing and any('@Tag("peer")' in source for source in sources.values()):
             options = [ALL_CLASSES, "--details=flat", *(f"--include-tag={tag}" for tag in plan.lacking_peer)]
@@ -115,12 +139,8 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
             yield Job(kind, f"{module} (no peer)", command, folder=str(directory), only_lists=True)
 
 
-def simulator_parts(sources: dict[str, str]) -> dict[str, list[str]]:
-    """JUnit filters by job name. With its slow tests, the simulator would exceed one job's time limit."""
-    classes = [name.rpartition(".")[2] for name in sources if name.endswith("SimulatorTest")]
-    patterns = {f"sim/{name}": name for name in classes}
-    patterns |= {f"sim/scenarios {initials}": f"(?!.*SimulatorTest)[{initials}]" for initials in ("A-F", "G-R", "S-Z")}
-    return {part: [rf"--exclude-classname=(?!.*\.{pattern}).*"] for part, pattern in patterns.items()}
+def paths(module: Path, classes: list[str]) -> tuple[str, ...]:
+    return tuple(f"{module}/src/test/java/{name.replace('.', '/')}.java" for name in classes)
 
 
 def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> Iterator[Job]:
@@ -133,7 +153,8 @@ def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> It
             own_ports = ["env", f"VIGIL_IT_PORT={int(os.environ.get('VIGIL_IT_PORT', FIRST_PORT)) + PORTS_PER_JOB * index}"]
         kind = "clients" if name.endswith("ClientIT") else "integration"
         load = WAITS if own_ports and "alone" not in tags else ALONE
-        job = Job(kind, f"it/{name.rpartition('.')[2]}", own_ports, load, str(directory), logs=plan.logs)
+        heap = ["env", SMALL_HEAP] if plan.tier == "all" and "default-heap" not in tags else []
+        job = Job(kind, f"it/{name.rpartition('.')[2]}", own_ports + heap, load, str(directory), logs=plan.logs, sources=paths(directory, [name]))
         yield with_junit(plan, job, [f"--select-class={name}"])
 
 
@@ -153,11 +174,14 @@ def junit_command(plan: Plan, directory: Path, action: str) -> list[str]:
         Path("target/junit-platform-console-standalone.jar").absolute(),
     ]
     # The optimising compiler doubles the CPU time of short tests. Lua's tests of CPU limits need it.
-    optimises = directory.name == "lua" or (not {"core", "sim"}.isdisjoint(directory.parts) and plan.tier == "all")
-    compiler = [] if optimises else ["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"]
+    optimises = directory.name in {"fast": ["lua"], "extended": ["lua", "sim"], "all": ["lua", "sim", "node"]}[plan.tier]
+    # Less inlining, as in bin/jvm, makes it much cheaper for code without hot spots.
+    inlining = [] if directory.name == "lua" else ["-XX:FreqInlineSize=100", "-XX:MaxInlineLevel=6"]
+    compiler = inlining if optimises else ["-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"]
+    memory = ["-Xms1g", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages"] if directory.name in ("sim", "node") else []
     return [
         os.environ["JAVA_HOME"] + "/bin/java",
-        *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler],
+        *["-ea", "-Xmx2g", "-XX:+UseCompactObjectHeaders", "--enable-native-access=ALL-UNNAMED", *compiler, *memory],
         *["-XX:+UseSerialGC", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + os.environ.get("TMPDIR", "/tmp")],
         *["-cp", ":".join(map(str, class_path)), "org.junit.platform.console.ConsoleLauncher", action],
         *["--disable-banner", "--disable-ansi-colors"],
@@ -172,7 +196,7 @@ def model_jobs() -> Iterator[Job]:
 
 def redis_py_jobs() -> Iterator[Job]:
     """redis-py's tests of search and vector sets. The script needs a network namespace, which it makes itself."""
-    variables = ["PYTHON=/usr/bin/python3", "FILES=search vsets asyncio/test_search asyncio/test_vsets"]
+    variables = [SMALL_HEAP, "PYTHON=/usr/bin/python3", "FILES=search vsets asyncio/test_search asyncio/test_vsets"]
     yield Job("clients", "redis-py", ["env", *variables, "dev/redis-py-tests", ".build/packages/python-redis"], MANY_SERVERS)
 
 
@@ -180,7 +204,7 @@ def install_jobs() -> Iterator[Job]:
     """One job per way to install. They share target/dist and a Debian root, which the first of them builds."""
     for module in sorted(Path("packaging/tests").glob("test_*.py")):
         way = module.stem.removeprefix("test_")
-        yield Job("install", f"install/{way}", ["packaging/tests/run", way], ALONE)
+        yield Job("install", f"install/{way}", ["packaging/tests/run", way], COMPUTES, time_limits=2)
 
 
 def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
@@ -191,8 +215,9 @@ def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
             suite = files[0].partition("/")[0]
             many_servers = suite in ("sentinel", "cluster")
             load = MANY_SERVERS if many_servers else WAITS
+            settings = [SMALL_HEAP] if many_servers or tier in ("extended", "slow") else []
             # These suites start and restart up to 20 nearly empty servers.
-            settings = [f"VIGIL_HEAP={SMALL_HEAP_MIB}", f"CONFORMANCE_TREES={memory_disk() or ''}"] if many_servers else []
+            settings += [f"CONFORMANCE_TREES={memory_disk() or ''}"] if many_servers else []
             yield Job(
                 f"{suite}-suite" if many_servers else "redis-suite",
                 " ".join(["replica", *files] if tier == "replica" else files),

@@ -1,59 +1,41 @@
-"""Records the jobs that have passed, so that an interrupted --all run resumes on the same sources."""
+"""Records the jobs that have passed, so that --all repeats only those that an edit can affect."""
 
 from __future__ import annotations
 
-import hashlib
 import json
-import os
-import subprocess
 from dataclasses import astuple
 from pathlib import Path
 
+import inputs
 from jobs import Count, Job
 
 
-def git(*arguments: str) -> bytes:
-    return subprocess.run(["git", *arguments], capture_output=True, check=True).stdout
-
-
-def sources_id() -> str | None:
-    """The commit, and a digest of any uncommitted changes. None outside a Git clone."""
-    try:
-        commit = git("rev-parse", "--short=12", "HEAD").decode().strip()
-        changes = git("diff", "--binary", "--no-ext-diff", "HEAD")
-        for name in git("ls-files", "-z", "--others", "--exclude-standard").split(b"\0")[:-1]:
-            file = Path(os.fsdecode(name))
-            changes += name + (file.read_bytes() if file.is_file() else b"")
-    except (OSError, subprocess.CalledProcessError):
-        return None
-    return f"{commit}+{hashlib.sha256(changes).hexdigest()[:8]}" if changes else commit
-
-
 class Progress:
-    """Results count only for the same sources and `conditions`: whatever else decides which tests a job runs."""
+    """A result counts only for the same inputs and `conditions`: whatever else decides which tests a job runs."""
 
-    def __init__(self, file: Path, conditions: str) -> None:
-        self.sources = sources_id()
+    def __init__(self, file: Path, conditions: str, built: dict[str, inputs.File]) -> None:
         self._file = file
+        self._built = built
         try:
-            self._saved = json.loads(file.read_text()) if self.sources and file.exists() else {}
+            self._saved = json.loads(file.read_text()) if built and file.exists() else {}
         except json.JSONDecodeError:
             raise SystemExit(f"vigil test: {file} is damaged; add --restart") from None
-        self._passed = self._saved.setdefault(f"{self.sources} {conditions}", {})
+        self._passed = self._saved.setdefault(conditions, {})
 
     def restore(self, job: Job) -> bool:
         """Whether the job has passed before; it then has that result."""
-        if job.name not in self._passed or not job.log.exists():
+        if job.name not in self._passed or not job.log.exists() or self._passed[job.name][0] != inputs.digest(job, self._built):
             return False
-        count, job.seconds, job.cpu_seconds = self._passed[job.name]
+        _, count, job.seconds, job.cpu_seconds = self._passed[job.name]
         job.count = Count(*count)
         return True
 
     def record(self, job: Job) -> None:
-        # An edit during the run makes bin/ rebuild, so the job may have tested other sources.
+        digest = inputs.digest(job, self._built)
         lacks_linter = job.kind == "static" and job.count.skipped
-        if job.count.passed and not job.count.failed and not lacks_linter and sources_id() == self.sources:
-            self._passed[job.name] = [astuple(job.count), job.seconds, job.cpu_seconds]
+        # An edit during the run makes bin/ rebuild, so the job may have tested other sources.
+        if job.count.passed and not job.count.failed and not lacks_linter and inputs.digest(job, inputs.tree()) == digest:
+            self._passed[job.name] = [digest, astuple(job.count), job.seconds, job.cpu_seconds]
         else:
             self._passed.pop(job.name, None)
         new = self._file.with_suffix(".new")

@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from jobs import MANY_SERVERS, WAITS, Job
+from jobs import COMPUTES, MANY_SERVERS, WAITS, Job
 
 QUIET_SECONDS = 30
 IDLE_WINDOW_SECONDS = 1
@@ -51,12 +51,22 @@ def may_start(job: Job, running: list[Job], cores: float, meter: IdleMeter) -> b
     on a slow machine they would finish no sooner, and starve each other's servers."""
     if not running:
         return True
+    if any(each.load > COMPUTES for each in [job, *running]):
+        # One job that yields goes uncounted beside those that reserve more CPU than they mostly use.
+        filler = next((each for each in [*running, job] if each.yields), None)
+        if filler and cores > 1:
+            others = [each for each in [*running, job] if each is not filler]
+            return len(others) == 1 or sum(each.load for each in others) <= cores
     fits = sum(each.load for each in running) + job.load <= cores
     return fits and (len(running) < cores or meter.found_spare_cpu())
 
 
 def next_job(waiting: list[Job], running: list[Job], cores: float) -> Job:
-    """The first in line. But a Sentinel or Cluster suite mostly waits, so a small job goes beside it if both may be retried."""
+    """The first in line, unless another can use the time in which a large job waits: one that yields, or a small suite."""
+    if cores > 1 and any(job.load > COMPUTES for job in running) and not any(job.yields for job in running):
+        if filler := next((job for job in waiting if job.yields), None):
+            return filler
+    running = [job for job in running if not job.yields]
     if len(running) == 1 and running[0].may_retry and running[0].load == MANY_SERVERS and running[0].load + waiting[0].load > cores:
         return next((job for job in waiting if job.may_retry and job.load == WAITS), waiting[0])
     return waiting[0]

@@ -6,6 +6,8 @@ import unittest
 from pathlib import Path
 from unittest.mock import Mock, patch
 
+import costs
+import inputs
 import main
 import plan
 import scheduler
@@ -72,6 +74,10 @@ class RunnerTest(unittest.TestCase):
         self.assertGreater(busy.cpu_seconds, 0.4)
         self.assertLess(idle.cpu_seconds, 0.4)
 
+    def test_the_nightly_matrix_has_every_kind(self):
+        matrix = Path(".github/workflows/nightly.yml").read_text().partition("kinds:")[2].partition("steps:")[0]
+        self.assertCountEqual([word for word in matrix.split() if word != "-"], plan.KINDS)
+
     def test_ci_has_no_retries(self):
         self.assertEqual({job.may_retry for job in jobs_of("fast") + jobs_of("extended")}, {False})
 
@@ -95,25 +101,62 @@ class RunnerTest(unittest.TestCase):
             self.assertEqual(main.main(), 1)
         self.assertIn("0 passed, 1 failed", sys.stdout.getvalue())
 
-    def test_only_jobs_that_passed_under_the_same_conditions_are_resumed(self):
-        file, sources = Path(self.folder, "passed.json"), patch("progress.sources_id", return_value="a").start()
-        scheduler.run([self.job("good", PASS), self.job("bad", "false")], 1, Progress(file, "root").record)
+    def test_only_jobs_that_passed_with_the_same_inputs_and_conditions_are_resumed(self):
+        file, old, new = Path(self.folder, "passed.json"), {"pom.xml": inputs.File("a")}, {"pom.xml": inputs.File("b")}
+        tree = patch("inputs.tree", return_value=old).start()
+        scheduler.run([self.job("good", PASS), self.job("bad", "false")], 1, Progress(file, "root", old).record)
         good = self.job("good", PASS)
-        self.assertTrue(Progress(file, "root").restore(good))
+        self.assertTrue(Progress(file, "root", old).restore(good))
         self.assertEqual(good.count, Count(passed=1))
-        self.assertFalse(Progress(file, "root").restore(self.job("bad", PASS)))
-        self.assertFalse(Progress(file, "another user").restore(good))
-        sources.return_value = "b"
-        self.assertFalse(Progress(file, "root").restore(good))
-        Progress(file, "root").record(good)
-        sources.return_value = "a"
-        self.assertTrue(Progress(file, "root").restore(good))
-        scheduler.run([self.job("good", "false")], 1, Progress(file, "root").record)
-        self.assertFalse(Progress(file, "root").restore(good))
+        self.assertFalse(Progress(file, "root", old).restore(self.job("bad", "false")))
+        self.assertFalse(Progress(file, "root", old).restore(self.job("good", "another command")))
+        self.assertFalse(Progress(file, "another user", old).restore(good))
+        self.assertFalse(Progress(file, "root", new).restore(good))
+        tree.return_value = new  # an edit during the run
+        Progress(file, "root", old).record(good)
+        self.assertFalse(Progress(file, "root", old).restore(good))
+
+    def test_an_edit_repeats_only_the_jobs_that_it_can_affect(self):
+        it = "tests/it/src/test/java/io/vigil/it/"
+        servers = {"it/TlsIT", "it/JdkTlsIT", "it/ReadmeIT", "unit/sort"}
+        cases = {
+            "CHANGELOG.md": ("", set()),
+            "README.md": ("", {"it/ReadmeIT"}),
+            it + "manual/ReadmeIT.java": ('read("README.md")', {"it/ReadmeIT"}),
+            it + "security/JdkTlsIT.java": ("extends TlsIT", {"it/JdkTlsIT"}),
+            it + "security/TlsIT.java": ("Await.until", {"it/TlsIT", "it/JdkTlsIT"}),
+            it + "Await.java": ("", {"it/TlsIT", "it/JdkTlsIT"}),
+            "tests/conformance/skip": ("", {"unit/sort"}),
+            "tests/sim/src/main/java/World.java": ("", {"sim/A-G"}),
+            "server/src/main/java/ServerMain.java": ("", servers),
+            "core/base/src/main/java/Glob.java": ("", servers | {"sim/A-G"}),
+            "a/new/folder": ("", servers | {"sim/A-G"}),
+        }
+        files = {path: inputs.parse(path, text.encode()) for path, (text, _) in cases.items()}
+        jobs = [job for job in jobs_of("all") if job.name in servers | {"sim/A-G", "model", "arch"}]
+        for path, (_, affected) in cases.items():
+            self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected | {"arch"}, path)
+
+    def test_the_simulators_parts_have_each_class_once(self):
+        parts = [path for job in jobs_of("all") if job.kind == "simulator" for path in job.sources]
+        self.assertCountEqual(parts, map(str, Path("tests/sim/src/test").rglob("*Test.java")))
+
+    def test_one_job_that_yields_runs_beside_a_large_one(self):
+        large, small = self.job("large", PASS, load=plan.ALONE), self.job("small", PASS)
+        first, second = (self.job(name, PASS, load=1, yields=True) for name in "12")
+        self.assertIs(scheduler.next_job([small, first], [large], 2), first)
+        for job, running, expected in [(first, [large], True), (large, [first], True), (second, [large, first], False), (small, [large, first], False)]:
+            self.assertEqual(scheduler.may_start(job, running, 2, Mock()), expected)
+
+    def test_growth_is_reported_but_a_slow_host_is_not(self):
+        file = Path(self.folder, "fast.costs")
+        costs.write(file, {f"job {number}": costs.Cost(20, 30) for number in range(5)})
+        now = {name: costs.Cost(60, 90) for name in costs.read(file)} | {"job 3": costs.Cost(100, 90)}
+        self.assertEqual(costs.compare(costs.read(file), now)[1:], ["job 3 took 100 s of CPU; its recorded share is 60 s on this host"])
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False, buffer=True).result
+    result = unittest.main(None, argv=["", "discover", "dev/testing"], exit=False, buffer=True).result
     failed = len(result.failures + result.errors)
-    print(Count(result.testsRun - failed, failed))
+    print(Count(result.testsRun - failed - len(result.skipped), failed, len(result.skipped)))
     sys.exit(failed)

@@ -1,6 +1,7 @@
 """Runs a root file system as a container engine would: read-only, as PID 1, under its own user."""
 
 import contextlib
+import fcntl
 import functools
 import json
 import os
@@ -11,7 +12,7 @@ from pathlib import Path
 
 from support import CACHE, CLONE, DEBIAN, TIMEOUT_SECONDS, artifact, eventually, run
 
-ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "VIGIL_HEAP": "256"}
+ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "VIGIL_HEAP": "240"}
 
 
 class Container:
@@ -68,6 +69,12 @@ class Container:
 
 @functools.cache
 def image():
+    with (CACHE / "image.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        return build_image()
+
+
+def build_image():
     """Builds the Dockerfile on the local Debian, if it changed. Returns the root and the image's configuration."""
     store = CACHE / "image"
     built = store / "built.json"

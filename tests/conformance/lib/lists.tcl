@@ -14,7 +14,7 @@ proc listed_files {tiers} {
     set files {}
     foreach row [read_rows [file join $here files]] {
         set names [lassign $row tier]
-        if {$tier ni {extended slow alone tls replica} || ![llength $names]} {give_up "files: expected extended, slow, alone, tls or replica and files, found: $row"}
+        if {$tier ni {extended slow large alone tls replica} || ![llength $names]} {give_up "files: expected extended, slow, large, alone, tls or replica and files, found: $row"}
         if {$tier in $tiers} {lappend files {*}$names}
     }
     return $files
@@ -30,7 +30,7 @@ proc upstream_files {root} {
 proc check_lists {} {
     global here source_folder
     set upstream [upstream_files $source_folder]
-    set patterns [listed_files {extended slow alone tls}]
+    set patterns [listed_files {extended slow large alone tls}]
     set problems {}
     foreach row [read_rows [file join $here omitted]] {
         if {[llength $row] < 2} {lappend problems "$row is omitted without a reason"}

@@ -98,7 +98,7 @@ proc choose_files {chosen} {
     set files {}
     foreach word $chosen {
         switch -- $word {
-            measure {lappend files {*}[listed_files {extended slow alone}]}
+            measure {lappend files {*}[listed_files {extended slow large alone}]}
             main {lappend files {*}[main_files $source_folder]}
             sentinel - cluster {lappend files {*}[shared_files $source_folder $word]}
             default {

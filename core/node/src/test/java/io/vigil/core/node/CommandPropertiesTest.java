@@ -90,7 +90,7 @@ class CommandPropertiesTest {
 
   /** There the keys lie in a table for each slot, and most commands with several keys fail. */
   @Test
-  @Tag("extended")
+  @Tag("slow")
   void everyCommandKeepsItInAClusterToo() {
     tester = Shadow.original("cluster-enabled yes\n");
     observer = tester.connect();

@@ -49,7 +49,7 @@ class FunctionTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("slow")
   void aLibraryThatDoesNotEndIsGivenUp() {
     assertThat(node.text("FUNCTION", "LOAD", "#!lua name=lib\nwhile true do end"))
         .isEqualTo("-ERR Error registering functions: ERR FUNCTION LOAD timeout\r\n");

@@ -14,6 +14,7 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -267,6 +268,7 @@ class ScriptTest {
         "local t = {} for i = 1, 40 do t = {t, t} end return t",
         "redis.setresp(3) local t = {} t.map = {t, t} return t"
       })
+  @Tag("extended")
   void aResultWithoutEndCanBeKilled(String script) {
     for (String protocol : List.of("2", "3")) {
       node.world().mostTurns(2);

@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Indexes come back from every kind of file with the same answers. */
+@Tag("extended")
 class IndexFilesTest {
   private static Corpus restart(Corpus old, String options) {
     return new Corpus(new CommandTester(options, old.tester.disk().copy()));

@@ -26,6 +26,7 @@ class ConsistencyIT {
   }
 
   @Test
+  @Tag("slow")
   void aSentinelGroupIsLinearizable() throws IOException {
     assertThat(failureOf("--failovers 3")).isNull();
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 class AnyClientIT {
   private static final int ROUNDS =
-      Integer.parseInt(System.getenv().getOrDefault("VIGIL_FAULT_ROUNDS", "10"));
+      Integer.parseInt(System.getenv().getOrDefault("VIGIL_FAULT_ROUNDS", "2"));
 
   private static final List<String> LIBRARIES =
       List.of(

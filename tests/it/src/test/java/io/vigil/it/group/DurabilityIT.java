@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The relaxed durability levels with real processes and files. */
-@Tag("extended")
+@Tag("slow")
 class DurabilityIT {
   private static final String LEVEL = "vigil-group-durability";
 

@@ -7,10 +7,12 @@ import io.vigil.it.Await;
 import io.vigil.it.GroupProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes with one line and a password form a group and survive a kill. */
+@Tag("default-heap")
 class GroupIT {
   @TempDir Path folder;
 

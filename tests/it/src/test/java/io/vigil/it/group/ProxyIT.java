@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code vigil proxy} as a process, and the memory of forwarding. */
+@Tag("default-heap")
 class ProxyIT {
   private static final int CONNECTIONS = 5_000;
   private static final int SLOW_READERS = 100;

@@ -24,9 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the walkthroughs of {@code vigil up} in a terminal and compares the output with the pages.
  * No other test uses the default ports; if something else on the machine does, all ports are
- * shifted.
+ * shifted. Covers docs/sentinel.md#try-a-failover and docs/cluster.md#try-it.
  */
 @Tag("alone") // `vigil up` uses short timeouts, which a busy neighbour can trip
+@Tag("default-heap")
 class ReadmeIT {
   private static final int DEFAULT_PORT = 6379;
   private static final int PROCESSES = 6;

@@ -12,10 +12,12 @@ import io.vigil.it.ServerProcess;
 import io.vigil.it.ShardProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two shards of real processes behind a proxy. */
+@Tag("extended")
 class ShardsIT {
   private static final int KEYS = 200;
   private static final String[] PATIENT = {"--vigil-group-client-timeout", "" + Await.PATIENCE_MS};

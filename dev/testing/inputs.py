@@ -1,0 +1,86 @@
+"""Which files can change a job's result. A file counts unless a rule here excludes it."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import re
+import subprocess
+from functools import cache
+from pathlib import Path
+from typing import NamedTuple
+
+from jobs import Job
+
+# Each matters only to the jobs whose command names it, and to the checks of the whole tree.
+OWN_FOLDERS = (".ci/", ".github/", "bench/", "dev/testing/", "packaging/tests/", "tests/conformance/", "tests/sim/model/")
+NOT_SIMULATED = ("bin/", "deploy/", "embed/", "junit/", "packaging/", "server/", "tests/it/", "tools/", "transport/")
+
+
+class File(NamedTuple):
+    digest: str
+    classes: frozenset[str] = frozenset()  # that a test mentions outside comments
+    pages: frozenset[str] = frozenset()  # its string literals that look like paths of the manual
+
+
+def is_test_source(path: str) -> bool:
+    return "/src/test/java/" in path
+
+
+def parse(path: str, content: bytes) -> File:
+    text = re.sub(r"(?m)^ *(/?\*|//).*", "", content.decode()) if is_test_source(path) else ""
+    pages = re.findall(r'[\w-]*\.md\b|\bdocs/?(?=")', text)
+    return File(hashlib.sha256(content).hexdigest(), frozenset(re.findall(r"\b[A-Z]\w+", text)), frozenset(pages))
+
+
+@cache
+def read(path: str, _changed_ns: int) -> File:
+    return parse(path, Path(path).read_bytes())
+
+
+def tree() -> dict[str, File]:
+    """Empty outside a Git clone."""
+    try:
+        names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], stderr=subprocess.DEVNULL)
+    except (OSError, subprocess.CalledProcessError):
+        return {}
+    return {path: read(path, os.stat(path).st_ctime_ns) for path in os.fsdecode(names).split("\0") if os.path.isfile(path)}
+
+
+def test_sources(job: Job, files: dict[str, File]) -> set[str]:
+    """The job's classes, and those that they mention. Only the modules of core share test classes."""
+    roots = tuple({source.partition("/")[0] if source.startswith("core/") else source.partition("/src/")[0] for source in job.sources})
+    names = {path: Path(path).stem for path in files if is_test_source(path) and path.startswith(roots)}
+    found, added = set(), set(job.sources) & names.keys()
+    while added:
+        found |= added
+        mentioned = {name for path in added for name in files[path].classes}
+        added = {path for path, name in names.items() if name in mentioned} - found
+    return found
+
+
+def of(job: Job, files: dict[str, File]) -> list[str]:
+    sources = test_sources(job, files)
+    pages = {page for path in sources for page in files[path].pages}
+    unused = tuple(folder for folder in OWN_FOLDERS if not any(word.startswith(folder) for word in job.command))
+
+    def counts(path: str) -> bool:
+        if job.kind == "architecture" or job.name == "test runner":
+            return True
+        if path.endswith(".md") or path.startswith("docs/"):
+            return path.endswith(tuple(pages)) or path.startswith(tuple(pages))
+        if job.kind == "static":
+            return True
+        if job.name == "model":
+            return path.startswith("tests/sim/model/")
+        if is_test_source(path):
+            return path in sources
+        if path.startswith("tests/sim/src/"):
+            return job.kind == "simulator" or any("/consistency/" in source for source in sources)
+        return not path.startswith(unused + (NOT_SIMULATED if job.kind == "simulator" else ()))
+
+    return sorted(filter(counts, files))
+
+
+def digest(job: Job, files: dict[str, File]) -> str:
+    return hashlib.sha256(repr((job.command, [(path, files[path].digest) for path in of(job, files)])).encode()).hexdigest()
