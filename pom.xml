@@ -45,8 +45,8 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- Tests tagged "peer" need programs that ./vigil test installs. -->
-    <vigil.excludedTags>slow,peer</vigil.excludedTags>
+    <!-- The fast tier. Tests tagged "peer" need programs that ./vigil test installs. -->
+    <vigil.excludedTags>extended,slow,peer</vigil.excludedTags>
     <!-- The flags of test JVMs, as a property so that JaCoCo can add its agent. -->
     <argLine>-ea -Xmx2g -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED</argLine>
     <!-- The product runs on Java 21; tests and development tools use 25. -->
