@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,10 +46,11 @@ class ManualTest {
   }
 
   private static List<String> anchors(Path page) throws IOException {
-    return find("(?m)^#+ (.+)", prose(page)).stream()
-        .map(title -> title.toLowerCase(Locale.ROOT).replaceAll("]\\(.*?\\)|[^\\w -]", ""))
-        .map(title -> title.replace(' ', '-'))
-        .toList();
+    return find("(?m)^#+ (.+)", prose(page)).stream().map(ManualTest::anchor).toList();
+  }
+
+  private static String anchor(String title) {
+    return title.toLowerCase(Locale.ROOT).replaceAll("]\\(.*?\\)|[^\\w -]", "").replace(' ', '-');
   }
 
   private static String prose(Path page) throws IOException {
@@ -87,6 +90,57 @@ class ManualTest {
             find("(?s)- alert: (.*?runbook: \\S+)", rules).stream()
                 .map(rule -> rule.replaceAll("(?s)\n.*runbook:", ""))
                 .toList());
+  }
+
+  /**
+   * A test claims the blocks under a heading by naming the page and the anchor in its source, as it
+   * does to read them. The tests themselves are slow, so this also finds a renamed heading early.
+   */
+  @Test
+  void everyCodeBlockIsClaimedByATest() throws IOException {
+    Set<String> claimed = new TreeSet<>();
+    for (Path source : testSources()) {
+      claimed.addAll(find("(docs/[\\w-]+\\.md#[\\w-]+)", Files.readString(source)));
+    }
+    List<Path> pages = files(CLONE.resolve("docs"));
+    List<String> withCode = new ArrayList<>();
+    for (Path page : pages) {
+      if (CLONE.relativize(page).toString().matches("docs/[a-z-]+\\.md")) {
+        withCode.addAll(sectionsWithCode(page));
+      }
+    }
+    assertThat(withCode)
+        .isNotEmpty()
+        .filteredOn(section -> !claimed.contains(section))
+        .as("sections that no test names")
+        .isEmpty();
+    for (String link : claimed) {
+      assertThat(leadsTo(pages, CLONE.resolve("README.md"), link)).as("%s exists", link).isTrue();
+    }
+  }
+
+  private static List<Path> testSources() throws IOException {
+    List<Path> sources = new ArrayList<>(files(CLONE.resolve("packaging/tests")));
+    for (String module : SizeTest.modules()) {
+      Path tests = CLONE.resolve(module).resolve("src/test/java");
+      if (Files.isDirectory(tests)) {
+        sources.addAll(files(tests));
+      }
+    }
+    return sources.stream().filter(file -> file.toString().matches(".*\\.(java|py)")).toList();
+  }
+
+  private static Set<String> sectionsWithCode(Path page) throws IOException {
+    Set<String> sections = new TreeSet<>();
+    String heading = "";
+    for (String part : find("(?ms)(```.*?```|^#+ [^\n]+)", Files.readString(page))) {
+      if (part.startsWith("#")) {
+        heading = part.substring(part.indexOf(' ') + 1);
+      } else if (!part.startsWith("```mermaid") && !part.startsWith("```drawing")) {
+        sections.add(CLONE.relativize(page) + "#" + anchor(heading));
+      }
+    }
+    return sections;
   }
 
   /** Readers search the page for the message that they got. */
