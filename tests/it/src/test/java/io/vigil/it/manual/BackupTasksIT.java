@@ -20,7 +20,7 @@ class BackupTasksIT extends OperatorTasks {
         terminal.run(
             "vigil backup list --from /var/lib/vigil-backup | awk '/^restorable/ { print $4; exit"
                 + " }'");
-    flushAndUndo();
+    flushAndUndo("FLUSHALL");
     terminal.run("redis-cli -e -h db1 set cart:17 wrong");
     terminal.steps("docs/backup.md#restore-some-keys").with("2026-03-03T14:29:00Z", before).rest();
     terminal.follow("docs/backup.md#encryption");

@@ -87,10 +87,10 @@ record Example(String command, String output) {
     return Optional.of(values);
   }
 
-  /** Also drops the progress lines of {@code vigil status --wait}. */
+  /** Also drops the progress lines of {@code vigil status --wait}, and the time of a slow reply. */
   private static String normalize(String text) {
     return text.lines()
-        .filter(line -> !line.isBlank() && !line.startsWith("Waiting: "))
+        .filter(line -> !line.isBlank() && !line.matches("Waiting: .*|\\([\\d.]+s\\)"))
         .map(line -> line.strip().replaceAll("\\s+", " ") + "\n")
         .collect(Collectors.joining());
   }

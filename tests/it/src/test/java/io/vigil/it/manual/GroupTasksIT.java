@@ -84,8 +84,6 @@ class GroupTasksIT extends OperatorTasks {
     terminal
         .steps("docs/group-copies.md#clone-a-group-for-staging")
         .configure("stage1 stage2 stage3")
-        .next()
-        .await("redis-cli -h stage1 info | grep ^loading:0")
         .rest();
     String id = groupId("db1");
     assertThat(groupId("stage2")).isNotEqualTo(id);

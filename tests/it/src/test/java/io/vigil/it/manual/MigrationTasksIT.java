@@ -16,14 +16,8 @@ class MigrationTasksIT extends OperatorTasks {
 
   @Test
   void everyWayInBringsAllKeys() throws IOException {
-    install("db1 db2 db3 old1");
-    terminal.run(
-        """
-        printf '%s\\n' 'requirepass PASSWORD' 'masterauth PASSWORD' 'repl-diskless-sync-delay 0' > old1/redis.conf
-        ssh old1 redis-server ./redis.conf --daemonize yes
-        """);
-    terminal.await(OLD + "ping");
-    fill("old1");
+    install("db1 db2 db3");
+    startOldServer();
     terminal
         .steps("docs/migration.md#from-one-live-server")
         .configure("db1 db2 db3")

@@ -51,15 +51,27 @@ abstract class OperatorTasks {
     terminal.run("redis-cli -e -h " + node + " mset cart:17 '3 books' $(seq -f 'key:%g x' 999)");
   }
 
+  /** The Redis server from which the examples migrate. */
+  void startOldServer() throws IOException {
+    terminal.run(
+        """
+        machine old1
+        printf '%s\\n' 'requirepass PASSWORD' 'masterauth PASSWORD' 'repl-diskless-sync-delay 0' > old1/redis.conf
+        ssh old1 redis-server ./redis.conf --daemonize yes
+        """);
+    terminal.await("redis-cli -e -h old1 ping");
+    fill("old1");
+  }
+
   void startBackup() throws IOException {
     Terminal.Steps steps = terminal.steps("docs/backup.md#start-a-backup");
     steps.run("cat > /etc/default/vigil-backup <<'END'\n" + steps.text() + "END").next();
     steps.await("curl -sf 127.0.0.1:9122/ready").rest();
   }
 
-  void flushAndUndo() throws IOException {
+  void flushAndUndo(String event) throws IOException {
     terminal.run("redis-cli -e -h db2 flushall; redis-cli -e -h db2 mset a 1 b 2");
-    terminal.steps("docs/backup.md#undo-a-mistake").typing("yes").rest();
+    terminal.steps("docs/backup.md#undo-a-mistake").with("FLUSHALL", event).typing("yes").rest();
   }
 
   /** Restarts the first group, whose files are the ones that count. */

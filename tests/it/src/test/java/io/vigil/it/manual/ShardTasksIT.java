@@ -16,12 +16,20 @@ class ShardTasksIT extends OperatorTasks {
   void aShardIsAddedLostAndRemoved() throws IOException {
     addShard();
     terminal.follow("docs/shards.md#watch-or-pause-the-moves");
+    terminal.run("redis-cli -e -h db1 flushall");
+    startOldServer();
+    terminal
+        .steps("docs/migration.md#import")
+        .with("OLD_PASSWORD", "PASSWORD")
+        .typing("cutover")
+        .rest();
     startBackup();
-    flushAndUndo();
+    flushAndUndo("FLUSHALL on 2 shards");
     terminal.run("systemctl stop vigil-backup");
     terminal.steps("docs/shards-reference.md#a-lost-first-group").configure("db1 db2 db3");
     rotatePassword("db1 db2 db3 db4 db5 db6");
     terminal.follow("docs/shards.md#commands");
+    loseMajorityOfFirstGroup();
 
     terminal.run("redis-cli -e -h db1 shards pause; redis-cli -e -h db1 shards remove db4:6379");
     terminal.follow("docs/shards.md#cancel-a-removal");
@@ -48,6 +56,17 @@ class ShardTasksIT extends OperatorTasks {
     terminal.follow("docs/shards.md#if-the-new-shard-waits");
     awaitStatus("nodes=db4.*slots=8192");
     add.rest();
+  }
+
+  private void loseMajorityOfFirstGroup() throws IOException {
+    String key = "{b}greeting"; // Its slot stays on the first group.
+    terminal.run("redis-cli -e -h db3 set " + key + " hello; lead db1; destroy db1 db2");
+    terminal
+        .steps("docs/group-recovery.md#recover-when-most-nodes-are-gone")
+        .with("greeting", key)
+        .with("2 identical", "4 identical")
+        .rest();
+    terminal.run("redis-cli -e -h db3 del " + key);
   }
 
   private void awaitStatus(String pattern) throws IOException {

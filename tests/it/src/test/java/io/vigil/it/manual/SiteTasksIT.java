@@ -39,8 +39,8 @@ class SiteTasksIT extends OperatorTasks {
   private void disaster() throws IOException {
     terminal.run(CUT);
     terminal.follow("docs/sites.md#check-that-a-switch-would-work");
-    terminal.run("redis-cli -e -h e1 SET order:1042 paid; crash e3 e2 e1; " + HEAL);
-    terminal.steps("docs/sites.md#after-a-disaster").next(3).run("start e1 e2 e3").rest();
+    terminal.run("redis-cli -e -h e1 SET order:1042 paid; crash e3 e2 e1");
+    terminal.steps("docs/sites.md#after-a-disaster").next(3).run(HEAL + "; start e1 e2 e3").rest();
     assertThat(terminal.run("redis-cli -h w1 exists order:1042")).isEqualTo("0");
     terminal.steps("docs/saved-writes.md#choose-the-file").with("db1", "e1").rest();
     terminal
