@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2029,SC2032,SC2033 # ssh is a function here
 # The reader's machines, for Terminal. It runs as root of private namespaces, with $clone set.
 # A machine is a network namespace with its own copy of the Debian package's directories, under ./NAME/.
 export clone machines=$PWD HOME=$PWD TMPDIR=$PWD PATH=$PWD/programs:$clone/bin:$PATH:/usr/sbin:/sbin
