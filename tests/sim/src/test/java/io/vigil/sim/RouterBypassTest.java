@@ -57,39 +57,40 @@ class RouterBypassTest extends ShardFixture {
   }
 
   @Test
-void anotherShardListsAndClosesTheClient() {
-start(2);
-SimMachine first = groups.primary(0);
-first.require("ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all");
-for (String order : List.of("CLIENT KILL USER app", "ACL DELUSER app")) {
-RawClient client = connect(groups.primary(1));
-assertThat(call(client, "AUTH app secret", "CLIENT SETNAME mine", "SET B 1")).isEqualTo("+OK +OK +OK");
-assertThat(connect(first).send("CLIENT LIST").read(2_000)).containsOnlyOnce("name=mine");
-assertThat(connect(first).send(order).read(2_000)).isEqualTo(":1");
-assertThat(client.isClosed()).isTrue();
-}
-}
+  void anotherShardListsAndClosesTheClient() {
+    start(2);
+    SimMachine first = groups.primary(0);
+    first.require("ACL", "SETUSER", "app", "on", ">secret", "~*", "+@all");
+    for (String order : List.of("CLIENT KILL USER app", "ACL DELUSER app")) {
+      RawClient client = connect(groups.primary(1));
+      assertThat(call(client, "AUTH app secret", "CLIENT SETNAME mine", "SET B 1"))
+          .isEqualTo("+OK +OK +OK");
+      assertThat(connect(first).send("CLIENT LIST").read(2_000)).containsOnlyOnce("name=mine");
+      assertThat(connect(first).send(order).read(2_000)).isEqualTo(":1");
+      assertThat(client.isClosed()).isTrue();
+    }
+  }
 
-@Test
-void aPipelineThatWaitsForTheRouterOutlastsAHalfCloseAndAShutdown() {
-start(2);
-RawClient client = connect(groups.primary(0));
-replicas().forEach(node -> node.pause(300));
-assertThat(call(client, "INCR A", "INCR B", "INCR A")).isEmpty();
-client.shutdownOutput();
-assertThat(client.read(1_000)).isEqualTo(":1 :1 :2");
-assertThat(client.isClosed()).isTrue();
+  @Test
+  void aPipelineThatWaitsForTheRouterOutlastsAHalfCloseAndAShutdown() {
+    start(2);
+    RawClient client = connect(groups.primary(0));
+    replicas().forEach(node -> node.pause(300));
+    assertThat(call(client, "INCR A", "INCR B", "INCR A")).isEmpty();
+    client.shutdownOutput();
+    assertThat(client.read(1_000)).isEqualTo(":1 :1 :2");
+    assertThat(client.isClosed()).isTrue();
 
-SimMachine primary = groups.primary(0);
-client = connect(primary);
-replicas().forEach(node -> node.pause(300));
-assertThat(call(client, "INCR A", "INCR B", "INCR A")).isEmpty();
-primary.terminate();
-assertThat(client.read(5_000)).isEqualTo(":3 :2 :4");
-assertThat(client.isClosed()).isTrue();
-}
+    SimMachine primary = groups.primary(0);
+    client = connect(primary);
+    replicas().forEach(node -> node.pause(300));
+    assertThat(call(client, "INCR A", "INCR B", "INCR A")).isEmpty();
+    primary.terminate();
+    assertThat(client.read(5_000)).isEqualTo(":3 :2 :4");
+    assertThat(client.isClosed()).isTrue();
+  }
 
-@Test
+  @Test
   void aWriterFollowsItsSlot() {
     start(1);
     RawClient client = connect(groups.primary(0));

@@ -56,6 +56,7 @@ public final class LastCopy {
       case NEEDED -> progressMs = nowMs;
       case END_LEAVING_ONE_COPY -> startup.leavesOneCopy(beganMs);
       case END_WITH_THE_DATA -> {
+        startup.endsAlone();
         gaveUp = true;
         group.log().warning("No other node is known to have the data, which end with this one.");
       }

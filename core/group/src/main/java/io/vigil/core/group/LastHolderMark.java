@@ -5,8 +5,9 @@ import io.vigil.core.env.Env;
 import io.vigil.core.persist.store.StateFile;
 
 /**
- * An empty file which says that this node left the only copy of the data in another node's memory.
- * A firewall can make that node look stopped, and a rollout that went on would restart it next.
+ * An empty file which says that this node may have left the only copy of the data in another node's
+ * memory. A firewall can make that node look stopped, and a rollout that went on would restart it
+ * next.
  */
 final class LastHolderMark {
   private final Env env;

@@ -41,9 +41,9 @@ public final class Startup {
       group
           .log()
           .notice(
-              "When this node stopped, another had the only copy of the data. This one tells its"
-                  + " supervisor that it has started only once another node replies. If all are"
-                  + " stopped, start the next without waiting for this one.");
+              "When this node stopped, another may have had the only copy of the data. This one"
+                  + " tells its supervisor that it has started only once another node replies. If"
+                  + " all are stopped, start the next without waiting for this one.");
     }
   }
 
@@ -56,6 +56,13 @@ public final class Startup {
     long justNowMs = beganMs - Evidence.STOPPED.waitMs / 2;
     if (group.settings.isMemoryOnly()
         && !group.roster.any(peer -> !peer.isMember() && peer.contact().heardMs() > justNowMs)) {
+      mark.set(true);
+    }
+  }
+
+  /** Records a shutdown without contact, if a firewall may be hiding nodes that have the data. */
+  void endsAlone() {
+    if (group.settings.isMemoryOnly() && group.roster.any(peer -> peer.contact().fellSilent())) {
       mark.set(true);
     }
   }
