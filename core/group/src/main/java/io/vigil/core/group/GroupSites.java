@@ -105,9 +105,7 @@ public final class GroupSites {
 
   /** True if the group has no primary, and only FORCE on this node's site could give it one now. */
   public boolean canForce() {
-    return stored().exist()
-        && group.primary() == null
-        && group.consensus().promotion.objection() == null;
+    return stored().exist() && group.primary() == null && group.consensus().promotion.isPossible();
   }
 
   /** It shows a forced promotion before this node has synchronized, or has loaded its files. */

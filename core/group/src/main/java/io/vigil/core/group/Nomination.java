@@ -95,15 +95,17 @@ final class Nomination {
     if (!group.consensus().view().isActive()) {
       return group.founding.obstacle();
     }
-    if (controls.hasMajority(this::wouldVote) || group.env.hasBug(PlantedBug.PRE_VOTE_SKIPPED)) {
+    if (group.consensus().view().hasMajority(this::wouldVote)
+        || group.env.hasBug(PlantedBug.PRE_VOTE_SKIPPED)) {
       return group.clocks.objection();
     }
-    if (group.consensus().view().isStandby(controls.id()) && !controls.hasMajority(this::replies)) {
+    if (group.consensus().view().isStandby(controls.id())
+        && !group.consensus().view().hasMajority(this::replies)) {
       return "this standby reaches no majority of the active site, " + group.sites.active();
     }
-    return controls.hasMajority(this::replies)
+    return group.consensus().view().hasMajority(this::replies)
         ? "other voters still hear a primary that this node cannot reach"
-        : controls.describeMissing(this::replies);
+        : group.consensus().view().describeMissing(this::replies);
   }
 
   /** Why this node does not nominate itself although it could win; null if it does. */

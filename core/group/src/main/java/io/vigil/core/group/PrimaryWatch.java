@@ -209,9 +209,9 @@ final class PrimaryWatch {
   /** A primary that no majority answers makes room for one that the others can reach. */
   void requireMajority() {
     if (group.consensus().leadership() != null
-        && !group.controls().hasMajority(this::isHeard)
+        && !group.consensus().view().hasMajority(this::isHeard)
         && !group.env.hasBug(PlantedBug.PRIMARY_NEVER_STEPS_DOWN)) {
-      group.controls().stepDown(group.controls().describeMissing(this::isHeard));
+      group.controls().stepDown(group.consensus().view().describeMissing(this::isHeard));
     }
   }
 

@@ -183,9 +183,11 @@ public final class SiteSwitch {
           + group.primary()
           + (planned ? ". Switch without FORCE" : "");
     }
-    return site.equals(group.sites.own())
-        ? group.consensus().promotion.objection()
-        : "ERR Send FORCE to a node of the site " + site;
+    if (!site.equals(group.sites.own())) {
+      return "ERR Send FORCE to a node of the site " + site;
+    }
+    SitePromotion promotion = group.consensus().promotion;
+    return promotion.isPossible() ? null : promotion.error();
   }
 
   /** For heartbeats: the number of the planned switch that this node asks for, or 0. */

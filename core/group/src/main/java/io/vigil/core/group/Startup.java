@@ -106,9 +106,8 @@ public final class Startup {
     if (!view.isActive()) {
       return !group.controls().rememberedGroup().isEmpty() || isMajoritySilent();
     }
-    return group
-        .controls()
-        .hasMajority(id -> !id.equals(group.controls().id()) && isUnreachable(view.addressOf(id)));
+    return view.hasMajority(
+        id -> !id.equals(group.controls().id()) && isUnreachable(view.addressOf(id)));
   }
 
   /**

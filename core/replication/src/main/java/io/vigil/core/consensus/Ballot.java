@@ -9,6 +9,13 @@ import java.util.function.Consumer;
 
 /** This node's vote: it grants each epoch to one candidate, which may be itself. */
 final class Ballot {
+  enum Answer {
+    GRANT,
+    EPOCH_TAKEN,
+    PRIMARY_POSSIBLE,
+    ONLY_FOR_RECOVERY
+  }
+
   private final Consensus node;
   private String votedFor = "";
   private long votedMs = Long.MIN_VALUE / 2;
@@ -79,16 +86,25 @@ final class Ballot {
     }
   }
 
-  /** Handles a candidate's request; the next status for it carries the result. */
-  void requested(Status candidate, long epoch) {
-    Status own = node.status();
+  static Answer answer(Status own, Status candidate, long epoch) {
+    if (epoch <= own.promised()) {
+      return Answer.EPOCH_TAKEN;
+    }
+    if (own.has(Status.WITHHOLDS)) {
+      return Answer.PRIMARY_POSSIBLE;
+    }
+    if (candidate.has(Status.RECOVERS)) {
+      return Answer.GRANT;
+    }
     // Release 0.4.0 stands even under a view that the operator has overruled.
     boolean outbids =
         candidate.has(Status.FORMED) && Generations.separate(candidate.position().epoch(), epoch);
-    boolean withholds =
-        own.has(Status.WITHHOLDS)
-            || ((own.isAmnesic() || outbids) && !candidate.has(Status.RECOVERS));
-    if (epoch > own.promised() && !withholds) {
+    return own.isAmnesic() || outbids ? Answer.ONLY_FOR_RECOVERY : Answer.GRANT;
+  }
+
+  /** Handles a candidate's request; the next status for it carries the result. */
+  void requested(Status candidate, long epoch) {
+    if (answer(node.status(), candidate, epoch) == Answer.GRANT) {
       promise(
           epoch,
           candidate.id(),

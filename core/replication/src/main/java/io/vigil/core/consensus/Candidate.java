@@ -5,6 +5,9 @@ import static io.vigil.core.consensus.ElectionTiming.POLL_MS;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Generations;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.RecoveryVerdict.Kind;
+import io.vigil.core.consensus.RecoveryVerdict.Plan;
+import io.vigil.core.consensus.VoteCount.Election;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -66,10 +69,13 @@ final class Candidate implements State {
   private View proposal;
 
   /** Null unless the votes are requested for a recovery. */
-  private Recovery.Plan recovery;
+  private Plan recovery;
 
   private Address catchUpSource;
   private String obstacle = "an election is under way";
+
+  /** True if the obstacle is that this node has lost its view of a group that exists. */
+  private boolean lostGroup;
 
   Candidate(Consensus node) {
     this.node = node;
@@ -120,9 +126,7 @@ final class Candidate implements State {
     if (isCatchingUp() || (epoch != 0 && proposal == null)) {
       return ConsensusState.SYNCING;
     }
-    return node.view().isActive() || obstacle.equals(Formation.LOST)
-        ? ConsensusState.NO_QUORUM
-        : ConsensusState.FORMING;
+    return node.view().isActive() || lostGroup ? ConsensusState.NO_QUORUM : ConsensusState.FORMING;
   }
 
   @Override
@@ -135,7 +139,7 @@ final class Candidate implements State {
     }
     return node.view().isActive()
         ? !node.view().hasMajority(node::canVote) || !node.status().has(Status.COMPLETE)
-        : obstacle.equals(Formation.LOST);
+        : lostGroup;
   }
 
   @Override
@@ -158,6 +162,18 @@ final class Candidate implements State {
     if (epoch != 0 && !saving) {
       countVotes();
     }
+  }
+
+  private void hindered(String reason) {
+    obstacle = reason;
+    lostGroup = false;
+  }
+
+  private boolean hinderedIf(boolean applies, String reason) {
+    if (applies) {
+      hindered(reason);
+    }
+    return applies;
   }
 
   private void giveUp() {
@@ -184,8 +200,7 @@ final class Candidate implements State {
     boolean yields =
         node.knowsNewWinner()
             || node.peers.any(peer -> peer.has(Status.NEW) && peer.promised() == latest);
-    obstacle = yields ? "another node has just been elected" : obstacle;
-    return yields;
+    return hinderedIf(yields, "another node has just been elected");
   }
 
   /** A nomination from inside a partition must not depose a primary that served outside it. */
@@ -196,8 +211,7 @@ final class Candidate implements State {
     long promised = node.status().promised();
     boolean finds =
         node.peers.any(peer -> peer.has(Status.LEADING) && peer.position().epoch() >= promised);
-    obstacle = finds ? "the primary can be reached again" : obstacle;
-    return finds;
+    return hinderedIf(finds, "the primary can be reached again");
   }
 
   private boolean isNomineeInPartition() {
@@ -210,7 +224,7 @@ final class Candidate implements State {
       if (peer.status.has(Status.LEADING)
           && peer.status.position().epoch() >= node.status().promised()
           && peer.statusAskedMs > nominatedMs) {
-        obstacle = "the primary is " + peer.address;
+        hindered("the primary is " + peer.address);
         return true;
       }
     }
@@ -286,24 +300,29 @@ final class Candidate implements State {
       return false;
     }
     behindSinceMs = Long.MAX_VALUE;
-    if (node.recovery.plan() != null) {
+    if (node.recovery.plan() instanceof Plan) {
       return hasTurn();
     }
     if (node.promotion.isRenewing()) {
       return false; // An ordinary election would stay in the old generation.
     }
-    if (node.forced.overrule(node.view())) {
-      obstacle = node.forced.explanation();
+    if (node.forced.overruleView()) {
+      hindered(node.forced.explanation());
       catchUp(best);
       return false;
     }
     if (!node.view().isActive() && best == null) {
-      String objection = node.formation.obstacle(node.nowMs() - startedMs);
-      obstacle = objection == null ? obstacle : objection;
-      return objection == null && hasTurn();
+      Formation.Verdict verdict = node.formation.verdict(node.nowMs() - startedMs);
+      if (verdict == Formation.Verdict.FORM) {
+        return hasTurn();
+      }
+      hindered(node.formation.describe(verdict));
+      lostGroup = verdict == Formation.Verdict.GROUP_LOST;
+      return false;
     }
     if (!node.view().hasMajority(node::canVote)) {
-      obstacle = node.view().describeMissing(node::canVote);
+      hindered(node.view().describeMissing(node::canVote));
+      lostGroup = !node.view().isActive();
       node.timing.missedMajority(node.nowMs() - startedMs);
       if (isNomineeInPartition()) {
         // The primary's link may heal a little after the others.
@@ -313,7 +332,7 @@ final class Candidate implements State {
       return false;
     }
     if (best == null && !node.status().has(Status.COMPLETE)) {
-      obstacle = "this node's data are incomplete, and no node that has them replies";
+      hindered("this node's data are incomplete, and no node that has them replies");
       return false;
     }
     return hasTurn();
@@ -329,8 +348,7 @@ final class Candidate implements State {
 
   private boolean passesPreVote() {
     String objection = node.manager.objectionToStanding();
-    obstacle = objection == null ? obstacle : objection;
-    return objection == null;
+    return !hinderedIf(objection != null, objection);
   }
 
   /** A replica does not interrupt an election that may still succeed. */
@@ -342,8 +360,7 @@ final class Candidate implements State {
     boolean awaits =
         node.ballot.isPendingForRival()
             || node.peers.any(peer -> peer.has(Status.REQUESTING) && peer.promised() == latest);
-    obstacle = awaits ? "another node is requesting votes" : obstacle;
-    return awaits;
+    return hinderedIf(awaits, "another node is requesting votes");
   }
 
   /** A node that has been given the primary's role is the one that clients are sent to. */
@@ -358,7 +375,7 @@ final class Candidate implements State {
   }
 
   private void fallBehind(Peers.Peer best) {
-    obstacle = "the node at " + best.address + " has newer data";
+    hindered("the node at " + best.address + " has newer data");
     behindSinceMs = Math.min(behindSinceMs, node.nowMs());
     node.learnOfGroup(best.status);
     long waitedMs = node.nowMs() - behindSinceMs;
@@ -377,7 +394,7 @@ final class Candidate implements State {
       progressMs = node.nowMs();
     }
     node.env.log().notice("Catching up from " + best.address + " before this node can be elected.");
-    obstacle = "catching up from " + best.address;
+    hindered("catching up from " + best.address);
     catchUpSource = best.address;
     node.learnOfGroup(best.status);
     node.changeSource(catchUpSource);
@@ -386,12 +403,11 @@ final class Candidate implements State {
   // ---- the vote
 
   private void stand() {
-    Recovery.Plan plan = node.recovery.plan();
-    long next = epochFor(plan);
+    recovery = node.recovery.plan() instanceof Plan plan ? plan : null;
+    long next = nextEpoch();
     epoch = next;
-    recovery = plan;
-    proposal = node.view().isActive() || plan != null ? null : node.formation.firstView();
-    obstacle = "saving its vote in epoch " + epoch;
+    proposal = node.view().isActive() || recovery != null ? null : node.formation.firstView();
+    hindered("saving its vote in epoch " + epoch);
     saving = true;
     saveDueMs = node.nowMs() + node.timing.attemptMs();
     node.ballot.promise(
@@ -408,7 +424,7 @@ final class Candidate implements State {
     saving = false;
     if (!saved) {
       epoch = 0;
-      obstacle = "this node cannot save its vote";
+      hindered("this node cannot save its vote");
       withdraw();
       return;
     }
@@ -419,7 +435,7 @@ final class Candidate implements State {
             || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
     progressMs = nominated && counted ? progressMs : node.nowMs();
     hasStood = true;
-    obstacle = "waiting for votes in epoch " + epoch;
+    hindered("waiting for votes in epoch " + epoch);
     node.env.log().notice("Requesting the votes of the data nodes for epoch " + epoch + ".");
     node.peers.poll(POLL_MS, this::request);
     if (node.manager.nominatesItself()) {
@@ -427,11 +443,12 @@ final class Candidate implements State {
     }
   }
 
-  private long epochFor(Recovery.Plan plan) {
-    if (plan == null || !plan.skipsEpochs()) {
-      return node.highestKnownEpoch() + 1;
-    }
-    return plan.forced() ? node.promotion.epoch() : node.forced.distantEpoch();
+  private long nextEpoch() {
+    return switch (recovery == null ? Kind.LOSSLESS : recovery.kind()) {
+      case LOSSLESS, LOSES_DATA -> node.highestKnownEpoch() + 1;
+      case SKIPS_EPOCHS -> node.forced.distantEpoch();
+      case FORCED -> node.promotion.epoch();
+    };
   }
 
   private void withdraw() {
@@ -452,12 +469,7 @@ final class Candidate implements State {
     rivalsAhead.clear();
   }
 
-  private void countVotes() {
-    Status own = node.status();
-    boolean lost =
-        own.promised() != epoch
-            || own.position().epoch() >= epoch
-            || (proposal != null && node.view().isActive());
+  private VoteCount collectVotes(Status own) {
     for (Peers.Peer peer : node.peers.members()) {
       Status status = peer.status;
       if (status.has(Status.REQUESTING) && status.id().compareTo(own.id()) < 0) {
@@ -466,21 +478,28 @@ final class Candidate implements State {
       if (status.promised() == epoch && status.has(Status.GRANTED)) {
         votes.putIfAbsent(
             status.id(), new Vote(status, peer.repliedMs + ReadLease.waitFor(status.leaseMs())));
-      } else {
-        // A first view and a recovery need every vote. Otherwise a majority can outvote a rival.
-        boolean taken = status.promised() == epoch && status.has(Status.BUSY);
-        lost |= status.promised() > epoch || (taken && (proposal != null || recovery != null));
       }
     }
-    if (lost) {
+    Election election = proposal == null ? Election.ORDINARY : Election.FIRST_VIEW;
+    election = recovery == null ? election : Election.RECOVERY;
+    List<Status> granted = votes.values().stream().map(Vote::voter).toList();
+    return new VoteCount(
+        election, electorate(), epoch, own, node.peers.statuses(), granted, node.env.plantedBug());
+  }
+
+  private void countVotes() {
+    Status own = node.status();
+    VoteCount count = collectVotes(own);
+    VoteCount.Result result = count.result();
+    if (result == VoteCount.Result.LOST) {
       withdraw();
-    } else if (hasWon(own)) {
+    } else if (result == VoteCount.Result.WON || (isRecovering() && hasRecovered(own))) {
       long ownLeaseEndsMs = node.nowMs() + ReadLease.waitFor(own.leaseMs());
       long leaseEndsMs =
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
       node.elected(node.manager.relocated(wonView()).inEpoch(epoch), leaseEndsMs);
-    } else if (isSplit()) {
-      rankUnseenRival();
+    } else if (result == VoteCount.Result.SPLIT) {
+      rankUnseenRival(count.refusing());
       withdraw(node.manager.nominatesItself());
     } else if (hasVoteAhead() || !own.has(Status.COMPLETE)) {
       catchUp(sourceOfLog(own));
@@ -514,8 +533,7 @@ final class Candidate implements State {
     Predicate<String> hasVoted = id -> id.equals(own.id()) || votes.containsKey(id);
     Predicate<Status> hasBetterCopy =
         each ->
-            each.has(Status.COMPLETE)
-                && each.has(Status.ACTIVE)
+            each.holdsCopy()
                 && (each.isAheadOf(own) || !own.has(Status.COMPLETE))
                 && !(recovery.forced() && node.hasBug(PlantedBug.FORCE_SKIPS_CATCH_UP));
     // Nodes may have come or gone since the votes were requested.
@@ -528,57 +546,26 @@ final class Candidate implements State {
         losesTooMuch
             || !recovery.participants().stream().allMatch(hasVoted)
             || others.stream().anyMatch(hasBetterCopy);
-    Recovery.Plan decided = waits ? null : node.recovery.plan(others);
+    if (waits || !(node.recovery.plan(others) instanceof Plan decided)) {
+      return false;
+    }
     // Another node of this site may have been promoted in the same generation.
     boolean overtaken =
         recovery.forced()
             && !Generations.separate(node.view().epoch(), epoch)
             && !node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID);
     boolean won =
-        decided != null
-            && !overtaken
-            && decided.forced() == recovery.forced()
-            && decided.participants().stream().allMatch(hasVoted)
-            && (recovery.losesData() || !decided.losesData())
-            && (recovery.skipsEpochs() || !decided.skipsEpochs());
+        !overtaken
+            && recovery.covers(decided)
+            && decided.participants().stream().allMatch(hasVoted);
     recovery = won ? decided : recovery;
     return won;
   }
 
-  /** True if the voters that reply have no majority left to give in this epoch. */
-  private boolean isSplit() {
-    Predicate<String> refuses = this::refuses;
-    return electorate().count(refuses) > 0
-        && !electorate().hasMajority(refuses.negate().and(node::replies));
-  }
-
-  private boolean refuses(String id) {
-    return !votes.containsKey(id)
-        && node.peers.any(peer -> peer.id().equals(id) && peer.promised() == epoch);
-  }
-
   /** The rival may have withdrawn before it replied, but it is among the voters that refuse. */
-  private void rankUnseenRival() {
-    List<String> refusing =
-        electorate().voters().stream().map(View.Voter::id).filter(this::refuses).toList();
+  private void rankUnseenRival(List<String> refusing) {
     if (rivalsAhead.isEmpty() && refusing.stream().allMatch(id -> id.compareTo(node.id()) < 0)) {
       rivalsAhead.add(refusing.getFirst());
     }
-  }
-
-  private boolean hasWon(Status own) {
-    if (recovery != null) {
-      return hasRecovered(own);
-    }
-    boolean anyLog = node.hasBug(PlantedBug.STRONG_STALE_NODE_ELECTED);
-    Predicate<String> supports =
-        id ->
-            (id.equals(own.id()) && !own.isAmnesic())
-                || (votes.containsKey(id) && (anyLog || !votes.get(id).voter().isAheadOf(own)));
-    if (proposal != null) {
-      return proposal.count(supports) == proposal.voters().size();
-    }
-    return own.has(Status.COMPLETE)
-        && (node.view().hasMajority(supports) || node.hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
   }
 }

@@ -105,7 +105,7 @@ public final class ConsensusRequests {
       obey(
           in,
           sender,
-          own.objectionTo(sender) == null,
+          SyncVerdict.of(own, sender) == SyncVerdict.ALLOWED,
           outcome -> node.confirmation.ofWinner(sender, address, outcome),
           () -> node.env.timers().schedule(0, () -> node.winnerAnnounced(sender, address)));
     } else {

@@ -125,35 +125,21 @@ public final class ConsistencyCommand {
     node.acceptLoss(true);
   }
 
-  /** The others follow the forced epoch, so an empty or outdated node would erase their data. */
   private void requireBestSurvivor() {
-    for (Peers.Peer peer : node.peers.members()) {
-      if (peer.status.has(Status.LEADING)) {
-        throw new CommandError(
-            "ERR This node hears an elected primary. Run the command on " + peer.address);
-      }
-    }
-    if (node.manager.isApart() && node.manager.ownAddress() == null) {
-      throw new CommandError("ERR No address in vigil-group leads to this node. Correct the line");
-    }
     Peers.Peer ahead = node.peers.furthestAhead();
-    if (ahead != null) {
-      throw new CommandError(
-          "ERR The node at "
-              + ahead.address
-              + " has newer data. Run the command there, or stop that node to give them up");
-    }
-    if (node.leadership() == null && node.status().has(Status.WITHHOLDS)) {
-      throw new CommandError("TRYAGAIN This node is still looking for the other nodes");
-    }
-    if (node.peers.any(node.sharedState::lacks)) {
-      throw new CommandError(
-          "TRYAGAIN This node is fetching later users and settings from another");
-    }
-    if (node.position().equals(LogPosition.START) && node.peers.anyRefuses()) {
-      throw new CommandError(
-          "TRYAGAIN This node has no data of the group, and another node is loading or does not let"
-              + " it in. Wait for that node, or stop it");
+    var leaders = node.peers.members().stream().filter(peer -> peer.status.has(Status.LEADING));
+    var survivor =
+        new SurvivorVerdict.Snapshot(
+            node.status(),
+            node.position(),
+            leaders.map(peer -> peer.address).findFirst().orElse(null),
+            ahead == null ? null : ahead.address,
+            node.manager.isApart() && node.manager.ownAddress() == null,
+            node.peers.any(node.sharedState::lacks),
+            node.peers.anyRefuses());
+    SurvivorVerdict verdict = SurvivorVerdict.of(survivor);
+    if (verdict != SurvivorVerdict.BEST) {
+      throw new CommandError(verdict.error(survivor));
     }
   }
 

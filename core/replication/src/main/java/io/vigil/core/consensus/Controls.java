@@ -1,11 +1,11 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.consensus.RecoveryVerdict.Plan;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.session.Session;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * What a group's {@link Manager} may see and do of {@link Consensus}, beyond its public methods.
@@ -68,16 +68,12 @@ public final class Controls {
     return node.peers.busyMs(id);
   }
 
-  public boolean hasMajority(Predicate<String> byId) {
-    return node.view().hasMajority(byId);
-  }
-
   /** True if only the return of other nodes, or CONSISTENCY ACCEPT-LOSS, can restore service. */
   public boolean lacksMajority() {
     return node.view().isActive()
         && !node.manager.isApart()
         && !node.peers.anyRefuses()
-        && (node.forced.overrule(node.view())
+        && (node.forced.overruleView()
             ? node.peers.furthestAhead() == null
             : !node.view().hasMajority(node::canVote))
         && !node.recovery.isWaiting();
@@ -85,13 +81,7 @@ public final class Controls {
 
   /** The nodes whose votes a {@link Recovery} needs; empty unless this node may stand for one. */
   public List<String> recoverers() {
-    Recovery.Plan plan = node.recovery.plan();
-    return plan == null ? List.of() : plan.participants();
-  }
-
-  /** See {@link Recovery#isWaiting}. */
-  public boolean awaitsRecovery() {
-    return node.recovery.isWaiting();
+    return node.recovery.plan() instanceof Plan plan ? plan.participants() : List.of();
   }
 
   /** See {@link Recovery#obstacle}. */
@@ -105,11 +95,6 @@ public final class Controls {
         && node.lacksMajority()
         && node.peers.silent().isEmpty()
         && !node.peers.any(peer -> peer.has(Status.ACTIVE));
-  }
-
-  /** Names the voters that are not {@code present}. */
-  public String describeMissing(Predicate<String> present) {
-    return node.view().describeMissing(present);
   }
 
   /** The group that this node is in, or was in before it lost its data; empty if none. */

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class Discards {
   /** Why the data may go. */
-  private enum Reason {
+  enum Reason {
     /** The source has them, except for writes that never committed. */
     INCLUDED(""),
     OPERATOR("CONSISTENCY ACCEPT-LOSS"),
@@ -48,20 +48,19 @@ public final class Discards {
   }
 
   /**
-   * Why the data of {@code offered} must be refused, or null.
+   * Whether the data of {@code offered} may replace this node's.
    *
    * @param extendsOwn whether its replication history contains all of this node's
    */
-  String review(Status offered, boolean extendsOwn) {
-    String objection = node.status().objectionTo(offered);
-    source = objection == null ? offered : null;
-    reason = source == null || extendsOwn ? Reason.INCLUDED : reasonFor(source);
-    return objection;
+  SyncVerdict review(Status offered, boolean extendsOwn) {
+    SyncVerdict verdict = SyncVerdict.of(node.status(), offered);
+    source = verdict == SyncVerdict.ALLOWED ? offered : null;
+    reason = source == null || extendsOwn ? Reason.INCLUDED : reasonFor(node.view(), source);
+    return verdict;
   }
 
   /** A later log has all that has committed, unless an election since then has recorded a loss. */
-  private Reason reasonFor(Status later) {
-    View view = node.view();
+  static Reason reasonFor(View view, Status later) {
     if (Generations.separate(view.epoch(), later.position().epoch())) {
       return Reason.OPERATOR;
     }
@@ -99,9 +98,7 @@ public final class Discards {
     }
     List<Status> others =
         sitePeers().stream().filter(each -> !each.id().equals(source.id())).toList();
-    return others.isEmpty()
-        || others.stream().anyMatch(each -> outlasts(each, own))
-        || node.nowMs() - waitsSinceMs >= TURN_MS;
+    return !goesLast(own, others) || node.nowMs() - waitsSinceMs >= TURN_MS;
   }
 
   /** True on the standby with its site's best copy, until another one there has synchronized. */
@@ -109,8 +106,10 @@ public final class Discards {
     if (!node.view().isStandby(node.id()) || node.isCatchingUp()) {
       return false;
     }
-    Status own = node.status();
-    List<Status> others = sitePeers();
+    return goesLast(node.status(), sitePeers());
+  }
+
+  static boolean goesLast(Status own, List<Status> others) {
     return !others.isEmpty() && others.stream().noneMatch(each -> outlasts(each, own));
   }
 

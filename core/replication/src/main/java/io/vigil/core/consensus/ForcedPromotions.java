@@ -65,9 +65,8 @@ final class ForcedPromotions {
     return known + skip + node.random().nextInt(skip);
   }
 
-  /** True if the voters of this view have lost their right to elect a primary. */
-  boolean overrule(View view) {
-    return view.isActive() && Generations.separate(view.epoch(), node.voter.promised());
+  boolean overruleView() {
+    return node.view().isOverruledBy(node.voter.promised());
   }
 
   /** Takes note of a member's status, from a reply or a request. */

@@ -1,6 +1,5 @@
 package io.vigil.core.consensus;
 
-import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +20,16 @@ final class Formation {
 
   /** A primary asks for a missing voter several times a second. */
   private static final long SOUGHT_MS = 5_000;
+
+  enum Verdict {
+    FORM,
+    GROUP_LOST,
+    MANAGER_OBJECTS,
+    SOUGHT,
+    REPLICA_MAY_BE_AHEAD,
+    SILENT_PEERS,
+    DISCOVERING
+  }
 
   private final Consensus node;
 
@@ -50,41 +59,76 @@ final class Formation {
     soughtMs = node.nowMs();
   }
 
-  /** Why no group may form after {@code waitedMs}, or null if one may. */
-  String obstacle(long waitedMs) {
-    Status own = node.status();
-    boolean earlier =
-        own.has(Status.FORMED)
-            || node.peers.any(peer -> peer.has(Status.FORMED) && !own.isAheadOf(peer));
-    if (earlier) {
-      return LOST;
-    }
-    String objection = node.manager.objectionToForming(switchedOnLive);
-    if (objection != null) {
-      return objection;
-    }
-    if (!switchedOnLive && !node.manager.knowsAllPeers() && node.nowMs() - soughtMs < SOUGHT_MS) {
-      return "an existing group expects a member at this address; point the Sentinels at its"
-          + " primary";
-    }
-    if (node.log.isInDoubt()) {
-      return "a replica may have newer data";
-    }
-    List<Address> silent = node.peers.silent();
-    if (!silent.isEmpty()
-        && !node.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED)
-        && (waitedMs < SILENT_PEER_MS || !(switchedOnLive || hasIntactMajority(own)))) {
-      return "no reply from " + silent + ", which may hold the data of an earlier group";
-    }
-    boolean discovered = switchedOnLive || node.manager.knowsAllPeers() || node.peers.size() > 1;
-    return discovered || waitedMs >= DISCOVERY_MS ? null : "waiting for replicas to connect";
+  /** Whether a group may form after {@code waitedMs}. */
+  Verdict verdict(long waitedMs) {
+    return new Snapshot(
+            node.status(),
+            node.peers.statuses(),
+            node.peers.size(),
+            !node.peers.silent().isEmpty() && !node.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED),
+            switchedOnLive,
+            wasPromoted,
+            switchedOnLive || node.manager.knowsAllPeers(),
+            !switchedOnLive && node.manager.remembersGroup(),
+            node.manager.objectionToForming(switchedOnLive) != null,
+            node.nowMs() - soughtMs < SOUGHT_MS,
+            node.log.isInDoubt())
+        .verdict(waitedMs);
   }
 
-  /** Nodes that still hold asynchronous data have not lost their disks. */
-  private boolean hasIntactMajority(Status own) {
-    long intact =
-        node.peers.members().stream().filter(peer -> peer.status.has(Status.COMPLETE)).count();
-    return wasPromoted && own.has(Status.COMPLETE) && 2 * (intact + 1) > node.peers.size() + 1;
+  record Snapshot(
+      Status own,
+      List<Status> peers,
+      int dialed,
+      boolean anySilent,
+      boolean switchedOnLive,
+      boolean wasPromoted,
+      boolean knowsPeers,
+      boolean managerRemembers,
+      boolean managerObjects,
+      boolean sought,
+      boolean inDoubt) {
+    Verdict verdict(long waitedMs) {
+      if (managerRemembers
+          || own.has(Status.FORMED)
+          || peers.stream().anyMatch(peer -> peer.has(Status.FORMED) && !own.isAheadOf(peer))) {
+        return Verdict.GROUP_LOST;
+      }
+      if (managerObjects) {
+        return Verdict.MANAGER_OBJECTS;
+      }
+      if (sought && !knowsPeers) {
+        return Verdict.SOUGHT;
+      }
+      if (inDoubt) {
+        return Verdict.REPLICA_MAY_BE_AHEAD;
+      }
+      if (anySilent && (waitedMs < SILENT_PEER_MS || !(switchedOnLive || hasIntactMajority()))) {
+        return Verdict.SILENT_PEERS;
+      }
+      boolean discovered = knowsPeers || dialed > 1 || waitedMs >= DISCOVERY_MS;
+      return discovered ? Verdict.FORM : Verdict.DISCOVERING;
+    }
+
+    /** Nodes that still hold asynchronous data have not lost their disks. */
+    private boolean hasIntactMajority() {
+      long intact = peers.stream().filter(peer -> peer.has(Status.COMPLETE)).count();
+      return wasPromoted && own.has(Status.COMPLETE) && 2 * (intact + 1) > dialed + 1;
+    }
+  }
+
+  String describe(Verdict verdict) {
+    return switch (verdict) {
+      case FORM -> "";
+      case GROUP_LOST -> LOST;
+      case MANAGER_OBJECTS -> node.manager.objectionToForming(switchedOnLive);
+      case SOUGHT ->
+          "an existing group expects a member at this address; point the Sentinels at its primary";
+      case REPLICA_MAY_BE_AHEAD -> "a replica may have newer data";
+      case SILENT_PEERS ->
+          "no reply from " + node.peers.silent() + ", which may hold the data of an earlier group";
+      case DISCOVERING -> "waiting for replicas to connect";
+    };
   }
 
   /** All nodes in strong mode vote from the start, so that no write rests on this node alone. */

@@ -59,8 +59,8 @@ public final class Handshakes {
       return stranger;
     }
     Status own = node.status();
-    String objection = replica.objectionTo(own);
-    if (objection == null) {
+    SyncVerdict verdict = SyncVerdict.of(replica, own);
+    if (verdict == SyncVerdict.ALLOWED) {
       refused.remove(link.address());
       Leadership leadership = node.leadership();
       return leadership == null
@@ -79,7 +79,7 @@ public final class Handshakes {
         node.heardFrom(replica);
       }
     }
-    return objection;
+    return verdict.objection;
   }
 
   /** Tells whether that peer is in another site, unless both it and this node have a vote. */
@@ -118,18 +118,19 @@ public final class Handshakes {
     if (claimedId == null) {
       return null;
     }
-    String objection = node.discards.review(source, extendsOwn);
-    boolean elected = objection == null && source != null && source.has(Status.LEADING);
+    SyncVerdict verdict = node.discards.review(source, extendsOwn);
+    boolean elected =
+        verdict == SyncVerdict.ALLOWED && source != null && source.has(Status.LEADING);
     leaderEpoch = elected ? source.position().epoch() : 0;
     leaderId = elected ? source.id() : leaderId;
     node.voter.recoversAt(elected ? source.position() : null);
-    if (objection == null && fullSync) {
+    if (verdict == SyncVerdict.ALLOWED && fullSync) {
       node.voter.checkpoint(node.position());
       if (source != null) {
         node.sharedState.beforeFullSync(source);
       }
     }
-    return objection;
+    return verdict.objection;
   }
 
   /** True if the current link's acknowledgements count towards commits. */

@@ -61,6 +61,11 @@ public interface Manager {
    */
   String objectionToForming(boolean requested);
 
+  /** True if it knows of a group that this node may have forgotten. */
+  default boolean remembersGroup() {
+    return false;
+  }
+
   /** False while something under way depends on strong mode. */
   boolean mayDissolve();
 

@@ -407,12 +407,16 @@ final class Peers {
       boolean repairs =
           own.has(Status.ACTIVE)
               && !own.has(Status.COMPLETE)
-              && own.objectionTo(peer.status) == null;
+              && SyncVerdict.of(own, peer.status) == SyncVerdict.ALLOWED;
       boolean better =
           best == null ? repairs || peer.status.isAheadOf(own) : peer.status.isAheadOf(best.status);
       best = better && peer.status.has(Status.COMPLETE) && eligible.test(peer.status) ? peer : best;
     }
     return best;
+  }
+
+  List<Status> statuses() {
+    return members().stream().map(peer -> peer.status).toList();
   }
 
   boolean any(Predicate<Status> condition) {
@@ -449,10 +453,11 @@ final class Peers {
     return peers.values().stream().anyMatch(peer -> runId.equals(peer.loadingAs));
   }
 
-  /** True if the last connection to that address was refused. */
-  boolean isPortClosed(Address address) {
-    Peer peer = peers.get(address);
-    return peer != null && peer.dialError == IoError.REFUSED;
+  /** The addresses to which the last connection was refused. */
+  List<Address> closedPorts() {
+    return peers.keySet().stream()
+        .filter(at -> peers.get(at).dialError == IoError.REFUSED)
+        .toList();
   }
 
   int size() {

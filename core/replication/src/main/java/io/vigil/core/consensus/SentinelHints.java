@@ -106,14 +106,15 @@ public final class SentinelHints implements Manager {
   }
 
   @Override
+  public boolean remembersGroup() {
+    return current().stream().anyMatch(Hint::formed);
+  }
+
+  @Override
   public String objectionToForming(boolean requested) {
-    if (requested) {
-      return null;
-    }
-    if (current().stream().anyMatch(Hint::formed)) {
-      return Formation.LOST;
-    }
-    return namesThisNode() ? null : "waiting for a majority of Vigil Sentinels to form the group";
+    return requested || namesThisNode()
+        ? null
+        : "waiting for a majority of Vigil Sentinels to form the group";
   }
 
   @Override

@@ -60,82 +60,29 @@ public final class SitePromotion {
 
   /** True if the other site has been promoted, and this node lacks all its writes since. */
   public boolean overrulesOtherSite() {
-    return node.forced.overrule(node.view())
-        && !node.forced.promotedSite().equals(node.manager.site());
+    return node.forced.overruleView() && !node.forced.promotedSite().equals(node.manager.site());
   }
 
   /** True if a node of this site has announced a generation, and no node leads it. */
   public boolean isUnfinished() {
-    return node.forced.overrule(node.view()) && !overrulesOtherSite() && objection() == null;
+    return node.forced.overruleView() && !overrulesOtherSite() && isPossible();
   }
 
-  /** The error reply if this node must not promote its site now; otherwise null. */
-  public String objection() {
-    return objection(withOwn(node.recovery.others()));
+  public boolean isPossible() {
+    return planner(node.recovery.others()).obstacle() == PromotionPlanner.Obstacle.NONE;
   }
 
-  private String objection(List<Status> all) {
-    View view = node.view();
-    for (Status each : all) {
-      if (each.has(Status.LEADING) || each.has(Status.WITHHOLDS)) {
-        return "ERR The node "
-            + each.nodeId()
-            + " still hears a primary, or has just started and is looking for one";
-      }
-    }
-    if (!renewing && !node.forced.overrule(view) && view.hasMajority(node::canVote)) {
-      return "TRYAGAIN A majority of the voters replies, and can elect a primary without a loss";
-    }
-    List<String> present = participants(all);
-    if (node.manager.isApart() || !present.contains(node.id())) {
-      return "ERR This node is not a member of its site. Run the command on another one, or use"
-          + " CONSISTENCY ACCEPT-LOSS";
-    }
-    if ((!renewsAlone() && !view.sites().hasMajority(node.manager.site(), present::contains))
-        || (renewing && !view.hasMajority(present::contains))) {
-      return "ERR No majority of this site's nodes replies. If they are gone for good, run"
-          + " CONSISTENCY ACCEPT-LOSS on the node with the newest data";
-    }
-    return all.stream().anyMatch(each -> each.has(Status.ACTIVE) && each.has(Status.COMPLETE))
-        ? null
-        : "ERR No node that replies has the data. Restore a backup, or run CONSISTENCY ACCEPT-LOSS"
-            + " to go on without them";
+  /** The error reply, unless it {@link #isPossible}. */
+  public String error() {
+    return planner(node.recovery.others()).error();
   }
 
-  /** Null while there is an {@link #objection}. */
-  Recovery.Plan plan(List<Status> others) {
-    List<Status> all = withOwn(others);
-    if (objection(all) != null) {
-      return null;
-    }
-    String site = node.manager.site();
-    Sites sites = node.view().sites();
-    View promoted =
-        renewsAlone()
-            ? node.view().withVoters(node.view().voters())
-            : node.view().withVoters(sites.nodesOf(site)).withSites(sites.wanting(site).switched());
-    return new Recovery.Plan(promoted, participants(all), true, true, true);
-  }
-
-  /** True while this site overrules one that it has removed. */
-  private boolean renewsAlone() {
-    return renewing && !node.view().sites().exist();
-  }
-
-  private List<String> participants(List<Status> all) {
-    return all.stream()
-        .map(Status::id)
-        .filter(
-            id ->
-                renewsAlone()
-                    ? node.view().contains(id)
-                    : node.view().sites().siteOf(id).equals(node.manager.site()))
-        .toList();
-  }
-
-  private List<Status> withOwn(List<Status> others) {
+  PromotionPlanner planner(List<Status> others) {
     List<Status> all = new ArrayList<>(others);
     all.addFirst(node.status());
-    return all;
+    View view = node.view();
+    boolean canElect = !node.forced.overruleView() && view.hasMajority(node::canVote);
+    return new PromotionPlanner(
+        view, node.manager.site(), all, renewing, canElect, node.manager.isApart());
   }
 }

@@ -90,19 +90,6 @@ public record Status(
 
   private static final int FIELDS = 9;
 
-  public Status(
-      String id,
-      String nodeId,
-      String origin,
-      String group,
-      long promised,
-      LogPosition position,
-      long leaseMs,
-      String flags) {
-    this(
-        id, nodeId, origin, group, promised, position, leaseMs, flags, "", "", null, Survival.NONE);
-  }
-
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
   public static Status parse(String text) {
     String[] fields = text.split(",", -1);
@@ -188,6 +175,15 @@ public record Status(
     return flags.indexOf(flag) >= 0;
   }
 
+  /** True if it is the primary, hears one, or is still looking for one. */
+  boolean knowsOfPrimary() {
+    return has(LEADING) || has(WITHHOLDS);
+  }
+
+  boolean holdsCopy() {
+    return has(ACTIVE) && has(COMPLETE);
+  }
+
   private boolean holdsFormedView() {
     return has(ACTIVE) && has(FORMED);
   }
@@ -223,27 +219,7 @@ public record Status(
             && sharesGroupWith(winner)
             && position.epoch() == winner.position.epoch()
             && position.epoch() >= promised;
-    return (inItsEpoch && winner.has(COMPLETE)) || objectionTo(winner) == null;
-  }
-
-  /**
-   * Why this node must not replicate from {@code source}, or null if it may.
-   *
-   * @param source null for a node that knows nothing of strong mode
-   */
-  String objectionTo(Status source) {
-    if (source != null && source.has(LEADING) && source.position.epoch() < promised) {
-      return "the replica has voted in a later epoch";
-    }
-    if (source != null && source.has(ACTIVE) && !source.has(COMPLETE)) {
-      return "the primary's data are incomplete";
-    }
-    if (!has(ACTIVE) || (source != null && source.isAheadOf(this))) {
-      return null;
-    }
-    if (source == null || !sharesGroupWith(source)) {
-      return "the primary holds no data of the replica's strongly consistent group";
-    }
-    return isAheadOf(source) ? "the replica has newer data" : null;
+    return (inItsEpoch && winner.has(COMPLETE))
+        || SyncVerdict.of(this, winner) == SyncVerdict.ALLOWED;
   }
 }

@@ -155,12 +155,12 @@ public record View(
     return count;
   }
 
-  boolean hasMajority(Predicate<String> byId) {
+  public boolean hasMajority(Predicate<String> byId) {
     return count(byId) >= majority();
   }
 
   /** Names the voters that are not {@code present}, for an error message. */
-  String describeMissing(Predicate<String> present) {
+  public String describeMissing(Predicate<String> present) {
     if (!isActive()) {
       return Formation.LOST;
     }
@@ -268,6 +268,11 @@ public record View(
   /** True if a forced promotion has replaced the voters since {@code earlier}. */
   public boolean overrules(View earlier) {
     return Generations.separate(earlier.epoch, epoch);
+  }
+
+  /** True if a node that has promised that epoch no longer lets these voters elect a primary. */
+  boolean isOverruledBy(long promised) {
+    return isActive() && Generations.separate(epoch, promised);
   }
 
   View withVoters(List<Voter> next) {

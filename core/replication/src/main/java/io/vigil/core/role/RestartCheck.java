@@ -4,6 +4,7 @@ import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.role.RestartedPrimary.Verdict;
 import io.vigil.core.session.ClientPause;
 import java.util.Collection;
 import java.util.HashSet;
@@ -27,17 +28,14 @@ public final class RestartCheck {
   /** Replicas retry at least once a second, so those that are up have attached by then. */
   private static final long WAIT_ALONE_MS = 2_000;
 
-  private static final long WAIT_MANAGED_MS = 10_000;
+  static final long WAIT_MANAGED_MS = 10_000;
 
   /** When the replicas that are ahead stay away for this long, availability wins. */
   private static final long BEHIND_MS = 30_000;
 
-  /** For this long after an empty start, a replica's whole data set outweighs the new writes. */
-  private static final long EMPTY_START_MS = 300_000;
-
   private static final int MAX_REPLICAS = 1024;
 
-  private enum State {
+  enum State {
     LOADING,
     UNCHECKED,
     WAITING,
@@ -240,22 +238,24 @@ public final class RestartCheck {
     if (state == State.DONE || isCleared || theirs.group().equals(drawnGroup)) {
       return false;
     }
-    if (!theirs.has(Position.PROTECTED) || !isAhead(theirs)) {
-      if (cleared.size() < MAX_REPLICAS && (!theirs.has(Position.SYNCED) || !isAhead(theirs))) {
-        cleared.add(name);
-      }
-      return false;
-    }
-    if (state == State.RESTORED) {
+    Verdict verdict =
+        new RestartedPrimary(
+                state,
+                loaded,
+                node.stream.id(),
+                startedEmpty,
+                node.data.isEmpty(),
+                changes.getAsLong() != changesAtStart,
+                uptimeMs(),
+                node.lineage.isStrangerTo(theirs.group()))
+            .judge(theirs);
+    if (verdict == Verdict.NOTHING_TO_KEEP && cleared.size() < MAX_REPLICAS) {
+      cleared.add(name);
+    } else if (verdict == Verdict.OVERWRITE_WITH_BACKUP) {
       outrank(theirs);
-      return false;
     }
-    if (hasMoreToLose()) {
-      return false;
-    }
-    if (!theirs.has(Position.CANDIDATE)) {
-      // It cannot take over, but one that can may be about to connect.
-      return isBehind() || uptimeMs() < WAIT_MANAGED_MS;
+    if (verdict != Verdict.GIVE_WAY) {
+      return verdict == Verdict.REFUSE;
     }
     if (!isBehind() || ahead.isEmpty()) {
       fallBehind(theirs, name);
@@ -294,40 +294,6 @@ public final class RestartCheck {
   /** For INFO, where Sentinels that do not know them yet can discover them. */
   Collection<Replica> replicasAhead() {
     return ahead.values();
-  }
-
-  private boolean isAhead(Position theirs) {
-    boolean bothEmpty = theirs.has(Position.EMPTY) && (startedEmpty || node.data.isEmpty());
-    if (bothEmpty || theirs.replicationId().equals(node.stream.id())) {
-      return false;
-    }
-    if (node.lineage.isStrangerTo(theirs.group())) {
-      // The same cluster node as before, but with a file of another shard or server.
-      return theirs.has(Position.VERIFIED) && theirs.has(Position.RETURNING);
-    }
-    if (startedEmpty) {
-      return true;
-    }
-    if (loaded == null || loaded.group().isEmpty()) {
-      // Offsets of a stock file compare only within one replication id, but it predates any group
-      // id.
-      boolean sameId = loaded != null && theirs.replicationId().equals(loaded.replicationId());
-      return sameId ? theirs.isAfter(loaded) : !theirs.group().isEmpty();
-    }
-    return !loaded.has(Position.SYNCED) || theirs.isAfter(loaded);
-  }
-
-  /** Once clients have written here, either choice loses something. */
-  private boolean hasMoreToLose() {
-    if (state == State.WAITING || isBehind() || changes.getAsLong() == changesAtStart) {
-      return false;
-    }
-    if (state == State.UNCHECKED && uptimeMs() < WAIT_MANAGED_MS) {
-      // Files from before the group was managed do not make clients wait for the replicas.
-      return false;
-    }
-    boolean wholeDataSet = startedEmpty || loaded == null || !loaded.has(Position.SYNCED);
-    return !wholeDataSet || uptimeMs() > EMPTY_START_MS;
   }
 
   /** Replicas that still hold the replaced data must lose the next election. */

@@ -204,7 +204,8 @@ class ConsensusTest {
   }
 
   private static Status newcomer(String name, long promised, String flags) {
-    return new Status(id(name), "", "", "", promised, LogPosition.START, 0, flags);
+    return new Status(
+        id(name), "", "", "", promised, LogPosition.START, 0, flags, "", "", null, Survival.NONE);
   }
 
   // ---- follower

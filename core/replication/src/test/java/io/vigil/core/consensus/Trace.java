@@ -93,7 +93,19 @@ final class Trace {
   /** The status of a complete member of the group, with any further flags. */
   static Status status(String name, long promised, long epoch, long offset, char... flags) {
     LogPosition position = new LogPosition(epoch, offset);
-    return new Status(id(name), "", "", GROUP, promised, position, 0, "safc" + new String(flags));
+    return new Status(
+        id(name),
+        "",
+        "",
+        GROUP,
+        promised,
+        position,
+        0,
+        "safc" + new String(flags),
+        "",
+        "",
+        null,
+        Survival.NONE);
   }
 
   // ---- input

@@ -1,0 +1,36 @@
+package io.vigil.core.consensus;
+
+/** Whether a node may replicate from another, and so give up its data. Both ends ask. */
+enum SyncVerdict {
+  ALLOWED(null),
+  VOTED_LATER("the replica has voted in a later epoch"),
+  SOURCE_INCOMPLETE("the primary's data are incomplete"),
+  OTHER_GROUP("the primary holds no data of the replica's strongly consistent group"),
+  REPLICA_AHEAD("the replica has newer data");
+
+  final String objection;
+
+  SyncVerdict(String objection) {
+    this.objection = objection;
+  }
+
+  /** {@code source} is null for a node that knows nothing of strong mode. */
+  static SyncVerdict of(Status replica, Status source) {
+    if (source == null) {
+      return replica.has(Status.ACTIVE) ? OTHER_GROUP : ALLOWED;
+    }
+    if (source.has(Status.LEADING) && source.position().epoch() < replica.promised()) {
+      return VOTED_LATER;
+    }
+    if (source.has(Status.ACTIVE) && !source.has(Status.COMPLETE)) {
+      return SOURCE_INCOMPLETE;
+    }
+    if (!replica.has(Status.ACTIVE) || source.isAheadOf(replica)) {
+      return ALLOWED;
+    }
+    if (!replica.sharesGroupWith(source)) {
+      return OTHER_GROUP;
+    }
+    return replica.isAheadOf(source) ? REPLICA_AHEAD : ALLOWED;
+  }
+}

@@ -1,0 +1,77 @@
+package io.vigil.core.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecoveryPlannerTest {
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # durability, this node, the others that reply, closed port, verdict
+          EVERYSEC, a:9, b:9, , NOT_NEEDED
+          EVERYSEC, a:7/amnesic, b:9 c:9, , NOT_NEEDED
+          EVERYSEC, a:7/amnesic, b:7/amnesic c:9/leads, , PRIMARY_POSSIBLE
+          EVERYSEC, a:7/amnesic, b:7/amnesic/withholds, , PRIMARY_POSSIBLE
+          EVERYSEC, a:7/amnesic/overruled, b:7/amnesic, , OVERRULED
+          EVERYSEC, a:9/resigned, b:7/amnesic, , LOSSLESS b a
+          EVERYSEC, a:9, b:7/amnesic, , AWAITS_NODES
+          EVERYSEC, a:9, b:7/amnesic, c, AWAITS_NODES
+          MEMORY, a:9, b:0/amnesic, c, LOSES_DATA b a
+          MEMORY, a:0/amnesic, , c, AWAITS_NODES
+          EVERYSEC, a:7/amnesic, b:8/amnesic, , LOSES_DATA b a
+          EVERYSEC, d:9, b:7/amnesic c:7/amnesic, , LEFT_TO_ANOTHER_NODE
+          EVERYSEC, a:9, b:0/wiped c:0/wiped, , SKIPS_EPOCHS a b2 c2
+          ALWAYS, a:9, b:0/wiped c:0/wiped, , AWAITS_NODES
+          EVERYSEC, a:7/amnesic, b:0/wiped, , AWAITS_NODES
+          EVERYSEC, a:7/amnesic, b:0/partial/damaged/had20 c:0/wiped, , NEEDS_DAMAGED_FILES
+          EVERYSEC, a:20/amnesic, b:0/partial/damaged/had20 c:0/wiped, , SKIPS_EPOCHS a b c2
+          MEMORY, a:0/partial/amnesic, b:0/partial/had20, , LEFT_TO_ANOTHER_NODE
+          MEMORY, a:0/wiped, b:0/wiped c:0/wiped, , SKIPS_EPOCHS b2 c2 a2
+          MEMORY, a:0/wiped, b:0/wiped, c, AWAITS_NODES
+          MEMORY, a:0/wiped, b:0/wiped c:9, , LEFT_TO_ANOTHER_NODE
+          EVERYSEC, a:0/wiped, b:0/wiped c:0/wiped/damaged, , NEEDS_DAMAGED_FILES
+          ALWAYS, a:0/wiped, b:0/wiped c:0/wiped, , NOTHING_TO_RECOVER
+          MEMORY, a:0/new, b:0/new c:0/new, , NOTHING_TO_RECOVER
+          """)
+  void dataAreGivenUpOnlyIfNoIntactMajorityCanBeLeft(
+      Durability durability, String own, String others, String closed, String expected) {
+    List<Status> all = new ArrayList<>(Nodes.all(others));
+    all.add(Nodes.one(own));
+    View held = all.getLast().has(Status.ACTIVE) ? Nodes.VIEW : View.NONE;
+    List<Address> ports = closed == null ? List.of() : List.of(new Address(closed, 1));
+    RecoveryVerdict verdict =
+        new RecoveryPlanner(held, "group", all, durability, all.size() == 3, ports, PlantedBug.NONE)
+            .plan();
+    assertThat(
+            verdict instanceof RecoveryVerdict.Plan plan
+                ? plan.kind() + " " + String.join(" ", plan.participants())
+                : verdict.toString())
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # requested, needed, covered
+          LOSES_DATA, LOSSLESS,     true
+          LOSSLESS,   LOSES_DATA,   false
+          LOSES_DATA, SKIPS_EPOCHS, false
+          FORCED,     SKIPS_EPOCHS, false
+          FORCED,     FORCED,       true
+          """)
+  void votesCountForNoGreaterLossThanWasRequested(
+      RecoveryVerdict.Kind requested, RecoveryVerdict.Kind needed, boolean covered) {
+    var plan = new RecoveryVerdict.Plan(requested, Nodes.VIEW, List.of());
+    assertThat(plan.covers(new RecoveryVerdict.Plan(needed, Nodes.VIEW, List.of())))
+        .isEqualTo(covered);
+  }
+}
