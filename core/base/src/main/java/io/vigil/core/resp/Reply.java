@@ -102,6 +102,11 @@ public sealed interface Reply {
     };
   }
 
+  /** True for an error with one of these codes. */
+  default boolean isError(String... codes) {
+    return this instanceof Failure failure && List.of(codes).contains(failure.code());
+  }
+
   /** {@link #asText} as it was on the wire. */
   default byte[] bytes() {
     return asText().getBytes(StandardCharsets.ISO_8859_1);

@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
 
 /**
  * When other nodes have last sent heartbeats to this one. Behind a firewall or a wrong {@code
@@ -9,18 +10,12 @@ import io.vigil.core.consensus.Status;
 final class Callers {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
-  private final Group group;
   private long lastMs = NEVER;
   private long primaryMs = NEVER;
 
-  Callers(Group group) {
-    this.group = group;
-  }
-
-  void heard(Status caller) {
-    if (!caller.id().equals(group.controls().id())
-        && !group.consensus().view().isRemoved(caller.id())) {
-      lastMs = group.nowMs();
+  void heard(Status caller, String ownId, View view, long nowMs) {
+    if (!caller.id().equals(ownId) && !view.isRemoved(caller.id())) {
+      lastMs = nowMs;
       primaryMs = caller.has(Status.LEADING) ? lastMs : primaryMs;
     }
   }

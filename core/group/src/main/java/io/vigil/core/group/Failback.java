@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Decides when a primary gives way to a node with a better priority. That node must have been in
@@ -22,22 +23,22 @@ final class Failback {
   private long attemptedMs;
 
   /**
-   * The node to hand over to now, or null.
+   * The node to hand over to now, if any.
    *
    * @param better the nodes that are in sync and have a better priority than this one
    */
-  Address due(List<Successor> better, long nowMs) {
+  Optional<Address> due(List<Successor> better, long nowMs) {
     inSyncSinceMs.keySet().retainAll(better.stream().map(Successor::address).toList());
     better.forEach(each -> inSyncSinceMs.putIfAbsent(each.address(), nowMs));
     attempts = nowMs - attemptedMs < FORGET_ATTEMPTS_MS ? attempts : 0;
     Successor best = better.stream().min(Comparator.comparingInt(Successor::priority)).orElse(null);
     if (best == null || nowMs - inSyncSinceMs.get(best.address()) < IN_SYNC_MS << attempts) {
-      return null;
+      return Optional.empty();
     }
     attempts = Math.min(attempts + 1, MAX_DOUBLINGS);
     attemptedMs = nowMs;
     interrupt();
-    return best.address();
+    return Optional.of(best.address());
   }
 
   /** This node does not watch the others now, so their time in sync starts over. */

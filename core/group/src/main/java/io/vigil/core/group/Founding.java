@@ -1,25 +1,17 @@
 package io.vigil.core.group;
 
-import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.group.FoundingVerdict.Kind;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.replica.Lineage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
-/**
- * Decides when a new group forms and which node leads it first. Every listed node must reply with
- * the same list and remember no group, so a wiped or isolated node cannot form a second one. Data
- * from before the group are never overwritten by unrelated data.
- */
+/** Tells other nodes of this one's list and data, and collects what {@link Founders} decides by. */
 final class Founding {
   /** Enough of a random id to tell histories apart. */
   private static final int HISTORY_CHARS = 16;
@@ -28,19 +20,6 @@ final class Founding {
   private static final long DISCOVERY_MS = 250;
 
   private static final long SOUGHT_MS = 5_000;
-
-  private static final Comparator<Founder> BY_DATA =
-      Comparator.comparing((Founder each) -> each.said().outsidePrimary() != null)
-          .thenComparing(each -> each.said().data() == null)
-          .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().data().epoch())
-          .thenComparingLong(each -> each.said().data() == null ? 0 : -each.said().offset());
-
-  private static final Comparator<Founder> FIRST =
-      BY_DATA
-          .thenComparingLong(each -> Nomination.preference(each.said().priority()))
-          .thenComparing(each -> each.address().toString(), String.CASE_INSENSITIVE_ORDER);
-
-  private record Founder(Address address, Heartbeat said) {}
 
   private final Group group;
   private final String listDigest;
@@ -104,210 +83,37 @@ final class Founding {
         || (said.data() != null && own.isRelatedTo(said.data().histories()));
   }
 
-  /** A fault of the set-up that only the operator can correct, with its remedy; null if none. */
-  String conflict() {
+  Founders founders() {
+    var self =
+        new Founders.Founder(
+            group.self(), ownData(), group.offset(), group.priority(), group.outside.address());
+    return new Founders(
+        self,
+        group.controls().status(),
+        group.runId,
+        group.settings,
+        listDigest,
+        group.roster.peers(),
+        peer -> mayJoin(peer.status(), peer.heartbeat()),
+        exclusion(),
+        !group.controls().rememberedGroup().isEmpty(),
+        group.nowMs() - soughtMs < SOUGHT_MS ? seeker.replaceAll("[^ -~]", "?") : null,
+        group.nowMs() - group.watch.lostMs() < DISCOVERY_MS,
+        group.outside.wasPromoted(),
+        group.env.plantedBug());
+  }
+
+  private FoundingVerdict exclusion() {
     if (group.provenance.problem() != null) {
-      return group.provenance.problem();
+      return Kind.APART.with(group.provenance.problem());
     }
     for (Peer peer : group.roster.peers()) {
       boolean refused = peer.replies() && peer.contact().isStranger();
       String objection = refused ? group.identities.objectionToReply(peer.status()) : null;
       if (objection != null) {
-        return peer.address() + " does not count as a member: " + objection;
+        return Kind.STRANGER.with(peer.address(), objection);
       }
     }
-    Status own = group.controls().status();
-    String twice = names(peer -> peer.replies() && isSelf(peer) && isListed(peer));
-    if (group.self() != null && !twice.isEmpty() && !own.has(Status.ACTIVE)) {
-      return "vigil-group names this node twice, as "
-          + group.self()
-          + " and "
-          + twice
-          + ". List each node once";
-    }
-    String copies = names(peer -> peer.replies() && !isSelf(peer) && peer.id().equals(own.id()));
-    if (!copies.isEmpty()) {
-      return copies + " has the same voter id as this node. Empty the copied data directory";
-    }
-    String others = names(peer -> peer.replies() && isOtherGroup(own, peer.status()));
-    if (!others.isEmpty()) {
-      return others
-          + " belongs to another group than this node. Correct vigil-group, or empty the"
-          + " data directory of the node that should join";
-    }
-    String groups = names(peer -> peer.replies() && !mayJoin(peer.status(), peer.heartbeat()));
-    if (!groups.isEmpty()) {
-      return "this node has data that are unrelated to those of the group at "
-          + groups
-          + ". Move them away and restart it with an empty data directory";
-    }
-    boolean exists =
-        !group.controls().rememberedGroup().isEmpty()
-            || !names(peer -> peer.replies() && peer.status().has(Status.FORMED)).isEmpty();
-    return exists ? lockout() : conflictAtFormation();
-  }
-
-  /** A node that was removed while it was down learns nothing more if the password has changed. */
-  private String lockout() {
-    String refusing = names(peer -> peer.contact().failure().matches(".*(WRONGPASS|NOAUTH).*"));
-    return refusing.isEmpty() || group.roster.any(Peer::isMember)
-        ? null
-        : "this node cannot log in to "
-            + refusing
-            + ". It has been removed from the group, or lacks the current password";
-  }
-
-  private static boolean isOtherGroup(Status own, Status peer) {
-    return own.has(Status.ACTIVE) && !own.isRelatedTo(peer);
-  }
-
-  private String conflictAtFormation() {
-    String plain =
-        names(peer -> peer.status() != null && peer.heartbeat() == null && peer.isAlive());
-    if (!plain.isEmpty()) {
-      return plain + " runs without vigil-group. Start it with the same line as this node";
-    }
-    String differing =
-        names(peer -> peer.replies() && !peer.heartbeat().listDigest().equals(listDigest));
-    if (!differing.isEmpty()) {
-      return "vigil-group differs on "
-          + differing
-          + " from this node's ("
-          + group.settings.vigilGroup.text()
-          + "). A new group needs the same addresses on every node";
-    }
-    List<Founder> holders =
-        founders().stream().filter(each -> each.said().data() != null).sorted(FIRST).toList();
-    for (Founder other : holders) {
-      if (!other.said().data().isRelatedTo(holders.getFirst().said().data().histories())) {
-        return holders.getFirst().address()
-            + " and "
-            + other.address()
-            + " have unrelated data. Keep those of one node, and restart the others with an empty"
-            + " data directory";
-      }
-    }
-    return null;
-  }
-
-  /** Why this node does not form the group now; null if it does. */
-  String obstacle() {
-    String missing = missingFounders();
-    if (missing != null) {
-      return missing;
-    }
-    for (Founder each : founders()) {
-      if (each.said().outsidePrimary() != null && !group.outside.wasPromoted()) {
-        return each.address()
-            + " is a replica of "
-            + each.said().outsidePrimary()
-            + ". The group forms when that primary runs FAILOVER TO one of its nodes, or once"
-            + " replicaof is removed";
-      }
-    }
-    Founder first = founders().stream().min(FIRST).orElseThrow();
-    if (!first.address().equals(group.self()) && !succeedsOutsiderBefore(first)) {
-      return "waiting for " + first.address() + " to form the group";
-    }
-    return null;
-  }
-
-  /** While any node follows the outside primary, only its successor may form the group. */
-  private boolean succeedsOutsiderBefore(Founder first) {
-    Founder self = new Founder(group.self(), group.manager.heartbeat());
-    return BY_DATA.compare(self, first) == 0
-        && founders().stream().anyMatch(each -> each.said().outsidePrimary() != null);
-  }
-
-  /** Why no node could form the group now; null if all are ready. */
-  String missingFounders() {
-    String conflict = conflict();
-    List<Peer> silent = group.roster.peers().stream().filter(peer -> !peer.isMember()).toList();
-    if (group.self() == null && silent.isEmpty() && !group.roster.peers().isEmpty()) {
-      return "no address in vigil-group leads to this node. Add it, or correct its port";
-    }
-    if (conflict != null) {
-      return conflict;
-    }
-    if (group.self() == null) {
-      return "waiting to find this node in vigil-group; no reply from "
-          + describe(silent)
-          + portHint(silent);
-    }
-    if (!group.controls().rememberedGroup().isEmpty()
-        || !names(peer -> peer.isMember() && isInGroup(peer.status())).isEmpty()) {
-      return "waiting for the primary of the existing group, whose data this node lacks";
-    }
-    if (group.nowMs() - soughtMs < SOUGHT_MS) {
-      return seeker.replaceAll("[^ -~]", "?")
-          + " expects this node in an existing group. Add it to vigil-group to rejoin, or"
-          + " stop it to start afresh";
-    }
-    if (!silent.isEmpty() && !group.env.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED)) {
-      return "waiting for " + describe(silent) + ". A new group forms once all its nodes reply";
-    }
-    if (!names(
-            peer ->
-                peer.isMember()
-                    && !peer.status().nodeId().equalsIgnoreCase(peer.address().toString()))
-        .isEmpty()) {
-      return "waiting for the other nodes to find themselves in vigil-group";
-    }
-    if (group.nowMs() - group.watch.lostMs() < DISCOVERY_MS) {
-      return "listening for members of an existing group";
-    }
-    return null;
-  }
-
-  private String portHint(List<Peer> silent) {
-    int port = group.settings.linkPort();
-    return silent.stream().allMatch(peer -> peer.address().port() == port)
-        ? ""
-        : ". This node listens on port " + port + ", which its entry must have or be forwarded to";
-  }
-
-  private static boolean isInGroup(Status peer) {
-    return peer.has(Status.ACTIVE) || peer.has(Status.FORMED);
-  }
-
-  private List<Founder> founders() {
-    List<Founder> founders = new ArrayList<>();
-    if (group.self() != null) {
-      founders.add(new Founder(group.self(), group.manager.heartbeat()));
-    }
-    for (Peer peer : group.roster.peers()) {
-      if (peer.isMember()) {
-        founders.add(new Founder(peer.address(), peer.heartbeat()));
-      }
-    }
-    return founders;
-  }
-
-  private boolean isSelf(Peer peer) {
-    return peer.heartbeat().runId().equals(group.runId);
-  }
-
-  private boolean isListed(Peer peer) {
-    return group.settings.vigilGroup.get().contains(peer.address());
-  }
-
-  private String names(Predicate<Peer> which) {
-    StringJoiner names = new StringJoiner(" and ");
-    for (Peer peer : group.roster.peers()) {
-      if (which.test(peer)) {
-        names.add(peer.address().toString());
-      }
-    }
-    return names.toString();
-  }
-
-  private static String describe(List<Peer> silent) {
-    return silent.stream()
-        .map(
-            peer ->
-                peer.contact().failure().isEmpty()
-                    ? peer.address().toString()
-                    : peer.address() + " (" + peer.contact().failure() + ")")
-        .collect(Collectors.joining(" and "));
+    return Kind.READY.with();
   }
 }

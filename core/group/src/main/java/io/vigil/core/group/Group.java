@@ -34,7 +34,7 @@ public final class Group {
   final PrimaryWatch watch = new PrimaryWatch(this);
   final Nomination nomination = new Nomination(this);
   final Hearsay hearsay = new Hearsay(this);
-  final Callers callers = new Callers(this);
+  final Callers callers = new Callers();
   final ClockWatch clocks;
   final Identities identities = new Identities(this);
   final Provenance provenance = new Provenance(this);
@@ -91,6 +91,11 @@ public final class Group {
 
   public GroupHealth health() {
     return health;
+  }
+
+  /** For one shutdown. */
+  public LastCopy lastCopy(Startup startup) {
+    return new LastCopy(env, settings, replication, roster, callers, hasData, startup);
   }
 
   public OwnCopy copy() {

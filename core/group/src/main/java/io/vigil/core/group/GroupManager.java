@@ -132,10 +132,12 @@ final class GroupManager implements Manager {
           ? ""
           : "synchronizing with " + group.primary() + syncHint();
     }
-    String reason = group.self() == null ? group.founding.obstacle() : group.founding.conflict();
+    Founders founders = group.founding.founders();
+    String reason = (group.self() == null ? founders.verdict() : founders.conflict()).objection();
     reason = reason == null ? group.nomination.objection() : reason;
-    reason = reason == null ? group.nomination.abstention() : reason;
-    return reason == null ? "waiting for an election" : reason;
+    return reason == null
+        ? group.nomination.preVote().abstention(consensus.isVoter()).text
+        : reason;
   }
 
   private String syncHint() {
@@ -232,7 +234,7 @@ final class GroupManager implements Manager {
     boolean accepted = admitted && accepts(peer);
     session.markGroupPeer();
     if (admitted) {
-      group.callers.heard(peer);
+      group.callers.heard(peer, group.controls().id(), group.consensus().view(), group.nowMs());
       group.roster.askedBy(peer);
       group.founding.askedBy(peer);
     }
@@ -297,7 +299,7 @@ final class GroupManager implements Manager {
 
   @Override
   public String objectionToForming(boolean requested) {
-    return group.founding.obstacle();
+    return group.founding.founders().verdict().objection();
   }
 
   @Override

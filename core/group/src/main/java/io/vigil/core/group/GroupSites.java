@@ -218,7 +218,7 @@ public final class GroupSites {
   private boolean refusesLogin(String id) {
     Address address = view().addressOf(id);
     return group.roster.any(
-        peer -> peer.address().equals(address) && peer.contact().failure().contains("WRONGPASS"));
+        peer -> peer.address().equals(address) && peer.contact().failedWith("WRONGPASS"));
   }
 
   private List<String> sitesOfPeers() {

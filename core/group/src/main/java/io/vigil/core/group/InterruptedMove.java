@@ -44,7 +44,7 @@ final class InterruptedMove implements RespLink.Events {
   private boolean isPossible() {
     return !hasReplicated
         && group.outside.address() != null
-        && group.founding.missingFounders() == null;
+        && group.founding.founders().readiness().isReady();
   }
 
   @Override

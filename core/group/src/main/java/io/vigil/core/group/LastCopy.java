@@ -1,14 +1,19 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.env.Env;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.role.GroupMember;
+import io.vigil.core.role.Replication;
 import io.vigil.core.spec.Obstacle;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * Postpones one shutdown while the other nodes need this node's data. There is no time limit while
@@ -21,7 +26,13 @@ public final class LastCopy {
   /** A copy that keeps starting over makes no progress. */
   private static final int MAX_LINKS_PER_PEER = 4;
 
-  private final Group group;
+  private final Env env;
+  private final Replication replication;
+  private final Settings settings;
+  private final Controls controls;
+  private final Roster roster;
+  private final Callers callers;
+  private final BooleanSupplier hasData;
   private final Startup startup;
 
   /** The last acknowledged offset of each link that has carried a copy, by session id. */
@@ -35,19 +46,32 @@ public final class LastCopy {
   private boolean sentFullSync;
   private boolean gaveUp;
 
-  public LastCopy(Group group, Startup startup) {
+  LastCopy(
+      Env env,
+      Settings settings,
+      Replication replication,
+      Roster roster,
+      Callers callers,
+      BooleanSupplier hasData,
+      Startup startup) {
+    this.env = env;
+    this.replication = replication;
+    this.settings = settings;
+    this.controls = new Controls(replication.consensus());
+    this.roster = roster;
+    this.callers = callers;
+    this.hasData = hasData;
     this.startup = startup;
-    this.group = group;
   }
 
   /** Why this node must not end yet; null if it may. */
   public String objection() {
-    if (gaveUp || !holdsData() || group.env.hasBug(PlantedBug.LAST_COPY_ENDS)) {
+    if (gaveUp || !holdsData() || env.hasBug(PlantedBug.LAST_COPY_ENDS)) {
       return null;
     }
-    long nowMs = group.nowMs();
+    long nowMs = env.clock().monotonicMs();
     if (goal == null) {
-      goal = group.controls().status().position();
+      goal = controls.status().position();
       beganMs = nowMs;
       progressMs = nowMs;
     }
@@ -58,7 +82,7 @@ public final class LastCopy {
       case END_WITH_THE_DATA -> {
         startup.endsAlone();
         gaveUp = true;
-        group.log().warning("No other node is known to have the data, which end with this one.");
+        env.log().warning("No other node is known to have the data, which end with this one.");
       }
       case END, MAY_BE_NEEDED -> {}
     }
@@ -66,40 +90,38 @@ public final class LastCopy {
   }
 
   private ShutdownVerdict.Snapshot snapshot(long nowMs) {
-    List<Peer> members = group.roster.peers().stream().filter(this::isOther).toList();
+    List<Peer> members =
+        roster.peers().stream().filter(Peer::isMember).filter(this::isOther).toList();
     List<String> lacking = members.stream().filter(peer -> !hasCopy(peer)).map(Peer::id).toList();
     int holders = members.size() - lacking.size();
     if (holders == 0) {
-      progressMs = Math.max(progressMs, group.callers.lastMs());
+      progressMs = Math.max(progressMs, callers.lastMs());
     }
     return new ShutdownVerdict.Snapshot(
         isUnsaved(),
         holders,
         lacking.size(),
         sendsCopy(lacking),
-        group.roster.any(this::runs),
+        roster.any(this::runs),
         nowMs - progressMs,
         timeoutMs());
   }
 
   private boolean isUnsaved() {
-    return group.settings.isMemoryOnly() || group.replication.service.applies(Obstacle.DISK_ERROR);
+    return settings.isMemoryOnly() || replication.service.applies(Obstacle.DISK_ERROR);
   }
 
   /** A node that cannot rejoin, as with a wrong certificate or password, counts too. */
   private boolean runs(Peer peer) {
-    return Presence.of(peer).runs()
-        && !peer.address().equals(group.roster.self())
-        && !peer.id().equals(group.controls().id())
-        && !group.consensus().view().isRemoved(peer.id());
+    return Presence.of(peer).runs() && !peer.address().equals(roster.self()) && isOther(peer);
   }
 
   private boolean holdsData() {
-    return !group.isLoading()
-        && group.consensus().view().isActive()
-        && group.replication.lineage.isSynced()
-        && group.hasData.getAsBoolean()
-        && !group.roster.peers().isEmpty();
+    return controls.isRunning()
+        && replication.consensus().view().isActive()
+        && replication.lineage.isSynced()
+        && hasData.getAsBoolean()
+        && !roster.peers().isEmpty();
   }
 
   /**
@@ -107,17 +129,15 @@ public final class LastCopy {
    * ends before Docker would kill it.
    */
   private long timeoutMs() {
-    boolean interrupted = sentFullSync && group.roster.any(peer -> !peer.contact().isGone());
+    boolean interrupted = sentFullSync && roster.any(peer -> !peer.contact().isGone());
     return interrupted
-        ? group.settings.replTimeoutSeconds.get() * 1000
-        : group.settings.shutdownTimeoutSeconds.get() * 1000 * 4 / 5;
+        ? settings.replTimeoutSeconds.get() * 1000
+        : settings.shutdownTimeoutSeconds.get() * 1000 * 4 / 5;
   }
 
   /** A removed node is about to be stopped, so it neither needs the data nor keeps them. */
   private boolean isOther(Peer peer) {
-    return peer.isMember()
-        && !peer.id().equals(group.controls().id())
-        && !group.consensus().view().isRemoved(peer.id());
+    return !peer.id().equals(controls.id()) && !replication.consensus().view().isRemoved(peer.id());
   }
 
   private boolean hasCopy(Peer peer) {
@@ -133,14 +153,14 @@ public final class LastCopy {
   /** True if a copy from this node has advanced since the last call, as far as it can tell. */
   private boolean sendsCopy(List<String> lacking) {
     boolean advances = false;
-    for (Replica replica : group.replication.primary.replicas()) {
+    for (Replica replica : replication.primary.replicas()) {
       String id = GroupMember.voterId(replica);
       long link = replica.session().id();
       // A full sync may saturate the network, so that its receiver's heartbeats are late.
       boolean copies = !id.isEmpty() && (replica.takesFullSync() || lacking.contains(id));
       if (copies
           && (links.containsKey(link)
-              || links.size() < MAX_LINKS_PER_PEER * group.roster.peers().size())) {
+              || links.size() < MAX_LINKS_PER_PEER * roster.peers().size())) {
         sentFullSync |= replica.takesFullSync();
         Long before = links.put(link, replica.acknowledgedOffset());
         advances |=

@@ -74,6 +74,6 @@ final class OutsidePrimary implements GroupEntry {
 
   @Override
   public String objectionToPromotion() {
-    return followsOutsider() ? group.founding.missingFounders() : null;
+    return followsOutsider() ? group.founding.founders().readiness().objection() : null;
   }
 }

@@ -194,41 +194,39 @@ public final class PlannedFailover {
       return;
     }
     sampleOffset(nowMs);
-    if (isRemoved(self)) {
-      giveWay(best(handOver.successorsAt(inSyncOffset)), "it has been removed from the group");
-    } else if (!isWanted(self.voterId())) {
-      leaveSite(self);
-    } else if (self.priority() == 0) {
-      giveWay(best(handOver.successorsAt(inSyncOffset)), "its replica-priority is 0");
-    } else if (group.settings.vigilGroupFailback.get()) {
-      List<Successor> better =
-          handOver.successorsAt(inSyncOffset).stream()
-              .filter(each -> each.priority() < self.priority() && !isQuarantined(each))
-              .toList();
-      giveWay(failback.due(better, nowMs), "that node has a better replica-priority");
-    } else {
-      failback.interrupt();
-    }
-  }
-
-  /** Waits to be its site's last voter, so that the election need not cross the sites. */
-  private void leaveSite(Member self) {
     View view = group.consensus().view();
-    if (seenSwitches != view.sites().switches()) {
+    if (!isRemoved(self) && !isWanted(self.voterId()) && seenSwitches != view.sites().switches()) {
       seenSwitches = view.sites().switches();
       attempts.clear();
     }
-    if (view.isSwitching()
-        && group.consensus().isViewFinal()
-        && view.sites().hasMajority(view.sites().wanted(), view::contains)
-        && view.voters().stream()
-            .allMatch(each -> each.id().equals(self.voterId()) || isWanted(each.id()))) {
-      List<Successor> able =
-          seenSwitches == 0
-              ? handOver.successorsAt(inSyncOffset)
-              : inSyncAmong(group.sites.verdict(view.sites().wanted()).successors());
-      giveWay(best(able), "the other site becomes active");
+    boolean isFinal = group.consensus().isViewFinal();
+    boolean failsBack = group.settings.vigilGroupFailback.get();
+    switch (HandOverMotive.of(view, isFinal, self.voterId(), self.priority(), failsBack)) {
+      case NONE -> failback.interrupt();
+      case REMOVED -> giveWay(best(inSync()), "it has been removed from the group");
+      case SITE_CHANGING -> {}
+      case SITE_CHANGED ->
+          giveWay(best(ableIn(view.sites().wanted())), "the other site becomes active");
+      case PRIORITY_ZERO -> giveWay(best(inSync()), "its replica-priority is 0");
+      case FAILBACK ->
+          failback
+              .due(betterThan(self), nowMs)
+              .ifPresent(node -> giveWay(node, "that node has a better replica-priority"));
     }
+  }
+
+  private List<Successor> inSync() {
+    return handOver.successorsAt(inSyncOffset);
+  }
+
+  private List<Successor> ableIn(String site) {
+    return seenSwitches == 0 ? inSync() : inSyncAmong(group.sites.verdict(site).successors());
+  }
+
+  private List<Successor> betterThan(Member self) {
+    return inSync().stream()
+        .filter(each -> each.priority() < self.priority() && !isQuarantined(each))
+        .toList();
   }
 
   /** Some clients never check ROLE, and would stay here if any node still named this one. */
@@ -266,9 +264,7 @@ public final class PlannedFailover {
 
   private List<Successor> inSyncAmong(List<Voter> voters) {
     List<String> names = voters.stream().map(Voter::name).toList();
-    return handOver.successorsAt(inSyncOffset).stream()
-        .filter(each -> names.contains(each.address().joined()))
-        .toList();
+    return inSync().stream().filter(each -> names.contains(each.address().joined())).toList();
   }
 
   private static Address best(List<Successor> successors) {

@@ -45,11 +45,14 @@ final class Provenance {
     if (!view().equals(judged)) {
       judged = view();
       displaced =
-          judged.isActive()
-              && listed().stream().noneMatch(this::isStored)
+          isDisplaced(judged, listed())
               && !group.env.hasBug(PlantedBug.DISPLACED_NODE_DIALS_VOTERS);
     }
     return displaced;
+  }
+
+  static boolean isDisplaced(View view, List<Address> listed) {
+    return view.isActive() && listed.stream().noneMatch(each -> isStored(view, each));
   }
 
   boolean isApart() {
@@ -58,11 +61,11 @@ final class Provenance {
 
   /** The listed addresses that this node may dial. */
   List<Address> seeds() {
-    return isCopy() ? listed().stream().filter(each -> !isStored(each)).toList() : listed();
+    return isCopy() ? listed().stream().filter(each -> !isStored(view(), each)).toList() : listed();
   }
 
-  private boolean isStored(Address address) {
-    return view().members().stream()
+  private static boolean isStored(View view, Address address) {
+    return view.members().stream()
         .anyMatch(voter -> voter.name().equalsIgnoreCase(address.toString()));
   }
 
@@ -96,7 +99,7 @@ final class Provenance {
     if (!started) {
       started = true;
       readMark();
-      if (isDisplaced() && problem().equals(displacement())) {
+      if (isDisplaced() && !isCopy() && !view().isRemoved(group.controls().id())) {
         group.log().warning("All addresses have changed: " + displacement() + ".");
       }
     }

@@ -169,7 +169,7 @@ final class Roster {
   private Address nameInView() {
     Address named = group.consensus().view().addressOf(group.controls().id());
     boolean refuses =
-        any(peer -> peer.address().equals(named) && peer.contact().failure().contains("NOPERM"));
+        any(peer -> peer.address().equals(named) && peer.contact().failedWith("NOPERM"));
     return (dialed || refuses) && !group.provenance.isApart() ? named : null;
   }
 

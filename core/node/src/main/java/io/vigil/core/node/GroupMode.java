@@ -8,7 +8,6 @@ import io.vigil.core.forwarding.ReserveRules;
 import io.vigil.core.forwarding.RoundTrips;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupClock;
-import io.vigil.core.group.LastCopy;
 import io.vigil.core.group.Startup;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.group.status.GroupActivity;
@@ -177,7 +176,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public Supplier<String> guard() {
-    return new LastCopy(group, startup)::objection;
+    return group.lastCopy(startup)::objection;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.IoError;
+import io.vigil.core.resp.Reply;
 
 /**
  * What polling one address has shown so far. Times are monotonic.
@@ -27,4 +28,9 @@ public record Contact(
     boolean isMember,
     boolean isStranger,
     String failure,
-    IoError dialError) {}
+    IoError dialError) {
+  /** True if the last attempt ended in an error reply with one of these codes. */
+  public boolean failedWith(String... codes) {
+    return new Reply.Failure(failure).isError(codes);
+  }
+}

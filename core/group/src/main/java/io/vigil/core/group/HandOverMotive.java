@@ -1,0 +1,38 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Invariant;
+import io.vigil.core.consensus.Sites;
+import io.vigil.core.consensus.View;
+
+/** Why a healthy primary gives up its role without being asked. */
+enum HandOverMotive {
+  NONE,
+  REMOVED,
+  /** It waits to be its site's last voter, so that the election need not cross the sites. */
+  SITE_CHANGING,
+  SITE_CHANGED,
+  PRIORITY_ZERO,
+  /** Only to a node that {@link Failback} names. */
+  FAILBACK;
+
+  static HandOverMotive of(View view, boolean isFinal, String id, int priority, boolean failback) {
+    Invariant.check(view.isActive(), "a primary without voters hands over");
+    if (view.isRemoved(id)) {
+      return REMOVED;
+    }
+    if (!view.sites().wants(id)) {
+      return isFinal && isLastOfItsSite(view, id) ? SITE_CHANGED : SITE_CHANGING;
+    }
+    if (priority == 0) {
+      return PRIORITY_ZERO;
+    }
+    return failback ? FAILBACK : NONE;
+  }
+
+  private static boolean isLastOfItsSite(View view, String id) {
+    Sites sites = view.sites();
+    return view.isSwitching()
+        && sites.hasMajority(sites.wanted(), view::contains)
+        && view.voters().stream().allMatch(each -> each.id().equals(id) || sites.wants(each.id()));
+  }
+}

@@ -1,0 +1,179 @@
+package io.vigil.core.group;
+
+import io.vigil.core.base.Invariant;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Durability;
+import io.vigil.core.consensus.Controls;
+import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Sites;
+import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.View;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Whether a node that hears no primary could win an election, should stand, and after whom.
+ *
+ * @param members the other nodes of the group whose links work
+ * @param recoverers see {@link Controls#recoverers}
+ * @param lostMs when this node lost its primary
+ */
+record PreVote(
+    View view,
+    Status own,
+    int priority,
+    List<Peer> members,
+    List<String> recoverers,
+    long lostMs,
+    long votedMs) {
+  enum Result {
+    PASSED,
+    AWAITS_RECOVERERS,
+    NO_VIEW,
+    STANDBY_CUT_OFF,
+    OTHERS_HEAR_PRIMARY,
+    NO_MAJORITY
+  }
+
+  /** Why a node does not nominate itself although it could win. */
+  enum Abstention {
+    NONE("waiting for an election"),
+    UNNAMED("this node has yet to find itself in vigil-group"),
+    NO_VOTE("this node has no vote, and waits for the voters to elect a primary"),
+    ABDICATED("this node could not commit, and waits for another to become the primary"),
+    PRIORITY_ZERO("this node has replica-priority 0, and waits for another to become the primary");
+
+    final String text;
+
+    Abstention(String text) {
+      this.text = text;
+    }
+  }
+
+  private record Rival(
+      boolean complete,
+      boolean fit,
+      boolean wanted,
+      int priority,
+      LogPosition position,
+      String name) {
+    static Rival of(Status status, Sites sites, int priority, LogPosition position) {
+      return new Rival(
+          status.has(Status.COMPLETE),
+          !status.has(Status.UNFIT) && !status.has(Status.ABDICATED),
+          sites.wants(status.id()),
+          priority,
+          position,
+          status.nodeId());
+    }
+  }
+
+  private static final Comparator<Rival> ORDER =
+      Comparator.comparing((Rival each) -> !each.complete())
+          .thenComparing(each -> !each.fit())
+          .thenComparing(each -> !each.wanted())
+          .thenComparingLong(each -> Nomination.preference(each.priority()))
+          .thenComparingLong(each -> -each.position().epoch())
+          .thenComparingLong(each -> -each.position().offset())
+          .thenComparing(Rival::name);
+
+  Result result(PlantedBug bug) {
+    Invariant.check(
+        recoverers.isEmpty() || recoverers.contains(own.id()), "an outsider leads a recovery");
+    if (!recoverers.isEmpty()) {
+      return recoverers.stream().allMatch(this::hearsNoPrimary)
+          ? Result.PASSED
+          : Result.AWAITS_RECOVERERS;
+    }
+    if (!view.isActive()) {
+      return Result.NO_VIEW;
+    }
+    if (view.hasMajority(id -> canVote(id) && hearsNoPrimary(id))
+        || bug == PlantedBug.PRE_VOTE_SKIPPED) {
+      return Result.PASSED;
+    }
+    if (view.hasMajority(this::canVote)) {
+      return Result.OTHERS_HEAR_PRIMARY;
+    }
+    return view.isStandby(own.id()) ? Result.STANDBY_CUT_OFF : Result.NO_MAJORITY;
+  }
+
+  Abstention abstention(boolean isVoter) {
+    if (!view.isActive()) {
+      return Abstention.NONE;
+    }
+    if (own.nodeId().isEmpty()) {
+      return Abstention.UNNAMED;
+    }
+    if (recoverers.isEmpty()) {
+      if (!isVoter) {
+        return Abstention.NO_VOTE;
+      }
+    } else if (members.stream().noneMatch(this::mayRecover)) {
+      return Abstention.NONE;
+    }
+    if (own.has(Status.ABDICATED)) {
+      return Abstention.ABDICATED;
+    }
+    return priority == 0 ? Abstention.PRIORITY_ZERO : Abstention.NONE;
+  }
+
+  /** True for a peer that may lead and has data to start from. */
+  private boolean mayRecover(Peer peer) {
+    return recoverers.contains(peer.id())
+        && peer.heartbeat().priority() != 0
+        && peer.status().has(Status.COMPLETE);
+  }
+
+  boolean canVote(String id) {
+    return id.equals(own.id())
+        ? !own.isAmnesic()
+        : withId(id).anyMatch(peer -> !peer.status().isAmnesic());
+  }
+
+  /** A reply that was requested before this node lost its primary, or voted, may be outdated. */
+  private boolean hearsNoPrimary(String id) {
+    return id.equals(own.id())
+        || withId(id)
+            .filter(peer -> peer.contact().askedMs() >= Math.max(lostMs, votedMs))
+            .anyMatch(peer -> !peer.status().has(Status.WITHHOLDS));
+  }
+
+  private Stream<Peer> withId(String id) {
+    return members.stream().filter(peer -> peer.id().equals(id));
+  }
+
+  /**
+   * The voters may have changed so much that this node's view has no majority left. At a relaxed
+   * level a wiped node fetches the view too, since the only node that has it may have no vote. A
+   * damaged node fetches no older copy, which would end its repair.
+   */
+  boolean hasOutdatedView(Durability durability) {
+    boolean wiped = own.has(Status.FORMED) && durability != Durability.ALWAYS;
+    return (own.has(Status.ACTIVE) || wiped)
+        && members.stream()
+            .map(Peer::status)
+            .filter(peer -> !peer.has(Status.WITHHOLDS))
+            .anyMatch(peer -> peer.isAheadOf(own) && !own.hasSetAsideMoreThan(peer));
+  }
+
+  /** How many voters have their turn before this node. */
+  long betterVoters() {
+    Rival self = Rival.of(own, view.sites(), priority, own.position());
+    return members.stream()
+        .filter(peer -> view.contains(peer.id()) && peer.heartbeat().priority() != 0)
+        .filter(peer -> ORDER.compare(rival(peer), self) < 0)
+        .map(Peer::id)
+        .distinct()
+        .count();
+  }
+
+  /**
+   * A peer that has not replied since the primary was lost has probably come as far as this node.
+   */
+  private Rival rival(Peer peer) {
+    Status latest = peer.contact().askedMs() < lostMs ? own : peer.status();
+    return Rival.of(peer.status(), view.sites(), peer.heartbeat().priority(), latest.position());
+  }
+}
