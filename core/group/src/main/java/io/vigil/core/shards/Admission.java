@@ -36,6 +36,26 @@ final class Admission {
 
   record Refused(Caller caller, String reason, long atMs) {}
 
+  /** Whether a shard may be given up with its data. */
+  enum Loss {
+    NONE,
+    UNPROVEN,
+    GONE;
+
+    /** For SHARDS ACCEPT-LOSS. */
+    static Loss of(boolean works, long silentMs) {
+      return works ? NONE : silentMs < GONE_MS ? UNPROVEN : GONE;
+    }
+
+    /** When a new group calls from {@code addresses}. */
+    static Loss of(Shard shard, List<Address> addresses, boolean isFirst, boolean relaxed) {
+      if (shard.nodes().stream().noneMatch(addresses::contains)) {
+        return NONE;
+      }
+      return relaxed && !isFirst && shard.consistsOf(addresses) ? GONE : UNPROVEN;
+    }
+  }
+
   /** By id. */
   final Map<String, Refused> refused = new LinkedHashMap<>();
 
@@ -207,15 +227,14 @@ final class Admission {
       throw new CommandError("TRYAGAIN The first group is starting");
     }
     for (Shard shard : map.shards()) {
-      if (shard.nodes().stream().anyMatch(caller.shard.nodes()::contains)) {
-        if (shard.equals(map.first())
-            || !node.isRelaxed()
-            || !shard.consistsOf(caller.shard.nodes())) {
-          return "it is a new group at the addresses of the shard "
-              + shard.name()
-              + ". If that shard's data are gone, run SHARDS ACCEPT-LOSS "
-              + shard.nodes().getFirst().joined();
-        }
+      Loss loss = Loss.of(shard, caller.shard.nodes(), shard.equals(map.first()), node.isRelaxed());
+      if (loss == Loss.UNPROVEN) {
+        return "it is a new group at the addresses of the shard "
+            + shard.name()
+            + ". If that shard's data are gone, run SHARDS ACCEPT-LOSS "
+            + shard.nodes().getFirst().joined();
+      }
+      if (loss == Loss.GONE) {
         drop(shard);
         noteLoss(shard.nodes().getFirst());
       }
@@ -332,15 +351,17 @@ final class Admission {
     } else if (!node.coordinator.reconciler.yields(linkAt(address))) {
       Shard shard = shardAt(address);
       ShardLink link = linkAt(address);
-      if (link != null && !link.problem.isEmpty() && node.nowMs() - link.heardMs < GONE_MS) {
-        throw new CommandError(
-            "TRYAGAIN That shard has replied within the last " + GONE_MS / 1000 + " seconds");
+      switch (link == null
+          ? Loss.GONE
+          : Loss.of(link.problem.isEmpty(), node.nowMs() - link.heardMs)) {
+        case NONE ->
+            throw new CommandError(
+                "ERR That shard works, so there is no loss to accept. SHARDS REMOVE drains it");
+        case UNPROVEN ->
+            throw new CommandError(
+                "TRYAGAIN That shard has replied within the last " + GONE_MS / 1000 + " seconds");
+        case GONE -> drop(shard);
       }
-      if (link != null && link.problem.isEmpty()) {
-        throw new CommandError(
-            "ERR That shard works, so there is no loss to accept. SHARDS REMOVE drains it");
-      }
-      drop(shard);
     }
     noteLoss(address);
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.strong.SlotLedger;
@@ -7,6 +8,7 @@ import io.vigil.core.spec.CommandError;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Gives every slot exactly one owner again after a loss of data, from a snapshot of the ledgers.
@@ -61,37 +63,50 @@ record Reconciler(Shards node, Coordinator coordinator) {
     return true;
   }
 
-  /** Confirms one ledger that is in doubt, or gives out the slots of a lost shard; true if so. */
-  boolean settle(List<ShardLink> all) {
+  /** All that the shard of that report is to own. */
+  record Grant(ShardReport shard, BitSet slots) {}
+
+  /** Confirms one ledger that is in doubt, or gives out the slots of a lost shard. */
+  static Optional<Grant> nextGrant(List<ShardReport> all) {
     BitSet free = new BitSet();
     free.set(0, KeySlot.COUNT);
-    all.stream()
-        .filter(link -> link.report.settled())
-        .forEach(link -> free.andNot(link.report.ledger().owned()));
-    List<ShardLink> doubted = all.stream().filter(link -> !link.report.settled()).toList();
-    if (doubted.isEmpty()
-        && (free.isEmpty() || all.stream().anyMatch(link -> link.report.isBusy()))) {
-      return false;
+    all.stream().filter(ShardReport::settled).forEach(each -> free.andNot(each.ledger().owned()));
+    List<ShardReport> doubted = all.stream().filter(each -> !each.settled()).toList();
+    if (doubted.isEmpty() && (free.isEmpty() || all.stream().anyMatch(ShardReport::isBusy))) {
+      return Optional.empty();
     }
     // One with data goes last, since it also gets what nobody claims.
-    ShardLink next =
-        doubted.stream()
-            .min(Comparator.comparingInt(link -> link.report.slots()))
-            .orElse(all.getFirst());
-    SlotLedger ledger = next.report.ledger();
+    ShardReport next =
+        doubted.stream().min(Comparator.comparingInt(ShardReport::slots)).orElse(all.getFirst());
+    List<ShardReport> others = all.stream().filter(each -> !each.equals(next)).toList();
+    SlotLedger ledger = next.ledger();
     if (doubted.isEmpty()) {
       free.or(ledger.owned());
     } else if (doubted.size() > 1) {
       // The ledger may have lost an import whose keys are on disk.
-      BitSet claimed = (BitSet) next.report.stored().clone();
+      BitSet claimed = (BitSet) next.stored().clone();
       claimed.andNot(ledger.moving(false));
       claimed.or(ledger.moving(true));
-      doubted.stream()
-          .filter(link -> link != next)
-          .forEach(link -> claimed.andNot(link.report.ledger().owned()));
+      others.forEach(each -> claimed.andNot(each.ledger().owned()));
       claimed.or(ledger.owned());
       free.and(claimed);
     }
+    Invariant.check(
+        others.stream().noneMatch(each -> each.settled() && each.ledger().owned().intersects(free)),
+        "a slot is granted to a second shard");
+    return Optional.of(new Grant(next, free));
+  }
+
+  /** Orders the next grant, if there is one. There must be no conflict. */
+  boolean settle(List<ShardLink> all) {
+    List<ShardReport> reports = all.stream().map(link -> link.report).toList();
+    Optional<Grant> grant = nextGrant(reports);
+    grant.ifPresent(each -> order(all.get(reports.indexOf(each.shard)), each.slots));
+    return grant.isPresent();
+  }
+
+  private void order(ShardLink next, BitSet free) {
+    SlotLedger ledger = next.report.ledger();
     if (!free.equals(ledger.owned())) {
       node.env
           .log()
@@ -108,7 +123,6 @@ record Reconciler(Shards node, Coordinator coordinator) {
       coordinator.admission.noteLoss(next.report.nodes().getFirst());
     }
     next.order("GRANT", Long.toString(next.report.version()), free);
-    return true;
   }
 
   /**

@@ -256,8 +256,8 @@ final class Candidacy {
     voteTime.age(nowMs);
     voters.clear();
     asked = false;
-    rank = failover.handover.isActive() ? 0 : failover.ranking.rank();
-    ties = failover.ranking.ties();
+    rank = failover.handover.isActive() ? 0 : failover.ranking().rank(failover.policy::yieldsTo);
+    ties = failover.ranking().ties();
     yieldedMs = yieldMs();
     long delayMs = FIXED_DELAY_MS + rng.nextInt(RANDOM_DELAY_MS) + yieldedMs;
     attemptMs = timeoutMs();
@@ -285,7 +285,7 @@ final class Candidacy {
 
   /** Saves are rare, so the one that records the failure may be the first to show a slow disk. */
   private void reconsiderDelay() {
-    int newRank = failover.ranking.rank();
+    int newRank = failover.ranking().rank(failover.policy::yieldsTo);
     boolean outranked = newRank > rank;
     rank = Math.max(rank, newRank);
     long addedMs = Math.max(0, yieldMs() - yieldedMs);

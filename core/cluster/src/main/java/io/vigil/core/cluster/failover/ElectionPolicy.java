@@ -27,8 +27,8 @@ public interface ElectionPolicy {
   /** True if this replica stops replicating when a candidate asks. */
   boolean acceptsFence();
 
-  /** Why a replica of {@code primary} gets no vote; null if the mode has no objection. */
-  String voteObjection(ClusterNode primary, Header request);
+  /** False if the mode denies this replica of {@code primary} a vote. */
+  boolean admits(ClusterNode primary, Header request);
 
   /** True if this primary should step down in favor of a replica. */
   boolean wantsReplacement();

@@ -34,7 +34,7 @@ public final class Failover implements MembershipListener {
   final Outbox outbox;
   final ElectionPolicy policy;
   final Supplier<Roles> roles;
-  final ReplicaRanking ranking;
+
   final Candidacy candidacy;
   final Handover handover;
   final Upstream upstream;
@@ -62,7 +62,7 @@ public final class Failover implements MembershipListener {
     this.outbox = membership.outbox();
     this.policy = policy;
     this.roles = roles;
-    this.ranking = new ReplicaRanking(context, policy);
+
     this.candidacy = new Candidacy(context, this, rng);
     this.handover = new Handover(context, this);
     this.upstream = new Upstream(context, this);
@@ -234,5 +234,10 @@ public final class Failover implements MembershipListener {
   @Override
   public void reviewRoles() {
     recorder.review();
+  }
+
+  ReplicaRanking ranking() {
+    return new ReplicaRanking(
+        context.myself(), context.server().offset(), context.server().position());
   }
 }

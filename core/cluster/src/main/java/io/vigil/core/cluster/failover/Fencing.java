@@ -103,7 +103,7 @@ final class Fencing {
     if (lacksReply() && elapsedMs < replyTimeoutMs()) {
       return false;
     }
-    ClusterNode best = failover.ranking.catchUpSource(finalPositions);
+    ClusterNode best = failover.ranking().catchUpSource(finalPositions);
     if (best == null) {
       return true;
     }

@@ -189,7 +189,7 @@ final class Handover {
 
   /** Offers this node's place to the replica with the most data; false where there is none. */
   boolean offer(Predicate<String> acceptsNodeId) {
-    ClusterNode best = failover.ranking.successor(acceptsNodeId);
+    ClusterNode best = failover.ranking().successor(acceptsNodeId);
     if (best == null) {
       return false;
     }

@@ -1,7 +1,6 @@
 package io.vigil.core.cluster.failover;
 
 import io.vigil.core.cluster.gossip.Health;
-import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.propagation.Position;
@@ -11,18 +10,11 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /** Compares the replicas of this node's shard by how much of its data they hold. */
-final class ReplicaRanking {
-  private final ClusterContext context;
-  private final ElectionPolicy policy;
-
-  ReplicaRanking(ClusterContext context, ElectionPolicy policy) {
-    this.context = context;
-    this.policy = policy;
-  }
+record ReplicaRanking(ClusterNode self, long offset, Position own) {
 
   /** How many siblings run for election before this replica because they have more data. */
-  int rank() {
-    return countCandidates(sibling -> policy.yieldsTo(sibling) && hasMoreData(sibling));
+  int rank(Predicate<ClusterNode> yieldsTo) {
+    return countCandidates(sibling -> yieldsTo.test(sibling) && hasMoreData(sibling));
   }
 
   /** How many run before it because they have the same offset and a smaller id. */
@@ -30,12 +22,12 @@ final class ReplicaRanking {
     return countCandidates(
         sibling ->
             !sibling.isDoubted()
-                && sibling.offset() == context.server().offset()
-                && sibling.id().compareTo(context.myself().id()) < 0);
+                && sibling.offset() == offset
+                && sibling.id().compareTo(self.id()) < 0);
   }
 
   private int countCandidates(Predicate<ClusterNode> test) {
-    ClusterNode self = context.myself();
+
     return (int)
         self.primary().replicas().stream()
             .filter(sibling -> sibling != self && !sibling.is(NodeFlag.NO_FAILOVER))
@@ -46,15 +38,15 @@ final class ReplicaRanking {
   /** Redis nodes report no position, only an offset. */
   private boolean hasMoreData(ClusterNode sibling) {
     return sibling.position() == null
-        ? sibling.offset() > context.server().offset()
-        : isAhead(sibling.position(), context.server().position());
+        ? sibling.offset() > offset
+        : isAhead(sibling.position(), own);
   }
 
   /** The fenced sibling that is furthest ahead of this replica, or null if none is ahead. */
   ClusterNode catchUpSource(Map<ClusterNode, Position> finalPositions) {
     ClusterNode best = null;
-    Position furthest = context.server().position();
-    for (ClusterNode sibling : context.myself().primary().replicas()) {
+    Position furthest = own;
+    for (ClusterNode sibling : self.primary().replicas()) {
       Position position = finalPositions.get(sibling);
       if (position != null
           && !sibling.isDoubted()
@@ -82,7 +74,7 @@ final class ReplicaRanking {
    * unsynced is still a candidate; it checks for itself.
    */
   ClusterNode successor(Predicate<String> acceptsNodeId) {
-    return context.myself().replicas().stream()
+    return self.replicas().stream()
         .filter(replica -> Health.answers(replica) && !replica.is(NodeFlag.NO_FAILOVER))
         .filter(replica -> acceptsNodeId.test(replica.id()))
         .reduce(

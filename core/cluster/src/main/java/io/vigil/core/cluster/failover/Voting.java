@@ -6,9 +6,7 @@ import io.vigil.core.cluster.bus.BusMessage.Header;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
-import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.env.Log;
-import java.util.BitSet;
 
 /**
  * How a primary with slots votes when a replica wants to take the place of its own primary: once
@@ -33,10 +31,18 @@ final class Voting {
     if (!self.isPrimary() || self.slotCount() == 0) {
       return;
     }
-    String objection = objection(candidate, request);
+    ClusterNode primary = candidate.primary();
+    var asked =
+        new VoteRequest(
+            map,
+            candidate,
+            request,
+            primary == null || failover.policy.admits(primary, request),
+            primary == self && failover.recovery.isSteppingDown(),
+            context.nowMs() - PATIENCE_TIMEOUTS * context.timeoutMs());
     Log log = context.log();
-    if (objection != null) {
-      log.warning("Failover auth denied to " + candidate + ": " + objection);
+    if (asked.answer() != VoteRequest.Answer.GRANT) {
+      log.warning("Failover auth denied to " + candidate + ": " + asked.objection());
       return;
     }
     long epoch = map.recordVote();
@@ -64,52 +70,5 @@ final class Voting {
                 give.run();
               }
             });
-  }
-
-  /** Why it gets no vote; null when it does. */
-  private String objection(ClusterNode candidate, Header request) {
-    if (request.currentEpoch() < map.currentEpoch()) {
-      return "reqEpoch (" + request.currentEpoch() + ") < curEpoch(" + map.currentEpoch() + ")";
-    }
-    if (map.lastVoteEpoch() == map.currentEpoch()) {
-      return "already voted for epoch " + map.currentEpoch();
-    }
-    ClusterNode primary = candidate.primary();
-    if (candidate.isPrimary()) {
-      return "it is a master node";
-    }
-    if (primary == null) {
-      return "I don't know its master";
-    }
-    String mismatch = failover.policy.voteObjection(primary, request);
-    if (mismatch != null) {
-      return mismatch;
-    }
-    boolean failed =
-        primary == map.myself() ? failover.recovery.isSteppingDown() : primary.is(NodeFlag.FAILED);
-    if (!failed && !request.has(BusMessage.FORCED)) {
-      return "its master is up";
-    }
-    long waitMs = PATIENCE_TIMEOUTS * context.timeoutMs() - (context.nowMs() - primary.votedMs());
-    if (waitMs > 0 && !request.has(BusMessage.FORCED)) {
-      return "can't vote about this master before " + waitMs + " milliseconds";
-    }
-    return newerClaim(request.slots(), request.configEpoch());
-  }
-
-  /** The candidate must know of everybody who has taken one of its slots since. */
-  private String newerClaim(BitSet slots, long epoch) {
-    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      if (!map.isFree(slot) && map.owner(slot).configEpoch() > epoch) {
-        return "slot "
-            + slot
-            + " epoch ("
-            + map.owner(slot).configEpoch()
-            + ") > reqEpoch ("
-            + epoch
-            + ")";
-      }
-    }
-    return null;
   }
 }

@@ -29,15 +29,6 @@ import java.util.function.Predicate;
  */
 public final class SlotTransfers implements MigrationPolicy {
 
-  private static final String OUTGOING = "outgoing";
-  private static final String PENDING = "pending";
-  private static final String UNKNOWN = "unknown";
-
-  /**
-   * As {@link #UNKNOWN}, but a standby site may lack step 3, so the source must not forget step 2.
-   */
-  private static final String UNKNOWN_IN_ONE_SITE = "unknown-in-one-site";
-
   private final Env env;
   private final LedgerKeeper shard;
   private final Map<String, Inquiry> inquiries = new LinkedHashMap<>();
@@ -103,14 +94,8 @@ public final class SlotTransfers implements MigrationPolicy {
       throw new CommandError("ERR This node is not the serving primary of that shard");
     }
     shard.log().holdReplyUntilCommit();
-    SlotLedger.Transfer transfer = shard.ledger().find(name);
-    if (transfer != null) {
-      return transfer.incoming() ? PENDING : OUTGOING;
-    }
-    if (running) {
-      return PENDING;
-    }
-    return dissolved || consensus.leadership().otherSiteHoldsView() ? UNKNOWN : UNKNOWN_IN_ONE_SITE;
+    boolean inAllSites = dissolved || consensus.leadership().otherSiteHoldsView();
+    return TransferOutcome.of(shard.ledger().find(name), running, inAllSites).wireName;
   }
 
   /** Asks about the committed transfers whose migration link is gone. */
@@ -167,12 +152,13 @@ public final class SlotTransfers implements MigrationPolicy {
       } else if (shard.isFinal()
           && !shard.log().isBusy()
           && shard.ledger().find(transfer.name()) != null) {
-        if (answer.text().equals(UNKNOWN)
-            || (answer.text().equals(UNKNOWN_IN_ONE_SITE) && transfer.incoming())) {
-          shard.record(shard.ledger().without(transfer));
-        } else if (answer.text().equals(OUTGOING) && transfer.incoming()) {
-          env.log().notice("Completing the interrupted slot migration " + transfer.name() + ".");
-          accept(transfer.name());
+        switch (TransferOutcome.parse(answer.text()).stepFor(transfer)) {
+          case WAIT -> {}
+          case FORGET -> shard.record(shard.ledger().without(transfer));
+          case TAKE_SLOTS -> {
+            env.log().notice("Completing the interrupted slot migration " + transfer.name() + ".");
+            accept(transfer.name());
+          }
         }
       }
     }

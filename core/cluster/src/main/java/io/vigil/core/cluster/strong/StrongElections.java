@@ -47,16 +47,14 @@ final class StrongElections implements ElectionPolicy {
   }
 
   @Override
-  public String voteObjection(ClusterNode primary, Header request) {
+  public boolean admits(ClusterNode primary, Header request) {
     boolean strong =
         primary == context.myself() || primary.marks() == 0
             ? shard.isMember()
             : primary.has(BusMessage.STRONG)
                 || primary.replicas().stream()
                     .anyMatch(each -> each.has(BusMessage.STRONG) && !each.isDoubted());
-    return strong && !request.has(BusMessage.STRONG)
-        ? "its shard is strongly consistent and it is not"
-        : null;
+    return !strong || request.has(BusMessage.STRONG);
   }
 
   @Override

@@ -448,12 +448,12 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     if (!voteDurable) {
       return;
     }
-    Tally tally = Tally.of(primary, voter, epoch, voteTimeoutMs());
-    if (forced || (tally.mine() >= primary.votesNeeded() && isAuthorized())) {
+    var result = Tally.of(primary, voter, epoch, voteTimeoutMs()).result(primary.votesNeeded());
+    if (forced || (result == Tally.Result.WON && isAuthorized())) {
       elected(nowMs);
-    } else if (tally.isWonByAnother(primary.votesNeeded())) {
+    } else if (result == Tally.Result.WON_BY_ANOTHER) {
       abort("-failover-abort-not-elected", nowMs);
-    } else if (tally.isSplit(primary.votesNeeded()) || nowMs - stateSinceMs > electionTimeoutMs()) {
+    } else if (result == Tally.Result.SPLIT || nowMs - stateSinceMs > electionTimeoutMs()) {
       failedElections++;
       abort("-failover-abort-not-elected", nowMs);
       long pauseMs = backoffMs();

@@ -98,11 +98,7 @@ public final class Voter {
     boolean yields = beforeCandidacy != null;
     long lastEpoch = (yields ? beforeCandidacy : vote).epoch;
     beforeCandidacy = null;
-    boolean granted =
-        Long.compareUnsigned(requested, lastEpoch) > 0
-            && Long.compareUnsigned(requested, primary.configEpoch()) > 0
-            && !wouldDisrupt.test(candidate);
-    if (granted) {
+    if (isOpen(requested, lastEpoch, primary.configEpoch()) && !wouldDisrupt.test(candidate)) {
       if (yields) {
         vote.leader = null;
       }
@@ -115,6 +111,12 @@ public final class Voter {
       }
     }
     whenDurable(outcome);
+  }
+
+  /** True for an epoch after both the last vote and the last failover. */
+  static boolean isOpen(long epoch, long votedEpoch, long configEpoch) {
+    return Long.compareUnsigned(epoch, votedEpoch) > 0
+        && Long.compareUnsigned(epoch, configEpoch) > 0;
   }
 
   private void grant(long requested, String candidate) {

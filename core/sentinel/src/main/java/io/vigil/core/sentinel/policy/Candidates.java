@@ -8,7 +8,6 @@ import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The replicas of a group that hold its data at one moment, and which of them to promote. */
@@ -23,16 +22,22 @@ public final class Candidates {
 
   private final MonitoredPrimary group;
   private final long nowMs;
+  private final Copies copies;
   private final List<MonitoredReplica> holders;
 
   public Candidates(MonitoredPrimary group, long nowMs) {
     this.group = group;
     this.nowMs = nowMs;
-    List<MonitoredReplica> usable =
-        group.replicas().stream().filter(each -> isCurrent(each) && holdsData(each)).toList();
+    List<MonitoredReplica> heard = group.replicas().stream().filter(this::isCurrent).toList();
+    this.copies =
+        new Copies(
+            group.report(),
+            group.info() == null || group.report().knowsPositions(),
+            heard.stream().map(DataNode::report).toList(),
+            group.sentinel().hasBug(PlantedBug.UNSYNCED_PROMOTED));
     this.holders =
-        usable.stream()
-            .filter(each -> usable.stream().noneMatch(other -> supersedes(other, each)))
+        heard.stream()
+            .filter(each -> copies.judge(each.report()) == Copies.Verdict.CURRENT)
             .toList();
   }
 
@@ -69,7 +74,7 @@ public final class Candidates {
 
   /** True if an earlier leader has promoted a replica without the Sentinels learning of it. */
   public boolean hasSuccessor() {
-    return holders.stream().anyMatch(each -> supersedes(each, group));
+    return holders.stream().anyMatch(each -> copies.supersedes(each.report(), group.report()));
   }
 
   /**
@@ -88,26 +93,9 @@ public final class Candidates {
     }
     MonitoredReplica rival = newestPromotable();
     return rival == null
-        || supersedes(group, rival)
-        || (!supersedes(rival, group) && report.dataOffset() > rival.report().dataOffset());
-  }
-
-  /** Offsets of different epochs do not compare. Under a stock primary there are no epochs. */
-  private boolean supersedes(DataNode newer, DataNode older) {
-    return (group.info() == null || group.report().knowsPositions())
-        && older.report().knowsPositions()
-        && newer.report().epoch() > older.report().epoch()
-        && !Objects.equals(newer.report().replicationId(), older.report().replicationId());
-  }
-
-  private boolean holdsData(MonitoredReplica replica) {
-    InfoReport report = replica.report();
-    boolean copiedStalePrimary =
-        group.report().isBehind()
-            && Objects.equals(report.replicationId(), group.report().replicationId());
-    return (report.isSynced() || group.sentinel().hasBug(PlantedBug.UNSYNCED_PROMOTED))
-        && !report.isBehind()
-        && !copiedStalePrimary;
+        || copies.supersedes(group.report(), rival.report())
+        || (!copies.supersedes(rival.report(), group.report())
+            && report.dataOffset() > rival.report().dataOffset());
   }
 
   private boolean isCurrent(MonitoredReplica replica) {

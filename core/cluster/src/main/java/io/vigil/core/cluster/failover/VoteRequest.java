@@ -1,0 +1,94 @@
+package io.vigil.core.cluster.failover;
+
+import io.vigil.core.base.Invariant;
+import io.vigil.core.cluster.bus.BusMessage;
+import io.vigil.core.cluster.bus.BusMessage.Header;
+import io.vigil.core.cluster.topology.ClusterMap;
+import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeFlag;
+import java.util.OptionalInt;
+
+/**
+ * A replica's request for a primary's vote.
+ *
+ * @param admitted see {@link ElectionPolicy#admits}
+ * @param steppingDown whether the voter is that replica's primary, and waits to be replaced
+ * @param recentMs a vote about that shard after this time rules out another
+ */
+record VoteRequest(
+    ClusterMap map,
+    ClusterNode candidate,
+    Header request,
+    boolean admitted,
+    boolean steppingDown,
+    long recentMs) {
+  enum Answer {
+    GRANT,
+    OLD_EPOCH,
+    ALREADY_VOTED,
+    NOT_A_REPLICA,
+    UNKNOWN_PRIMARY,
+    NOT_STRONG,
+    PRIMARY_IS_UP,
+    TOO_SOON,
+    OUTDATED_SLOTS
+  }
+
+  Answer answer() {
+    Invariant.check(map.myself().slotCount() > 0, "a node without slots votes");
+    if (request.currentEpoch() < map.currentEpoch()) {
+      return Answer.OLD_EPOCH;
+    }
+    if (map.lastVoteEpoch() == map.currentEpoch()) {
+      return Answer.ALREADY_VOTED;
+    }
+    ClusterNode primary = candidate.primary();
+    if (candidate.isPrimary()) {
+      return Answer.NOT_A_REPLICA;
+    }
+    if (primary == null) {
+      return Answer.UNKNOWN_PRIMARY;
+    }
+    if (!admitted) {
+      return Answer.NOT_STRONG;
+    }
+    if (!request.has(BusMessage.FORCED)) {
+      if (!(primary == map.myself() ? steppingDown : primary.is(NodeFlag.FAILED))) {
+        return Answer.PRIMARY_IS_UP;
+      }
+      if (primary.votedMs() > recentMs) {
+        return Answer.TOO_SOON;
+      }
+    }
+    return takenSlot().isPresent() ? Answer.OUTDATED_SLOTS : Answer.GRANT;
+  }
+
+  /** The candidate must know of everybody who has taken one of its slots since. */
+  private OptionalInt takenSlot() {
+    return request.slots().stream()
+        .filter(slot -> !map.isFree(slot) && map.owner(slot).configEpoch() > request.configEpoch())
+        .findFirst();
+  }
+
+  String objection() {
+    return switch (answer()) {
+      case GRANT -> "";
+      case OLD_EPOCH ->
+          "reqEpoch (" + request.currentEpoch() + ") < curEpoch(" + map.currentEpoch() + ")";
+      case ALREADY_VOTED -> "already voted for epoch " + map.currentEpoch();
+      case NOT_A_REPLICA -> "it is a master node";
+      case UNKNOWN_PRIMARY -> "I don't know its master";
+      case NOT_STRONG -> "its shard is strongly consistent and it is not";
+      case PRIMARY_IS_UP -> "its master is up";
+      case TOO_SOON ->
+          "can't vote about this master before "
+              + (candidate.primary().votedMs() - recentMs)
+              + " milliseconds";
+      case OUTDATED_SLOTS -> {
+        int slot = takenSlot().orElseThrow();
+        long epoch = map.owner(slot).configEpoch();
+        yield "slot " + slot + " epoch (" + epoch + ") > reqEpoch (" + request.configEpoch() + ")";
+      }
+    };
+  }
+}
