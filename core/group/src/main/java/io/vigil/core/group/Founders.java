@@ -3,7 +3,6 @@ package io.vigil.core.group;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
-import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.group.FoundingVerdict.Kind;
 import java.util.Comparator;
@@ -25,7 +24,8 @@ record Founders(
     Founder self,
     Status own,
     String runId,
-    Settings settings,
+    List<Address> listed,
+    int port,
     String listDigest,
     List<Peer> peers,
     Predicate<Peer> mayJoin,
@@ -108,8 +108,7 @@ record Founders(
     if (!exclusion.isReady()) {
       return exclusion;
     }
-    String twice =
-        replying(peer -> isSelf(peer) && settings.vigilGroup.get().contains(peer.address()));
+    String twice = replying(peer -> isSelf(peer) && listed.contains(peer.address()));
     if (self.address != null && !twice.isEmpty() && !own.has(Status.ACTIVE)) {
       return Kind.LISTED_TWICE.with(self.address, twice);
     }
@@ -146,7 +145,8 @@ record Founders(
     }
     String differing = replying(peer -> !peer.heartbeat().listDigest().equals(listDigest));
     if (!differing.isEmpty()) {
-      return Kind.LISTS_DIFFER.with(differing, settings.vigilGroup.text());
+      String line = listed.stream().map(Address::joined).collect(Collectors.joining(" "));
+      return Kind.LISTS_DIFFER.with(differing, line);
     }
     List<Founder> holders = all().filter(each -> each.data != null).sorted(FIRST).toList();
     for (Founder other : holders) {
@@ -186,7 +186,7 @@ record Founders(
   }
 
   private String portHint(List<Peer> silent) {
-    int port = settings.linkPort();
+
     return silent.stream().allMatch(peer -> peer.address().port() == port)
         ? ""
         : ". This node listens on port " + port + ", which its entry must have or be forwarded to";

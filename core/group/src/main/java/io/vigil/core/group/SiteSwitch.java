@@ -2,6 +2,7 @@ package io.vigil.core.group;
 
 import static io.vigil.core.group.SwitchOutcome.failed;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Leadership;
@@ -9,6 +10,7 @@ import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.SitePromotion;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.View;
+import io.vigil.core.group.SwitchState.Progress;
 import io.vigil.core.group.health.SwitchVerdict;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -138,29 +140,22 @@ public final class SiteSwitch {
     group.env.timers().schedule(0, () -> outcome.accept(result));
   }
 
-  /** True if only that site votes, and this node is or follows its primary. */
-  public boolean isActive(String site) {
-    return sites().active().equals(site) && !view().isSwitching() && hasPrimary();
+  private SwitchState state() {
+    boolean settled =
+        group.consensus().isViewFinal()
+            || (group.primary() != null && group.consensus().handshakes().isVoting());
+    return new SwitchState(
+        view(), group.primary(), settled, group.sites.standby(), group.sites::replies);
   }
 
-  private boolean hasPrimary() {
-    return group.consensus().isViewFinal()
-        || (group.primary() != null && group.consensus().handshakes().isVoting());
+  /** True if only that site votes, and this node is or follows its primary. */
+  public boolean isActive(String site) {
+    return state().isActive(site);
   }
 
   /** True if this node's site is that one and serves, while a standby may have been promoted. */
   public boolean mayOverrule(String site) {
-    if (site.isEmpty() || !site.equals(group.sites.own())) {
-      return false;
-    }
-    if (!sites().exist()) {
-      // A standby that was removed while the link was down does not know it.
-      return hasPrimary() && !view().removed().isEmpty();
-    }
-    return isActive(site)
-        && sites().hasMajority(site, group.sites::replies)
-        && !sites().nodesOf(group.sites.standby()).stream()
-            .allMatch(each -> group.sites.replies(each.id()));
+    return !site.isEmpty() && site.equals(group.sites.own()) && state().mayOverrule(site);
   }
 
   private String unknownSite() {
@@ -230,97 +225,95 @@ public final class SiteSwitch {
   }
 
   private boolean ends(Order order) {
-    long waitedMs = group.nowMs() - order.givenMs;
-    SwitchOutcome outcome =
+    Progress progress = progressOf(order);
+    if (progress == Progress.WAITS) {
+      return false;
+    }
+    finish(
+        order.outcome,
         switch (order.kind) {
-          case CHECK -> outcomeOfCheck(order.site, waitedMs >= SwitchDriver.GRACE_MS);
-          case PLANNED -> outcomeOfPlanned(order, waitedMs >= TIMEOUT_MS);
-          case PROMOTE -> outcomeOfPromotion(order, waitedMs >= TIMEOUT_MS);
-          case OVERRULE -> outcomeOfOverruling(order, waitedMs >= TIMEOUT_MS);
-        };
-    if (outcome != null) {
-      finish(order.outcome, outcome);
-    }
-    return outcome != null;
+          case CHECK -> outcomeOfCheck(order.site, progress);
+          case PLANNED -> outcomeOfPlanned(order.site, progress);
+          case PROMOTE -> outcomeOfPromotion(order, progress);
+          case OVERRULE -> outcomeOfOverruling(order.site, progress);
+        });
+    return true;
   }
 
-  // Each of these returns null while the order still waits.
-
-  private SwitchOutcome outcomeOfCheck(String site, boolean late) {
-    if (isActive(site)) {
-      // FORCE needs a majority of the standby, so any other majority would have heard of it.
-      return sites().hasMajority(group.sites.standby(), group.sites::replies)
-          ? SwitchOutcome.ALREADY_ACTIVE
-          : SwitchOutcome.unconfirmed(site);
-    }
-    boolean leads =
-        group.primary() != null && sites().siteAt(group.primary().toString()).equals(site);
-    SwitchVerdict verdict = group.sites.verdict(site);
-    if (leads || sites().wanted().equals(site) || verdict.canSwitch()) {
-      return SwitchOutcome.OK;
-    }
-    if (verdict.isMisconfigured()) {
-      return failed("ERR " + verdict.obstacle());
-    }
-    return late || group.primary() == null ? failed("TRYAGAIN " + verdict.obstacle()) : null;
+  private Progress progressOf(Order order) {
+    long limitMs = order.kind == Kind.CHECK ? SwitchDriver.GRACE_MS : TIMEOUT_MS;
+    boolean late = group.nowMs() - order.givenMs >= limitMs;
+    Consensus node = group.consensus();
+    SwitchState state = state();
+    return switch (order.kind) {
+      case CHECK -> {
+        SwitchVerdict verdict = group.sites.verdict(order.site);
+        yield state.ofCheck(order.site, verdict.canSwitch(), verdict.isMisconfigured(), late);
+      }
+      case PLANNED -> state.ofPlanned(order.site, order.number(), late);
+      case PROMOTE ->
+          state.ofPromotion(
+              order.site, order.number(), node.leadership() != null, late && !node.isCatchingUp());
+      case OVERRULE -> state.ofOverruling(order.site, order.before, late);
+    };
   }
 
-  private SwitchOutcome outcomeOfPlanned(Order order, boolean late) {
-    if (isActive(order.site)) {
-      return SwitchOutcome.OK;
-    }
-    boolean begun = sites().wanted().equals(order.site);
-    if (!begun && order.number() != sites().switches() + 1) {
-      return failed("ERR The switch was given up or superseded" + obstacle(order.site));
-    }
-    if (!late) {
-      return null;
+  private SwitchOutcome outcomeOfCheck(String site, Progress progress) {
+    return switch (progress) {
+      case DONE -> SwitchOutcome.OK;
+      case NEEDLESS -> SwitchOutcome.ALREADY_ACTIVE;
+      case UNCONFIRMED -> SwitchOutcome.unconfirmed(site);
+      case IMPOSSIBLE -> failed("ERR " + group.sites.verdict(site).obstacle());
+      default -> failed("TRYAGAIN " + group.sites.verdict(site).obstacle());
+    };
+  }
+
+  private SwitchOutcome outcomeOfPlanned(String site, Progress progress) {
+    return switch (progress) {
+      case DONE -> SwitchOutcome.OK;
+      case SUPERSEDED -> failed("ERR The switch was given up or superseded" + obstacle(site));
+      default ->
+          failed(
+              sites().wanted().equals(site)
+                  ? "TRYAGAIN The switch has not finished yet. It finishes or goes back once a"
+                      + " majority of the voters can commit"
+                  : "TRYAGAIN No primary has confirmed the switch" + obstacle(site));
+    };
+  }
+
+  private SwitchOutcome outcomeOfPromotion(Order order, Progress progress) {
+    if (progress == Progress.DONE) {
+      Invariant.check(group.consensus().isServing(), "a promoted site does not serve");
+      String report = order.site + " is active" + recency() + order.warning;
+      group.log().warning("The site " + report + ".");
+      return SwitchOutcome.succeeded(report);
     }
     return failed(
-        begun
-            ? "TRYAGAIN The switch has not finished yet. It finishes or goes back once a majority"
-                + " of the voters can commit"
-            : "TRYAGAIN No primary has confirmed the switch" + obstacle(order.site));
+        progress == Progress.SUPERSEDED
+            ? "ERR The group has a primary again, " + group.primary()
+            : "TRYAGAIN This site does not serve yet ("
+                + group.waitingFor()
+                + "). Repeat the command");
+  }
+
+  private SwitchOutcome outcomeOfOverruling(String site, Progress progress) {
+    return switch (progress) {
+      case DONE ->
+          SwitchOutcome.succeeded(
+              site
+                  + " stays active, in epoch "
+                  + view().epoch()
+                  + ". Before the sites meet, stop the other one if its vigil_epoch is higher,"
+                  + " or if it has removed this site");
+      case SUPERSEDED ->
+          failed("ERR The site " + sites().otherThan(site) + " has taken over meanwhile");
+      default -> failed("TRYAGAIN No primary has confirmed it. Repeat the command");
+    };
   }
 
   private String obstacle(String site) {
     SwitchVerdict verdict = group.sites.verdict(site);
     return verdict.canSwitch() ? "" : ". " + verdict.obstacle();
-  }
-
-  private SwitchOutcome outcomeOfPromotion(Order order, boolean late) {
-    Consensus consensus = group.consensus();
-    if (consensus.isServing() && sites().switches() >= order.number() && isActive(order.site)) {
-      String report = order.site + " is active" + recency() + order.warning;
-      group.log().warning("The site " + report + ".");
-      return SwitchOutcome.succeeded(report);
-    }
-    if (group.primary() != null && (consensus.leadership() == null || consensus.isViewFinal())) {
-      return failed("ERR The group has a primary again, " + group.primary());
-    }
-    return !late || consensus.isCatchingUp()
-        ? null
-        : failed(
-            "TRYAGAIN This site does not serve yet ("
-                + group.waitingFor()
-                + "). Repeat the command");
-  }
-
-  private SwitchOutcome outcomeOfOverruling(Order order, boolean late) {
-    String other = sites().otherThan(order.site);
-    if (sites().exist() && !sites().wanted().equals(order.site)) {
-      return failed("ERR The site " + other + " has taken over meanwhile");
-    }
-    boolean serves = sites().exist() ? isActive(order.site) : hasPrimary();
-    if (serves && view().overrules(order.before)) {
-      return SwitchOutcome.succeeded(
-          order.site
-              + " stays active, in epoch "
-              + view().epoch()
-              + ". Before the sites meet, stop the other one if its vigil_epoch is higher,"
-              + " or if it has removed this site");
-    }
-    return late ? failed("TRYAGAIN No primary has confirmed it. Repeat the command") : null;
   }
 
   private View view() {

@@ -1,10 +1,10 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
-import io.vigil.core.group.health.SwitchVerdict;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +21,28 @@ final class SwitchDriver {
 
   /** Generations count seconds, and each site has every other one. */
   private static final long NEXT_GENERATION_MS = 2_000;
+
+  enum Step {
+    NONE,
+    TAKE_BACK,
+    GIVE_UP,
+    OVERRULE,
+    BEGIN;
+
+    /**
+     * The times are for how long a switch has run and been impossible, and FORCE been asked for.
+     */
+    static Step of(long runsMs, long impossibleMs, long forcedMs, boolean mayBegin) {
+      Invariant.check(impossibleMs <= runsMs, "a switch has failed before it began");
+      if (impossibleMs >= GRACE_MS) {
+        return TAKE_BACK;
+      }
+      if (runsMs >= GIVE_UP_MS) {
+        return GIVE_UP;
+      }
+      return forcedMs >= NEXT_GENERATION_MS ? OVERRULE : mayBegin ? BEGIN : NONE;
+    }
+  }
 
   private final Group group;
   private long seenSwitches;
@@ -41,30 +63,36 @@ final class SwitchDriver {
       return;
     }
     boolean decides = consensus.isViewFinal() && !group.replication.handOver.isActive();
-    String failure = failureOfSwitch(view);
+    long nowMs = group.nowMs();
+    watch(view, nowMs);
     if (!decides || view.isSwitching() || !isAskedToOverrule()) {
-      unaskedMs = group.nowMs();
+      unaskedMs = nowMs;
     }
     if (!decides) {
       return;
     }
     String other = sites.otherThan(sites.wanted());
-    if (failure != null) {
-      group.log().warning("The switch to " + sites.wanted() + " is given up. " + failure + ".");
-      group.controls().wantSite(other);
-    } else if (group.nowMs() - unaskedMs >= NEXT_GENERATION_MS) {
-      consensus.promotion.renew(group.clocks.latestMs());
-    } else if (sites.exist()
-        && isAskedToSwitch(sites)
-        && (other.equals(group.sites.own()) || group.sites.verdict(other).canSwitch())) {
-      group.controls().wantSite(other);
+    boolean mayBegin =
+        sites.exist()
+            && isAskedToSwitch(sites)
+            && (other.equals(group.sites.own()) || group.sites.verdict(other).canSwitch());
+    switch (Step.of(nowMs - beganMs, nowMs - possibleMs, nowMs - unaskedMs, mayBegin)) {
+      case NONE -> {}
+      case TAKE_BACK -> goBack(sites, group.sites.verdict(sites.wanted()).obstacle());
+      case GIVE_UP -> goBack(sites, "No node of that site has taken over in time");
+      case OVERRULE -> consensus.promotion.renew(group.clocks.latestMs());
+      case BEGIN -> group.controls().wantSite(other);
     }
   }
 
-  /** Why the votes should return to this node's site; null if they should not. */
-  private String failureOfSwitch(View view) {
+  private void goBack(Sites sites, String reason) {
+    group.log().warning("The switch to " + sites.wanted() + " is given up. " + reason + ".");
+    group.controls().wantSite(sites.otherThan(sites.wanted()));
+  }
+
+  /** Times a switch that takes the votes from this node's site. */
+  private void watch(View view, long nowMs) {
     Sites sites = view.sites();
-    long nowMs = group.nowMs();
     // The move of a new group's votes to its larger site has nothing to go back to.
     boolean leaves =
         view.isSwitching() && sites.switches() > 0 && !sites.wanted().equals(group.sites.own());
@@ -72,14 +100,9 @@ final class SwitchDriver {
       seenSwitches = sites.switches();
       beganMs = nowMs;
       possibleMs = nowMs;
-      return null;
+    } else if (group.sites.verdict(sites.wanted()).canSwitch()) {
+      possibleMs = nowMs;
     }
-    SwitchVerdict verdict = group.sites.verdict(sites.wanted());
-    possibleMs = verdict.canSwitch() ? nowMs : possibleMs;
-    if (nowMs - possibleMs >= GRACE_MS) {
-      return verdict.obstacle();
-    }
-    return nowMs - beganMs < GIVE_UP_MS ? null : "No node of that site has taken over in time";
   }
 
   private boolean isAskedToSwitch(Sites sites) {

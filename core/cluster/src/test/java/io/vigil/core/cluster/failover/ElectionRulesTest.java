@@ -2,6 +2,7 @@ package io.vigil.core.cluster.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.bus.BusMessage.Header;
 import io.vigil.core.cluster.topology.ClusterMap;
@@ -80,7 +81,7 @@ class ElectionRulesTest {
   void theReplicaWithTheMostDataStandsFirst(
       String id, Long epoch, long offset, NodeFlag flag, int rank, int ties, boolean catchesUp) {
     ClusterNode sibling = replica(id);
-    sibling.address(new NodeAddress("10.0.0.1", 1, 1));
+    sibling.address(new NodeAddress(new Address("10.0.0.1", 1), 1, 1));
     sibling.progress(offset, 0);
     sibling.position(epoch == null ? null : new Position("group", epoch, "id", offset, 0, "s"));
     if (flag != null) {
