@@ -90,7 +90,7 @@ final class ServerProcess {
       }
       return serve();
     } catch (ConfigError e) {
-      report(e.getMessage());
+      report(e);
     } catch (IOException e) {
       log.warning(e.getMessage());
     }
@@ -116,11 +116,11 @@ final class ServerProcess {
   }
 
   /** A file that cannot be opened is a log line, everything else goes to the standard error. */
-  private void report(String problem) {
-    if (problem.startsWith("\n")) {
-      System.err.println(SystemText.decoded(problem));
+  private void report(ConfigError error) {
+    if (error.isReport()) {
+      System.err.println(SystemText.decoded(error.getMessage()));
     } else {
-      log.warning(problem);
+      log.warning(error.getMessage());
     }
   }
 

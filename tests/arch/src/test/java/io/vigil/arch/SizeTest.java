@@ -93,7 +93,7 @@ class SizeTest {
   }
 
   /** The text of each source by its path. */
-  private static Map<String, String> sources(List<String> modules) throws IOException {
+  static Map<String, String> sources(List<String> modules) throws IOException {
     Map<String, String> sources = new TreeMap<>();
     for (String module : modules) {
       Path folder = CLONE.resolve(module).resolve("src/main");

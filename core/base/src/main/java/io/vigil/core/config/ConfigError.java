@@ -10,7 +10,7 @@ public final class ConfigError extends Exception {
   private final String problem;
 
   public ConfigError(String message) {
-    this(message, message);
+    this(message, null);
   }
 
   /** With what is wrong in one line, for those who show no more. */
@@ -21,6 +21,11 @@ public final class ConfigError extends Exception {
 
   /** The line that is wrong, if it is one, and why. */
   public String problem() {
-    return problem;
+    return isReport() ? problem : getMessage();
+  }
+
+  /** True if the message is a report of several lines, rather than a line for the log. */
+  public boolean isReport() {
+    return problem != null;
   }
 }

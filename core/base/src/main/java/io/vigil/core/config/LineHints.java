@@ -7,20 +7,19 @@ public final class LineHints {
   /** A regular expression for a string in single or double quotes. */
   static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:\\\\'|[^'])*+'";
 
-  private static final String TYPOGRAPHIC = "Typographic quotes are read as part of the value; ";
-
   private LineHints() {}
 
   /** As {@link #of}, for a format in which straight quotes are no remedy. */
   public static String ofAclFile(String line) {
-    String hint = of(line);
-    return hint != null && hint.startsWith(TYPOGRAPHIC)
-        ? TYPOGRAPHIC + "an ACL file has no quoting."
-        : hint;
+    return of(line, "an ACL file has no quoting.");
   }
 
   /** A sentence about the likely mistake in a trimmed line, or null if there is none. */
   public static String of(String line) {
+    return of(line, "use straight quotes (\").");
+  }
+
+  private static String of(String line, String remedyForQuotes) {
     String bare = line.replaceAll(QUOTED, "_");
     if (contains(bare, "^[\\w-]+(=|\\s+=\\s)")) {
       return "Separate a directive from its value with a space, not '='.";
@@ -31,7 +30,7 @@ public final class LineHints {
       return "A trailing comment is read as arguments; put it on a line of its own.";
     }
     if (contains(bare, "[\\s>](\\xe2\\x80[\\x98-\\x9e]|\\xc2[\\xab\\xbb]|[\\x91-\\x94])")) {
-      return TYPOGRAPHIC + "use straight quotes (\").";
+      return "Typographic quotes are read as part of the value; " + remedyForQuotes;
     }
     if (NonBreakingSpaces.occurIn(bare)) {
       return "A non-breaking space is read as part of the value; use an ordinary space.";

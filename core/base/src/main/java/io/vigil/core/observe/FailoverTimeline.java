@@ -17,6 +17,21 @@ public final class FailoverTimeline {
   /** The label of the step that ends the outage. */
   public static final String PROMOTED = "Promoted";
 
+  // The other labels that vigil up recognizes.
+  public static final String NODE_DOWN = "Node down";
+  public static final String NODE_UP = "Node up";
+  public static final String FAIL = "FAIL";
+  public static final String CLUSTER_DOWN = "Cluster down";
+  public static final String CLUSTER_UP = "Cluster up";
+  public static final String PRIMARY_LOST = "Primary lost";
+  public static final String ELECTION = "Election";
+  public static final String VOTE = "Vote";
+  public static final String SERVING = "Serving";
+  public static final String RECONFIGURED = "Reconfigured";
+  public static final String DATA_LOST = "Data lost";
+  public static final String FULL_SYNC = "Full sync";
+  public static final String PARTIAL_SYNC = "Partial sync";
+
   /** Begins the line in which a node reports a step to {@code vigil up}. */
   public static final String REPORT = "failover-step\t";
 

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * OutageWatch}.
  */
 public abstract class Link implements ConnectionEvents {
-  /** The reason for closing a link whose owner should redial at once. */
+
   public static final String AFTER_OUTAGE = "still silent after a network outage";
 
   /** The tolerated silence while the peer owes nothing. */
@@ -59,6 +59,7 @@ public abstract class Link implements ConnectionEvents {
   private boolean skipsAuth;
   private boolean opened;
   private boolean closed;
+  private boolean afterOutage;
 
   protected Link(Clock clock) {
     this.clock = clock;
@@ -90,7 +91,13 @@ public abstract class Link implements ConnectionEvents {
 
   /** The peer is reachable again, but this link is silent. Repeats until either changes. */
   protected void onOutageEnded() {
+    afterOutage = true;
     abort(AFTER_OUTAGE);
+  }
+
+  /** True for a closed link whose owner should redial at once. */
+  public final boolean endedAfterOutage() {
+    return afterOutage;
   }
 
   /** Starts to connect. No hook runs inside this call. */

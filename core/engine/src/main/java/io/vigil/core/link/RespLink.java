@@ -153,7 +153,7 @@ public final class RespLink extends Link {
       abort("Protocol error: unexpected reply");
     } else {
       ReplyHandler handler = expected.poll();
-      if (reply instanceof Reply.Failure error && error.text().startsWith("NOAUTH")) {
+      if (reply.isError("NOAUTH")) {
         retryNodeKey();
       }
       handler.reply(reply);

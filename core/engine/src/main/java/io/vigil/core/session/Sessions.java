@@ -12,6 +12,7 @@ import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.ProtocolError;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestIndex;
@@ -32,11 +33,11 @@ import java.util.function.Predicate;
 public final class Sessions {
   public static final long COSTLY_BURST_NANOS = 2_000_000;
 
-  private static final String TOO_MANY = "-ERR max number of clients reached\r\n";
+  private static final String TOO_MANY = "-" + Phrase.TOO_MANY_CLIENTS.error(" reached\r\n");
   private static final String TOO_MANY_IN_CLUSTER =
-      "-ERR max number of clients + cluster connections reached\r\n";
+      "-" + Phrase.TOO_MANY_CLIENTS.error(" + cluster connections reached\r\n");
   public static final String NO_MEMORY =
-      "-ERR max number of clients reached: no room in vigil_memory_budget\r\n";
+      "-" + Phrase.TOO_MANY_CLIENTS.error(" reached: no room in vigil_memory_budget\r\n");
   private static final int LOGGED_QUERY_BYTES = 64;
   private static final int SPARE_ARRAYS = 16;
 

@@ -67,7 +67,7 @@ public final class Command {
   public String arityError() {
     String shown =
         spec.module() == BundledModule.VECTORSET ? fullName.toUpperCase(Locale.ROOT) : fullName;
-    return "ERR wrong number of arguments for '" + shown + "' command";
+    return CommandError.wrongArity(shown).text();
   }
 
   /** Name in lower case, of a subcommand as {@code config|get}. */

@@ -1,5 +1,7 @@
 package io.vigil.core.spec;
 
+import io.vigil.core.resp.Phrase;
+
 /**
  * A user's mistake, thrown by a handler before it has written anything; the dispatcher turns it
  * into the reply. It carries no stack trace, so that throwing one of the constants costs next to
@@ -21,6 +23,10 @@ public final class CommandError extends RuntimeException {
   /** {@code text} starts with its code word, as in {@code "ERR syntax error"}. */
   public CommandError(String text) {
     super(text, null, false, false);
+  }
+
+  public static CommandError wrongArity(String command) {
+    return new CommandError(Phrase.WRONG_ARITY.error(" for '" + command + "' command"));
   }
 
   /** The whole text, code word included, without the leading dash. */

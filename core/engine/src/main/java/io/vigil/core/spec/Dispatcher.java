@@ -1,6 +1,7 @@
 package io.vigil.core.spec;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.resp.Phrase;
 import java.util.List;
 
 /**
@@ -192,7 +193,7 @@ public final class Dispatcher {
     if (context.origin() == Origin.CLIENT && BundledModule.leavesOut(name)) {
       return Refusal.error(BundledModule.leftOutError(name));
     }
-    StringBuilder text = new StringBuilder("ERR unknown command '");
+    StringBuilder text = new StringBuilder(Phrase.UNKNOWN_COMMAND.error(" '"));
     text.append(preview(arguments, 0, PREVIEW_BYTES)).append('\'');
     if (arguments.count() > 1 || !context.redisVersion().hasSpecificErrors()) {
       text.append(", with args beginning with: ");

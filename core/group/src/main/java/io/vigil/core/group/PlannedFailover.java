@@ -10,6 +10,7 @@ import io.vigil.core.group.health.Voter;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.role.HandOver;
 import io.vigil.core.role.HandOver.Successor;
@@ -155,7 +156,7 @@ public final class PlannedFailover {
     private void replied(Reply reply) {
       if (!(reply instanceof Reply.Failure error)) {
         end(null);
-      } else if (error.text().equals(HandOver.IN_PROGRESS)) {
+      } else if (Phrase.FAILOVER_RUNS.begins(error.text())) {
         end(IN_PROGRESS);
       } else {
         end("ERR The primary " + primary + " refuses to hand over: " + error.text());

@@ -2,6 +2,7 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.Phrase;
 
 /** A change of users, scripts, functions or settings, whose reply waits for the other shards. */
 final class SharedChange extends Fanout {
@@ -37,7 +38,7 @@ final class SharedChange extends Fanout {
         new Piece() {
           @Override
           boolean failsWith(byte[] error) {
-            return mayFail && !Replies.hasAt(error, 0, "-ERR unknown command");
+            return mayFail && !Replies.hasAt(error, 0, "-" + Phrase.UNKNOWN_COMMAND.error(""));
           }
 
           @Override

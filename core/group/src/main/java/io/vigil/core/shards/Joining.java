@@ -3,6 +3,7 @@ package io.vigil.core.shards;
 import io.vigil.core.base.Address;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -69,8 +70,9 @@ final class Joining implements RespLink.Events {
     calledMs = node.nowMs();
     if (hasLeft()) {
       waitFor(
-          "nothing: this shard has been removed. Stop it, or delete its nodes' files to add it"
-              + " again");
+          "nothing: "
+              + Phrase.SHARD_REMOVED.text
+              + ". Stop it, or delete its nodes' files to add it again");
     } else if (node.map() != null && node.directory.hasDroppedLine(node.map().first().id())) {
       waitFor("the first group, which runs alone without vigil-shards. Stop this shard");
       noteRefusal();
@@ -104,7 +106,7 @@ final class Joining implements RespLink.Events {
   }
 
   private void answered(Reply reply) {
-    if (reply instanceof Reply.Failure error && !error.text().startsWith("TRYAGAIN")) {
+    if (reply instanceof Reply.Failure error && !error.isError("TRYAGAIN")) {
       waitFor("the first group, which says: " + error.text());
       // After other errors, a shard with a map still owns its slots.
       if (node.map() == null || error.text().endsWith(FOREIGN)) {

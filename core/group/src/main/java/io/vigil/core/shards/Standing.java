@@ -1,6 +1,7 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.relay.Greeting;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.router.Membership;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
@@ -12,7 +13,8 @@ final class Standing {
 
   private static final Membership REMOVED =
       new Membership(
-          "this shard has been removed. Connect to another shard. Stop this one, or delete its"
+          Phrase.SHARD_REMOVED.text
+              + ". Connect to another shard. Stop this one, or delete its"
               + " nodes' files to add it again",
           true);
 

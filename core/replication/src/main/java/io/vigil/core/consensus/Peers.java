@@ -3,9 +3,9 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.env.IoError;
-import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -58,6 +58,7 @@ final class Peers {
     private boolean fellSilent;
     private long heardMs = node.nowMs();
     private boolean gone;
+    private boolean loading;
     private String failure = "";
 
     /** The run id in its last reply, if it was loading; otherwise null. */
@@ -165,7 +166,7 @@ final class Peers {
       repliedMs = node.nowMs();
       status = reply instanceof Reply.Bulk bulk ? Status.parse(bulk.text()) : null;
       unsupported =
-          reply instanceof Reply.Failure error && error.text().startsWith("ERR Unrecognized");
+          reply instanceof Reply.Failure error && Phrase.UNKNOWN_REPLCONF.begins(error.text());
       refuses = reply instanceof Reply.Failure && !unsupported;
       if (refuses && reply instanceof Reply.Failure error && !error.text().equals(lastError)) {
         lastError = error.text();
@@ -211,7 +212,8 @@ final class Peers {
       String[] parts = (reply instanceof Reply.Failure error ? error.text() : "").split(PROCESS, 2);
       failure = parts[0];
       loadingAs = parts.length == 2 ? parts[1] : null;
-      gone = unsupported || failure.startsWith("LOADING");
+      loading = reply.isError("LOADING");
+      gone = unsupported || loading;
       if (status == null) {
         return;
       }
@@ -238,7 +240,7 @@ final class Peers {
       // In TLS 1.3, a rejection of this node's certificate arrives after the link has opened.
       dialError = link.wasOpened() && link.error() != IoError.TLS ? null : link.error();
       failure = refuses ? failure : reason;
-      if (status != null && !reason.equals(Link.AFTER_OUTAGE)) {
+      if (status != null && !link.endedAfterOutage()) {
         long lastMs = repliedMs;
         long waitMs = RECONNECT_MS + 4 * (repliedMs - statusAskedMs);
         node.env.timers().schedule(waitMs, () -> goneUnlessBack(lastMs));
@@ -445,8 +447,7 @@ final class Peers {
     Peer peer = peers.get(address);
     boolean wasMember =
         peer.lastStatus == null || (peer.accepted && peer.lastStatus.isRelatedTo(node.status()));
-    return (peer.refuses && peer.failure.startsWith("LOADING"))
-        || (wasMember && peer.heardMs > timeMs);
+    return (peer.refuses && peer.loading) || (wasMember && peer.heardMs > timeMs);
   }
 
   boolean isLoading(String runId) {

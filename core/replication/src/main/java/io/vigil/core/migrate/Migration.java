@@ -12,6 +12,7 @@ import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.persist.store.DumpCommands;
 import io.vigil.core.rdb.FieldTtlFormat;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.session.ClientPause;
 import java.nio.charset.StandardCharsets;
@@ -147,7 +148,7 @@ final class Migration implements RespLink.Events {
     }
     if (problem == null) {
       moved.add(key);
-    } else if (hasOtherFormat && problem.startsWith("ERR DUMP payload version")) {
+    } else if (hasOtherFormat && Phrase.BAD_PAYLOAD.begins(problem)) {
       boolean sentRedis = command.persistence.fieldTtls() == FieldTtlFormat.REDIS;
       sendKeys(kept.link(), List.of(key), sentRedis ? FieldTtlFormat.VALKEY : FieldTtlFormat.REDIS);
     } else if (error == null) {

@@ -6,6 +6,7 @@ import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.replication.primary.Replica;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.spec.CommandError;
 import java.util.Comparator;
@@ -22,7 +23,7 @@ import java.util.function.Function;
  * </pre>
  */
 public final class HandOver {
-  public static final String IN_PROGRESS = "ERR FAILOVER already in progress.";
+  private static final String IN_PROGRESS = Phrase.FAILOVER_RUNS.error(".");
 
   private static final int CHECK_MS = 100;
 
@@ -164,7 +165,7 @@ public final class HandOver {
     if (targetHost != null) {
       Replica target = find(targetHost, targetPort);
       if (target == null) {
-        throw new CommandError("ERR FAILOVER target HOST and PORT is not a replica.");
+        throw new CommandError(Phrase.NO_SUCH_TARGET.error(" is not a replica."));
       }
       if (!target.isOnline()) {
         throw new CommandError("ERR FAILOVER target replica is not online.");

@@ -10,6 +10,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.ConsensusRequests;
 import io.vigil.core.replication.primary.PrimarySide;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
@@ -106,7 +107,7 @@ final class ReplconfCommand {
   }
 
   private static CommandError unrecognized(Invocation in, int i) {
-    return new CommandError("ERR Unrecognized REPLCONF option: " + in.text(i));
+    return new CommandError(Phrase.UNKNOWN_REPLCONF.error(": " + in.text(i)));
   }
 
   /** Only some modes have these handlers. Each takes one argument. */

@@ -10,6 +10,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.link.ProofKeys;
 import io.vigil.core.link.Prover;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.role.Replication;
 import io.vigil.core.role.Voters;
 import java.util.LinkedHashSet;
@@ -80,7 +81,7 @@ final class NodeProver implements Prover {
       // Later, since that may close the link which is calling.
       env.timers().schedule(0, () -> voters.heardOfEpoch(forcedEpoch));
     }
-    boolean isFull = proof.problem().startsWith("ERR max number of clients");
+    boolean isFull = Phrase.TOO_MANY_CLIENTS.begins(proof.problem());
     if (!isFull && sendsLegacyAuth()) {
       legacyPeers.add(dialed);
       return Outcome.LEGACY;

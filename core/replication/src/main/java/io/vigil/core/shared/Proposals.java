@@ -152,7 +152,7 @@ final class Proposals implements RespLink.Events {
   }
 
   private static boolean isFinal(Reply.Failure error) {
-    return error.text().startsWith("ERR") || error.text().startsWith("NOPERM");
+    return error.isError("ERR", "NOPERM");
   }
 
   @Override

@@ -30,7 +30,11 @@ public record Connector(List<Address> seeds, Supplier<Access> access) {
 
     /** True if the command may succeed later, or at another node. */
     public boolean isPassing() {
-      return PASSING.contains(getMessage().split(" ", 2)[0]);
+      return PASSING.contains(code());
+    }
+
+    public String code() {
+      return new Reply.Failure(getMessage()).code();
     }
   }
 

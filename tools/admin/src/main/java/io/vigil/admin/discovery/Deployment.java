@@ -32,7 +32,9 @@ public record Deployment(
             : !found.isSentinel(member)) {
           result.unknown.put(
               member.address,
-              member.isReachable() ? String.join("; ", member.gaps) : member.failure);
+              member.isReachable()
+                  ? String.join("; ", member.gaps.stream().map(Gap::toString).toList())
+                  : member.failure);
         }
       }
     }

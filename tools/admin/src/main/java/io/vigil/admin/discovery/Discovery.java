@@ -83,7 +83,8 @@ public final class Discovery implements AutoCloseable {
         dataNodes().stream().filter(each -> !each.isClustered() && !each.isSelfManaged()).toList();
     Survey.of(nodes, this::listen)
         .failures()
-        .forEach((node, why) -> node.gaps.add("SUBSCRIBE failed: " + why.getMessage()));
+        .forEach(
+            (node, why) -> node.gaps.add(new Gap("SUBSCRIBE", String.valueOf(why.getMessage()))));
     dataNodes().forEach(node -> node.hellos.values().forEach(groupNames::addAll));
   }
 

@@ -34,7 +34,7 @@ public final class Member implements NodeView, AutoCloseable {
   public final Map<Address, Set<String>> hellos = new LinkedHashMap<>();
 
   /** What could not be read from it, and why. */
-  public final Set<String> gaps = new LinkedHashSet<>();
+  public final Set<Gap> gaps = new LinkedHashSet<>();
 
   /** Why it is unreachable; null if it replied, even with an error. */
   public String failure;
@@ -64,7 +64,7 @@ public final class Member implements NodeView, AutoCloseable {
 
   Member read(Access access, boolean expectSentinel) {
     if (!access.mayDial(address)) {
-      gaps.add("This console does not log in there.");
+      gaps.add(new Gap("", "This console does not log in there."));
       return this;
     }
     try {
@@ -76,8 +76,8 @@ public final class Member implements NodeView, AutoCloseable {
       failure = String.valueOf(e.getMessage());
     }
     Insider insider = access.insider();
-    if (insider == null && gaps.removeIf(gap -> gap.startsWith("INFO failed: NOAUTH"))) {
-      gaps.add("INFO failed: NOAUTH. " + access.loginProblem());
+    if (insider == null && gaps.removeIf(gap -> gap.reason().startsWith("NOAUTH"))) {
+      gaps.add(new Gap("INFO", "NOAUTH. " + access.loginProblem()));
     }
     LocalView view = insider != null && address.equals(insider.self) ? insider.view : null;
     if (!isKnown() && view != null) {
@@ -108,7 +108,7 @@ public final class Member implements NodeView, AutoCloseable {
     try {
       clusterView = NodeLine.members(nodes, address);
     } catch (IOException e) {
-      gaps.add("CLUSTER NODES failed: " + e.getMessage());
+      gaps.add(new Gap("CLUSTER NODES", String.valueOf(e.getMessage())));
     }
   }
 
@@ -133,7 +133,7 @@ public final class Member implements NodeView, AutoCloseable {
   /** A node whose own login has too few rights still knows itself. */
   private void adopt(LocalView view) {
     if (failure != null) {
-      gaps.add("It could not connect to itself: " + failure + ".");
+      gaps.add(new Gap("", "It could not connect to itself: " + failure + "."));
     }
     failure = null;
     adopted = true;
@@ -153,7 +153,7 @@ public final class Member implements NodeView, AutoCloseable {
     if (fields.has("run_id")) {
       info = fields;
     } else {
-      gaps.add("INFO failed: " + reply.utf8());
+      gaps.add(new Gap("INFO", String.valueOf(reply.utf8())));
     }
   }
 
@@ -205,7 +205,7 @@ public final class Member implements NodeView, AutoCloseable {
 
   Reply noteError(String command, Reply reply) {
     if (reply instanceof Reply.Failure) {
-      gaps.add(command + " failed: " + reply.utf8());
+      gaps.add(new Gap(command, reply.utf8()));
     }
     return reply;
   }

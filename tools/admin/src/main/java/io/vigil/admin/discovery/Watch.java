@@ -3,6 +3,7 @@ package io.vigil.admin.discovery;
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.client.Replies;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.util.List;
 import java.util.stream.Stream;
@@ -29,7 +30,7 @@ public record Watch(
             : "";
     Reply verdict = sentinel.call(RedisConnection.rawWords("SENTINEL", "CKQUORUM", name));
     String text = String.valueOf(verdict.utf8());
-    if (!text.startsWith("NOQUORUM") && !text.startsWith("NOGOODSLAVE")) {
+    if (!verdict.isError("NOQUORUM", "NOGOODSLAVE")) {
       sentinel.noteError("SENTINEL CKQUORUM", verdict);
     }
     return new Watch(
@@ -53,6 +54,6 @@ public record Watch(
   }
 
   public boolean cannotSave() {
-    return quorumCheck.contains("This Sentinel cannot save");
+    return Phrase.SENTINEL_CANNOT_SAVE.isIn(quorumCheck);
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.admin.doctor;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Access;
+import io.vigil.admin.discovery.Gap;
 import io.vigil.admin.discovery.Member;
 import io.vigil.admin.discovery.Survey;
 import java.io.IOException;
@@ -99,7 +100,7 @@ record CertificateChecks(Access access, Report report) {
               ((SSLSocket) access.inspector().over(socket)).getSession().getPeerCertificates()));
     } catch (IOException e) {
       if (member.isReachable()) {
-        member.gaps.add("Cannot read its certificate: " + e.getMessage());
+        member.gaps.add(new Gap("", "Cannot read its certificate: " + e.getMessage()));
       }
       return List.of();
     }

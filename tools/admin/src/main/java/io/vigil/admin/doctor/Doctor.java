@@ -160,7 +160,8 @@ public final class Doctor {
     Member primary = found.primaryOf(seed);
     boolean hidden =
         found.dataNodes().stream()
-                .allMatch(each -> each.gaps.stream().anyMatch(gap -> gap.startsWith("SUBSCRIBE")))
+                .allMatch(
+                    each -> each.gaps.stream().anyMatch(gap -> gap.command().equals("SUBSCRIBE")))
             || found.dataNodes().stream()
                 .flatMap(each -> each.hellos.keySet().stream())
                 .anyMatch(each -> !found.at(each).gaps.isEmpty());

@@ -1,5 +1,6 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.discovery.Gap;
 import io.vigil.admin.discovery.Member;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.observe.NodeStatus;
@@ -54,19 +55,18 @@ public final class Report {
     return forConsole ? "a " + kind : kind + " " + name;
   }
 
-  /** In the console, a gap loses the error's text, which can name a user. */
-  String gapText(String gap) {
-    return forConsole ? gap.replaceFirst("(?s)(failed: [A-Z]+).*", "$1.") : gap;
+  String gapText(Gap gap) {
+    return (forConsole ? gap.redacted() : gap).toString();
   }
 
   /** The console's reader cannot choose its login, so there a gap is no finding. */
-  void unchecked(boolean critical, Member member, String gap) {
+  void unchecked(boolean critical, Member member, Gap gap) {
     if (forConsole) {
       consoleGaps
           .computeIfAbsent(gapText(gap), any -> new LinkedHashSet<>())
           .add(member.toString());
     } else {
-      add(critical, Check.UNCHECKED, member, gap);
+      add(critical, Check.UNCHECKED, member, gapText(gap));
     }
   }
 

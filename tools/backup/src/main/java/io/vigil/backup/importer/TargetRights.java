@@ -110,7 +110,7 @@ record TargetRights(Target target, Findings findings, Report report) {
   }
 
   private static boolean isDenial(Reply reply) {
-    return reply instanceof Reply.Failure failure && failure.code().equals("NOPERM");
+    return reply.isError("NOPERM");
   }
 
   private static String show(List<String> names) {

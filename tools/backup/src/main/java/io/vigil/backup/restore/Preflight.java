@@ -8,6 +8,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Units;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -174,7 +175,7 @@ final class Preflight {
       List<byte[]> tooFewArguments = List.of(bytes("RESTORE"), new byte[bytes]);
       return router.alone(address, List.of(tooFewArguments)).getLast()
               instanceof Reply.Failure failure
-          && failure.text().contains("arguments");
+          && Phrase.WRONG_ARITY.isIn(failure.text());
     } catch (IOException disconnected) {
       return false; // That is how servers refuse it.
     }

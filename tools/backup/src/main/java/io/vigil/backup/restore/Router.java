@@ -10,6 +10,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Monitor;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -133,7 +134,7 @@ final class Router implements AutoCloseable {
   /** Whether an error says that a command is forbidden or unknown. */
   static boolean isDenial(Reply reply) {
     return reply instanceof Reply.Failure failure
-        && (failure.text().contains("NOPERM") || failure.text().contains("unknown "));
+        && (failure.text().contains("NOPERM") || Phrase.UNKNOWN.isIn(failure.text()));
   }
 
   Reply call(Address address, List<byte[]> command) throws IOException {
@@ -198,7 +199,7 @@ final class Router implements AutoCloseable {
 
   private static boolean isPassing(IOException e) {
     return e instanceof Connector.Refusal refusal
-        ? refusal.isPassing() || PASSING.contains(e.getMessage().split(" ", 2)[0])
+        ? refusal.isPassing() || PASSING.contains(refusal.code())
         : !(e instanceof Failure);
   }
 

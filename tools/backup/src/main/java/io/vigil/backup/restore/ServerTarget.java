@@ -222,7 +222,7 @@ public final class ServerTarget implements AutoCloseable {
       try {
         send(primary, functions);
       } catch (Connector.Refusal refusal) {
-        full = refusal.getMessage().startsWith("OOM");
+        full = refusal.code().equals("OOM");
         if (!full) {
           throw refusal;
         }

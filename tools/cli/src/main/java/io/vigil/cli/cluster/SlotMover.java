@@ -1,6 +1,7 @@
 package io.vigil.cli.cluster;
 
 import io.vigil.core.base.Ascii;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,8 +18,6 @@ import java.util.Objects;
  * </pre>
  */
 final class SlotMover {
-  /** What a node answers that has become a replica by losing its last slot. */
-  private static final String IS_REPLICA_NOW = "ERR Please use SETSLOT only with masters.";
 
   private static final String HASH_OF_NOTHING = "0".repeat(40);
 
@@ -94,7 +93,7 @@ final class SlotMover {
     try {
       setSlot(node, slot, "node", owner);
     } catch (Refusal refusal) {
-      if (!refusal.getMessage().startsWith(IS_REPLICA_NOW)) {
+      if (!Phrase.SETSLOT_ON_REPLICA.begins(refusal.getMessage())) {
         throw refusal;
       }
     }

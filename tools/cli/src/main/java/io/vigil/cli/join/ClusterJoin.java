@@ -7,6 +7,7 @@ import io.vigil.admin.discovery.Survey;
 import io.vigil.core.cluster.NewCluster;
 import io.vigil.core.env.Log;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Phrase;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -173,7 +174,7 @@ final class ClusterJoin {
     try {
       return Replies.libraries(peers.call(server, "FUNCTION", "LIST", "WITHCODE"));
     } catch (IOException e) {
-      if (e.getMessage().contains("NOPERM") || e.getMessage().contains("unknown command")) {
+      if (e.getMessage().contains("NOPERM") || Phrase.UNKNOWN_COMMAND.isIn(e.getMessage())) {
         log.warning("cannot copy the functions of " + e.getMessage());
         return Map.of();
       }

@@ -31,7 +31,8 @@ final class FailoverSteps {
     String text = step.matches() ? describe(node, step) : null;
     if (text != null) {
       out.accept(node, text);
-    } else if (step.matches() && step.group(2).equals("Partial sync")) { // The primary reports it.
+    } else if (step.matches()
+        && step.group(2).equals(FailoverTimeline.PARTIAL_SYNC)) { // The primary reports it.
       layout.nodes().stream()
           .filter(replica -> replica.toString().equals("node " + step.group(3)))
           .forEach(
@@ -48,18 +49,23 @@ final class FailoverSteps {
     String rest = named(step.group(4));
     boolean own = subject.equals(node.toString());
     return switch (step.group(2)) {
-      case "Node down" -> down.add(subject) ? subject + " is unreachable" + rest : null;
-      case "FAIL" ->
+      case FailoverTimeline.NODE_DOWN ->
+          down.add(subject) ? subject + " is unreachable" + rest : null;
+      case FailoverTimeline.FAIL ->
           down.add(primary) ? primary + " is marked as failed by a majority of primaries" : null;
-      case "Node up" -> down.remove(subject) ? subject + " is reachable again" : null;
-      case "Cluster down" -> down.add("cluster") ? "the cluster has uncovered slots" : null;
-      case "Cluster up" -> down.remove("cluster") ? "the cluster serves all slots again" : null;
-      case "Primary lost" -> "has no primary" + rest;
-      case "Full sync" ->
+      case FailoverTimeline.NODE_UP ->
+          down.remove(subject) ? subject + " is reachable again" : null;
+      case FailoverTimeline.CLUSTER_DOWN ->
+          down.add("cluster") ? "the cluster has uncovered slots" : null;
+      case FailoverTimeline.CLUSTER_UP ->
+          down.remove("cluster") ? "the cluster serves all slots again" : null;
+      case FailoverTimeline.PRIMARY_LOST -> "has no primary" + rest;
+      case FailoverTimeline.FULL_SYNC ->
           "full resynchronisation from " + primary.replace("node ", "") + ": " + rest;
-      case "Data lost" -> rest;
-      case "Vote" -> own ? "votes" + rest : null;
-      case "Election", "Serving", "Reconfigured" -> own ? rest.strip() : null;
+      case FailoverTimeline.DATA_LOST -> rest;
+      case FailoverTimeline.VOTE -> own ? "votes" + rest : null;
+      case FailoverTimeline.ELECTION, FailoverTimeline.SERVING, FailoverTimeline.RECONFIGURED ->
+          own ? rest.strip() : null;
       case FailoverTimeline.PROMOTED ->
           !own ? null : layout.isCluster() ? "is a primary now" : "is the primary now";
       default -> null;

@@ -3,6 +3,7 @@ package io.vigil.cli.up;
 import io.vigil.admin.discovery.NodeClient;
 import io.vigil.admin.discovery.NodeView;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.HashSet;
@@ -49,7 +50,7 @@ final class Resizing {
 
   /** True for the primary of a group that cannot join again with the files that it has. */
   static boolean hasBeenRemoved(InfoFields info) {
-    return info.text("vigil_shard_waiting_for").contains("has been removed");
+    return Phrase.SHARD_REMOVED.isIn(info.text("vigil_shard_waiting_for"));
   }
 
   /** Call regularly while the folder {@link GroupFolder#isResizing is resizing}. */

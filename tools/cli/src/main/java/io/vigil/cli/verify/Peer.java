@@ -5,6 +5,7 @@ import io.vigil.admin.client.Pause;
 import io.vigil.admin.client.RedisConnection;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.replication.verify.KeyPrint;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.type.Fingerprint;
 import java.io.Closeable;
@@ -95,7 +96,7 @@ final class Peer implements Closeable {
       long waitedNanos = System.nanoTime() - startNanos;
       if (!failure.code().equals("TRYAGAIN") || waitedNanos > BUSY_LIMIT.toNanos()) {
         throw new IOException(
-            failure.text().contains("Unrecognized REPLCONF option")
+            Phrase.UNKNOWN_REPLCONF.isIn(failure.text())
                 ? "it is not Vigil 0.3 or later"
                 : failure.text());
       }

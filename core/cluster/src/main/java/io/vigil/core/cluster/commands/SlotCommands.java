@@ -17,6 +17,7 @@ import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodesFile;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
@@ -100,8 +101,7 @@ final class SlotCommands {
 
   private void changeRanges(Invocation in, boolean add) {
     if (in.count() % 2 == 1) {
-      throw new CommandError(
-          "ERR wrong number of arguments for '" + in.command().fullName() + "' command");
+      throw CommandError.wrongArity(in.command().fullName());
     }
     Chosen chosen = new Chosen(add);
     for (int i = 2; i < in.count(); i += 2) {
@@ -195,7 +195,7 @@ final class SlotCommands {
       return;
     }
     if (context.myself().isReplica()) {
-      throw new CommandError("ERR Please use SETSLOT only with masters.");
+      throw new CommandError(Phrase.SETSLOT_ON_REPLICA.error(""));
     }
     int slot = slot(in, 2);
     boolean timed = in.count() >= 6 && in.is(in.count() - 2, "TIMEOUT");

@@ -51,9 +51,9 @@ final class FailoverRecorder {
 
   void failed(ClusterNode node) {
     if (node.slotCount() > 0) {
-      add(node, "FAIL", "The cluster marks it as failed").failed = true;
+      add(node, FailoverTimeline.FAIL, "The cluster marks it as failed").failed = true;
     } else {
-      context.log().failoverStep(node.displayAddress(), "FAIL", "");
+      context.log().failoverStep(node.displayAddress(), FailoverTimeline.FAIL, "");
     }
   }
 
@@ -62,7 +62,7 @@ final class FailoverRecorder {
     Incident incident =
         add(
             self.primary(),
-            "Election",
+            FailoverTimeline.ELECTION,
             self.displayAddress()
                 + " needs "
                 + failover.health.quorum()
@@ -79,7 +79,7 @@ final class FailoverRecorder {
     if (candidate.primary() != null) {
       add(
                   candidate.primary(),
-                  "Vote",
+                  FailoverTimeline.VOTE,
                   voter.displayAddress() + " for " + candidate.displayAddress())
               .contested =
           true;
@@ -126,7 +126,7 @@ final class FailoverRecorder {
             .timeline
             .add(
                 context.nowMs(),
-                "Reconfigured",
+                FailoverTimeline.RECONFIGURED,
                 replica.displayAddress() + " follows the new primary");
       }
     }

@@ -4,6 +4,7 @@ import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.observe.FailoverTimeline;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -164,7 +165,7 @@ final class FailureDetector {
       return;
     }
     context.log().notice("Clear FAIL state for node " + node + ": " + reason);
-    context.log().failoverStep("", "Node up", node.displayAddress());
+    context.log().failoverStep("", FailoverTimeline.NODE_UP, node.displayAddress());
     node.set(NodeFlag.FAILED, false);
     context.changed();
   }

@@ -5,6 +5,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.observe.FailoverTimeline;
 import java.util.function.Supplier;
 
 /**
@@ -89,7 +90,9 @@ public final class Health {
     ok = healthy;
     isNew = false;
     context.log().warning("Cluster state changed: " + (ok ? "ok" : "fail"));
-    context.log().failoverStep("", ok ? "Cluster up" : "Cluster down", "");
+    context
+        .log()
+        .failoverStep("", ok ? FailoverTimeline.CLUSTER_UP : FailoverTimeline.CLUSTER_DOWN, "");
     context.server().reviewWaitingClients();
   }
 

@@ -259,8 +259,7 @@ public final class AclCommands {
       throw new CommandError("ERR Command '" + Ascii.untilNul(in.text(3)) + "' not found");
     }
     if (!command.acceptsCount(in.count() - 3)) {
-      throw new CommandError(
-          "ERR wrong number of arguments for '" + command.fullName() + "' command");
+      throw CommandError.wrongArity(command.fullName());
     }
     Denial denial = user.check(command, in.arguments(), 3, in.session().database());
     if (denial == null) {

@@ -276,7 +276,7 @@ public class Invocation extends CommandContext {
 
   /** True if replication may continue although this command of the primary failed. */
   private boolean maySkip(String error) {
-    if (command() == null || error.startsWith("OOM ") || error.equals("ERR syntax error")) {
+    if (command() == null || error.startsWith("OOM ") || error.equals(CommandError.SYNTAX.text())) {
       return false;
     }
     return !spec().has(CommandFlag.WRITE) && spec().group() == CommandGroup.CLUSTER;

@@ -393,7 +393,7 @@ public final class DataInvocation extends Invocation {
 
   /** The error of a command called with too many or too few words. */
   public CommandError wrongArity() {
-    return new CommandError("ERR wrong number of arguments for '" + spec().name() + "' command");
+    return CommandError.wrongArity(spec().name());
   }
 
   /** Chance, for commands that leave a choice to it. */

@@ -26,6 +26,7 @@ import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
@@ -41,7 +42,7 @@ import java.util.function.Consumer;
 public final class DumpCommands {
   static final CommandError BUSY_KEY = new CommandError("BUSYKEY Target key name already exists.");
   private static final CommandError WRONG_PAYLOAD =
-      new CommandError("ERR DUMP payload version or checksum are wrong");
+      new CommandError(Phrase.BAD_PAYLOAD.error(" or checksum are wrong"));
   private static final CommandError BAD_FORMAT = new CommandError("ERR Bad data format");
   private static final CommandError NEGATIVE_TTL =
       new CommandError("ERR Invalid TTL value, must be >= 0");

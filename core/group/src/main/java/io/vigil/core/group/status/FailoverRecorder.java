@@ -68,7 +68,7 @@ final class FailoverRecorder {
     }
     switch (event.kind()) {
       case MEMBER_DOWN, MEMBER_UP -> memberChanged(event);
-      case PRIMARY_LOST -> add("Primary lost", withDetail(primary.joined(), event));
+      case PRIMARY_LOST -> add(FailoverTimeline.PRIMARY_LOST, withDetail(primary.joined(), event));
       case ELECTION_STARTED -> electionStarted(event);
       case PRIMARY_ELECTED -> elected(event.node(), event.epoch());
       case DATA_LOST -> dataLost(event);
@@ -77,7 +77,10 @@ final class FailoverRecorder {
   }
 
   private void memberChanged(GroupEvent event) {
-    String label = event.kind() == GroupEvent.Kind.MEMBER_DOWN ? "Node down" : "Node up";
+    String label =
+        event.kind() == GroupEvent.Kind.MEMBER_DOWN
+            ? FailoverTimeline.NODE_DOWN
+            : FailoverTimeline.NODE_UP;
     String detail = withDetail(name(event.node()), event);
     if (open != null && !primary.equals(event.node())) {
       add(label, detail);
@@ -88,7 +91,7 @@ final class FailoverRecorder {
 
   private void electionStarted(GroupEvent event) {
     add(
-        "Election",
+        FailoverTimeline.ELECTION,
         withDetail(name(event.node()) + " requests votes in epoch " + event.epoch(), event));
     contested = true;
     endOwnElection(null);
@@ -134,12 +137,14 @@ final class FailoverRecorder {
       promoted = history.begin(primary.joined(), log);
       history.abandon(promoted, true);
     }
-    promoted.add(clock.monotonicMs(), "Data lost", withDetail("Writes may be lost", event));
+    promoted.add(
+        clock.monotonicMs(), FailoverTimeline.DATA_LOST, withDetail("Writes may be lost", event));
   }
 
   private void serving() {
     if (promoted != null) {
-      promoted.add(clock.monotonicMs(), "Serving", name(primary) + " accepts writes");
+      promoted.add(
+          clock.monotonicMs(), FailoverTimeline.SERVING, name(primary) + " accepts writes");
       finish(true);
     }
   }

@@ -48,7 +48,7 @@ final class HistorySource {
     refused = lines.size() < 2;
     if (refused) {
       // A login may succeed a moment later, but a version stays.
-      boolean lasts = reply instanceof Reply.Failure error && error.text().startsWith("ERR");
+      boolean lasts = reply.isError("ERR");
       refusedMs = clock.monotonicMs() - (lasts ? 0 : RETRY_MS);
       return;
     }

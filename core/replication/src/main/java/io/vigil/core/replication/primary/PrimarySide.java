@@ -7,6 +7,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Backoff;
+import io.vigil.core.observe.FailoverTimeline;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.Propagation;
@@ -456,7 +457,7 @@ public final class PrimarySide {
                 replica.name(),
                 bytes,
                 offset));
-    log().failoverStep("", "Partial sync", replica.name() + ": " + bytes + " bytes");
+    log().failoverStep("", FailoverTimeline.PARTIAL_SYNC, replica.name() + ": " + bytes + " bytes");
     return true;
   }
 

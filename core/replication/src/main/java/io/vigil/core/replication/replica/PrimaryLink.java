@@ -7,6 +7,7 @@ import io.vigil.core.env.Entropy;
 import io.vigil.core.env.IoError;
 import io.vigil.core.env.Log;
 import io.vigil.core.link.Link;
+import io.vigil.core.observe.FailoverTimeline;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.RdbException;
@@ -15,6 +16,7 @@ import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.replication.sync.PayloadReceiver;
 import io.vigil.core.replication.sync.SyncSource;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.session.Session;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -249,7 +251,7 @@ final class PrimaryLink extends Link implements SyncSource {
       case LISTENING_PORT -> optional(error, "listening-port", text);
       case IP_ADDRESS -> optional(error, "ip-address", text);
       case CAPABILITIES -> {
-        optional(error && !text.endsWith("option: version"), "capa", text);
+        optional(error && !text.endsWith(Phrase.UNKNOWN_REPLCONF.text + ": version"), "capa", text);
         side.requestSync(connection().remoteAddress(), this::sendPsync);
       }
       case PSYNC -> psyncAnswered(text);
@@ -266,7 +268,7 @@ final class PrimaryLink extends Link implements SyncSource {
     if (!text.startsWith("+")
         && !text.startsWith("-NOAUTH")
         && !text.startsWith("-NOPERM")
-        && !text.startsWith("-ERR operation not permitted")) {
+        && !text.startsWith("-" + Phrase.LOGIN_NEEDED.error(""))) {
       needsOthers = text.startsWith("-MASTERDOWN");
       log().warning("Error reply to PING from master: '" + text + "'");
       fail(false);
@@ -498,7 +500,7 @@ final class PrimaryLink extends Link implements SyncSource {
     log().notice("MASTER <-> REPLICA sync: Finished with success");
     double seconds = (side.env.clock().monotonicMs() - createdMs) / 1e3;
     String effort = payload.receivedBytes() + " bytes, " + Numbers.fixed(seconds, 3) + " s";
-    log().failoverStep(String.valueOf(side.role.primary()), "Full sync", effort);
+    log().failoverStep(String.valueOf(side.role.primary()), FailoverTimeline.FULL_SYNC, effort);
     byte[] kept = payload.takeKept();
     payload = null;
     connection().resumeReading();

@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.failover;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.members.Membership;
 import io.vigil.core.sentinel.monitor.DataNode;
@@ -59,11 +60,6 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private static final int BACKOFF_MS = 100;
 
   private static final int MAX_DOUBLINGS = 4;
-
-  /** What Redis and we answer to FAILOVER while another one is under way. */
-  private static final String HANDS_OVER_ALREADY = "ERR FAILOVER already in progress";
-
-  private static final String UNKNOWN_TARGET = "ERR FAILOVER target HOST and PORT";
 
   /** How long a primary may take to hand over; its clients wait meanwhile. */
   private static final int HANDOVER_MS = 5_000;
@@ -665,7 +661,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
               }
               if (!(reply instanceof Reply.Failure failure)) {
                 handoverEndsMs = endsMs;
-              } else if (failure.text().startsWith(UNKNOWN_TARGET) && !numeric.equals(target)) {
+              } else if (Phrase.NO_SUCH_TARGET.begins(failure.text()) && !numeric.equals(target)) {
                 sendHandover(numeric, timeoutMs, endsMs); // It attached after the last INFO.
               } else {
                 handoverRefused(failure.text());
@@ -684,7 +680,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       return;
     }
     tellNoHandover(reason);
-    if (reason.startsWith(HANDS_OVER_ALREADY)) {
+    if (Phrase.FAILOVER_RUNS.begins(reason)) {
       abort("-failover-abort-not-elected", sentinel.nowMs()); // for somebody else: let it be
     } else {
       promoteAlone(sentinel.nowMs());

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.failover;
 
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.sentinel.members.Membership;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
@@ -39,7 +40,7 @@ public final class QuorumCheck {
       usable.add(sentinel.myId());
     } else {
       String reason = sentinel.saveFailure().replaceAll("[\r\n]", " ");
-      notes.add("This Sentinel cannot save its configuration, so it cannot vote: " + reason);
+      notes.add(Phrase.SENTINEL_CANNOT_SAVE.text + ", so it cannot vote: " + reason);
     }
     for (OtherSentinel other : group.sentinels()) {
       if (other.subjectivelyDown()) {
@@ -140,7 +141,7 @@ public final class QuorumCheck {
       return "This Sentinel is in TILT mode";
     }
     if (group.sentinel().saveFailure() != null) {
-      return "This Sentinel cannot save its configuration";
+      return Phrase.SENTINEL_CANNOT_SAVE.text;
     }
     if (mode.policy().candidates(nowMs).isEmpty()) {
       return "No replica can be promoted";

@@ -45,7 +45,7 @@ public final class FailoverRecorder implements GroupObserver {
       attempted = true;
       String epoch = " epoch " + Long.toUnsignedString(group.failover().epoch());
       add(
-          group.failover().isForced() ? "Requested" : "Election",
+          group.failover().isForced() ? "Requested" : FailoverTimeline.ELECTION,
           (group.failover().isForced() ? "Planned failover in" : "Votes requested for") + epoch);
     } else if (open != null && event.startsWith(ABORT)) {
       aborted(event.substring(ABORT.length()));
@@ -89,7 +89,8 @@ public final class FailoverRecorder implements GroupObserver {
         history.promoted(open, address, group.sentinel().nowMs());
         exchange.led(open);
       }
-      case "+slave-reconf-done" -> add("Reconfigured", address + " follows the new primary");
+      case "+slave-reconf-done" ->
+          add(FailoverTimeline.RECONFIGURED, address + " follows the new primary");
       case "-slave-reconf-sent-timeout" ->
           add("Timeout", address + " was not reconfigured in time");
       case "+failover-end-for-timeout" ->
@@ -134,7 +135,9 @@ public final class FailoverRecorder implements GroupObserver {
   public void voted(Instance voter, String leaderId) {
     if (open != null && !group.failover().isForced()) {
       String voterId = voter instanceof OtherSentinel ? voter.runId() : group.sentinel().myId();
-      add("Vote", name(voterId) + " for " + (voterId.equals(leaderId) ? "itself" : name(leaderId)));
+      add(
+          FailoverTimeline.VOTE,
+          name(voterId) + " for " + (voterId.equals(leaderId) ? "itself" : name(leaderId)));
     }
   }
 

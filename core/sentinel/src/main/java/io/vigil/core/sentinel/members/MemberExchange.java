@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.members;
 
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.monitor.Deadline;
 import io.vigil.core.sentinel.monitor.OtherSentinel;
@@ -57,7 +58,7 @@ public final class MemberExchange implements OtherSentinel.MemberSync {
     if (reply instanceof Reply.Bulk bulk) {
       received(bulk.text());
     } else if (reply instanceof Reply.Failure failure
-        && (failure.code().equals("NOPERM") || failure.text().contains("subcommand"))) {
+        && (failure.code().equals("NOPERM") || Phrase.SUBCOMMAND.isIn(failure.text()))) {
       members.markStock(other.runId());
     }
   }

@@ -1,6 +1,5 @@
 package io.vigil.core.sentinel.monitor;
 
-import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.resp.Reply;
@@ -273,8 +272,9 @@ public final class InstanceLink {
 
     @Override
     public void closed(String reason) {
+      boolean afterOutage = commands != null && commands.endedAfterOutage();
       forgetCommands();
-      if (Link.AFTER_OUTAGE.equals(reason)) {
+      if (afterOutage) {
         drop(); // The subscription is owed nothing, so it cannot notice the outage itself.
       }
       sentinel.events().debug("-cmd-link-reconnection", opener, reason);
@@ -329,10 +329,10 @@ public final class InstanceLink {
 
     @Override
     public void closed(String reason) {
-      subscription = null;
-      if (Link.AFTER_OUTAGE.equals(reason)) {
+      if (subscription != null && subscription.endedAfterOutage()) {
         lastConnectMs = Long.MIN_VALUE / 2;
       }
+      subscription = null;
       sentinel.events().debug("-pubsub-link-reconnection", opener, reason);
       stepUsers();
     }

@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.net.Replies;
 
@@ -168,9 +169,7 @@ public final class NodeIdentity {
       toldDownAfterMs = node.downAfterMs();
       toldAtMs = nowMs;
       node.link.send(
-          reply ->
-              downAfterRefused =
-                  reply instanceof Reply.Failure failure && failure.code().equals("ERR"),
+          reply -> downAfterRefused = reply.isError("ERR"),
           node.command("REPLCONF"),
           "GROUP",
           groupId,
@@ -218,6 +217,6 @@ public final class NodeIdentity {
   /** The error in {@code reply} if an ACL rule or a rename caused it; otherwise null. */
   private static String denial(Reply reply) {
     String text = Replies.statusOrError(reply);
-    return text.startsWith("NOPERM") || text.startsWith("ERR unknown") ? text : null;
+    return reply.isError("NOPERM") || Phrase.UNKNOWN.begins(text) ? text : null;
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.net.Replies;
 
@@ -54,7 +55,7 @@ final class ScriptKill implements RespLink.Events {
   }
 
   private void scriptReplied(Reply reply) {
-    if (Replies.statusOrError(reply).contains("FUNCTION KILL")) {
+    if (Phrase.FUNCTION_RUNS.isIn(Replies.statusOrError(reply))) {
       peer.send(this::finished, node.command("FUNCTION"), "KILL");
     } else {
       finished(reply);

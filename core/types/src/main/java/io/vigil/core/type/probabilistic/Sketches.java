@@ -198,7 +198,7 @@ final class Sketches {
 
   /** The arity error, for parsers that have no invocation. */
   static CommandError wrongArity(String command) {
-    return new CommandError("ERR wrong number of arguments for '" + command + "' command");
+    return CommandError.wrongArity(command);
   }
 
   // ---- Replies ----

@@ -445,8 +445,7 @@ public final class StringCommands {
 
   private static void requirePairs(DataInvocation call) {
     if (call.count() % 2 == 0) {
-      throw new CommandError(
-          "ERR wrong number of arguments for '" + call.spec().name() + "' command");
+      throw CommandError.wrongArity(call.spec().name());
     }
   }
 
