@@ -140,10 +140,6 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
     }
   }
 
-  final Blueprint blueprint() {
-    return blueprint;
-  }
-
   final Life life() {
     return life;
   }

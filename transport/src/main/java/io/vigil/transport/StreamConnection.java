@@ -220,10 +220,6 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     return state == State.CONNECTING;
   }
 
-  SocketChannel channel() {
-    return channel;
-  }
-
   @Override
   public void ready(SelectionKey ready) {
     if (state == State.CLOSED || !ready.isValid()) {

@@ -4,7 +4,6 @@ import io.vigil.lua.BaseSupport;
 import io.vigil.lua.ByteBuilder;
 import io.vigil.lua.Call;
 import io.vigil.lua.Continuation;
-import io.vigil.lua.LuaClosure;
 import io.vigil.lua.LuaEngine;
 import io.vigil.lua.LuaFunction;
 import io.vigil.lua.LuaOperators;
@@ -417,9 +416,5 @@ final class BaseLibrary {
         return (int) count;
       }
     }
-  }
-
-  static boolean isLuaFunction(Object value) {
-    return value instanceof LuaClosure;
   }
 }

@@ -18,11 +18,6 @@ public final class NotifyEvents extends Directive {
     super("notify-keyspace-events");
   }
 
-  /** True when nothing is published. */
-  public boolean none() {
-    return mask == 0;
-  }
-
   /** True when the class of one character of {@code g$lshzxetdnaKEm} is published. */
   public boolean includes(char eventClass) {
     return (mask & 1 << CLASSES.indexOf(eventClass)) != 0;

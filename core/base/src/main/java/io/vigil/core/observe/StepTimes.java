@@ -46,12 +46,6 @@ public final class StepTimes {
     }
   }
 
-  /** Steps of {@code kind} that were counted. */
-  public long count(Kind kind) {
-    LatencyHistogram histogram = histograms[kind.ordinal()];
-    return histogram == null ? 0 : histogram.total();
-  }
-
   /** Forgets all. */
   public void reset() {
     for (int i = 0; i < histograms.length; i++) {

@@ -256,10 +256,6 @@ public final class ReplyWriter {
     output.write(source, offset, length);
   }
 
-  public void raw(byte[] source) {
-    output.write(source, 0, source.length);
-  }
-
   /** Text with a hint of its format, a word of three letters such as {@code txt}. */
   public void verbatim(String format, String text) {
     if (protocol == 2) {

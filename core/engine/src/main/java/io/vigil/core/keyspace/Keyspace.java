@@ -643,18 +643,6 @@ public final class Keyspace {
 
   // ---- Expiry ----
 
-  /**
-   * A moment before which no key or field of a hash is due; {@link Long#MAX_VALUE} if none has a
-   * deadline.
-   */
-  public long earliestDeadlineMs() {
-    long earliest = Long.MAX_VALUE;
-    for (Database database : databases) {
-      earliest = Math.min(earliest, database.expiry().earliestDeadlineMs());
-    }
-    return earliest;
-  }
-
   /** True when fields of hashes have deadlines. */
   public boolean hasFieldDeadlines() {
     for (Database database : databases) {

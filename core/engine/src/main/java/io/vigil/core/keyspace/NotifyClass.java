@@ -35,19 +35,6 @@ public enum NotifyClass {
     return 1 << ordinal();
   }
 
-  /** The classes that {@code letters} choose, as masks; -1 when a letter means nothing. */
-  public static int parse(String letters) {
-    int mask = 0;
-    for (int i = 0; i < letters.length(); i++) {
-      int one = letters.charAt(i) == 'A' ? ALL : maskOf(letters.substring(i, i + 1));
-      if (one == 0) {
-        return -1;
-      }
-      mask |= one;
-    }
-    return mask;
-  }
-
   private static int maskOf(String letters) {
     int mask = 0;
     for (int i = 0; i < letters.length(); i++) {
@@ -58,18 +45,6 @@ public enum NotifyClass {
       }
     }
     return mask;
-  }
-
-  /** The letters for {@code mask} as CONFIG GET shows them. */
-  public static String format(int mask) {
-    StringBuilder text = new StringBuilder();
-    if ((mask & ALL) == ALL) {
-      text.append('A');
-    } else {
-      append(text, mask, "g$lshzxetdna");
-    }
-    append(text, mask, "KEm");
-    return text.toString();
   }
 
   private static void append(StringBuilder text, int mask, String letters) {

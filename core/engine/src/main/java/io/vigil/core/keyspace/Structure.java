@@ -141,10 +141,6 @@ public abstract class Structure {
 
   // ---- Owners ----
 
-  final long handle() {
-    return handle;
-  }
-
   final void setHandle(long newHandle) {
     handle = newHandle;
     chargeObjects(fixedObjectBytes());

@@ -83,11 +83,6 @@ public final class RespLink extends Link {
     sendCommand(arguments);
   }
 
-  public void send(ReplyHandler handler, byte[]... arguments) {
-    expect(handler);
-    sendCommand(arguments);
-  }
-
   private void expect(ReplyHandler handler) {
     if (!isClosed()) {
       expected.add(handler);

@@ -230,12 +230,6 @@ public final class Pages {
     return (long) LONG.get(array, at + last) == (long) LONG.get(other, offset + last);
   }
 
-  /** Compares bytes as unsigned numbers, as memcmp: below, equal to or above zero. */
-  public int compare(long address, byte[] other, int offset, int length) {
-    int at = index(address);
-    return Arrays.compareUnsigned(array(address), at, at + length, other, offset, offset + length);
-  }
-
   /** The hash of {@code length} bytes at the address. */
   public long hash(KeyHash hash, long address, int length) {
     return hash.hash(array(address), index(address), length);

@@ -127,10 +127,6 @@ public final class ReplicationStream {
     public List<byte[]> pieces() {
       return pieces;
     }
-
-    public int length() {
-      return length;
-    }
   }
 
   /** A place in the stream from which a replica is fed. */
@@ -458,15 +454,6 @@ public final class ReplicationStream {
   /** Offset of the oldest byte at hand, 0 when nothing is recorded. */
   public long firstOffset() {
     return first == null ? 0 : first.firstOffset;
-  }
-
-  /** Bytes of memory in blocks of the backlog. */
-  public long heldBytes() {
-    long held = 0;
-    for (Block block = afterFiles(); block != null; block = block.next) {
-      held += block.bytes.length;
-    }
-    return held;
   }
 
   /** Offset of the oldest byte in memory, 0 when nothing is recorded. */

@@ -10,7 +10,6 @@ import io.vigil.core.env.Log;
 import io.vigil.lua.Call;
 import io.vigil.lua.LuaEngine;
 import io.vigil.lua.LuaTable;
-import io.vigil.lua.NativeFunction;
 import io.vigil.lua.value.LuaError;
 import io.vigil.lua.value.LuaString;
 import io.vigil.lua.value.NumberText;
@@ -81,11 +80,6 @@ final class RedisLibrary {
       redis.set(lua.name("LOG_" + level.name()), (double) level.ordinal());
     }
     machine.exposeVersion(redis);
-  }
-
-  /** Registers one more function. */
-  void register(LuaTable redis, String name, NativeFunction.Body body) {
-    lua.register(redis, name, body);
   }
 
   /** An error as it is thrown: a table. */

@@ -17,10 +17,6 @@ enum ScriptFlag {
     this.text = text;
   }
 
-  String text() {
-    return text;
-  }
-
   private int mask() {
     return 1 << ordinal();
   }

@@ -206,10 +206,6 @@ public final class Scripting {
     calls.open(open);
   }
 
-  Services services() {
-    return services;
-  }
-
   // ---- the cache
 
   void watch(LoadedScripts.Watcher value) {

@@ -199,9 +199,4 @@ public final class ClientPause {
   void remove(Session session) {
     waiting.remove(session);
   }
-
-  /** Clients held back. */
-  public int waitingCount() {
-    return waiting.size();
-  }
 }

@@ -15,10 +15,6 @@ public enum ClientType {
     this.wireName = wireName;
   }
 
-  public String wireName() {
-    return wireName;
-  }
-
   /** True for those that ask for themselves, and not as part of the replication. */
   public boolean isClient() {
     return this == NORMAL || this == PUBSUB;

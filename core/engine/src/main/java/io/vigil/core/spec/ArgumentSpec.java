@@ -151,12 +151,6 @@ public final class ArgumentSpec {
     return new ArgumentSpec(draft);
   }
 
-  public ArgumentSpec summary(String text) {
-    Draft draft = new Draft(this);
-    draft.summary = text;
-    return new ArgumentSpec(draft);
-  }
-
   public ArgumentSpec since(String version) {
     Draft draft = new Draft(this);
     draft.since = version;

@@ -39,10 +39,6 @@ public final class Dispatcher {
     this.rejected = rejected;
   }
 
-  public CommandTable table() {
-    return table;
-  }
-
   /** Says that commands follow now: the first one's time starts here. */
   public void beginBurst() {
     boundaryNanos = clock.monotonicNanos();

@@ -45,10 +45,6 @@ public abstract class ModuleType implements DataType {
     this.writtenId = ModuleId.of(valueType.redisName(), written);
   }
 
-  public final BundledModule module() {
-    return module;
-  }
-
   @Override
   public final ValueType valueType() {
     return valueType;

@@ -457,15 +457,6 @@ public final class Node {
     lifecycle.start(ready);
   }
 
-  /** Stops timers and replication and closes the AOF, for a node whose process keeps running. */
-  public void stop() {
-    if (shared != null) {
-      shared.stop();
-    }
-    search.stop();
-    lifecycle.stop();
-  }
-
   /** This node's part in the end of its process; {@code pidFile} is null when there is none. */
   public ShutdownSequence.Owner shutdownOwner(String pidFile, Runnable stopListening) {
     return new NodeEnd(

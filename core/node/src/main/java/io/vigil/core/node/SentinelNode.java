@@ -172,10 +172,6 @@ public final class SentinelNode implements ServerRole {
     return sessions;
   }
 
-  public Services services() {
-    return services;
-  }
-
   public SentinelService sentinel() {
     return sentinel;
   }

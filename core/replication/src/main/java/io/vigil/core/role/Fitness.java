@@ -60,10 +60,6 @@ public final class Fitness {
     Trouble(String text) {
       this.text = text;
     }
-
-    public String text() {
-      return text;
-    }
   }
 
   /**

@@ -35,11 +35,6 @@ public enum NodeFlag {
     return bit;
   }
 
-  /** Its word in texts; null where it has none. */
-  String word() {
-    return word;
-  }
-
   /** True when a set of bits has it. */
   public boolean in(int bits) {
     return (bits & bit) != 0;

@@ -30,10 +30,6 @@ public final class Monitors {
     return sessions.isEmpty();
   }
 
-  public int count() {
-    return sessions.size();
-  }
-
   /** Shows a command, run in {@code database}, to all monitors. */
   public void feed(Invocation invocation, int database, long wallMicros) {
     Arguments arguments = invocation.arguments();

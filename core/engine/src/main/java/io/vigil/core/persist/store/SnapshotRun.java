@@ -305,9 +305,4 @@ public final class SnapshotRun {
   public long records() {
     return source.records();
   }
-
-  /** Bytes handed to the target so far; a job may be adding to them. */
-  public long writtenBytes() {
-    return writer.writtenBytes();
-  }
 }

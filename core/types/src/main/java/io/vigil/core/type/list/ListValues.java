@@ -139,10 +139,6 @@ public final class ListValues extends CollectionValues {
     return createSmall(words, key, Encoding.QUICKLIST);
   }
 
-  public long create(byte[] key) {
-    return createSmall(key, 0, key.length, Encoding.QUICKLIST);
-  }
-
   /** Adds an element at an end. Returns where the record is now. */
   public long push(long record, boolean atHead, byte[] value, int offset, int length) {
     return insert(record, atHead ? 0 : count(record), value, offset, length);

@@ -104,10 +104,6 @@ final class PendingList {
     return low < entries(chunk) && compare(entry(chunk, low), ms, seq) == 0;
   }
 
-  boolean contains(long ms, long seq) {
-    return find(ms, seq);
-  }
-
   // ---- What is known of a delivery, of the ID found last by a method that says so ----
 
   /** Looks for an ID, of which the getters then tell; false if it is not there. */
