@@ -320,17 +320,6 @@ public final class LuaTable {
     }
   }
 
-  /** Replaces the value of a string key that has one already; false if there is none. */
-  boolean replace(LuaString key, Object value) {
-    int node = find(key);
-    if (node < 0 || nodes[2 * node + 1] == null) {
-      return false;
-    }
-    absent = 0;
-    nodes[2 * node + 1] = value;
-    return true;
-  }
-
   private void setNode(int node, Object key, Object value) {
     if (node >= 0) {
       nodes[2 * node + 1] = value;
@@ -595,10 +584,6 @@ public final class LuaTable {
   /** Bytes this table holds itself, its entries not followed. */
   long ownBytes() {
     return OVERHEAD_BYTES + 4L * array.length + 12L * links.length;
-  }
-
-  int arraySize() {
-    return array.length;
   }
 
   Object[] arrayPart() {

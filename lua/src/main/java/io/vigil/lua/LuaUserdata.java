@@ -11,8 +11,4 @@ public final class LuaUserdata {
   LuaUserdata(int id) {
     this.id = id;
   }
-
-  boolean isLight() {
-    return id == 0;
-  }
 }

@@ -44,10 +44,6 @@ final class MemoryAccount {
     stepBytes = SMALLEST_STEP;
   }
 
-  long limit() {
-    return limitBytes;
-  }
-
   /**
    * Says that bytes are about to be allocated.
    *

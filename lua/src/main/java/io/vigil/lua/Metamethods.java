@@ -358,9 +358,4 @@ final class Metamethods {
     Object method = of(x, event);
     return method != null && LuaOperators.rawEquals(method, of(y, event)) ? method : null;
   }
-
-  /** The error for two values that have no order, for native functions that sort. */
-  LuaError orderError(Object x, Object y) {
-    return compareError(x, y);
-  }
 }

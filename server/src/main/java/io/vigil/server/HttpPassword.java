@@ -1,5 +1,6 @@
 package io.vigil.server;
 
+import io.vigil.core.base.Latin1;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -20,7 +21,7 @@ record HttpPassword(String password) {
     }
     String given = authorization == null ? null : passwordIn(authorization);
     // The time this takes depends only on the length of the first argument.
-    return given != null && MessageDigest.isEqual(bytes(given), bytes(password));
+    return given != null && MessageDigest.isEqual(Latin1.bytes(given), Latin1.bytes(password));
   }
 
   private static String passwordIn(String authorization) {
@@ -40,9 +41,5 @@ record HttpPassword(String password) {
     } catch (IllegalArgumentException malformed) {
       return null;
     }
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

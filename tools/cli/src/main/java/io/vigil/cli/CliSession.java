@@ -407,11 +407,7 @@ final class CliSession {
 
   private void pause(long left) {
     if (options.intervalMs > 0 && left != 1) {
-      try {
-        Thread.sleep(options.intervalMs);
-      } catch (InterruptedException e) {
-        throw new CliExit(1, null);
-      }
+      Timing.SYSTEM.pause(options.intervalMs);
     }
   }
 

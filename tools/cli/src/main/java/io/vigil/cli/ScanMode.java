@@ -1,7 +1,6 @@
 package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.tool.CliExit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,11 +42,7 @@ final class ScanMode {
 
   private void pause() {
     if (options.intervalMs > 0) {
-      try {
-        Thread.sleep(options.intervalMs);
-      } catch (InterruptedException e) {
-        throw new CliExit(1, null);
-      }
+      Timing.SYSTEM.pause(options.intervalMs);
     }
   }
 }

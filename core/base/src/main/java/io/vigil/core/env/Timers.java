@@ -17,5 +17,12 @@ public interface Timers {
   interface Timer {
     /** Takes the timer back; no effect once it has fired. */
     void cancel();
+
+    /** Does nothing for null. */
+    static void cancel(Timer timer) {
+      if (timer != null) {
+        timer.cancel();
+      }
+    }
   }
 }

@@ -354,6 +354,28 @@ public final class ReplyWriter {
     array(0);
   }
 
+  /** One entry of a map. */
+  public void field(String name, long value) {
+    bulk(name);
+    integer(value);
+  }
+
+  public void field(String name, String value) {
+    bulk(name);
+    bulk(value);
+  }
+
+  public void field(String name, byte[] value) {
+    bulk(name);
+    bulk(value);
+  }
+
+  /** Redis's modules send the name as a status. */
+  public void simpleField(String name, long value) {
+    simple(name);
+    integer(value);
+  }
+
   /** {@code pairs} keys and values follow. */
   public void map(long pairs) {
     if (protocol == 2) {

@@ -306,10 +306,8 @@ public final class Cluster implements DebugCommands.Bus {
   /** Takes part no more. */
   public void stop() {
     migrations.failAll("This node is shutting down");
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timer.cancel(timer);
+    timer = null;
     context.running(false);
     membership.cancelPending();
     bus.closeAll();

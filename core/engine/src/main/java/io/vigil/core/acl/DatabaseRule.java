@@ -2,6 +2,7 @@ package io.vigil.core.acl;
 
 import io.vigil.core.acl.RuleException.Problem;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Latin1;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.Command;
@@ -82,6 +83,6 @@ record DatabaseRule(boolean all, SortedSet<Long> indexes) {
   }
 
   private static long number(String text) {
-    return Numbers.parseLong(Selector.bytes(text), 0, text.length(), NOT_A_NUMBER);
+    return Numbers.parseLong(Latin1.bytes(text), 0, text.length(), NOT_A_NUMBER);
   }
 }

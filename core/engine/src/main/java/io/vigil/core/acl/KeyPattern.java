@@ -2,6 +2,7 @@ package io.vigil.core.acl;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Glob;
+import io.vigil.core.base.Latin1;
 import io.vigil.core.spec.KeyFlag;
 
 /**
@@ -19,7 +20,7 @@ record KeyPattern(byte[] bytes, String pattern, int rights) {
       KeyFlag.INSERT.mask() | KeyFlag.DELETE.mask() | KeyFlag.UPDATE.mask();
 
   KeyPattern(String pattern, int rights) {
-    this(Selector.bytes(pattern), pattern, rights);
+    this(Latin1.bytes(pattern), pattern, rights);
   }
 
   /** The rights that a key used as {@code keyFlags} say asks for; none for a mere EXISTS. */

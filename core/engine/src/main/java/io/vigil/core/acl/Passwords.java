@@ -1,5 +1,6 @@
 package io.vigil.core.acl;
 
+import io.vigil.core.base.Latin1;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
@@ -15,7 +16,7 @@ final class Passwords {
   static String hash(String password) {
     try {
       MessageDigest sha = MessageDigest.getInstance("SHA-256");
-      return HexFormat.of().formatHex(sha.digest(Selector.bytes(password)));
+      return HexFormat.of().formatHex(sha.digest(Latin1.bytes(password)));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
@@ -28,10 +29,10 @@ final class Passwords {
 
   /** True when {@code given} is one of {@code hashes}; how long it takes does not tell which. */
   static boolean contains(Collection<String> hashes, String given) {
-    byte[] wanted = Selector.bytes(hash(given));
+    byte[] wanted = Latin1.bytes(hash(given));
     boolean found = false;
     for (String hash : hashes) {
-      found |= MessageDigest.isEqual(Selector.bytes(hash), wanted);
+      found |= MessageDigest.isEqual(Latin1.bytes(hash), wanted);
     }
     return found;
   }

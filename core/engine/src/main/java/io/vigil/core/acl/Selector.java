@@ -10,7 +10,6 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.KeyPositions;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -65,10 +64,6 @@ final class Selector {
     channels = new ArrayList<>(other.channels);
     databases = other.databases;
     commandRules.addAll(other.commandRules);
-  }
-
-  static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   // ---- what it is

@@ -56,10 +56,8 @@ final class OutageWatch {
   }
 
   void stop() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timer.cancel(timer);
+    timer = null;
     if (probe != null) {
       probe.stop();
       probe = null;

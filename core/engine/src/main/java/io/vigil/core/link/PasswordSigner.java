@@ -1,6 +1,6 @@
 package io.vigil.core.link;
 
-import java.nio.charset.StandardCharsets;
+import io.vigil.core.base.Latin1;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -24,7 +24,7 @@ public final class PasswordSigner {
   private final byte[] salt;
 
   public PasswordSigner(String purpose) {
-    salt = bytes(purpose);
+    salt = Latin1.bytes(purpose);
   }
 
   /** The signature in hexadecimal. */
@@ -32,14 +32,14 @@ public final class PasswordSigner {
     try {
       Mac mac = Mac.getInstance(MAC);
       mac.init(key(password));
-      return HexFormat.of().formatHex(mac.doFinal(bytes(text)));
+      return HexFormat.of().formatHex(mac.doFinal(Latin1.bytes(text)));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every Java platform has HMAC-SHA-256 and PBKDF2", e);
     }
   }
 
   public boolean verifies(String password, String text, String signature) {
-    return MessageDigest.isEqual(bytes(sign(password, text)), bytes(signature));
+    return MessageDigest.isEqual(Latin1.bytes(sign(password, text)), Latin1.bytes(signature));
   }
 
   private SecretKeySpec key(String password) throws GeneralSecurityException {
@@ -54,9 +54,5 @@ public final class PasswordSigner {
       }
     }
     return key;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

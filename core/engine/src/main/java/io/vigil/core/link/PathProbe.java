@@ -58,9 +58,7 @@ final class PathProbe {
 
   void stop() {
     stopped = true;
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
     while (!pending.isEmpty()) {
       pending.remove().connection.close("probe ended");
     }

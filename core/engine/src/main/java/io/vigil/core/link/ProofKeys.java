@@ -1,5 +1,6 @@
 package io.vigil.core.link;
 
+import io.vigil.core.base.Latin1;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -35,7 +36,7 @@ public final class ProofKeys {
       }
       Mac mac = Mac.getInstance(MAC);
       mac.init(new SecretKeySpec(pairs.get(pair), MAC));
-      return HexFormat.of().formatHex(mac.doFinal(bytes(text)));
+      return HexFormat.of().formatHex(mac.doFinal(Latin1.bytes(text)));
     } catch (GeneralSecurityException smallOrderPoint) {
       return null;
     }
@@ -50,7 +51,7 @@ public final class ProofKeys {
   String clientProof(String password, String hash, String transcript) {
     String padded = password + '\1';
     padded += "\0".repeat(Math.floorMod(-padded.length(), PADDED_BYTES));
-    return HexFormat.of().formatHex(mask(bytes(padded), hash, transcript));
+    return HexFormat.of().formatHex(mask(Latin1.bytes(padded), hash, transcript));
   }
 
   /** The ClientKey in {@code proof}; noise unless it was made for this hash and transcript. */
@@ -72,10 +73,6 @@ public final class ProofKeys {
 
   /** Compares in constant time; false if {@code expected} is null. */
   public static boolean matches(String expected, String given) {
-    return expected != null && MessageDigest.isEqual(bytes(expected), bytes(given));
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
+    return expected != null && MessageDigest.isEqual(Latin1.bytes(expected), Latin1.bytes(given));
   }
 }

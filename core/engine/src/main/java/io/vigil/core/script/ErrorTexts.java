@@ -40,10 +40,4 @@ final class ErrorTexts {
         ? new String(text.sharedBytes(), StandardCharsets.ISO_8859_1)
         : error.getMessage();
   }
-
-  /** What C sees of a text: it ends at the first zero byte. */
-  static String upToZero(String text) {
-    int zero = text.indexOf('\0');
-    return zero < 0 ? text : text.substring(0, zero);
-  }
 }

@@ -273,25 +273,21 @@ final class FunctionCommands {
       reply.nil();
     } else {
       reply.map(3);
-      reply.bulk("name");
-      reply.bulk(running.name());
+      reply.field("name", running.name());
       reply.bulk("command");
       Arguments words = running.words();
       reply.array(words.count());
       for (int i = 0; i < words.count(); i++) {
         reply.bulk(words.array(i), words.offset(i), words.length(i));
       }
-      reply.bulk("duration_ms");
-      reply.integer(running.elapsedMs());
+      reply.field("duration_ms", running.elapsedMs());
     }
     reply.bulk("engines");
     reply.map(1);
     reply.bulk("LUA");
     reply.map(2);
-    reply.bulk("libraries_count");
-    reply.integer(functions.current().libraryCount());
-    reply.bulk("functions_count");
-    reply.integer(functions.current().functionCount());
+    reply.field("libraries_count", functions.current().libraryCount());
+    reply.field("functions_count", functions.current().functionCount());
   }
 
   private CommandSpec list() {
@@ -335,16 +331,13 @@ final class FunctionCommands {
 
   private static void write(ReplyWriter reply, Library library, boolean withCode) {
     reply.map(withCode ? 4 : 3);
-    reply.bulk("library_name");
-    reply.bulk(library.name());
-    reply.bulk("engine");
-    reply.bulk("LUA");
+    reply.field("library_name", library.name());
+    reply.field("engine", "LUA");
     reply.bulk("functions");
     reply.array(library.functions().size());
     for (Library.Function function : library.functions().values()) {
       reply.map(3);
-      reply.bulk("name");
-      reply.bulk(function.name());
+      reply.field("name", function.name());
       reply.bulk("description");
       if (function.description() == null) {
         reply.nil();
@@ -367,6 +360,6 @@ final class FunctionCommands {
         .flags(LOADING, STALE)
         .summary("Lists the subcommands.")
         .complexity("O(1)")
-        .handler((DataInvocation in) -> Help.reply(in, FunctionHelp.LINES));
+        .handler(Help.of(FunctionHelp.LINES));
   }
 }

@@ -1,5 +1,6 @@
 package io.vigil.core.script;
 
+import io.vigil.core.base.Ascii;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Log;
 import io.vigil.core.spec.CommandError;
@@ -137,7 +138,7 @@ public final class Functions {
       body = lua.load(code, USER_FUNCTION);
     } catch (LuaError error) {
       throw new CommandError(
-          "ERR Error compiling function: " + ErrorTexts.upToZero(ErrorTexts.text(error)));
+          "ERR Error compiling function: " + Ascii.untilNul(ErrorTexts.text(error)));
     }
     machine.loading(library);
     metatable.set(lua.name("__index"), loading);
@@ -172,9 +173,9 @@ public final class Functions {
     if (error.value() instanceof LuaTable table) {
       Object text = table.get(machine.lua().name("err"));
       return text instanceof LuaString
-          ? ErrorTexts.upToZero(ErrorTexts.text(new LuaError(text)))
+          ? Ascii.untilNul(ErrorTexts.text(new LuaError(text)))
           : "(null)";
     }
-    return "ERR " + ErrorTexts.upToZero(ErrorTexts.text(error));
+    return "ERR " + Ascii.untilNul(ErrorTexts.text(error));
   }
 }

@@ -185,8 +185,7 @@ final class RedisLibrary {
     if (call.argumentCount() != 1 || !(call.argument(1) instanceof LuaString text)) {
       return call.one((Object) replies.error("ERR wrong number or type of arguments"));
     }
-    String message =
-        ErrorTexts.upToZero(new String(text.sharedBytes(), StandardCharsets.ISO_8859_1));
+    String message = Ascii.untilNul(new String(text.sharedBytes(), StandardCharsets.ISO_8859_1));
     String plain = message.startsWith("-") ? message.substring(1) : message;
     return call.one((Object) replies.error(ErrorTexts.ofReply(plain)));
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.script;
 
+import io.vigil.core.base.Ascii;
 import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.RedisVersion.Message;
 import io.vigil.core.resp.ReplyWriter;
@@ -198,7 +199,7 @@ final class ResultWriting {
     if (table.get(err) instanceof LuaString text) {
       error(text, table.get(counted) == Boolean.TRUE);
     } else if (table.get(ok) instanceof LuaString text) {
-      out.simple(withoutLineEnds(ErrorTexts.upToZero(text(text))));
+      out.simple(withoutLineEnds(Ascii.untilNul(text(text))));
     } else if (table.get(real) instanceof Double number) {
       // What 0/0 gives prints so wherever Lua itself makes text of it.
       out.doubleText(
@@ -227,7 +228,7 @@ final class ResultWriting {
   }
 
   private void error(LuaString text, boolean countedBefore) {
-    String line = ErrorTexts.upToZero(text(text));
+    String line = Ascii.untilNul(text(text));
     if (countedBefore) {
       out.errorCountedBefore(line);
     } else {

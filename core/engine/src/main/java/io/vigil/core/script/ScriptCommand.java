@@ -5,7 +5,6 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.CommandFlag.ALLOW_BUSY;
-import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
@@ -170,15 +169,9 @@ final class ScriptCommand {
   }
 
   private CommandSpec help() {
-    return command("help")
-        .group(CommandGroup.SCRIPTING)
-        .since("5.0.0")
-        .arity(2)
-        .flags(LOADING, STALE)
+    return Help.command(CommandGroup.SCRIPTING, "5.0.0")
         .categories(AclCategory.SCRIPTING)
-        .summary("Lists the subcommands.")
-        .complexity("O(1)")
-        .handler((Invocation in) -> Help.reply(in, HELP));
+        .handler(Help.of(HELP));
   }
 
   private static final List<String> HELP =

@@ -1,6 +1,7 @@
 package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.command.data.DataInvocation;
@@ -358,7 +359,7 @@ final class ScriptRun implements LongCommands.Work {
   private static String plain(LuaError error) {
     return switch (error.value()) {
       case LuaString text ->
-          ErrorTexts.upToZero(new String(text.sharedBytes(), StandardCharsets.ISO_8859_1));
+          Ascii.untilNul(new String(text.sharedBytes(), StandardCharsets.ISO_8859_1));
       case Double number -> error.getMessage();
       case Boolean truth -> truth.toString();
       case null -> "nil";

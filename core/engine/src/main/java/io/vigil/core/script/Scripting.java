@@ -1,6 +1,7 @@
 package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.DataInvocation;
@@ -253,8 +254,7 @@ public final class Scripting {
       return new Script(digest, body, shebang.flags(), compiler.apply(code), keep);
     } catch (LuaError error) {
       throw new CommandError(
-          "ERR Error compiling script (new function): "
-              + ErrorTexts.upToZero(ErrorTexts.text(error)));
+          "ERR Error compiling script (new function): " + Ascii.untilNul(ErrorTexts.text(error)));
     }
   }
 

@@ -172,10 +172,8 @@ public final class ClientPause {
     boolean weaker = holds.size() < holdCount;
     holdCount = holds.size();
     mode = strictest;
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timers.Timer.cancel(timer);
+    timer = null;
     if (mode != Mode.OFF) {
       timer = timers.schedule(nextEndMs - nowMs, this::update);
     }

@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Latin1;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.Quote;
@@ -21,7 +22,6 @@ import io.vigil.core.resp.SpareArrays;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Identity;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -110,10 +110,6 @@ public final class Sessions {
   /** Replies that commands of a replica of ours made. */
   MisdirectedReplies misdirected() {
     return misdirected;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** Says who runs commands; once, before the first connection. */
@@ -230,7 +226,7 @@ public final class Sessions {
 
   void refuse(Connection connection, String refusal) {
     counters.connectionsRejected++;
-    connection.output().write(bytes(refusal));
+    connection.output().write(Latin1.bytes(refusal));
     connection.flush();
   }
 

@@ -515,7 +515,7 @@ public final class Listpack {
     setHeader(array, at, bytes, count == UNKNOWN_COUNT ? UNKNOWN_COUNT : count + moreEntries);
   }
 
-  private static long littleEndian(byte[] array, int at, int bytes) {
+  static long littleEndian(byte[] array, int at, int bytes) {
     long value = 0;
     for (int i = 0; i < bytes; i++) {
       value |= (array[at + i] & 0xFFL) << (8 * i);

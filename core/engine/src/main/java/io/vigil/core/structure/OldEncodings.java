@@ -22,7 +22,7 @@ public final class OldEncodings {
 
   /** Shows all elements of a ziplist; false, perhaps after some, when it is malformed. */
   public static boolean ziplist(byte[] array, int at, int length, ElementSink sink) {
-    if (length <= ZIPLIST_HEADER || littleEndian(array, at, 4) != length) {
+    if (length <= ZIPLIST_HEADER || Listpack.littleEndian(array, at, 4) != length) {
       return false;
     }
     int last = at + length - 1;
@@ -41,9 +41,9 @@ public final class OldEncodings {
       entry = next;
       count++;
     }
-    long said = littleEndian(array, at + 8, 2);
+    long said = Listpack.littleEndian(array, at + 8, 2);
     return (array[last] & 0xFF) == END
-        && littleEndian(array, at + 4, 4) == previous - at
+        && Listpack.littleEndian(array, at + 4, 4) == previous - at
         && (said == 0xFFFF || said == count);
   }
 
@@ -56,7 +56,7 @@ public final class OldEncodings {
     if (first == END || limit - at < (isLong ? 6 : 2)) {
       return -1;
     }
-    if ((isLong ? littleEndian(array, at + 1, 4) : first) != previousBytes) {
+    if ((isLong ? Listpack.littleEndian(array, at + 1, 4) : first) != previousBytes) {
       return -1;
     }
     at += isLong ? 5 : 1;
@@ -74,7 +74,7 @@ public final class OldEncodings {
     } else if (head < 0x80) {
       size = (head & 0x3F) << 8 | array[at + 1] & 0xFF;
     } else {
-      size = Long.reverseBytes(littleEndian(array, at + 1, 4)) >>> 32;
+      size = Long.reverseBytes(Listpack.littleEndian(array, at + 1, 4)) >>> 32;
     }
     at += headBytes;
     if (size > limit - at) {
@@ -102,7 +102,7 @@ public final class OldEncodings {
     long value =
         bytes == 0
             ? (head & 0x0F) - 1
-            : littleEndian(array, at + 1, bytes) << (64 - 8 * bytes) >> (64 - 8 * bytes);
+            : Listpack.littleEndian(array, at + 1, bytes) << (64 - 8 * bytes) >> (64 - 8 * bytes);
     sink.element(digits, 0, Numbers.writeLong(value, digits, 0));
     return at + 1 + bytes;
   }
@@ -120,7 +120,7 @@ public final class OldEncodings {
       if (first == END || first == 0xFE && limit - at < 5) {
         return false;
       }
-      long size = first == 0xFE ? littleEndian(array, at + 1, 4) : first;
+      long size = first == 0xFE ? Listpack.littleEndian(array, at + 1, 4) : first;
       at += first == 0xFE ? 5 : 1;
       int unused = 0;
       if (value) {
@@ -137,13 +137,5 @@ public final class OldEncodings {
       value = !value;
     }
     return at == limit && !value;
-  }
-
-  private static long littleEndian(byte[] array, int at, int bytes) {
-    long value = 0;
-    for (int i = 0; i < bytes; i++) {
-      value |= (array[at + i] & 0xFFL) << (8 * i);
-    }
-    return value;
   }
 }

@@ -74,10 +74,10 @@ final class GroupManager implements Manager {
 
   private void wakeAt(long wakeMs, long nowMs) {
     if (wakeMs - nowMs >= Consensus.TICK_MS) {
-      cancelTimer(); // The next tick comes first.
+      Timer.cancel(timer); // The next tick comes first.
       dueMs = wakeMs;
     } else if (wakeMs < dueMs || dueMs <= nowMs) {
-      cancelTimer();
+      Timer.cancel(timer);
       dueMs = wakeMs;
       timer =
           group
@@ -95,13 +95,7 @@ final class GroupManager implements Manager {
   @Override
   public void stop() {
     group.health.stop();
-    cancelTimer();
-  }
-
-  private void cancelTimer() {
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
   }
 
   @Override

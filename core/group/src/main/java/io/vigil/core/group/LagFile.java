@@ -70,16 +70,14 @@ final class LagFile {
     group
         .env
         .offload()
-        .submit(
+        .run(
             LANE,
-            () -> {
-              group
-                  .env
-                  .disk()
-                  .replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1));
-              return null;
-            },
-            (unused, failure) -> {
+            () ->
+                group
+                    .env
+                    .disk()
+                    .replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1)),
+            failure -> {
               if (failure != null && !failing) {
                 group.log().warning("Cannot save " + path + ": " + failure.getMessage());
               }

@@ -66,9 +66,7 @@ record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scri
   }
 
   private static CommandError redacted(Invocation in, String error) {
-    for (int i = 2; i < in.count(); i++) {
-      in.redact(i);
-    }
+    in.redactFrom(2);
     return new CommandError(error);
   }
 

@@ -61,7 +61,7 @@ record ShardsCommand(Shards node) {
                 .routing(Routing.THIS_NODE)
                 .flags(CommandFlag.LOADING, CommandFlag.STALE)
                 .summary("Lists the subcommands.")
-                .handler((Invocation in) -> Help.reply(in, HELP)),
+                .handler(Help.of(HELP)),
             change("keep", 3)
                 .arguments(arg("address", STRING))
                 .summary("Cancels the removal of a shard.")

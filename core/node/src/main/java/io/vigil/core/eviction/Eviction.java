@@ -154,10 +154,8 @@ public final class Eviction {
   }
 
   public void stop() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timers.Timer.cancel(timer);
+    timer = null;
   }
 
   private void schedule() {

@@ -98,14 +98,10 @@ public final class Housekeeper {
   }
 
   void stop() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
-    if (stepTimer != null) {
-      stepTimer.cancel();
-      stepTimer = null;
-    }
+    Timers.Timer.cancel(timer);
+    timer = null;
+    Timers.Timer.cancel(stepTimer);
+    stepTimer = null;
   }
 
   /** Does nothing for now, or goes on. */

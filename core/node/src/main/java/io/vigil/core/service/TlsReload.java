@@ -43,9 +43,7 @@ final class TlsReload {
   }
 
   private void checkIn(long delayMs) {
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
     boolean wanted = settings.tlsAutoReloadSeconds.get() != 0 && env.network().tls() != null;
     timer = wanted ? env.timers().schedule(delayMs, this::check) : null;
   }

@@ -200,9 +200,7 @@ public final class Consensus {
     if (voter != null) {
       voter.close();
     }
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
   }
 
   /** The operator has given up this node's data, so it forgets its group and its promises. */

@@ -48,10 +48,7 @@ public final class ConsistencyCommand {
             change("fork", 2)
                 .summary("Makes copies of a group's nodes a new group.")
                 .handler(this::fork),
-            declare("help", 2)
-                .flags(CommandFlag.LOADING, CommandFlag.STALE)
-                .summary("Lists the subcommands.")
-                .handler((Invocation in) -> Help.reply(in, HELP)),
+            Help.command(CommandGroup.SERVER, "7.0.0").handler(Help.of(HELP)),
             change("remove", -3)
                 .arguments(arg("voter", STRING).multiple())
                 .summary("Removes an offline voter, or any nodes of a group.")

@@ -1,6 +1,7 @@
 package io.vigil.core.migrate;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Latin1;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.common.Deferred;
@@ -15,7 +16,6 @@ import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.session.ClientPause;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -122,15 +122,11 @@ final class Migration implements RespLink.Events {
               && database.expiry().earliestFieldMs(record) != Long.MAX_VALUE;
       link.send(
           answer -> restored(key, answer, hasOtherFormat),
-          List.of(bytes(command.restore), key, bytes(Long.toString(ttl))),
+          List.of(Latin1.bytes(command.restore), key, Latin1.bytes(Long.toString(ttl))),
           payload,
-          request.replace() ? List.of(bytes("REPLACE")) : List.of(),
+          request.replace() ? List.of(Latin1.bytes("REPLACE")) : List.of(),
           budget);
     }
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   private void preludeReply(Reply answer) {
@@ -220,7 +216,7 @@ final class Migration implements RespLink.Events {
   private void deleteMoved() {
     Database database = command.keyspace.database(request.sourceDatabase());
     Arguments deletion = new Arguments();
-    byte[] name = bytes("DEL");
+    byte[] name = Latin1.bytes("DEL");
     deletion.add(name, 0, name.length);
     command.effects.beginUnit();
     for (byte[] key : moved) {

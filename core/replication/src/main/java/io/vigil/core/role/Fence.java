@@ -115,9 +115,7 @@ final class Fence {
   }
 
   void stop() {
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
   }
 
   /** A full or read-only disk must not prevent a failover. */

@@ -199,10 +199,8 @@ public final class Fitness {
     troubleSinceMs = node.nowMs();
     logged = false;
     loopLag = new ObservedDelay();
-    if (lagTimer != null) {
-      lagTimer.cancel();
-      lagTimer = null;
-    }
+    Timer.cancel(lagTimer);
+    lagTimer = null;
     if (next == Trouble.SLOW_DISK && node.settings.vigilMinReplicasToAnswer.getInt() > 0) {
       measureLag();
     }

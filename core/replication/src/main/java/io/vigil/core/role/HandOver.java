@@ -229,9 +229,7 @@ public final class HandOver {
     if (!waiting || !pause().isActive(ClientPause.Purpose.FAILOVER)) {
       return;
     }
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
     if (node.env.clock().monotonicMs() >= deadlineMs) {
       timeIsUp();
       return;
@@ -356,10 +354,8 @@ public final class HandOver {
     waiting = false;
     node.role.settle();
     host = null;
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timer.cancel(timer);
+    timer = null;
     pause().resume(ClientPause.Purpose.FAILOVER);
   }
 

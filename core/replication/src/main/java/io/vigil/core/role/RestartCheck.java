@@ -197,10 +197,8 @@ public final class RestartCheck {
   }
 
   void stop() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timer.cancel(timer);
+    timer = null;
   }
 
   private void finish(State next) {

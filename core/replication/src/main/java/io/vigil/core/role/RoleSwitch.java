@@ -149,10 +149,8 @@ final class RoleSwitch {
   }
 
   void stop() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timer.cancel(timer);
+    timer = null;
   }
 
   /** Makes the Sentinels reconnect and read this node's INFO again. */

@@ -342,9 +342,7 @@ public final class StallCheck {
   }
 
   void stop() {
-    if (timer != null) {
-      timer.cancel();
-      timer = null;
-    }
+    Timer.cancel(timer);
+    timer = null;
   }
 }

@@ -120,7 +120,7 @@ final class SharedCommands {
       state.level.checkWritable(
           2L * IntStream.range(0, in.count()).map(in.arguments()::length).sum());
     } catch (IOException e) {
-      redactArguments(in);
+      in.redactFrom(2);
       throw new CommandError(
           "MISCONF The primary cannot save users, functions and settings to "
               + file.path()
@@ -141,19 +141,13 @@ final class SharedCommands {
     if (state.entries.isComplete()
         || !node.replica.isConnected()
         || config.settings().vigilGroup.isSet()) {
-      redactArguments(in);
+      in.redactFrom(2);
       throw new CommandError(
           "READONLY Users and group-wide settings are replicated. Change them on the primary, "
               + node.role.primary()
               + ".");
     }
     plain.run();
-  }
-
-  private static void redactArguments(Invocation in) {
-    for (int i = 2; i < in.count(); i++) {
-      in.redact(i);
-    }
   }
 
   /** Both maps must cover the same entries, apart from those created or removed. */
@@ -175,12 +169,9 @@ final class SharedCommands {
       return;
     }
     String name = in.text(2);
-    redactArguments(in);
+    in.redactFrom(2);
     if (guardedUsers().contains(name)) {
-      List<String> rules = new ArrayList<>();
-      for (int i = 3; i < in.count(); i++) {
-        rules.add(in.text(i));
-      }
+      List<String> rules = in.texts(3);
       keepNodesConnected(name, services.access().preview(name, rules));
     }
     plain.run();
@@ -293,7 +284,7 @@ final class SharedCommands {
     for (int i = 2; i + 1 < in.count(); i += 2) {
       if (config.directive(in.text(i)) == config.settings().requirePass
           && in.text(i + 1).isEmpty()) {
-        redactArguments(in);
+        in.redactFrom(2);
         keepPassword();
       }
     }
@@ -397,7 +388,7 @@ final class SharedCommands {
     User byKey = state.keys.userOf(in.session());
     if (byKey != null && byKey.name().equals(in.count() == 3 ? in.text(1) : "default")) {
       in.redact(1);
-      redactArguments(in);
+      in.redactFrom(2);
       in.session().authenticated(byKey);
       in.reply().ok();
     } else {

@@ -182,9 +182,7 @@ public final class SharedState implements SharedStore {
   }
 
   public void stop() {
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
     proposals.close();
   }
 

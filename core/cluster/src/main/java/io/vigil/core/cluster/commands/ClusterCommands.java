@@ -548,13 +548,7 @@ public final class ClusterCommands {
   }
 
   private CommandSpec help() {
-    return command("help")
-        .group(CommandGroup.CLUSTER)
-        .since("5.0.0")
-        .arity(2)
-        .flags(LOADING, STALE)
-        .summary("Lists the subcommands.")
-        .complexity("O(1)")
+    return Help.command(CommandGroup.CLUSTER, "5.0.0")
         .handler(guarded(in -> Help.reply(in, ClusterHelp.LINES)));
   }
 }

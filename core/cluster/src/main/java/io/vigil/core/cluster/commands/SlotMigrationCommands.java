@@ -218,23 +218,18 @@ final class SlotMigrationCommands {
       text(out, "target_node", record.targetId());
       text(out, "source_node", record.sourceId());
     }
-    number(out, "create_time", record.createdSeconds());
-    number(out, "last_update_time", record.updatedSeconds());
-    number(out, "last_ack_time", record.heardSeconds());
+    out.field("create_time", record.createdSeconds());
+    out.field("last_update_time", record.updatedSeconds());
+    out.field("last_ack_time", record.heardSeconds());
     text(out, "state", record.state().word());
     text(out, "message", record.message());
-    number(out, "cow_size", 0);
-    number(out, "remaining_repl_size", 0);
+    out.field("cow_size", 0);
+    out.field("remaining_repl_size", 0);
   }
 
   private static void text(ReplyWriter out, String name, String value) {
     out.bulk(name);
     out.bulk(value);
-  }
-
-  private static void number(ReplyWriter out, String name, long value) {
-    out.bulk(name);
-    out.integer(value);
   }
 
   // ---- what nodes say to each other

@@ -28,7 +28,6 @@ import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Routing;
 import io.vigil.core.spec.Routing.Node;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -62,14 +61,6 @@ public final class AclCommands {
     return in.services().access();
   }
 
-  private static List<String> words(Invocation in, int from) {
-    List<String> words = new ArrayList<>();
-    for (int i = from; i < in.count(); i++) {
-      words.add(in.text(i));
-    }
-    return words;
-  }
-
   // ---- users
 
   private static final CommandSpec SETUSER =
@@ -83,15 +74,9 @@ public final class AclCommands {
           .complexity("O(N) for N rules given")
           .handler(AclCommands::setUser);
 
-  private static void redactArguments(Invocation in) {
-    for (int i = 2; i < in.count(); i++) {
-      in.redact(i);
-    }
-  }
-
   private static void setUser(Invocation in) {
-    redactArguments(in);
-    String error = access(in).setUser(in.text(2), words(in, 3), in.session());
+    in.redactFrom(2);
+    String error = access(in).setUser(in.text(2), in.texts(3), in.session());
     if (error != null) {
       throw new CommandError("ERR " + error);
     }
@@ -108,8 +93,8 @@ public final class AclCommands {
           .handler(AclCommands::deleteUsers);
 
   private static void deleteUsers(Invocation in) {
-    redactArguments(in);
-    List<String> names = words(in, 2);
+    in.redactFrom(2);
+    List<String> names = in.texts(2);
     if (names.contains("default")) {
       throw new CommandError("ERR The 'default' user cannot be removed");
     }
@@ -128,7 +113,7 @@ public final class AclCommands {
           .handler(AclCommands::getUser);
 
   private static void getUser(Invocation in) {
-    redactArguments(in);
+    in.redactFrom(2);
     User user = access(in).user(in.text(2));
     ReplyWriter reply = in.reply();
     if (user == null) {
@@ -154,15 +139,11 @@ public final class AclCommands {
   }
 
   private static void permissions(ReplyWriter reply, AccessControl.Permissions permissions) {
-    reply.bulk("commands");
-    reply.bulk(permissions.commands());
-    reply.bulk("keys");
-    reply.bulk(permissions.keys());
-    reply.bulk("channels");
-    reply.bulk(permissions.channels());
+    reply.field("commands", permissions.commands());
+    reply.field("keys", permissions.keys());
+    reply.field("channels", permissions.channels());
     if (permissions.databases() != null) {
-      reply.bulk("databases");
-      reply.bulk(permissions.databases());
+      reply.field("databases", permissions.databases());
     }
   }
 
@@ -333,26 +314,17 @@ public final class AclCommands {
   private static void entry(Invocation in, AclLog.Entry entry, long nowMs) {
     ReplyWriter reply = in.reply();
     reply.map(10);
-    reply.bulk("count");
-    reply.integer(entry.count());
-    reply.bulk("reason");
-    reply.bulk(entry.reason());
-    reply.bulk("context");
-    reply.bulk(entry.context().wireName());
-    reply.bulk("object");
-    reply.bulk(entry.object());
-    reply.bulk("username");
-    reply.bulk(entry.userName());
+    reply.field("count", entry.count());
+    reply.field("reason", entry.reason());
+    reply.field("context", entry.context().wireName());
+    reply.field("object", entry.object());
+    reply.field("username", entry.userName());
     reply.bulk("age-seconds");
     in.replyDouble((nowMs - entry.atMs()) / 1000.0);
-    reply.bulk("client-info");
-    reply.bulk(entry.client());
-    reply.bulk("entry-id");
-    reply.integer(entry.id());
-    reply.bulk("timestamp-created");
-    reply.integer(entry.createdMs());
-    reply.bulk("timestamp-last-updated");
-    reply.integer(entry.atMs());
+    reply.field("client-info", entry.client());
+    reply.field("entry-id", entry.id());
+    reply.field("timestamp-created", entry.createdMs());
+    reply.field("timestamp-last-updated", entry.atMs());
   }
 
   // ---- the file
@@ -403,46 +375,38 @@ public final class AclCommands {
   }
 
   private static final CommandSpec HELP =
-      command("help")
-          .group(CommandGroup.SERVER)
-          .since("6.0.0")
-          .arity(2)
-          .flags(LOADING, STALE, SENTINEL)
-          .summary("Lists the subcommands.")
-          .complexity("O(1)")
-          .handler(AclCommands::help);
-
-  private static void help(Invocation in) {
-    Help.reply(
-        in,
-        List.of(
-            "CAT [<category>]",
-            "    Without an argument, list the ACL categories.",
-            "    With one, list the commands in that category.",
-            "DELUSER <username> [<username> ...]",
-            "    Remove the users and close their connections.",
-            "DRYRUN <username> <command> [<arg> ...]",
-            "    Check a command against the user's permissions. The command does not run.",
-            "GETUSER <username>",
-            "    Show the user's flags, password hashes, permissions and selectors.",
-            "GENPASS [<bits>]",
-            "    Create a random password, in hexadecimal.",
-            "    Its strength is <bits>, 256 by default.",
-            "LIST",
-            "    Describe each user as a line of an ACL file.",
-            "LOAD",
-            "    Replace all users with those in the ACL file.",
-            "LOG [<count> | RESET]",
-            "    List recent denied commands and failed logins, or clear that list.",
-            "SAVE",
-            "    Write all users to the ACL file.",
-            "SETUSER <username> <attribute> [<attribute> ...]",
-            "    Apply the rules to the user, which is created if necessary.",
-            "USERS",
-            "    Show the name of every user.",
-            "WHOAMI",
-            "    Show which user this connection is authenticated as."));
-  }
+      Help.command(CommandGroup.SERVER, "6.0.0")
+          .flags(SENTINEL)
+          .handler(
+              Help.of(
+                  List.of(
+                      "CAT [<category>]",
+                      "    Without an argument, list the ACL categories.",
+                      "    With one, list the commands in that category.",
+                      "DELUSER <username> [<username> ...]",
+                      "    Remove the users and close their connections.",
+                      "DRYRUN <username> <command> [<arg> ...]",
+                      "    Check a command against the user's permissions. The command does not"
+                          + " run.",
+                      "GETUSER <username>",
+                      "    Show the user's flags, password hashes, permissions and selectors.",
+                      "GENPASS [<bits>]",
+                      "    Create a random password, in hexadecimal.",
+                      "    Its strength is <bits>, 256 by default.",
+                      "LIST",
+                      "    Describe each user as a line of an ACL file.",
+                      "LOAD",
+                      "    Replace all users with those in the ACL file.",
+                      "LOG [<count> | RESET]",
+                      "    List recent denied commands and failed logins, or clear that list.",
+                      "SAVE",
+                      "    Write all users to the ACL file.",
+                      "SETUSER <username> <attribute> [<attribute> ...]",
+                      "    Apply the rules to the user, which is created if necessary.",
+                      "USERS",
+                      "    Show the name of every user.",
+                      "WHOAMI",
+                      "    Show which user this connection is authenticated as.")));
 
   public static final CommandSpec ACL =
       command("acl")

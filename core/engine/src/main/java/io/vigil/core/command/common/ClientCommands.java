@@ -426,82 +426,76 @@ public final class ClientCommands {
   }
 
   private static final CommandSpec HELP =
-      command("help")
-          .group(CommandGroup.CONNECTION)
-          .since("5.0.0")
-          .arity(2)
-          .flags(LOADING, STALE, CommandFlag.SENTINEL)
+      Help.command(CommandGroup.CONNECTION, "5.0.0")
+          .flags(CommandFlag.SENTINEL)
           .categories(AclCategory.CONNECTION)
-          .summary("Lists the subcommands.")
-          .complexity("O(1)")
-          .handler(ClientCommands::help);
-
-  private static void help(Invocation in) {
-    Help.reply(
-        in,
-        List.of(
-            "CACHING (YES|NO)",
-            "    In OPTIN or OPTOUT mode, choose whether the next command's keys are tracked.",
-            "GETREDIR",
-            "    Show which client gets this connection's invalidations: 0 for itself, -1 if"
-                + " tracking is off.",
-            "GETNAME",
-            "    Show the name given with SETNAME.",
-            "ID",
-            "    Show this connection's client ID.",
-            "INFO",
-            "    Show this connection's line of CLIENT LIST.",
-            "KILL <ip:port>",
-            "    Close the connection of the client at this address.",
-            "KILL <option> <value> [<option> <value> [...]]",
-            "    Close the connections that match all of these filters:",
-            "    * ADDR (<ip:port>|<unixsocket>:0)",
-            "      The client's address.",
-            "    * LADDR (<ip:port>|<unixsocket>:0)",
-            "      The server address that the client connected to.",
-            "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)",
-            "      The kind of client.",
-            "    * USER <username>",
-            "      The user that the client is authenticated as.",
-            "    * SKIPME (YES|NO)",
-            "      Whether to spare the calling connection. YES by default.",
-            "    * ID <client-id> [<client-id> ...]",
-            "      Any of these client IDs.",
-            "    * MAXAGE <seconds>, IDLE <seconds>",
-            "      The minimum age or idle time.",
-            "    * NAME, LIB-NAME, LIB-VER, FLAGS, DB, IP <value>",
-            "      The value of that field in CLIENT LIST.",
-            "    * NOT-<option> <value>",
-            "      The opposite of that filter.",
-            "LIST [options ...]",
-            "    Describe each connection on one line. Filters:",
-            "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)",
-            "      The kind of client.",
-            "    * All other options of KILL (SKIPME: default no).",
-            "UNPAUSE",
-            "    End a CLIENT PAUSE early.",
-            "PAUSE <timeout> [WRITE|ALL]",
-            "    Delay write commands, or all commands (the default), for <timeout> ms.",
-            "REPLY (ON|OFF|SKIP)",
-            "    Turn this connection's replies on or off, or omit the next one.",
-            "SETINFO (LIB-NAME|LIB-VER) <value>",
-            "    Set the client library name or version of the current connection.",
-            "SETNAME <name>",
-            "    Label this connection in CLIENT LIST.",
-            "UNBLOCK <clientid> [TIMEOUT|ERROR]",
-            "    End a client's blocking command, as if it had timed out or with an error.",
-            "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]",
-            "         [OPTIN] [OPTOUT] [NOLOOP]",
-            "    Turn invalidation messages for client-side caching on or off.",
-            "TRACKINGINFO",
-            "    Show this connection's tracking flags, redirection and prefixes.",
-            "NO-EVICT (ON|OFF)",
-            "    Exempt this connection from maxmemory-clients.",
-            "NO-TOUCH (ON|OFF)",
-            "    Do not update LRU/LFU metadata for commands of the current connection.",
-            "IMPORT-SOURCE (ON|OFF)",
-            "    In import-mode, let this connection access keys whose TTL has passed."));
-  }
+          .handler(
+              Help.of(
+                  List.of(
+                      "CACHING (YES|NO)",
+                      "    In OPTIN or OPTOUT mode, choose whether the next command's keys are"
+                          + " tracked.",
+                      "GETREDIR",
+                      "    Show which client gets this connection's invalidations: 0 for itself, -1"
+                          + " if tracking is off.",
+                      "GETNAME",
+                      "    Show the name given with SETNAME.",
+                      "ID",
+                      "    Show this connection's client ID.",
+                      "INFO",
+                      "    Show this connection's line of CLIENT LIST.",
+                      "KILL <ip:port>",
+                      "    Close the connection of the client at this address.",
+                      "KILL <option> <value> [<option> <value> [...]]",
+                      "    Close the connections that match all of these filters:",
+                      "    * ADDR (<ip:port>|<unixsocket>:0)",
+                      "      The client's address.",
+                      "    * LADDR (<ip:port>|<unixsocket>:0)",
+                      "      The server address that the client connected to.",
+                      "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)",
+                      "      The kind of client.",
+                      "    * USER <username>",
+                      "      The user that the client is authenticated as.",
+                      "    * SKIPME (YES|NO)",
+                      "      Whether to spare the calling connection. YES by default.",
+                      "    * ID <client-id> [<client-id> ...]",
+                      "      Any of these client IDs.",
+                      "    * MAXAGE <seconds>, IDLE <seconds>",
+                      "      The minimum age or idle time.",
+                      "    * NAME, LIB-NAME, LIB-VER, FLAGS, DB, IP <value>",
+                      "      The value of that field in CLIENT LIST.",
+                      "    * NOT-<option> <value>",
+                      "      The opposite of that filter.",
+                      "LIST [options ...]",
+                      "    Describe each connection on one line. Filters:",
+                      "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)",
+                      "      The kind of client.",
+                      "    * All other options of KILL (SKIPME: default no).",
+                      "UNPAUSE",
+                      "    End a CLIENT PAUSE early.",
+                      "PAUSE <timeout> [WRITE|ALL]",
+                      "    Delay write commands, or all commands (the default), for <timeout> ms.",
+                      "REPLY (ON|OFF|SKIP)",
+                      "    Turn this connection's replies on or off, or omit the next one.",
+                      "SETINFO (LIB-NAME|LIB-VER) <value>",
+                      "    Set the client library name or version of the current connection.",
+                      "SETNAME <name>",
+                      "    Label this connection in CLIENT LIST.",
+                      "UNBLOCK <clientid> [TIMEOUT|ERROR]",
+                      "    End a client's blocking command, as if it had timed out or with an"
+                          + " error.",
+                      "TRACKING (ON|OFF) [REDIRECT <id>] [BCAST] [PREFIX <prefix> [...]]",
+                      "         [OPTIN] [OPTOUT] [NOLOOP]",
+                      "    Turn invalidation messages for client-side caching on or off.",
+                      "TRACKINGINFO",
+                      "    Show this connection's tracking flags, redirection and prefixes.",
+                      "NO-EVICT (ON|OFF)",
+                      "    Exempt this connection from maxmemory-clients.",
+                      "NO-TOUCH (ON|OFF)",
+                      "    Do not update LRU/LFU metadata for commands of the current connection.",
+                      "IMPORT-SOURCE (ON|OFF)",
+                      "    In import-mode, let this connection access keys whose TTL has"
+                          + " passed.")));
 
   private static final List<CommandSpec> SUBCOMMANDS =
       List.of(

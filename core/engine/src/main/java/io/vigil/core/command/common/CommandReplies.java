@@ -101,8 +101,7 @@ final class CommandReplies {
         reply.bulk("spec");
         reply.map(2);
         pair("keyword", key.beginKeyword());
-        reply.bulk("startfrom");
-        reply.integer(key.beginIndex());
+        reply.field("startfrom", key.beginIndex());
       }
       case UNKNOWN -> {
         pair("type", "unknown");
@@ -254,8 +253,7 @@ final class CommandReplies {
     pair("name", argument.name());
     pair("type", argument.type().wireName());
     if (argument.keySpecIndex() >= 0) {
-      reply.bulk("key_spec_index");
-      reply.integer(argument.keySpecIndex());
+      reply.field("key_spec_index", argument.keySpecIndex());
     }
     optionalPair("token", argument.tokenWord());
     optionalPair("summary", argument.summaryText());

@@ -14,7 +14,6 @@ import io.vigil.core.config.ConfigRegistry.SetContext;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandError;
-import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
@@ -67,10 +66,7 @@ public final class ConfigCommands {
   }
 
   private void get(Invocation in) {
-    List<String> patterns = new ArrayList<>();
-    for (int i = 2; i < in.count(); i++) {
-      patterns.add(in.text(i));
-    }
+    List<String> patterns = in.texts(2);
     Map<String, String> found = observed.config.get(patterns);
     in.reply().map(found.size());
     found.forEach(
@@ -147,27 +143,19 @@ public final class ConfigCommands {
   }
 
   private static CommandSpec help() {
-    return command("help")
-        .group(CommandGroup.SERVER)
-        .since("5.0.0")
-        .arity(2)
-        .flags(CommandFlag.LOADING, CommandFlag.STALE)
-        .summary("Lists the subcommands.")
-        .complexity("O(1)")
+    return Help.command(CommandGroup.SERVER, "5.0.0")
         .handler(
-            (Invocation in) ->
-                Help.reply(
-                    in,
-                    List.of(
-                        "GET <pattern>",
-                        "    Show the name and value of each directive that matches the glob"
-                            + " pattern.",
-                        "SET <directive> <value>",
-                        "    Change a directive at runtime.",
-                        "RESETSTAT",
-                        "    Set the counters in INFO back to zero.",
-                        "REWRITE",
-                        "    Save the running configuration to the file that the server started"
-                            + " with.")));
+            Help.of(
+                List.of(
+                    "GET <pattern>",
+                    "    Show the name and value of each directive that matches the glob"
+                        + " pattern.",
+                    "SET <directive> <value>",
+                    "    Change a directive at runtime.",
+                    "RESETSTAT",
+                    "    Set the counters in INFO back to zero.",
+                    "REWRITE",
+                    "    Save the running configuration to the file that the server started"
+                        + " with.")));
   }
 }

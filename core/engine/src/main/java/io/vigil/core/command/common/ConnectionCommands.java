@@ -166,19 +166,14 @@ public final class ConnectionCommands {
     boolean sentinel = mode.equals("sentinel");
     String zone = in.services().sessions().settings().availabilityZone.get();
     reply.map((sentinel ? 6 : 7) + (zone.isEmpty() ? 0 : 1));
-    reply.bulk("server");
-    reply.bulk("redis");
-    reply.bulk("version");
-    reply.bulk(in.redisVersion().text());
-    reply.bulk("proto");
-    reply.integer(in.session().protocol());
-    reply.bulk("id");
-    reply.integer(in.session().id());
-    reply.bulk("mode");
-    reply.bulk(mode);
+    reply.field("server", "redis");
+    reply.field("version", in.redisVersion().text());
+    reply.field("proto", in.session().protocol());
+    reply.field("id", in.session().id());
+    reply.field("mode", mode);
     if (!sentinel) {
-      reply.bulk("role");
-      reply.bulk(in.services().role().forwards() ? "master" : in.services().role().roleName());
+      reply.field(
+          "role", in.services().role().forwards() ? "master" : in.services().role().roleName());
     }
     reply.bulk("modules");
     if (!sentinel && in.redisVersion().greetsWithModules()) {
@@ -187,8 +182,7 @@ public final class ConnectionCommands {
       reply.emptyArray();
     }
     if (!zone.isEmpty()) {
-      reply.bulk("availability_zone");
-      reply.bulk(zone);
+      reply.field("availability_zone", zone);
     }
   }
 

@@ -102,10 +102,8 @@ public final class HotkeyCommands {
   }
 
   private void end() {
-    if (end != null) {
-      end.cancel();
-      end = null;
-    }
+    Timer.cancel(end);
+    end = null;
     meters.set(session, false);
     session.end();
   }
@@ -273,14 +271,7 @@ public final class HotkeyCommands {
   // ---- HELP
 
   private static CommandSpec help() {
-    return command("help")
-        .group(CommandGroup.SERVER)
-        .since("8.6.0")
-        .arity(2)
-        .flags(CommandFlag.LOADING, CommandFlag.STALE)
-        .summary("Lists the subcommands.")
-        .complexity("O(1)")
-        .handler((Invocation in) -> Help.reply(in, LINES));
+    return Help.command(CommandGroup.SERVER, "8.6.0").handler(Help.of(LINES));
   }
 
   private static final List<String> LINES =

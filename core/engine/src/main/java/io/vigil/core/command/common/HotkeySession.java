@@ -134,27 +134,27 @@ final class HotkeySession implements CommandMeters.Meter {
             + (isSample ? 2 : 0)
             + (options.time ? 3 : 0)
             + (options.network ? 2 : 0));
-    field(reply, "tracking-active", isActive() ? 1 : 0);
-    field(reply, "sample-ratio", options.ratio);
+    reply.field("tracking-active", isActive() ? 1 : 0);
+    reply.field("sample-ratio", options.ratio);
     reply.bulk("selected-slots");
     slots(reply);
     if (isSample) {
-      field(reply, "sampled-commands-selected-slots-us", sampled.nanos / 1000);
+      reply.field("sampled-commands-selected-slots-us", sampled.nanos / 1000);
     }
     if (options.isPart) {
-      field(reply, "all-commands-selected-slots-us", selected.nanos / 1000);
+      reply.field("all-commands-selected-slots-us", selected.nanos / 1000);
     }
-    field(reply, "all-commands-all-slots-us", all.nanos / 1000);
+    reply.field("all-commands-all-slots-us", all.nanos / 1000);
     if (isSample) {
-      field(reply, "net-bytes-sampled-commands-selected-slots", sampled.bytes);
+      reply.field("net-bytes-sampled-commands-selected-slots", sampled.bytes);
     }
     if (options.isPart) {
-      field(reply, "net-bytes-all-commands-selected-slots", selected.bytes);
+      reply.field("net-bytes-all-commands-selected-slots", selected.bytes);
     }
-    field(reply, "net-bytes-all-commands-all-slots", all.bytes);
-    field(reply, "collection-start-time-unix-ms", startWallMs);
+    reply.field("net-bytes-all-commands-all-slots", all.bytes);
+    reply.field("collection-start-time-unix-ms", startWallMs);
     long nowMs = isActive() ? env.clock().monotonicMs() : endMs;
-    field(reply, "collection-duration-ms", nowMs - startMs);
+    reply.field("collection-duration-ms", nowMs - startMs);
     totals(reply);
     if (options.time) {
       reply.bulk("by-cpu-time-us");
@@ -169,11 +169,11 @@ final class HotkeySession implements CommandMeters.Meter {
   private void totals(ReplyWriter reply) {
     if (options.time) {
       long[] micros = isActive() ? env.host().processorMicros() : endMicros;
-      field(reply, "total-cpu-time-user-ms", (micros[0] - startMicros[0]) / 1000);
-      field(reply, "total-cpu-time-sys-ms", (micros[1] - startMicros[1]) / 1000);
+      reply.field("total-cpu-time-user-ms", (micros[0] - startMicros[0]) / 1000);
+      reply.field("total-cpu-time-sys-ms", (micros[1] - startMicros[1]) / 1000);
     }
     if (options.network) {
-      field(reply, "total-net-bytes", sampled.bytes);
+      reply.field("total-net-bytes", sampled.bytes);
     }
   }
 
@@ -201,10 +201,5 @@ final class HotkeySession implements CommandMeters.Meter {
       reply.bulk(key.key().array());
       reply.integer(key.weight() / unit);
     }
-  }
-
-  private static void field(ReplyWriter reply, String name, long value) {
-    reply.bulk(name);
-    reply.integer(value);
   }
 }

@@ -217,31 +217,27 @@ public final class IntrospectionCommands {
       sub("help", "5.0.0", 2)
           .summary("Lists the subcommands.")
           .complexity("O(1)")
-          .handler(IntrospectionCommands::help);
-
-  private static void help(Invocation in) {
-    Help.reply(
-        in,
-        List.of(
-            "(no subcommand)",
-            "    Describe every command, as INFO does.",
-            "COUNT",
-            "    Show how many commands the server has.",
-            "LIST",
-            "    Show the names of the commands.",
-            "INFO [<command-name> ...]",
-            "    Show the arity, flags, key positions and ACL categories",
-            "    of the named commands,",
-            "    or of every command if none is named.",
-            "DOCS [<command-name> ...]",
-            "    Show the summary, version, complexity and arguments",
-            "    of the named commands,",
-            "    or of every command if none is named.",
-            "GETKEYS <full-command>",
-            "    Show which arguments of a command line are keys.",
-            "GETKEYSANDFLAGS <full-command>",
-            "    As GETKEYS, with flags that say how each key is used."));
-  }
+          .handler(
+              Help.of(
+                  List.of(
+                      "(no subcommand)",
+                      "    Describe every command, as INFO does.",
+                      "COUNT",
+                      "    Show how many commands the server has.",
+                      "LIST",
+                      "    Show the names of the commands.",
+                      "INFO [<command-name> ...]",
+                      "    Show the arity, flags, key positions and ACL categories",
+                      "    of the named commands,",
+                      "    or of every command if none is named.",
+                      "DOCS [<command-name> ...]",
+                      "    Show the summary, version, complexity and arguments",
+                      "    of the named commands,",
+                      "    or of every command if none is named.",
+                      "GETKEYS <full-command>",
+                      "    Show which arguments of a command line are keys.",
+                      "GETKEYSANDFLAGS <full-command>",
+                      "    As GETKEYS, with flags that say how each key is used.")));
 
   public static final CommandSpec COMMAND =
       command("command")

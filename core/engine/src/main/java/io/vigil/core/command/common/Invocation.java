@@ -12,6 +12,8 @@ import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.Origin;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * One command of one client, as its handler sees it: words, reply, client and services. Words are
@@ -380,5 +382,13 @@ public class Invocation extends CommandContext {
       text.append("\n    at ").append(frame);
     }
     return text.toString();
+  }
+
+  public final void redactFrom(int first) {
+    IntStream.range(first, count()).forEach(this::redact);
+  }
+
+  public final List<String> texts(int first) {
+    return IntStream.range(first, count()).mapToObj(this::text).toList();
   }
 }

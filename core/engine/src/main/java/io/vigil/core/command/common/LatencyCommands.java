@@ -199,8 +199,7 @@ public final class LatencyCommands {
 
   private static void write(ReplyWriter reply, LatencyHistogram histogram) {
     reply.map(2);
-    reply.bulk("calls");
-    reply.integer(histogram.total());
+    reply.field("calls", histogram.total());
     reply.bulk("histogram_usec");
     ReplyWriter.Deferred map = reply.deferred();
     int[] steps = {0};
@@ -214,31 +213,23 @@ public final class LatencyCommands {
   }
 
   private static CommandSpec help() {
-    return command("help")
-        .group(CommandGroup.SERVER)
-        .since("2.8.13")
-        .arity(2)
-        .flags(LOADING, STALE)
-        .summary("Lists the subcommands.")
-        .complexity("O(1)")
+    return Help.command(CommandGroup.SERVER, "2.8.13")
         .handler(
-            (Invocation in) ->
-                Help.reply(
-                    in,
-                    List.of(
-                        "DOCTOR",
-                        "    Summarize the recorded latency spikes in plain text.",
-                        "GRAPH <event>",
-                        "    Draw the event's recent spikes as a text chart.",
-                        "HISTORY <event>",
-                        "    List the event's spikes, each with its timestamp and duration.",
-                        "LATEST",
-                        "    Show the last and the longest spike of each event.",
-                        "RESET [<event> ...]",
-                        "    Discard the spikes of the named events,",
-                        "    or of every event if none is named.",
-                        "HISTOGRAM [COMMAND ...]",
-                        "    Show cumulative call counts by execution time for the named commands,",
-                        "    or for every command that has run if none is named.")));
+            Help.of(
+                List.of(
+                    "DOCTOR",
+                    "    Summarize the recorded latency spikes in plain text.",
+                    "GRAPH <event>",
+                    "    Draw the event's recent spikes as a text chart.",
+                    "HISTORY <event>",
+                    "    List the event's spikes, each with its timestamp and duration.",
+                    "LATEST",
+                    "    Show the last and the longest spike of each event.",
+                    "RESET [<event> ...]",
+                    "    Discard the spikes of the named events,",
+                    "    or of every event if none is named.",
+                    "HISTOGRAM [COMMAND ...]",
+                    "    Show cumulative call counts by execution time for the named commands,",
+                    "    or for every command that has run if none is named.")));
   }
 }

@@ -88,14 +88,7 @@ public final class LogCommands {
   }
 
   private static CommandSpec help(String since, List<String> lines) {
-    return command("help")
-        .group(CommandGroup.SERVER)
-        .since(since)
-        .arity(2)
-        .flags(LOADING, STALE)
-        .summary("Lists the subcommands.")
-        .complexity("O(1)")
-        .handler((Invocation in) -> Help.reply(in, lines));
+    return Help.command(CommandGroup.SERVER, since).handler(Help.of(lines));
   }
 
   // ---- SLOWLOG

@@ -4,11 +4,9 @@ import static io.vigil.core.spec.ArgumentSpec.Type.STRING;
 import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.CommandFlag.ADMIN;
-import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.PROTECTED;
-import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.env.Log;
@@ -68,12 +66,9 @@ public final class ModuleCommands {
     reply.array(BundledModule.values().length);
     for (BundledModule module : BundledModule.values()) {
       reply.map(4);
-      reply.bulk("name");
-      reply.bulk(module.wireName());
-      reply.bulk("ver");
-      reply.integer(BundledModule.VERSION);
-      reply.bulk("path");
-      reply.bulk("");
+      reply.field("name", module.wireName());
+      reply.field("ver", BundledModule.VERSION);
+      reply.field("path", "");
       reply.bulk("args");
       reply.emptyArray();
     }
@@ -121,21 +116,17 @@ public final class ModuleCommands {
   }
 
   private static CommandSpec help() {
-    return sub("help", "5.0.0", 2)
-        .flags(LOADING, STALE)
-        .summary("Lists the subcommands.")
+    return Help.command(CommandGroup.SERVER, "5.0.0")
         .handler(
-            (Invocation in) ->
-                Help.reply(
-                    in,
-                    List.of(
-                        "LIST",
-                        "    List the built-in modules.",
-                        "LOAD <path> [<arg> ...]",
-                        "    Always fails, because Vigil has only its built-in modules.",
-                        "LOADEX <path> [[CONFIG NAME VALUE] [CONFIG NAME VALUE]] [ARGS ...]",
-                        "    Always fails, as LOAD does.",
-                        "UNLOAD <name>",
-                        "    Always fails, because the modules are built in.")));
+            Help.of(
+                List.of(
+                    "LIST",
+                    "    List the built-in modules.",
+                    "LOAD <path> [<arg> ...]",
+                    "    Always fails, because Vigil has only its built-in modules.",
+                    "LOADEX <path> [[CONFIG NAME VALUE] [CONFIG NAME VALUE]] [ARGS ...]",
+                    "    Always fails, as LOAD does.",
+                    "UNLOAD <name>",
+                    "    Always fails, because the modules are built in.")));
   }
 }

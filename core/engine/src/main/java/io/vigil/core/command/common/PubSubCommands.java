@@ -284,31 +284,22 @@ public final class PubSubCommands {
                   in.reply().integer(in.services().pubSub().names(PubSub.Kind.PATTERN)));
 
   private static final CommandSpec PUBSUB_HELP =
-      command("help")
-          .group(CommandGroup.PUBSUB)
-          .since("6.2.0")
-          .arity(2)
-          .flags(LOADING, STALE)
-          .summary("Lists the subcommands.")
-          .complexity("O(1)")
-          .handler(PubSubCommands::help);
-
-  private static void help(Invocation in) {
-    Help.reply(
-        in,
-        List.of(
-            "CHANNELS [<pattern>]",
-            "    List the channels that have subscribers, optionally filtered by a glob pattern.",
-            "NUMPAT",
-            "    Count the distinct patterns that clients subscribe to.",
-            "NUMSUB [<channel> ...]",
-            "    Count the subscribers of each named channel.",
-            "    Clients that match it only through PSUBSCRIBE are left out.",
-            "SHARDCHANNELS [<pattern>]",
-            "    As CHANNELS, for shard channels.",
-            "SHARDNUMSUB [<shardchannel> ...]",
-            "    As NUMSUB, for shard channels."));
-  }
+      Help.command(CommandGroup.PUBSUB, "6.2.0")
+          .handler(
+              Help.of(
+                  List.of(
+                      "CHANNELS [<pattern>]",
+                      "    List the channels that have subscribers, optionally filtered by a glob"
+                          + " pattern.",
+                      "NUMPAT",
+                      "    Count the distinct patterns that clients subscribe to.",
+                      "NUMSUB [<channel> ...]",
+                      "    Count the subscribers of each named channel.",
+                      "    Clients that match it only through PSUBSCRIBE are left out.",
+                      "SHARDCHANNELS [<pattern>]",
+                      "    As CHANNELS, for shard channels.",
+                      "SHARDNUMSUB [<shardchannel> ...]",
+                      "    As NUMSUB, for shard channels.")));
 
   public static final CommandSpec PUBSUB_CONTAINER =
       command("pubsub")

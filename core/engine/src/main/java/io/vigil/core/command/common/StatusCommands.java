@@ -14,7 +14,6 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import io.vigil.core.spec.Routing.Node;
-import java.util.ArrayList;
 import java.util.List;
 
 /** INFO: what a node tells of itself. */
@@ -51,10 +50,7 @@ public final class StatusCommands {
   }
 
   private String rendered(Invocation in) {
-    List<String> sections = new ArrayList<>();
-    for (int i = 1; i < in.count(); i++) {
-      sections.add(in.text(i));
-    }
+    List<String> sections = in.texts(1);
     String text = observed.info.render(sections);
     return in.session().isClusterClient()
         ? text.replace("_mode:standalone\r", "_mode:cluster\r")

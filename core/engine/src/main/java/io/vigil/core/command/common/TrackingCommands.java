@@ -204,8 +204,7 @@ final class TrackingCommands {
     List<String> flags = flags(mode);
     reply.set(flags.size());
     flags.forEach(reply::bulk);
-    reply.bulk("redirect");
-    reply.integer(redirectId(mode));
+    reply.field("redirect", redirectId(mode));
     reply.bulk("prefixes");
     Collection<ByteString> prefixes = mode == null ? List.of() : mode.prefixes();
     reply.array(prefixes.size());

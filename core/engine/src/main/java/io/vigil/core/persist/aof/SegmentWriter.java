@@ -691,13 +691,10 @@ final class SegmentWriter implements AofSink {
     lastSyncMs = env.clock().monotonicMs();
     latency.backgroundStarted();
     env.offload()
-        .submit(
+        .run(
             LANE,
-            () -> {
-              syncInLane(behind);
-              return null;
-            },
-            (unused, failure) -> {
+            () -> syncInLane(behind),
+            failure -> {
               if (syncsEachBatchLater()) {
                 long nanos = env.clock().monotonicNanos() - startNanos;
                 observed.spike("aof-fsync-always", nanos, env.clock());

@@ -1,7 +1,6 @@
 package io.vigil.core.persist.backup;
 
 import static io.vigil.core.spec.CommandFlag.ADMIN;
-import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
@@ -77,10 +76,8 @@ public final class BackupCommands {
   private void status(Invocation in) {
     Backup.Status status = backup.status();
     in.reply().map(4);
-    in.reply().bulk("state");
-    in.reply().bulk(status.state());
-    in.reply().bulk("error");
-    in.reply().bulk(status.error());
+    in.reply().field("state", status.state());
+    in.reply().field("error", status.error());
     in.reply().bulk("start_time");
     in.reply().bulkInteger(status.startSeconds());
     in.reply().bulk("end_time");
@@ -88,25 +85,21 @@ public final class BackupCommands {
   }
 
   private static CommandSpec help() {
-    return sub("help")
-        .flags(LOADING, STALE)
-        .summary("Lists the subcommands.")
+    return Help.command(CommandGroup.SERVER, "8.10.0")
         .handler(
-            (Invocation in) ->
-                Help.reply(
-                    in,
-                    List.of(
-                        "ABORT",
-                        "    Cancel an unsealed backup.",
-                        "CLEANUP",
-                        "    Remove a sealed or failed backup.",
-                        "LIST",
-                        "    Return the paths of the backup's immutable files.",
-                        "SEAL",
-                        "    Complete the backup at the current point in time.",
-                        "START",
-                        "    Start to write a backup to the directory 'backupdirname'.",
-                        "STATUS",
-                        "    Return the state, the error and the times of the backup.")));
+            Help.of(
+                List.of(
+                    "ABORT",
+                    "    Cancel an unsealed backup.",
+                    "CLEANUP",
+                    "    Remove a sealed or failed backup.",
+                    "LIST",
+                    "    Return the paths of the backup's immutable files.",
+                    "SEAL",
+                    "    Complete the backup at the current point in time.",
+                    "START",
+                    "    Start to write a backup to the directory 'backupdirname'.",
+                    "STATUS",
+                    "    Return the state, the error and the times of the backup.")));
   }
 }

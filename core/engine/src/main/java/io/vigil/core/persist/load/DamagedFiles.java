@@ -78,7 +78,7 @@ public final class DamagedFiles {
     Disk disk = env.disk();
     String path = settings.dbFilename.get() + MEMBER_SUFFIX;
     env.offload()
-        .submit(
+        .run(
             LANE,
             () -> {
               if (managed && !disk.exists(path)) {
@@ -87,9 +87,8 @@ public final class DamagedFiles {
               } else if (!managed) {
                 disk.delete(path);
               }
-              return null;
             },
-            (unused, failure) -> {
+            failure -> {
               if (failure != null) {
                 env.log().notice("Cannot update " + path + ": " + failure.getMessage());
               }

@@ -13,6 +13,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Latin1;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
@@ -33,7 +34,6 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -56,18 +56,14 @@ public final class DumpCommands {
 
   private static final int PIECE_BYTES = 256 * 1024;
 
-  private static final byte[] DEL = bytes("DEL");
-  private static final byte[] ABSTTL = bytes("ABSTTL");
-  private static final byte[] REPLACE = bytes("REPLACE");
+  private static final byte[] DEL = Latin1.bytes("DEL");
+  private static final byte[] ABSTTL = Latin1.bytes("ABSTTL");
+  private static final byte[] REPLACE = Latin1.bytes("REPLACE");
 
   private final Persistence persistence;
 
   public DumpCommands(Persistence persistence) {
     this.persistence = persistence;
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
   /** All commands of this file. */
@@ -415,7 +411,7 @@ public final class DumpCommands {
   private static byte[][] withDeadline(Arguments words, long deadlineMs) {
     byte[][] rewritten = new byte[words.count() + 1][];
     for (int i = 0; i < words.count(); i++) {
-      rewritten[i] = i == 2 ? bytes(Long.toString(deadlineMs)) : words.copy(i);
+      rewritten[i] = i == 2 ? Latin1.bytes(Long.toString(deadlineMs)) : words.copy(i);
     }
     rewritten[words.count()] = ABSTTL;
     return rewritten;

@@ -286,14 +286,7 @@ public final class SnapshotRun {
     over = true;
     source.close();
     jobs++;
-    env.offload()
-        .submit(
-            lane,
-            () -> {
-              target.abandon();
-              return null;
-            },
-            (result, problem) -> done.ended(failure, cancelled));
+    env.offload().run(lane, () -> target.abandon(), problem -> done.ended(failure, cancelled));
   }
 
   private void end() {

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.Latin1;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
@@ -42,14 +43,15 @@ public record StateFile(Disk disk, Settings settings) {
     StringBuilder body = new StringBuilder(group).append('\n');
     Base64.Encoder encoder = Base64.getEncoder();
     for (SharedRecord record : records) {
-      body.append(RECORD).append(encoder.encodeToString(bytes(record.text()))).append('\n');
+      body.append(RECORD).append(encoder.encodeToString(Latin1.bytes(record.text()))).append('\n');
     }
     for (byte[] source : libraries) {
       body.append(LIBRARY).append(encoder.encodeToString(source)).append('\n');
     }
     String path = path();
     return () ->
-        disk.replacePrivate(path, path + ".tmp", bytes(checksum(body.toString()) + "\n" + body));
+        disk.replacePrivate(
+            path, path + ".tmp", Latin1.bytes(checksum(body.toString()) + "\n" + body));
   }
 
   /**
@@ -93,11 +95,7 @@ public record StateFile(Disk disk, Settings settings) {
 
   private static String checksum(String body) {
     CRC32C crc = new CRC32C();
-    crc.update(bytes(body));
+    crc.update(Latin1.bytes(body));
     return Long.toHexString(crc.getValue());
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 }

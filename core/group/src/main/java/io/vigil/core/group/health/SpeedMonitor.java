@@ -61,9 +61,7 @@ public final class SpeedMonitor {
   }
 
   public void stop() {
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
   }
 
   private void schedule(long nowMs) {

@@ -254,12 +254,9 @@ public final class ClusterFacade {
             .forEach(reply::bulk);
         reply.bulk(settings.tlsReplication.get() ? "tls-port" : "port");
         reply.integer(node.address.port());
-        reply.bulk("role");
-        reply.bulk(node == view.nodes.getFirst() ? "master" : "replica");
-        reply.bulk("replication-offset");
-        reply.integer(0);
-        reply.bulk("health");
-        reply.bulk(node.reachable ? "online" : "fail");
+        reply.field("role", node == view.nodes.getFirst() ? "master" : "replica");
+        reply.field("replication-offset", 0);
+        reply.field("health", node.reachable ? "online" : "fail");
       }
     }
   }

@@ -423,10 +423,8 @@ public final class SlotGuard {
 
   private void review() {
     reviewScheduled = false;
-    if (ownerTimeout != null) {
-      ownerTimeout.cancel();
-      ownerTimeout = null;
-    }
+    Timer.cancel(ownerTimeout);
+    ownerTimeout = null;
     keyspace.blockedKeys().signalAll(slots.database());
     reviewBlocked.accept(this::objectionToWaiting);
     List<Runnable> released = List.copyOf(waiting);

@@ -55,7 +55,7 @@ public final class BacklogSpill {
   /** Removes what an earlier process left behind. */
   public void start() {
     env.offload()
-        .submit(
+        .run(
             LANE,
             () -> {
               for (String name : env.disk().list(".")) {
@@ -63,9 +63,8 @@ public final class BacklogSpill {
                   env.disk().delete(name);
                 }
               }
-              return null;
             },
-            (result, failure) -> {
+            failure -> {
               if (failure != null) {
                 env.log().warning("Cannot look for old backlog files: " + failure.getMessage());
               }
@@ -156,7 +155,7 @@ public final class BacklogSpill {
     writing = true;
     writeBeganMs = env.clock().monotonicMs();
     env.offload()
-        .submit(
+        .run(
             LANE,
             () -> {
               try (DiskFile file = env.disk().create(path)) {
@@ -164,9 +163,8 @@ public final class BacklogSpill {
                   file.write(piece, 0, piece.length);
                 }
               }
-              return null;
             },
-            (result, failure) -> written(run, path, failure));
+            failure -> written(run, path, failure));
   }
 
   private void written(Run run, String path, Exception failure) {
@@ -184,13 +182,10 @@ public final class BacklogSpill {
 
   private void remove(String path) {
     env.offload()
-        .submit(
+        .run(
             LANE,
-            () -> {
-              env.disk().delete(path);
-              return null;
-            },
-            (result, failure) -> {
+            () -> env.disk().delete(path),
+            failure -> {
               if (failure != null) {
                 env.log().warning("Cannot remove " + path + ": " + failure.getMessage());
               }

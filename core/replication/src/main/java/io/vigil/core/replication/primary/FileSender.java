@@ -110,14 +110,13 @@ final class FileSender {
   private void close() {
     abandoned = true;
     env.offload()
-        .submit(
+        .run(
             lane,
             () -> {
               if (file != null) {
                 file.close();
               }
-              return null;
             },
-            (result, failure) -> {});
+            failure -> {});
   }
 }

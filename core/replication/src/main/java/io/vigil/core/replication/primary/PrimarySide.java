@@ -133,9 +133,7 @@ public final class PrimarySide {
 
   /** Stops the clockwork. */
   public void stop() {
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
   }
 
   public LostTail tail() {

@@ -137,13 +137,10 @@ final class DivergedData {
     int files = Math.min(MAX_FILES, side.settings.vigilTailFiles.getInt());
     side.env
         .offload()
-        .submit(
+        .run(
             LostTail.LANE,
-            () -> {
-              LostTail.keepNewest(side.env.disk(), SUFFIX, files);
-              return null;
-            },
-            (result, failure) -> {
+            () -> LostTail.keepNewest(side.env.disk(), SUFFIX, files),
+            failure -> {
               if (failure != null) {
                 side.log().warning("Cannot delete old tail files: " + failure.getMessage());
               }

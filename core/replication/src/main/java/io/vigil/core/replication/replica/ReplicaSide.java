@@ -303,12 +303,8 @@ public final class ReplicaSide implements SyncTarget {
 
   /** Stops the clockwork and lets go of the link. */
   public void stop() {
-    if (timer != null) {
-      timer.cancel();
-    }
-    if (retryTimer != null) {
-      retryTimer.cancel();
-    }
+    Timer.cancel(timer);
+    Timer.cancel(retryTimer);
     rewind.stop();
     dropLink("shutdown", LinkState.CONNECT);
   }
@@ -740,9 +736,7 @@ public final class ReplicaSide implements SyncTarget {
         && refusedSync == RefusedSync.NONE
         && downSinceMs >= 0
         && nowMs() - downSinceMs < QUICK_RETRIES_FOR_MS) {
-      if (retryTimer != null) {
-        retryTimer.cancel();
-      }
+      Timer.cancel(retryTimer);
       retryTimer = env.timers().schedule(linkPolicy().redialMs(), this::connectIfIdle);
     }
   }

@@ -131,15 +131,14 @@ public final class Rewind {
     }
     side.env
         .offload()
-        .submit(
+        .run(
             LostTail.LANE,
             () -> {
               try (DiskFile file = side.env.disk().open(path)) {
                 tail.read(file, size);
               }
-              return null;
             },
-            (unused, failure) -> {
+            failure -> {
               if (failure == null) {
                 locate(path, tail, common);
               } else {

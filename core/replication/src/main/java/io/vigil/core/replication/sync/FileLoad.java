@@ -247,14 +247,13 @@ final class FileLoad {
     store
         .env()
         .offload()
-        .submit(
+        .run(
             Persistence.LANE,
             () -> {
               store.env().disk().rename(temporaryPath, dataFile);
               store.env().disk().syncDirectory(".");
-              return null;
             },
-            (result, failure) -> {
+            failure -> {
               if (over) {
                 return;
               }

@@ -186,14 +186,13 @@ final class FilePass {
     }
     over = true;
     env.offload()
-        .submit(
+        .run(
             lane,
             () -> {
               if (file != null) {
                 file.close();
               }
-              return null;
             },
-            (result, failure) -> {});
+            failure -> {});
   }
 }

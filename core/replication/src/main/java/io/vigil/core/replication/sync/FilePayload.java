@@ -63,13 +63,10 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
     store
         .env()
         .offload()
-        .submit(
+        .run(
             lane,
-            () -> {
-              job.run();
-              return null;
-            },
-            (result, failure) -> {
+            () -> job.run(),
+            failure -> {
               if (over) {
                 return;
               }
@@ -231,7 +228,7 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
     store
         .env()
         .offload()
-        .submit(
+        .run(
             lane,
             () -> {
               if (file != null) {
@@ -241,9 +238,8 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
               if (pathToDelete != null) {
                 store.env().disk().delete(pathToDelete);
               }
-              return null;
             },
-            (result, failure) -> {
+            failure -> {
               if (failure != null) {
                 store
                     .env()

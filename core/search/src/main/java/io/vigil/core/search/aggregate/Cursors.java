@@ -53,9 +53,7 @@ public final class Cursors {
     void close() {
       open.remove(id);
       charge(0);
-      if (timer != null) {
-        timer.cancel();
-      }
+      Timers.Timer.cancel(timer);
     }
 
     /** As in Redis, only a read that falls short is the last, even if it has no row. */

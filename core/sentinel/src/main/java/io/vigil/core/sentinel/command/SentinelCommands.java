@@ -303,8 +303,7 @@ public final class SentinelCommands {
       reply.bulk("argv");
       reply.array(job.command().size());
       job.command().forEach(reply::bulk);
-      reply.bulk("flags");
-      reply.bulk(job.running() ? "running" : "scheduled");
+      reply.field("flags", job.running() ? "running" : "scheduled");
       reply.bulk("pid");
       reply.bulkInteger(job.processId());
       reply.bulk(job.running() ? "run-time" : "run-delay");
@@ -325,15 +324,9 @@ public final class SentinelCommands {
   }
 
   private CommandSpec helpDeclaration() {
-    return command("help")
-        .group(CommandGroup.SENTINEL)
-        .since("6.2.0")
-        .arity(2)
-        .flags(
-            CommandFlag.LOADING, CommandFlag.STALE, CommandFlag.SENTINEL, CommandFlag.ONLY_SENTINEL)
-        .summary("Lists the subcommands.")
-        .complexity("O(1)")
-        .handler((Invocation call) -> Help.reply(call, SentinelHelp.LINES));
+    return Help.command(CommandGroup.SENTINEL, "6.2.0")
+        .flags(CommandFlag.SENTINEL, CommandFlag.ONLY_SENTINEL)
+        .handler(Help.of(SentinelHelp.LINES));
   }
 
   // ---- orders about groups
@@ -722,8 +715,7 @@ public final class SentinelCommands {
         tellSimulation("after promoting the selected replica to master");
       } else if (words.is(i, "HELP")) {
         call.reply().array(2);
-        call.reply().bulk("crash-after-election");
-        call.reply().bulk("crash-after-promotion");
+        call.reply().field("crash-after-election", "crash-after-promotion");
         return;
       } else {
         throw new CommandError("ERR Unknown failure simulation specified");

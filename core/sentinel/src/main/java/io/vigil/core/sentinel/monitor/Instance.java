@@ -108,9 +108,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
   /** Ends it: no timer and no link remain. */
   void release() {
     released = true;
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
     link.release(this);
     cancelScriptKill();
   }
@@ -142,9 +140,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     if (released) {
       return;
     }
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
     timer = sentinel.env().timers().schedule(Math.max(1, dueMs - nowMs), this::step);
   }
 

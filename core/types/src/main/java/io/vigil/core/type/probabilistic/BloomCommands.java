@@ -58,7 +58,7 @@ final class BloomCommands {
 
   private static BloomHeader reserved(Arguments words, FilterSettings settings) {
     if (words.count() > 7) {
-      throw Sketches.wrongArity("bf.reserve");
+      throw CommandError.wrongArity("bf.reserve");
     }
     Sketches.real(words, 2, "ERR bad error rate");
     double error = Sketches.fraction(words, 2, ERROR_RANGE);
@@ -262,7 +262,7 @@ final class BloomCommands {
 
     private static int present(Arguments words, int index) {
       if (index >= words.count()) {
-        throw Sketches.wrongArity("bf.insert");
+        throw CommandError.wrongArity("bf.insert");
       }
       return index;
     }

@@ -160,9 +160,9 @@ final class CountMinCommands {
     CountMinSketch counters = forReading(call, 1);
     ReplyWriter reply = call.reply();
     reply.map(3);
-    Sketches.field(reply, "width", counters.dimensions().width());
-    Sketches.field(reply, "depth", counters.dimensions().depth());
-    Sketches.field(reply, "count", counters.total());
+    reply.simpleField("width", counters.dimensions().width());
+    reply.simpleField("depth", counters.dimensions().depth());
+    reply.simpleField("count", counters.total());
   }
 
   // ---- Merging ----

@@ -74,7 +74,7 @@ final class CuckooCommands {
 
   private static CuckooHeader reserved(Arguments words, FilterSettings settings) {
     if (words.count() % 2 == 0) {
-      throw Sketches.wrongArity("cf.reserve");
+      throw CommandError.wrongArity("cf.reserve");
     }
     long capacity = Sketches.integer(words, 2, "Bad capacity");
     long iterations =
@@ -200,7 +200,7 @@ final class CuckooCommands {
           throw Sketches.UNKNOWN_OPTION;
         }
       }
-      throw Sketches.wrongArity(command);
+      throw CommandError.wrongArity(command);
     }
 
     CuckooHeader header(FilterSettings settings) {

@@ -101,14 +101,14 @@ final class CuckooQueryCommands {
         REPORTED_FILTER_BYTES + header.filters() * REPORTED_SUB_FILTER_BYTES + header.slots();
     ReplyWriter reply = call.reply();
     reply.map(8);
-    Sketches.field(reply, "Size", size);
-    Sketches.field(reply, "Number of buckets", header.buckets());
-    Sketches.field(reply, "Number of filters", header.filters());
-    Sketches.field(reply, "Number of items inserted", header.items());
-    Sketches.field(reply, "Number of items deleted", header.deletes());
-    Sketches.field(reply, "Bucket size", header.bucketSize());
-    Sketches.field(reply, "Expansion rate", header.expansion());
-    Sketches.field(reply, "Max iterations", header.maxIterations());
+    reply.simpleField("Size", size);
+    reply.simpleField("Number of buckets", header.buckets());
+    reply.simpleField("Number of filters", header.filters());
+    reply.simpleField("Number of items inserted", header.items());
+    reply.simpleField("Number of items deleted", header.deletes());
+    reply.simpleField("Bucket size", header.bucketSize());
+    reply.simpleField("Expansion rate", header.expansion());
+    reply.simpleField("Max iterations", header.maxIterations());
   }
 
   static final CommandSpec DEBUG =

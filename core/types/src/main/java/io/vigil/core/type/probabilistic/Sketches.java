@@ -196,11 +196,6 @@ final class Sketches {
     return length > 0 && length <= option.length() && words.is(index, option.substring(0, length));
   }
 
-  /** The arity error, for parsers that have no invocation. */
-  static CommandError wrongArity(String command) {
-    return CommandError.wrongArity(command);
-  }
-
   // ---- Replies ----
 
   /**
@@ -213,11 +208,6 @@ final class Sketches {
     } else {
       call.reply().error(text);
     }
-  }
-
-  static void field(ReplyWriter reply, String name, long value) {
-    reply.simple(name);
-    reply.integer(value);
   }
 
   static void replyDouble(ReplyWriter reply, double value) {

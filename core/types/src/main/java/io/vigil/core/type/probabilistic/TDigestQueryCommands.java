@@ -202,14 +202,14 @@ final class TDigestQueryCommands {
     long capacity = Centroids.capacity(digest.compression);
     ReplyWriter reply = call.reply();
     reply.map(9);
-    Sketches.field(reply, "Compression", (long) digest.compression);
-    Sketches.field(reply, "Capacity", capacity);
-    Sketches.field(reply, "Merged nodes", digest.merged);
-    Sketches.field(reply, "Unmerged nodes", digest.size - digest.merged);
-    Sketches.field(reply, "Merged weight", (long) digest.mergedWeight);
-    Sketches.field(reply, "Unmerged weight", (long) (digest.totalWeight - digest.mergedWeight));
-    Sketches.field(reply, "Observations", (long) digest.totalWeight);
-    Sketches.field(reply, "Total compressions", digest.compressions);
-    Sketches.field(reply, "Memory usage", REPORTED_BYTES + capacity * TDigest.CENTROID_BYTES);
+    reply.simpleField("Compression", (long) digest.compression);
+    reply.simpleField("Capacity", capacity);
+    reply.simpleField("Merged nodes", digest.merged);
+    reply.simpleField("Unmerged nodes", digest.size - digest.merged);
+    reply.simpleField("Merged weight", (long) digest.mergedWeight);
+    reply.simpleField("Unmerged weight", (long) (digest.totalWeight - digest.mergedWeight));
+    reply.simpleField("Observations", (long) digest.totalWeight);
+    reply.simpleField("Total compressions", digest.compressions);
+    reply.simpleField("Memory usage", REPORTED_BYTES + capacity * TDigest.CENTROID_BYTES);
   }
 }

@@ -277,9 +277,9 @@ final class TopKCommands {
     TopK.Shape shape = new TopK(forReading(call)).shape;
     ReplyWriter reply = call.reply();
     reply.map(4);
-    Sketches.field(reply, "k", shape.k());
-    Sketches.field(reply, "width", shape.width());
-    Sketches.field(reply, "depth", shape.depth());
+    reply.simpleField("k", shape.k());
+    reply.simpleField("width", shape.width());
+    reply.simpleField("depth", shape.depth());
     reply.simple("decay");
     Sketches.replyDouble(reply, shape.decay());
   }

@@ -284,15 +284,9 @@ final class StreamGroupCommands {
   }
 
   static final CommandSpec HELP =
-      command("help")
-          .group(CommandGroup.STREAM)
-          .since("5.0.0")
-          .arity(2)
-          .flags(CommandFlag.LOADING, CommandFlag.STALE)
+      Help.command(CommandGroup.STREAM, "5.0.0")
           .categories(AclCategory.STREAM)
-          .summary("Lists the subcommands.")
-          .complexity("O(1)")
-          .handler((DataInvocation call) -> Help.reply(call, HELP_LINES));
+          .handler(Help.of(HELP_LINES));
 
   static final CommandSpec XGROUP =
       command("xgroup")

@@ -107,8 +107,7 @@ final class StreamInfoCommands {
         groupInFull(call, stream, group, count);
       }
     } else {
-      reply.bulk("groups");
-      reply.integer(stream.groups().size());
+      reply.field("groups", stream.groups().size());
       edge(call, stream, "first-entry", false);
       edge(call, stream, "last-entry", true);
     }
@@ -116,16 +115,12 @@ final class StreamInfoCommands {
 
   private static void facts(DataInvocation call, Stream stream) {
     ReplyWriter reply = call.reply();
-    reply.bulk("length");
-    reply.integer(stream.length());
-    reply.bulk("radix-tree-keys");
-    reply.integer(stream.nodeCount());
-    reply.bulk("radix-tree-nodes");
-    reply.integer(stream.radixTreeNodes());
+    reply.field("length", stream.length());
+    reply.field("radix-tree-keys", stream.nodeCount());
+    reply.field("radix-tree-nodes", stream.radixTreeNodes());
     id(call, "last-generated-id", stream.lastId());
     id(call, "max-deleted-entry-id", stream.maxDeletedId());
-    reply.bulk("entries-added");
-    reply.integer(stream.entriesAdded());
+    reply.field("entries-added", stream.entriesAdded());
     id(call, "recorded-first-entry-id", stream.firstId());
   }
 
@@ -184,13 +179,11 @@ final class StreamInfoCommands {
     Streams.EntryReply out = new Streams.EntryReply(reply);
     boolean showsReleased = call.redisVersion().hasAllStreamFields();
     reply.map(showsReleased ? 8 : 7);
-    reply.bulk("name");
-    reply.bulk(group.name());
+    reply.field("name", group.name());
     id(call, "last-delivered-id", group.lastId());
     entriesRead(call, group);
     lag(call, stream, group);
-    reply.bulk("pel-count");
-    reply.integer(group.pendingCount());
+    reply.field("pel-count", group.pendingCount());
     if (showsReleased) {
       StreamConsumer nobody = group.consumer(StreamConsumer.NOBODY);
       fact(call, "nacked-count", nobody == null ? 0 : nobody.pendingCount());
@@ -222,14 +215,10 @@ final class StreamInfoCommands {
     ReplyWriter reply = call.reply();
     Streams.EntryReply out = new Streams.EntryReply(reply);
     reply.map(5);
-    reply.bulk("name");
-    reply.bulk(consumer.name());
-    reply.bulk("seen-time");
-    reply.integer(consumer.seenAtMs());
-    reply.bulk("active-time");
-    reply.integer(consumer.activeAtMs());
-    reply.bulk("pel-count");
-    reply.integer(consumer.pendingCount());
+    reply.field("name", consumer.name());
+    reply.field("seen-time", consumer.seenAtMs());
+    reply.field("active-time", consumer.activeAtMs());
+    reply.field("pel-count", consumer.pendingCount());
     reply.bulk("pending");
     reply.array(shown(consumer.pendingCount(), count));
     StreamId id = consumer.pendingFrom(StreamId.MIN);
@@ -265,12 +254,9 @@ final class StreamInfoCommands {
     reply.array(stream.groups().size());
     for (StreamGroup group : stream.groups()) {
       reply.map(6);
-      reply.bulk("name");
-      reply.bulk(group.name());
-      reply.bulk("consumers");
-      reply.integer(group.consumers().size());
-      reply.bulk("pending");
-      reply.integer(group.pendingCount());
+      reply.field("name", group.name());
+      reply.field("consumers", group.consumers().size());
+      reply.field("pending", group.pendingCount());
       id(call, "last-delivered-id", group.lastId());
       entriesRead(call, group);
       lag(call, stream, group);
@@ -306,12 +292,9 @@ final class StreamInfoCommands {
     reply.array(group.consumers().size());
     for (StreamConsumer consumer : group.consumers()) {
       reply.map(4);
-      reply.bulk("name");
-      reply.bulk(consumer.name());
-      reply.bulk("pending");
-      reply.integer(consumer.pendingCount());
-      reply.bulk("idle");
-      reply.integer(Math.max(0, call.nowMs() - consumer.seenAtMs()));
+      reply.field("name", consumer.name());
+      reply.field("pending", consumer.pendingCount());
+      reply.field("idle", Math.max(0, call.nowMs() - consumer.seenAtMs()));
       reply.bulk("inactive");
       long activeAtMs = consumer.activeAtMs();
       boolean never = activeAtMs == StreamConsumer.NEVER;
@@ -320,15 +303,9 @@ final class StreamInfoCommands {
   }
 
   static final CommandSpec HELP =
-      command("help")
-          .group(CommandGroup.STREAM)
-          .since("5.0.0")
-          .arity(2)
-          .flags(CommandFlag.LOADING, CommandFlag.STALE)
+      Help.command(CommandGroup.STREAM, "5.0.0")
           .categories(AclCategory.STREAM)
-          .summary("Lists the subcommands.")
-          .complexity("O(1)")
-          .handler((DataInvocation call) -> Help.reply(call, HELP_LINES));
+          .handler(Help.of(HELP_LINES));
 
   static final CommandSpec XINFO =
       command("xinfo")

@@ -93,13 +93,13 @@ final class SeriesCommands {
     Samples oldest = series.samples(series.retainedFrom(), Long.MAX_VALUE, false);
     ReplyWriter reply = call.reply();
     reply.map(INFO_FIELDS + (debug ? 2 : 0));
-    field(reply, "totalSamples", series.retainedCount());
-    field(reply, "memoryUsage", series.memoryBytes());
-    field(reply, "firstTimestamp", oldest.next() ? oldest.timestamp : 0);
-    field(reply, "lastTimestamp", series.lastTimestamp());
-    field(reply, "retentionTime", options.retention());
-    field(reply, "chunkCount", series.chunkCount());
-    field(reply, "chunkSize", options.chunkSize());
+    reply.simpleField("totalSamples", series.retainedCount());
+    reply.simpleField("memoryUsage", series.memoryBytes());
+    reply.simpleField("firstTimestamp", oldest.next() ? oldest.timestamp : 0);
+    reply.simpleField("lastTimestamp", series.lastTimestamp());
+    reply.simpleField("retentionTime", options.retention());
+    reply.simpleField("chunkCount", series.chunkCount());
+    reply.simpleField("chunkSize", options.chunkSize());
     reply.simple("chunkType");
     reply.simple(options.compressed() ? "compressed" : "uncompressed");
     reply.simple("duplicatePolicy");
@@ -111,7 +111,7 @@ final class SeriesCommands {
     reply.simple("labels");
     LabelReply.write(reply, options.labels());
     links(call, series);
-    field(reply, "ignoreMaxTimeDiff", options.ignoreTime());
+    reply.simpleField("ignoreMaxTimeDiff", options.ignoreTime());
     reply.simple("ignoreMaxValDiff");
     reply.doubleText(RedisVersion.V8.doubleText(options.ignoreValue()));
     if (debug) {
@@ -149,16 +149,11 @@ final class SeriesCommands {
   private static void chunk(ReplyWriter reply, Chunk chunk) {
     boolean empty = chunk.count == 0;
     reply.map(5);
-    field(reply, "startTimestamp", empty ? -1 : chunk.first);
-    field(reply, "endTimestamp", empty ? -1 : chunk.last);
-    field(reply, "samples", chunk.count);
-    field(reply, "size", chunk.size);
+    reply.simpleField("startTimestamp", empty ? -1 : chunk.first);
+    reply.simpleField("endTimestamp", empty ? -1 : chunk.last);
+    reply.simpleField("samples", chunk.count);
+    reply.simpleField("size", chunk.size);
     reply.simple("bytesPerSample");
     reply.doubleText(RedisVersion.V8.doubleText(empty ? 0 : (float) chunk.size / chunk.count));
-  }
-
-  private static void field(ReplyWriter reply, String name, long value) {
-    reply.simple(name);
-    reply.integer(value);
   }
 }

@@ -75,20 +75,15 @@ final class ReadCommands {
     reply.map(9);
     reply.simple("quant-type");
     reply.simple(set.shape.encodingName());
-    field(reply, "hnsw-m", set.shape.m());
-    field(reply, "vector-dim", set.shape.dimension());
-    field(reply, "projection-input-dim", set.shape.inputDimension());
-    field(reply, "size", set.count());
-    field(reply, "max-level", set.graph.topLevel());
-    field(reply, "attributes-count", set.elements.withAttributes());
+    reply.simpleField("hnsw-m", set.shape.m());
+    reply.simpleField("vector-dim", set.shape.dimension());
+    reply.simpleField("projection-input-dim", set.shape.inputDimension());
+    reply.simpleField("size", set.count());
+    reply.simpleField("max-level", set.graph.topLevel());
+    reply.simpleField("attributes-count", set.elements.withAttributes());
     // In Redis these two are counters of the process, which replicas do not share.
-    field(reply, "vset-uid", 0);
-    field(reply, "hnsw-max-node-uid", set.count());
-  }
-
-  private static void field(ReplyWriter reply, String name, long value) {
-    reply.simple(name);
-    reply.integer(value);
+    reply.simpleField("vset-uid", 0);
+    reply.simpleField("hnsw-max-node-uid", set.count());
   }
 
   static final CommandSpec VISMEMBER =

@@ -73,45 +73,40 @@ public final class MemoryCommands {
   private static void stats(Invocation call, MemoryFacts facts) {
     ReplyWriter reply = call.reply();
     reply.map(27 + facts.tables().size());
-    field(reply, "peak.allocated", facts.peakBytes());
-    field(reply, "total.allocated", facts.usedBytes());
-    field(reply, "startup.allocated", 0);
-    field(reply, "replication.backlog", facts.backlogBytes());
-    field(reply, "clients.slaves", facts.replicaBytes());
-    field(reply, "clients.normal", facts.clientBytes());
-    field(reply, "cluster.links", facts.clusterLinkBytes());
-    field(reply, "aof.buffer", facts.fileBufferBytes());
-    field(reply, "lua.caches", facts.scriptBytes());
-    field(reply, "functions.caches", facts.libraryBytes());
+    reply.field("peak.allocated", facts.peakBytes());
+    reply.field("total.allocated", facts.usedBytes());
+    reply.field("startup.allocated", 0);
+    reply.field("replication.backlog", facts.backlogBytes());
+    reply.field("clients.slaves", facts.replicaBytes());
+    reply.field("clients.normal", facts.clientBytes());
+    reply.field("cluster.links", facts.clusterLinkBytes());
+    reply.field("aof.buffer", facts.fileBufferBytes());
+    reply.field("lua.caches", facts.scriptBytes());
+    reply.field("functions.caches", facts.libraryBytes());
     for (MemoryFacts.TableBytes table : facts.tables()) {
       reply.bulk("db." + table.database());
       reply.map(3);
-      field(reply, "overhead.hashtable.main", table.bytes());
-      field(reply, "overhead.hashtable.expires", 0);
-      field(reply, "overhead.hashtable.slot-to-keys", 0);
+      reply.field("overhead.hashtable.main", table.bytes());
+      reply.field("overhead.hashtable.expires", 0);
+      reply.field("overhead.hashtable.slot-to-keys", 0);
     }
-    field(reply, "overhead.total", facts.overheadBytes());
-    field(reply, "keys.count", facts.keys());
-    field(reply, "keys.bytes-per-key", facts.keys() == 0 ? 0 : facts.usedBytes() / facts.keys());
-    field(reply, "dataset.bytes", facts.datasetBytes());
+    reply.field("overhead.total", facts.overheadBytes());
+    reply.field("keys.count", facts.keys());
+    reply.field("keys.bytes-per-key", facts.keys() == 0 ? 0 : facts.usedBytes() / facts.keys());
+    reply.field("dataset.bytes", facts.datasetBytes());
     ratio(call, "dataset.percentage", facts.datasetPercent());
     ratio(call, "peak.percentage", facts.peakPercent());
-    field(reply, "allocator.allocated", facts.dataBytes());
-    field(reply, "allocator.active", facts.committedBytes());
-    field(reply, "allocator.resident", facts.committedBytes());
+    reply.field("allocator.allocated", facts.dataBytes());
+    reply.field("allocator.active", facts.committedBytes());
+    reply.field("allocator.resident", facts.committedBytes());
     ratio(call, "allocator-fragmentation.ratio", facts.pageRatio());
-    field(reply, "allocator-fragmentation.bytes", facts.committedBytes() - facts.dataBytes());
+    reply.field("allocator-fragmentation.bytes", facts.committedBytes() - facts.dataBytes());
     ratio(call, "allocator-rss.ratio", 1.0);
-    field(reply, "allocator-rss.bytes", 0);
+    reply.field("allocator-rss.bytes", 0);
     ratio(call, "rss-overhead.ratio", facts.processRatio());
-    field(reply, "rss-overhead.bytes", facts.residentBytes() - facts.committedBytes());
+    reply.field("rss-overhead.bytes", facts.residentBytes() - facts.committedBytes());
     ratio(call, "fragmentation", facts.residentRatio());
-    field(reply, "fragmentation.bytes", facts.residentBytes() - facts.usedBytes());
-  }
-
-  private static void field(ReplyWriter reply, String name, long value) {
-    reply.bulk(name);
-    reply.integer(value);
+    reply.field("fragmentation.bytes", facts.residentBytes() - facts.usedBytes());
   }
 
   private static void ratio(Invocation call, String name, double value) {
@@ -158,29 +153,21 @@ public final class MemoryCommands {
   }
 
   static final CommandSpec HELP =
-      command("help")
-          .group(CommandGroup.SERVER)
-          .since("4.0.0")
-          .arity(2)
-          .flags(CommandFlag.LOADING, CommandFlag.STALE)
-          .summary("Lists the subcommands.")
-          .complexity("O(1)")
+      Help.command(CommandGroup.SERVER, "4.0.0")
           .handler(
-              (Invocation in) ->
-                  Help.reply(
-                      in,
-                      List.of(
-                          "DOCTOR",
-                          "    Describe any problems with memory use in plain text.",
-                          "MALLOC-STATS",
-                          "    Show the allocator's own statistics.",
-                          "PURGE",
-                          "    Start a defragmentation pass to release memory.",
-                          "STATS",
-                          "    Break down the server's memory use by purpose.",
-                          "USAGE <key> [SAMPLES <count>]",
-                          "    Show how many bytes the key and its value take.",
-                          "    SAMPLES has no effect, because the size is exact.")));
+              Help.of(
+                  List.of(
+                      "DOCTOR",
+                      "    Describe any problems with memory use in plain text.",
+                      "MALLOC-STATS",
+                      "    Show the allocator's own statistics.",
+                      "PURGE",
+                      "    Start a defragmentation pass to release memory.",
+                      "STATS",
+                      "    Break down the server's memory use by purpose.",
+                      "USAGE <key> [SAMPLES <count>]",
+                      "    Show how many bytes the key and its value take.",
+                      "    SAMPLES has no effect, because the size is exact.")));
 
   private CommandSpec memory() {
     return command("memory")

@@ -148,19 +148,9 @@ public final class ObjectCommands {
   }
 
   static final CommandSpec OBJECT_HELP =
-      command("help")
-          .group(CommandGroup.GENERIC)
-          .since("6.2.0")
-          .arity(2)
-          .flags(CommandFlag.LOADING, CommandFlag.STALE)
+      Help.command(CommandGroup.GENERIC, "6.2.0")
           .categories(AclCategory.KEYSPACE)
-          .summary("Lists the subcommands.")
-          .complexity("O(1)")
-          .handler((DataInvocation call) -> help(call));
-
-  static void help(DataInvocation call) {
-    Help.reply(call, List.of(HELP_LINES));
-  }
+          .handler(Help.of(List.of(HELP_LINES)));
 
   static final CommandSpec OBJECT =
       command("object")
