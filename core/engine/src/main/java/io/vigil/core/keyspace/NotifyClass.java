@@ -18,9 +18,6 @@ public enum NotifyClass {
   ARRAY('a'),
   NEW('n');
 
-  /** What the letter {@code A} stands for. */
-  public static final int ALL = maskOf("g$lshzxetda");
-
   private final char letter;
 
   NotifyClass(char letter) {
@@ -33,25 +30,5 @@ public enum NotifyClass {
 
   public int mask() {
     return 1 << ordinal();
-  }
-
-  private static int maskOf(String letters) {
-    int mask = 0;
-    for (int i = 0; i < letters.length(); i++) {
-      for (NotifyClass value : values()) {
-        if (value.letter == letters.charAt(i)) {
-          mask |= value.mask();
-        }
-      }
-    }
-    return mask;
-  }
-
-  private static void append(StringBuilder text, int mask, String letters) {
-    for (int i = 0; i < letters.length(); i++) {
-      if ((mask & maskOf(letters.substring(i, i + 1))) != 0) {
-        text.append(letters.charAt(i));
-      }
-    }
   }
 }

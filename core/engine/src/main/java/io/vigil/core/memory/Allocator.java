@@ -34,9 +34,6 @@ public final class Allocator {
   /** The largest block, in bytes. Larger things are made of several. */
   public static final int MAX_BLOCK_BYTES = SizeClasses.MAX_BYTES;
 
-  /** The smallest block, in bytes. */
-  public static final int MIN_BLOCK_BYTES = 16;
-
   private static final int OBJECT_OVERDRAFT_BYTES = 1 << 20;
 
   private static final int SLABS_PER_PAGE = SlabPool.SLABS_PER_PAGE;

@@ -15,7 +15,6 @@ import io.vigil.core.rdb.RdbInput;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
-import io.vigil.core.spec.BundledModule;
 import java.util.List;
 
 /**
@@ -29,16 +28,13 @@ import java.util.List;
  * series, 15 vector set.
  */
 public abstract class ModuleType implements DataType {
-  private final BundledModule module;
   private final ValueType valueType;
   private final int oldestVersion;
   private final int newestVersion;
   private final long writtenId;
 
   /** Reads the encoding versions from {@code oldest} to {@code newest}. */
-  protected ModuleType(
-      BundledModule module, ValueType valueType, int oldest, int newest, int written) {
-    this.module = module;
+  protected ModuleType(ValueType valueType, int oldest, int newest, int written) {
     this.valueType = valueType;
     this.oldestVersion = oldest;
     this.newestVersion = newest;

@@ -102,7 +102,7 @@ public final class Forwarding
   private long frozenOffset;
   private long sweptOffset;
   private boolean draining;
-  private boolean stopped;
+
   private Timer timer;
 
   /** The parts of the node. The run id in {@code services} is the hash of {@code secret}. */
@@ -381,9 +381,7 @@ public final class Forwarding
 
   @Override
   public void beforeFlush() {
-    if (stopped) {
-      return;
-    }
+
     Leadership leadership = replication.consensus().leadership();
     if (leadership != null && leadership != announced) {
       announced = leadership;
@@ -657,16 +655,6 @@ public final class Forwarding
   /** The shutdown has been given up. */
   public void endDrain() {
     draining = false;
-  }
-
-  public void stop() {
-    stopped = true;
-
-    relay.stop();
-    subscribers.stop();
-    if (timer != null) {
-      timer.cancel();
-    }
   }
 
   /** Adds to INFO clients. */

@@ -209,12 +209,6 @@ final class Subscribers implements KeyspaceEvents.Recorder {
         });
   }
 
-  void stop() {
-    if (timer != null) {
-      timer.cancel();
-    }
-  }
-
   // ---- resuming
 
   /** Why a connection cannot be resumed without a gap; null if it can. */

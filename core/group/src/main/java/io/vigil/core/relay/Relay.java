@@ -740,10 +740,8 @@ public final class Relay implements CommandRunner {
   }
 
   private void cancelRedial() {
-    if (redial != null) {
-      redial.cancel();
-      redial = null;
-    }
+    Timer.cancel(redial);
+    redial = null;
   }
 
   private void tick() {
@@ -813,9 +811,7 @@ public final class Relay implements CommandRunner {
     stopped = true;
     dropLink("stopped");
     cancelRedial();
-    if (tick != null) {
-      tick.cancel();
-    }
+    Timer.cancel(tick);
   }
 
   // ---- for the channels

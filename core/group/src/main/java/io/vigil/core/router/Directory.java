@@ -123,10 +123,6 @@ public final class Directory {
     shards.forEach(each -> each.finder.tick());
   }
 
-  public void stop() {
-    shards.forEach(each -> each.finder.stop());
-  }
-
   /** Takes a map if it is a later version, unless the first group's primary reports its own. */
   public void offer(ShardMap offered) {
     boolean hearsAuthor = hasMapFromPrimary && first().isReachable(first().finder.primary());

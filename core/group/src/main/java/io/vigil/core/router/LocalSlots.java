@@ -50,6 +50,10 @@ public interface LocalSlots {
   /** The slots that must not change now: those in the last step of a move, in either direction. */
   BitSet held();
 
+  default boolean isHeld(int slot) {
+    return held().get(slot);
+  }
+
   /** True if it serves the other databases. */
   boolean isFirst();
 

@@ -195,9 +195,7 @@ public final class Router implements CommandRunner {
   }
 
   public void start() {
-    if (timer != null) {
-      timer.cancel();
-    }
+    Timer.cancel(timer);
     tick();
   }
 
@@ -544,14 +542,6 @@ public final class Router implements CommandRunner {
           }
         });
     return clients;
-  }
-
-  public void stop() {
-    if (timer != null) {
-      timer.cancel();
-    }
-    backends.stream().filter(each -> !each.isHome()).forEach(each -> each.relay.stop());
-    leaving.forEach(each -> each.relay.stop());
   }
 
   long timeoutMs() {

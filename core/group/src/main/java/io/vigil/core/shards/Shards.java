@@ -139,17 +139,6 @@ public final class Shards {
     soon(0);
   }
 
-  public void stop() {
-    running = false;
-    if (timer != null) {
-      timer.cancel();
-    }
-    resign();
-    directory.stop();
-    generations.close();
-    listed.close();
-  }
-
   /** The command table's contents, with SHARDS and the limits of a shard that is not the first. */
   public List<CommandSpec> adapt(
       List<CommandSpec> specs, ConfigRegistry config, LoadedScripts scripts) {
@@ -257,9 +246,7 @@ public final class Shards {
 
   void soon(long delayMs) {
     if (running && (timer == null || nowMs() + delayMs < timerMs)) {
-      if (timer != null) {
-        timer.cancel();
-      }
+      Timer.cancel(timer);
       timerMs = nowMs() + delayMs;
       timer =
           env.timers()

@@ -79,6 +79,6 @@ class ShardLossTest {
     BitSet stored = slots(settled ? "" : parts[1]);
     return new ShardReport(
         text, List.of(), 1, ledger, settled, true, "", "", "", "", null, null, stored, -1, null,
-        false, 0);
+        false, 0, null);
   }
 }

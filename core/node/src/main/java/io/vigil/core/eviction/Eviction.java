@@ -153,11 +153,6 @@ public final class Eviction {
     }
   }
 
-  public void stop() {
-    Timers.Timer.cancel(timer);
-    timer = null;
-  }
-
   private void schedule() {
     if (timer == null) {
       timer = timers.schedule(0, this::goOn);

@@ -97,13 +97,6 @@ public final class Housekeeper {
     timer = timers.schedule(periodMs(), this::run);
   }
 
-  void stop() {
-    Timers.Timer.cancel(timer);
-    timer = null;
-    Timers.Timer.cancel(stepTimer);
-    stepTimer = null;
-  }
-
   /** Does nothing for now, or goes on. */
   public void pause(boolean value) {
     paused = value;

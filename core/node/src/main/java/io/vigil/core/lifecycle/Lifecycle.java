@@ -6,7 +6,6 @@ import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.eviction.Eviction;
-import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.backup.Backup;
 import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.propagation.Position;
@@ -15,13 +14,12 @@ import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.role.Replication;
 
-/** Starts and stops a server's subsystems in order: users, role, data, then timers and links. */
+/** Starts a server's subsystems in order: users, role, data, then timers and links. */
 public record Lifecycle(
     Env env,
     Settings settings,
     AccessControl access,
     DataLoader loader,
-    AppendOnlyFile appendOnlyFile,
     Backup backup,
     Propagation propagation,
     ReplicationStream stream,
@@ -96,15 +94,5 @@ public record Lifecycle(
       env.host().exit(1);
     }
     return objection == null;
-  }
-
-  public void stop() {
-    housekeeper.stop();
-    eviction.stop();
-    mode.stop();
-    replication.member.stop();
-    appendOnlyFile.turnOff();
-    replication.backlogFile.close();
-    backup.stop();
   }
 }

@@ -25,8 +25,6 @@ public interface Mode extends ServerRole, Fitness.Manager, ShutdownSequence.Depa
 
   default void start() {}
 
-  default void stop() {}
-
   /** True if this node has asked for a successor and is a replica now. */
   boolean hasHandedOver();
 

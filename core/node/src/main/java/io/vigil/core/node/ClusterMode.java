@@ -114,11 +114,6 @@ final class ClusterMode extends NodeMode {
   }
 
   @Override
-  public void stop() {
-    cluster.stop();
-  }
-
-  @Override
   boolean offerRole() {
     return cluster.offerPlace(id -> true);
   }

@@ -199,11 +199,6 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
     forwarding.endDrain();
   }
 
-  @Override
-  public void stop() {
-    forwarding.stop();
-  }
-
   // ---- the console
 
   @Override

@@ -361,7 +361,6 @@ public final class Node {
         settings,
         access(),
         loader,
-        aof,
         backup,
         propagation,
         stream,

@@ -159,11 +159,4 @@ final class ShardsMode extends GroupMode {
   public void drainClients(long timeoutMs, Runnable done) {
     forwarding.drain(router.drainable(), timeoutMs, done);
   }
-
-  @Override
-  public void stop() {
-    super.stop();
-    shards.stop();
-    router.stop();
-  }
 }

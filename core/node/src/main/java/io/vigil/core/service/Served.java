@@ -32,9 +32,6 @@ public interface Served {
     return false;
   }
 
-  /** The answer to INFO, of the sections that metrics are made of. */
-  String figures();
-
   /** Takes new connections. */
   Acceptor acceptor();
 

@@ -118,7 +118,7 @@ public final class ServedNode implements Served {
     return node.replication().service.isCatchingUp();
   }
 
-  @Override
+  /** The answer to INFO, of the sections that metrics are made of. */
   public String figures() {
     String info = node.observed().info.render(List.of("default", "tls", "commandstats"));
     return info + status.figures();

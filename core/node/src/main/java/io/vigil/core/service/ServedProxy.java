@@ -7,7 +7,6 @@ import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.lifecycle.DatalessEnd;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.ProxyNode;
-import io.vigil.core.observe.InfoText;
 import io.vigil.core.proxy.Proxy;
 import java.util.List;
 
@@ -33,14 +32,6 @@ public final class ServedProxy implements Served {
   @Override
   public Health health() {
     return new Health(mode(), proxy.primary() == null ? proxy.problem() : null);
-  }
-
-  @Override
-  public String figures() {
-    InfoText out = new InfoText();
-    out.field("vigil_forwarded_clients", proxy.relay().forwardedClients());
-    out.field("vigil_relay_buffer_bytes", proxy.relay().bufferBytes());
-    return out.toString();
   }
 
   @Override

@@ -66,7 +66,7 @@ public final class ServedSentinel implements Served {
     return new Health("sentinel", null);
   }
 
-  @Override
+  /** The answer to INFO, of the sections that metrics are made of. */
   public String figures() {
     InfoText own = new InfoText();
     node.sentinel().writeProcessInfo(own::field);

@@ -113,17 +113,6 @@ public final class GroupMember {
     node.consensus().shutDown();
   }
 
-  public void stop() {
-    node.primary.stop();
-    node.restart.stop();
-    node.stall.stop();
-    node.fence.stop();
-    node.fitness.reset();
-    node.consensus().stop();
-    node.roleSwitch.stop();
-    node.replica.stop();
-  }
-
   /** Refuses a PSYNC that would destroy data; otherwise sends a Vigil replica the epoch. */
   void admit(Replica replica, String id, long nextOffset) {
     Lineage lineage = node.lineage;

@@ -6,7 +6,6 @@ import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.ConfigRewriter;
-import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LibraryStore;
@@ -62,7 +61,6 @@ public final class SharedState implements SharedStore {
   private final NodeFile file;
   private final Proposals proposals;
   private final ImportRun importRun;
-  private Timer timer;
 
   /** True while the entries are older than what is in effect and in the state file. */
   private boolean pinned;
@@ -178,16 +176,11 @@ public final class SharedState implements SharedStore {
     if (level != null) {
       node.recoverWith(new RecoveredState(this, data, services.env().log()));
     }
-    timer = services.env().timers().schedule(TICK_MS, this::tick);
-  }
-
-  public void stop() {
-    Timer.cancel(timer);
-    proposals.close();
+    services.env().timers().schedule(TICK_MS, this::tick);
   }
 
   private void tick() {
-    timer = services.env().timers().schedule(TICK_MS, this::tick);
+    services.env().timers().schedule(TICK_MS, this::tick);
     file.tick();
     if (auth != null) {
       auth.tick(entries.isComplete() && !pinned && !data.loading.isActive());

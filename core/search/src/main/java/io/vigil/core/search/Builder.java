@@ -32,7 +32,6 @@ final class Builder {
   private final Search.Conditions node;
   private final ArrayDeque<Long> uncommitted = new ArrayDeque<>();
   private boolean isScheduled;
-  private boolean isStopped;
   private int turn;
 
   Builder(Search search, Env env, Propagation propagation, Search.Conditions node) {
@@ -67,10 +66,6 @@ final class Builder {
     }
   }
 
-  void stop() {
-    isStopped = true;
-  }
-
   private boolean guides(SearchIndex index) {
     return index.hasHnsw()
         && propagation.isPrimary()
@@ -97,7 +92,7 @@ final class Builder {
   private void step() {
     isScheduled = false;
     List<SearchIndex> pending = pending();
-    if (isStopped || pending.isEmpty() || !node.mayBuild()) {
+    if (pending.isEmpty() || !node.mayBuild()) {
       return;
     }
     SearchIndex index = pending.get(Math.floorMod(turn++, pending.size()));

@@ -25,7 +25,6 @@ final class GraphSync {
   private final Search.Conditions node;
   private long nextRoundMs = Long.MIN_VALUE;
   private int nextCheck;
-  private boolean isStopped;
 
   /** Null unless a copy is under way. */
   private GraphCopy sending;
@@ -55,10 +54,6 @@ final class GraphSync {
           .findFirst()
           .ifPresentOrElse(this::begin, () -> checkNext(all));
     }
-  }
-
-  void stop() {
-    isStopped = true;
   }
 
   private void checkNext(List<GraphCopy> all) {
@@ -94,7 +89,7 @@ final class GraphSync {
   private void step() {
     boolean hasArrived = node.haveReplicasReached(sentOffset);
     boolean isDone = hasArrived && !sending.isSending();
-    if (isDone || isStopped || !propagation.isPrimary() || !sending.isPossible()) {
+    if (isDone || !propagation.isPrimary() || !sending.isPossible()) {
       sending.stopSending();
       sending.isWanted = false; // These requests have crossed the copy.
       sending = null;

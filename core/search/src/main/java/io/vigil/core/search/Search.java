@@ -179,11 +179,6 @@ public final class Search implements KeyIndexes.Factory {
     out.field("vigil_skipped_indexes", keyspace.indexes() == null ? 0 : catalog().skippedCount());
   }
 
-  public void stop() {
-    builder.stop();
-    graphs.stop();
-  }
-
   Catalog catalog() {
     return (Catalog) keyspace.openIndexes();
   }

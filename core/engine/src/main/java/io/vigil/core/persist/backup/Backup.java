@@ -191,13 +191,6 @@ public final class Backup {
     }
   }
 
-  /** The node ends without its process: what is not whole goes. */
-  public void stop() {
-    if (state.isUnderWay()) {
-      fail("the node was stopped");
-    }
-  }
-
   private void beginIfPossible() {
     if (state != State.PENDING || !persistence.mayStart() || propagation.isInUnit()) {
       return;

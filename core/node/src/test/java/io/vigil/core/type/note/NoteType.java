@@ -25,7 +25,7 @@ public final class NoteType extends ModuleType {
   private static final long FIELD = -7;
 
   public NoteType() {
-    super(BundledModule.JSON, TYPE, 1, 2, 2);
+    super(TYPE, 1, 2, 2);
   }
 
   @Override

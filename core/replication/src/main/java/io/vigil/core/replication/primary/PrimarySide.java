@@ -5,7 +5,6 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
-import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.observe.FailoverTimeline;
 import io.vigil.core.persist.store.Persistence;
@@ -71,7 +70,6 @@ public final class PrimarySide {
   private final LongSupplier dataBytes;
   private final GroupCommit groupCommit;
   private boolean acknowledgementsWanted;
-  private Timer timer;
   private final LostTail tail;
   private final WriterBrake brake;
   private final ReplicaRedial redial;
@@ -127,13 +125,8 @@ public final class PrimarySide {
 
   /** Starts the clockwork: one tick a second. */
   public void start() {
-    timer = env.timers().schedule(1000, this::tick);
+    env.timers().schedule(1000, this::tick);
     spill.start();
-  }
-
-  /** Stops the clockwork. */
-  public void stop() {
-    Timer.cancel(timer);
   }
 
   public LostTail tail() {
@@ -829,7 +822,7 @@ public final class PrimarySide {
   // ---- the clockwork
 
   private void tick() {
-    timer = env.timers().schedule(1000, this::tick);
+    env.timers().schedule(1000, this::tick);
     if (!role.isReplica()) {
       tail.mark();
     }

@@ -103,7 +103,6 @@ public final class ReplicaSide implements SyncTarget {
   private Runnable replacing = () -> {};
   Consumer<FileFacts> fullSyncLoaded = facts -> {};
   private final Backoff backoff = new Backoff();
-  private Timer timer;
   private Timer retryTimer;
 
   // The primary whose failed dial was last logged, and when.
@@ -297,16 +296,8 @@ public final class ReplicaSide implements SyncTarget {
 
   /** Starts the clockwork, and connects when a primary is configured. */
   public void start() {
-    timer = env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
+    env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
     connectIfIdle();
-  }
-
-  /** Stops the clockwork and lets go of the link. */
-  public void stop() {
-    Timer.cancel(timer);
-    Timer.cancel(retryTimer);
-    rewind.stop();
-    dropLink("shutdown", LinkState.CONNECT);
   }
 
   // ---- steps of a role change
@@ -947,7 +938,7 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private void tick() {
-    timer = env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
+    env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
     // A donor that is stuck in a save of its own still sends keepalives.
     boolean stuck = donor() != null && link.waitedMs() > settings.replTimeoutSeconds.get() * 1000;
     if (stuck || (link != null && link.isStale(linkPolicy()))) {

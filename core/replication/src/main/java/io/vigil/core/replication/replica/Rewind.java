@@ -244,8 +244,4 @@ public final class Rewind {
       side.connectIfIdle();
     }
   }
-
-  void stop() {
-    running = false;
-  }
 }

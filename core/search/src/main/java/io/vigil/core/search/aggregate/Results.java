@@ -72,13 +72,9 @@ public final class Results extends Stage {
     }
   }
 
+  /** How many rows there were before the last LIMIT, as far as they were read. */
   void total(long rows) {
     total = rows;
-  }
-
-  /** How many rows there were before the last LIMIT, as far as they were read. */
-  public long total() {
-    return total;
   }
 
   int protocol() {

@@ -3,7 +3,6 @@ package io.vigil.core.type.json;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.rdb.RdbEncoder;
-import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.DocumentType;
 import io.vigil.core.type.ModuleBuilder;
@@ -19,7 +18,6 @@ public final class JsonType extends ModuleType {
 
   public JsonType() {
     super(
-        BundledModule.JSON,
         JsonValues.TYPE,
         StoredDocument.TEXT_VERSION,
         StoredDocument.CBOR_VERSION,

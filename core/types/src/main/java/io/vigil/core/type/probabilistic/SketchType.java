@@ -2,7 +2,6 @@ package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.ValueType;
-import io.vigil.core.spec.BundledModule;
 import io.vigil.core.type.ModuleType;
 import io.vigil.core.type.ModuleWriter;
 
@@ -11,7 +10,7 @@ public abstract class SketchType extends ModuleType {
   private final SketchValues.Format format;
 
   SketchType(ValueType type, int version, SketchValues.Format format) {
-    super(BundledModule.BLOOM, type, version, version, version);
+    super(type, version, version, version);
     this.format = format;
   }
 

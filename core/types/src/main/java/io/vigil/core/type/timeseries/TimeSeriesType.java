@@ -1,7 +1,6 @@
 package io.vigil.core.type.timeseries;
 
 import io.vigil.core.keyspace.Database;
-import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.ModuleBuilder;
 import io.vigil.core.type.ModuleType;
@@ -10,7 +9,7 @@ import java.util.List;
 /** Time series, compatible with the {@code TS.*} commands and the files of Redis 8. */
 public final class TimeSeriesType extends ModuleType {
   public TimeSeriesType() {
-    super(BundledModule.TIMESERIES, SeriesValues.TYPE, 8, 9, 9);
+    super(SeriesValues.TYPE, 8, 9, 9);
   }
 
   @Override

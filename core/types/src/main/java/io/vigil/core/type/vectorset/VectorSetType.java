@@ -1,7 +1,6 @@
 package io.vigil.core.type.vectorset;
 
 import io.vigil.core.keyspace.Database;
-import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.type.ModuleBuilder;
 import io.vigil.core.type.ModuleType;
@@ -10,7 +9,7 @@ import java.util.List;
 /** Vector sets, compatible with the commands and the files of Redis 8. */
 public final class VectorSetType extends ModuleType {
   public VectorSetType() {
-    super(BundledModule.VECTORSET, VectorSetValues.TYPE, 0, 0, 0);
+    super(VectorSetValues.TYPE, 0, 0, 0);
   }
 
   @Override
