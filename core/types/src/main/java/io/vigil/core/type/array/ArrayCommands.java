@@ -28,13 +28,15 @@ final class ArrayCommands {
 
   // ---- Setting ----
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.ARRAY).categories(AclCategory.ARRAY);
+  }
+
   static final CommandSpec ARSET =
-      command("arset")
-          .group(CommandGroup.ARRAY)
+      declare("arset")
           .since("8.8.0")
           .arity(-4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).rw().update())
           .arguments(
               keyArg("key"), arg("index", Type.INTEGER), arg("value", Type.STRING).multiple())
@@ -59,12 +61,10 @@ final class ArrayCommands {
   }
 
   static final CommandSpec ARMSET =
-      command("armset")
-          .group(CommandGroup.ARRAY)
+      declare("armset")
           .since("8.8.0")
           .arity(-4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).rw().update())
           .arguments(
               keyArg("key"),
@@ -100,12 +100,10 @@ final class ArrayCommands {
   // ---- Getting ----
 
   static final CommandSpec ARGET =
-      command("arget")
-          .group(CommandGroup.ARRAY)
+      declare("arget")
           .since("8.8.0")
           .arity(3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("index", Type.INTEGER))
           .summary("Returns the value at an index of an array.")
@@ -127,12 +125,10 @@ final class ArrayCommands {
   }
 
   static final CommandSpec ARMGET =
-      command("armget")
-          .group(CommandGroup.ARRAY)
+      declare("armget")
           .since("8.8.0")
           .arity(-3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("index", Type.INTEGER).multiple())
           .summary("Returns the values at the given indices of an array.")
@@ -158,12 +154,10 @@ final class ArrayCommands {
   }
 
   static final CommandSpec ARLEN =
-      command("arlen")
-          .group(CommandGroup.ARRAY)
+      declare("arlen")
           .since("8.8.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
           .summary("Returns an array's length: its highest used index plus one.")
@@ -176,12 +170,10 @@ final class ArrayCommands {
   }
 
   static final CommandSpec ARCOUNT =
-      command("arcount")
-          .group(CommandGroup.ARRAY)
+      declare("arcount")
           .since("8.8.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
           .summary("Counts the non-empty elements of an array.")
@@ -196,12 +188,10 @@ final class ArrayCommands {
   // ---- Removing ----
 
   static final CommandSpec ARDEL =
-      command("ardel")
-          .group(CommandGroup.ARRAY)
+      declare("ardel")
           .since("8.8.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("index", Type.INTEGER).multiple())
           .summary("Deletes array elements by index, and the key if none remain.")
@@ -217,12 +207,10 @@ final class ArrayCommands {
   }
 
   static final CommandSpec ARDELRANGE =
-      command("ardelrange")
-          .group(CommandGroup.ARRAY)
+      declare("ardelrange")
           .since("8.8.0")
           .arity(-4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.ARRAY)
           .keys(key(1).rw().delete())
           .arguments(
               keyArg("key"),

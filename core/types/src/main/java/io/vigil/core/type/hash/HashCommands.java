@@ -78,13 +78,15 @@ final class HashCommands {
 
   // ---- Setting ----
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.HASH).categories(AclCategory.HASH);
+  }
+
   static final CommandSpec HSET =
-      command("hset")
-          .group(CommandGroup.HASH)
+      declare("hset")
           .since("2.0.0")
           .arity(-4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).rw().update())
           .history("4.0.0", "Accepts any number of fields with their values.")
           .arguments(
@@ -118,12 +120,10 @@ final class HashCommands {
   }
 
   static final CommandSpec HMSET =
-      command("hmset")
-          .group(CommandGroup.HASH)
+      declare("hmset")
           .since("2.0.0")
           .arity(-4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).rw().update())
           .deprecated("4.0.0", "`HSET`")
           .arguments(
@@ -139,12 +139,10 @@ final class HashCommands {
   }
 
   static final CommandSpec HSETNX =
-      command("hsetnx")
-          .group(CommandGroup.HASH)
+      declare("hsetnx")
           .since("2.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).rw().insert())
           .arguments(keyArg("key"), arg("field", Type.STRING), arg("value", Type.STRING))
           .summary("Sets a hash field unless it exists.")
@@ -167,12 +165,10 @@ final class HashCommands {
   }
 
   static final CommandSpec HDEL =
-      command("hdel")
-          .group(CommandGroup.HASH)
+      declare("hdel")
           .since("2.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).rw().delete())
           .history("2.4.0", "Accepts any number of fields.")
           .arguments(keyArg("key"), arg("field", Type.STRING).multiple())
@@ -200,12 +196,10 @@ final class HashCommands {
   }
 
   static final CommandSpec HGETDEL =
-      command("hgetdel")
-          .group(CommandGroup.HASH)
+      declare("hgetdel")
           .since("8.0.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"), FieldArguments.declared())
           .summary("Returns the values of hash fields and removes them.")
@@ -247,12 +241,10 @@ final class HashCommands {
   // ---- Getting ----
 
   static final CommandSpec HGET =
-      command("hget")
-          .group(CommandGroup.HASH)
+      declare("hget")
           .since("2.0.0")
           .arity(3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("field", Type.STRING))
           .summary("Returns the value of a hash field.")
@@ -274,12 +266,10 @@ final class HashCommands {
   }
 
   static final CommandSpec HMGET =
-      command("hmget")
-          .group(CommandGroup.HASH)
+      declare("hmget")
           .since("2.0.0")
           .arity(-3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("field", Type.STRING).multiple())
           .summary("Returns the values of several fields of a hash.")
@@ -294,18 +284,20 @@ final class HashCommands {
     }
   }
 
+  private static CommandSpec.Builder readsWholeHash(String name) {
+    return declare(name)
+        .arity(2)
+        .flags(CommandFlag.READONLY)
+        .tips("nondeterministic_output_order")
+        .keys(key(1).ro().access())
+        .arguments(keyArg("key"))
+        .complexity("O(N) for a hash of N fields");
+  }
+
   static final CommandSpec HGETALL =
-      command("hgetall")
-          .group(CommandGroup.HASH)
+      readsWholeHash("hgetall")
           .since("2.0.0")
-          .arity(2)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.HASH)
-          .tips("nondeterministic_output_order")
-          .keys(key(1).ro().access())
-          .arguments(keyArg("key"))
           .summary("Returns all fields of a hash with their values.")
-          .complexity("O(N) for a hash of N fields")
           .handler((DataInvocation call) -> getAll(call));
 
   static void getAll(DataInvocation call) {
@@ -321,17 +313,9 @@ final class HashCommands {
   }
 
   static final CommandSpec HKEYS =
-      command("hkeys")
-          .group(CommandGroup.HASH)
+      readsWholeHash("hkeys")
           .since("2.0.0")
-          .arity(2)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.HASH)
-          .tips("nondeterministic_output_order")
-          .keys(key(1).ro().access())
-          .arguments(keyArg("key"))
           .summary("Returns all fields of a hash.")
-          .complexity("O(N) for a hash of N fields")
           .handler((DataInvocation call) -> replyParts(call, ItemParts.FIRST));
 
   static void replyParts(DataInvocation call, ItemParts parts) {
@@ -341,26 +325,16 @@ final class HashCommands {
   }
 
   static final CommandSpec HVALS =
-      command("hvals")
-          .group(CommandGroup.HASH)
+      readsWholeHash("hvals")
           .since("2.0.0")
-          .arity(2)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.HASH)
-          .tips("nondeterministic_output_order")
-          .keys(key(1).ro().access())
-          .arguments(keyArg("key"))
           .summary("Returns all values of a hash.")
-          .complexity("O(N) for a hash of N fields")
           .handler((DataInvocation call) -> replyParts(call, ItemParts.SECOND));
 
   static final CommandSpec HEXISTS =
-      command("hexists")
-          .group(CommandGroup.HASH)
+      declare("hexists")
           .since("2.0.0")
           .arity(3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).ro())
           .arguments(keyArg("key"), arg("field", Type.STRING))
           .summary("Checks whether a hash has a field.")
@@ -375,12 +349,10 @@ final class HashCommands {
   }
 
   static final CommandSpec HLEN =
-      command("hlen")
-          .group(CommandGroup.HASH)
+      declare("hlen")
           .since("2.0.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).ro())
           .arguments(keyArg("key"))
           .summary("Returns the number of hash fields.")
@@ -393,12 +365,10 @@ final class HashCommands {
   }
 
   static final CommandSpec HSTRLEN =
-      command("hstrlen")
-          .group(CommandGroup.HASH)
+      declare("hstrlen")
           .since("3.2.0")
           .arity(3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.HASH)
           .keys(key(1).ro())
           .arguments(keyArg("key"), arg("field", Type.STRING))
           .summary("Returns the length of the value of a hash field.")

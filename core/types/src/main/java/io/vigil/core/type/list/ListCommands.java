@@ -42,18 +42,24 @@ final class ListCommands {
 
   // ---- Adding ----
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.LIST).categories(AclCategory.LIST);
+  }
+
+  private static CommandSpec.Builder pushCommand(String name) {
+    return declare(name)
+        .arity(-3)
+        .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
+        .keys(key(1).rw().insert())
+        .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
+        .complexity("O(1) per element");
+  }
+
   static final CommandSpec LPUSH =
-      command("lpush")
-          .group(CommandGroup.LIST)
+      pushCommand("lpush")
           .since("1.0.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.LIST)
-          .keys(key(1).rw().insert())
           .history("2.4.0", "Accepts any number of elements.")
-          .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the head of a list, creating it if needed.")
-          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, true, false));
 
   static void push(DataInvocation call, boolean atHead, boolean onlyExisting) {
@@ -76,54 +82,31 @@ final class ListCommands {
   }
 
   static final CommandSpec RPUSH =
-      command("rpush")
-          .group(CommandGroup.LIST)
+      pushCommand("rpush")
           .since("1.0.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.LIST)
-          .keys(key(1).rw().insert())
           .history("2.4.0", "Accepts any number of elements.")
-          .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the tail of a list, creating it if needed.")
-          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, false, false));
 
   static final CommandSpec LPUSHX =
-      command("lpushx")
-          .group(CommandGroup.LIST)
+      pushCommand("lpushx")
           .since("2.2.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.LIST)
-          .keys(key(1).rw().insert())
           .history("4.0.0", "Accepts any number of elements.")
-          .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the head of an existing list.")
-          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, true, true));
 
   static final CommandSpec RPUSHX =
-      command("rpushx")
-          .group(CommandGroup.LIST)
+      pushCommand("rpushx")
           .since("2.2.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.LIST)
-          .keys(key(1).rw().insert())
           .history("4.0.0", "Accepts any number of elements.")
-          .arguments(keyArg("key"), arg("element", Type.STRING).multiple())
           .summary("Pushes elements onto the tail of an existing list.")
-          .complexity("O(1) per element")
           .handler((DataInvocation call) -> push(call, false, true));
 
   static final CommandSpec LINSERT =
-      command("linsert")
-          .group(CommandGroup.LIST)
+      declare("linsert")
           .since("2.2.0")
           .arity(5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().insert())
           .arguments(
               keyArg("key"),
@@ -169,12 +152,10 @@ final class ListCommands {
   }
 
   static final CommandSpec LSET =
-      command("lset")
-          .group(CommandGroup.LIST)
+      declare("lset")
           .since("1.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().update())
           .arguments(keyArg("key"), arg("index", Type.INTEGER), arg("element", Type.STRING))
           .summary("Overwrites the element of a list at an index.")
@@ -204,12 +185,10 @@ final class ListCommands {
   // ---- Removing ----
 
   static final CommandSpec LPOP =
-      command("lpop")
-          .group(CommandGroup.LIST)
+      declare("lpop")
           .since("1.0.0")
           .arity(-2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete())
           .history("6.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("6.2.0").optional())
@@ -243,12 +222,10 @@ final class ListCommands {
   }
 
   static final CommandSpec RPOP =
-      command("rpop")
-          .group(CommandGroup.LIST)
+      declare("rpop")
           .since("1.0.0")
           .arity(-2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete())
           .history("6.2.0", "Accepts the argument `count`.")
           .arguments(keyArg("key"), arg("count", Type.INTEGER).since("6.2.0").optional())
@@ -257,12 +234,10 @@ final class ListCommands {
           .handler((DataInvocation call) -> pop(call, false));
 
   static final CommandSpec LTRIM =
-      command("ltrim")
-          .group(CommandGroup.LIST)
+      declare("ltrim")
           .since("1.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("stop", Type.INTEGER))
           .summary("Trims a list to a range.")
@@ -298,12 +273,10 @@ final class ListCommands {
   }
 
   static final CommandSpec LREM =
-      command("lrem")
-          .group(CommandGroup.LIST)
+      declare("lrem")
           .since("1.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("count", Type.INTEGER), arg("element", Type.STRING))
           .summary("Removes occurrences of a value from a list.")
@@ -347,12 +320,10 @@ final class ListCommands {
   // ---- Showing ----
 
   static final CommandSpec LLEN =
-      command("llen")
-          .group(CommandGroup.LIST)
+      declare("llen")
           .since("1.0.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.LIST)
           .keys(key(1).ro())
           .arguments(keyArg("key"))
           .summary("Returns the number of elements of a list.")
@@ -365,12 +336,10 @@ final class ListCommands {
   }
 
   static final CommandSpec LINDEX =
-      command("lindex")
-          .group(CommandGroup.LIST)
+      declare("lindex")
           .since("1.0.0")
           .arity(3)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.LIST)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("index", Type.INTEGER))
           .summary("Returns the element of a list at an index.")
@@ -395,12 +364,10 @@ final class ListCommands {
   }
 
   static final CommandSpec LRANGE =
-      command("lrange")
-          .group(CommandGroup.LIST)
+      declare("lrange")
           .since("1.0.0")
           .arity(4)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.LIST)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("stop", Type.INTEGER))
           .summary("Returns the elements of a list in a range.")

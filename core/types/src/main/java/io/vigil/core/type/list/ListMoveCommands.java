@@ -55,14 +55,16 @@ final class ListMoveCommands {
 
   // ---- From list to list ----
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.LIST).categories(AclCategory.LIST);
+  }
+
   static final CommandSpec LMOVE =
-      command("lmove")
+      declare("lmove")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.LIST)
           .since("6.2.0")
           .arity(5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .arguments(
               keyArg("source"), keyArg("destination").keySpec(1), end("wherefrom"), end("whereto"))
@@ -110,13 +112,11 @@ final class ListMoveCommands {
   }
 
   static final CommandSpec RPOPLPUSH =
-      command("rpoplpush")
+      declare("rpoplpush")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.LIST)
           .since("1.2.0")
           .arity(3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .deprecated("6.2.0", "`LMOVE` with `RIGHT` and `LEFT`")
           .arguments(keyArg("source"), keyArg("destination").keySpec(1))
@@ -133,13 +133,11 @@ final class ListMoveCommands {
   }
 
   static final CommandSpec BLMOVE =
-      command("blmove")
+      declare("blmove")
           .routing(Routing.blocking(-1))
-          .group(CommandGroup.LIST)
           .since("6.2.0")
           .arity(6)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.BLOCKING)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .arguments(
               keyArg("source"),
@@ -179,13 +177,11 @@ final class ListMoveCommands {
   }
 
   static final CommandSpec BRPOPLPUSH =
-      command("brpoplpush")
+      declare("brpoplpush")
           .routing(Routing.blocking(-1))
-          .group(CommandGroup.LIST)
           .since("2.2.0")
           .arity(4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.BLOCKING)
-          .categories(AclCategory.LIST)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .deprecated("6.2.0", "`BLMOVE` with `RIGHT` and `LEFT`")
           .history("6.0.0", "The timeout may be fractional.")
@@ -198,13 +194,11 @@ final class ListMoveCommands {
   // ---- Off the first list that has any ----
 
   static final CommandSpec BLPOP =
-      command("blpop")
+      declare("blpop")
           .routing(Routing.blocking(-1))
-          .group(CommandGroup.LIST)
           .since("2.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING)
-          .categories(AclCategory.LIST)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
@@ -231,13 +225,11 @@ final class ListMoveCommands {
   }
 
   static final CommandSpec BRPOP =
-      command("brpop")
+      declare("brpop")
           .routing(Routing.blocking(-1))
-          .group(CommandGroup.LIST)
           .since("2.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING)
-          .categories(AclCategory.LIST)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
@@ -246,13 +238,11 @@ final class ListMoveCommands {
           .handler((DataInvocation call) -> popOrWait(call, false));
 
   static final CommandSpec LMPOP =
-      command("lmpop")
+      declare("lmpop")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.LIST)
           .since("7.0.0")
           .arity(-4)
           .flags(CommandFlag.WRITE, CommandFlag.MOVABLEKEYS)
-          .categories(AclCategory.LIST)
           .keys(key(1).keynum(0, 1, 1).rw().access().delete())
           .arguments(
               arg("numkeys", Type.INTEGER),
@@ -314,13 +304,11 @@ final class ListMoveCommands {
   }
 
   static final CommandSpec BLMPOP =
-      command("blmpop")
+      declare("blmpop")
           .routing(Routing.blocking(1))
-          .group(CommandGroup.LIST)
           .since("7.0.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING, CommandFlag.MOVABLEKEYS)
-          .categories(AclCategory.LIST)
           .keys(key(2).keynum(0, 1, 1).rw().access().delete())
           .arguments(
               arg("timeout", Type.DOUBLE),

@@ -237,17 +237,21 @@ final class SetAlgebraCommands {
     call.reply().integer(count);
   }
 
+  private static CommandSpec.Builder readsSets(String name) {
+    return command(name)
+        .routing(Routing.ONE_SLOT)
+        .group(CommandGroup.SET)
+        .arity(-2)
+        .flags(CommandFlag.READONLY)
+        .categories(AclCategory.SET)
+        .tips("nondeterministic_output_order")
+        .keys(key(1).range(-1, 1, 0).ro().access())
+        .arguments(keyArg("key").multiple());
+  }
+
   static final CommandSpec SINTER =
-      command("sinter")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SET)
+      readsSets("sinter")
           .since("1.0.0")
-          .arity(-2)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SET)
-          .tips("nondeterministic_output_order")
-          .keys(key(1).range(-1, 1, 0).ro().access())
-          .arguments(keyArg("key").multiple())
           .summary("Returns the intersection of sets.")
           .complexity("O(N*K) at most, for K sets of which the smallest has N members")
           .handler((DataInvocation call) -> reply(call, Operation.INTERSECTION));
@@ -268,16 +272,8 @@ final class SetAlgebraCommands {
           .handler((DataInvocation call) -> store(call, Operation.INTERSECTION, "sinterstore"));
 
   static final CommandSpec SUNION =
-      command("sunion")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SET)
+      readsSets("sunion")
           .since("1.0.0")
-          .arity(-2)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SET)
-          .tips("nondeterministic_output_order")
-          .keys(key(1).range(-1, 1, 0).ro().access())
-          .arguments(keyArg("key").multiple())
           .summary("Returns the union of sets.")
           .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> reply(call, Operation.UNION));
@@ -298,16 +294,8 @@ final class SetAlgebraCommands {
           .handler((DataInvocation call) -> store(call, Operation.UNION, "sunionstore"));
 
   static final CommandSpec SDIFF =
-      command("sdiff")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SET)
+      readsSets("sdiff")
           .since("1.0.0")
-          .arity(-2)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SET)
-          .tips("nondeterministic_output_order")
-          .keys(key(1).range(-1, 1, 0).ro().access())
-          .arguments(keyArg("key").multiple())
           .summary("Returns the difference between the first set and the others.")
           .complexity("O(N) for N members across the sets")
           .handler((DataInvocation call) -> reply(call, Operation.DIFFERENCE));

@@ -36,13 +36,15 @@ final class SetCommands {
     return call.require(call.database().lookupWrite(call.arguments(), key), SetValues.TYPE);
   }
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.SET).categories(AclCategory.SET);
+  }
+
   static final CommandSpec SADD =
-      command("sadd")
-          .group(CommandGroup.SET)
+      declare("sadd")
           .since("1.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.SET)
           .keys(key(1).rw().insert())
           .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
@@ -70,12 +72,10 @@ final class SetCommands {
   }
 
   static final CommandSpec SREM =
-      command("srem")
-          .group(CommandGroup.SET)
+      declare("srem")
           .since("1.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.SET)
           .keys(key(1).rw().delete())
           .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
@@ -103,13 +103,11 @@ final class SetCommands {
   }
 
   static final CommandSpec SMOVE =
-      command("smove")
+      declare("smove")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SET)
           .since("1.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.SET)
           .keys(key(1).rw().access().delete(), key(2).rw().insert())
           .arguments(keyArg("source"), keyArg("destination").keySpec(1), arg("member", Type.STRING))
           .summary("Removes a member from a set and adds it to another.")
@@ -150,12 +148,10 @@ final class SetCommands {
   }
 
   static final CommandSpec SISMEMBER =
-      command("sismember")
-          .group(CommandGroup.SET)
+      declare("sismember")
           .since("1.0.0")
           .arity(3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SET)
           .keys(key(1).ro())
           .arguments(keyArg("key"), arg("member", Type.STRING))
           .summary("Checks whether a set has a member.")
@@ -173,12 +169,10 @@ final class SetCommands {
   }
 
   static final CommandSpec SMISMEMBER =
-      command("smismember")
-          .group(CommandGroup.SET)
+      declare("smismember")
           .since("6.2.0")
           .arity(-3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Checks each given value for membership in a set.")
@@ -194,12 +188,10 @@ final class SetCommands {
   }
 
   static final CommandSpec SCARD =
-      command("scard")
-          .group(CommandGroup.SET)
+      declare("scard")
           .since("1.0.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SET)
           .keys(key(1).ro())
           .arguments(keyArg("key"))
           .summary("Returns the number of members of a set.")
@@ -212,12 +204,10 @@ final class SetCommands {
   }
 
   static final CommandSpec SMEMBERS =
-      command("smembers")
-          .group(CommandGroup.SET)
+      declare("smembers")
           .since("1.0.0")
           .arity(2)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SET)
           .tips("nondeterministic_output_order")
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
@@ -239,12 +229,10 @@ final class SetCommands {
   }
 
   static final CommandSpec SSCAN =
-      command("sscan")
-          .group(CommandGroup.SET)
+      declare("sscan")
           .since("2.8.0")
           .arity(-3)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SET)
           .tips("nondeterministic_output")
           .keys(key(1).ro().access())
           .arguments(

@@ -42,13 +42,15 @@ final class StreamCommands {
 
   // ---- Adding ----
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.STREAM).categories(AclCategory.STREAM);
+  }
+
   static final CommandSpec XADD =
-      command("xadd")
-          .group(CommandGroup.STREAM)
+      declare("xadd")
           .since("5.0.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.STREAM)
           .tips("nondeterministic_output")
           .keys(key(1).rw().update().notes("UPDATE, since trimming removes entries"))
           .history("6.2.0", "Accepts the options `NOMKSTREAM`, `MINID` and `LIMIT`.")
@@ -183,12 +185,10 @@ final class StreamCommands {
   // ---- Reading ----
 
   static final CommandSpec XLEN =
-      command("xlen")
-          .group(CommandGroup.STREAM)
+      declare("xlen")
           .since("5.0.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.STREAM)
           .keys(key(1).ro())
           .arguments(keyArg("key"))
           .summary("Returns the number of entries in a stream.")
@@ -201,12 +201,10 @@ final class StreamCommands {
   }
 
   static final CommandSpec XRANGE =
-      command("xrange")
-          .group(CommandGroup.STREAM)
+      declare("xrange")
           .since("5.0.0")
           .arity(-4)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.STREAM)
           .keys(key(1).ro().access())
           .history("6.2.0", "Accepts exclusive ranges.")
           .arguments(
@@ -219,12 +217,10 @@ final class StreamCommands {
           .handler((DataInvocation call) -> range(call, false));
 
   static final CommandSpec XREVRANGE =
-      command("xrevrange")
-          .group(CommandGroup.STREAM)
+      declare("xrevrange")
           .since("5.0.0")
           .arity(-4)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.STREAM)
           .keys(key(1).ro().access())
           .history("6.2.0", "Accepts exclusive ranges.")
           .arguments(
@@ -260,12 +256,10 @@ final class StreamCommands {
   // ---- Removing ----
 
   static final CommandSpec XDEL =
-      command("xdel")
-          .group(CommandGroup.STREAM)
+      declare("xdel")
           .since("5.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.STREAM)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("id", Type.STRING).multiple())
           .summary("Removes entries of a stream by their IDs.")
@@ -291,12 +285,10 @@ final class StreamCommands {
   }
 
   static final CommandSpec XTRIM =
-      command("xtrim")
-          .group(CommandGroup.STREAM)
+      declare("xtrim")
           .since("5.0.0")
           .arity(-4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.STREAM)
           .tips("nondeterministic_output")
           .keys(key(1).rw().delete())
           .history("6.2.0", "Accepts the options `MINID` and `LIMIT`.")
@@ -332,12 +324,10 @@ final class StreamCommands {
   // ---- Facts ----
 
   static final CommandSpec XSETID =
-      command("xsetid")
-          .group(CommandGroup.STREAM)
+      declare("xsetid")
           .since("5.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.STREAM)
           .keys(key(1).rw().update())
           .history("7.0.0", "Accepts the options `ENTRIESADDED` and `MAXDELETEDID`.")
           .arguments(

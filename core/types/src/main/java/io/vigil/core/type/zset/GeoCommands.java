@@ -97,13 +97,15 @@ final class GeoCommands {
     return block("count", arg("count", Type.INTEGER).token("COUNT"), any.optional()).optional();
   }
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.GEO).categories(AclCategory.GEO);
+  }
+
   static final CommandSpec GEOADD =
-      command("geoadd")
-          .group(CommandGroup.GEO)
+      declare("geoadd")
           .since("3.2.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.GEO)
           .keys(key(1).rw().update())
           .history("6.2.0", "Accepts `CH`, `NX` and `XX`.")
           .arguments(
@@ -165,12 +167,10 @@ final class GeoCommands {
   }
 
   static final CommandSpec GEOPOS =
-      command("geopos")
-          .group(CommandGroup.GEO)
+      declare("geopos")
           .since("3.2.0")
           .arity(-2)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Returns the longitude and latitude of geo members.")
@@ -195,12 +195,10 @@ final class GeoCommands {
   }
 
   static final CommandSpec GEODIST =
-      command("geodist")
-          .group(CommandGroup.GEO)
+      declare("geodist")
           .since("3.2.0")
           .arity(-4)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .arguments(
               keyArg("key"),
@@ -229,12 +227,10 @@ final class GeoCommands {
   }
 
   static final CommandSpec GEOHASH =
-      command("geohash")
-          .group(CommandGroup.GEO)
+      declare("geohash")
           .since("3.2.0")
           .arity(-2)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Returns the geohash strings of geo members.")
@@ -255,12 +251,10 @@ final class GeoCommands {
   }
 
   static final CommandSpec GEOSEARCH =
-      command("geosearch")
-          .group(CommandGroup.GEO)
+      declare("geosearch")
           .since("6.2.0")
           .arity(-7)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .history("7.0.0", "Units are case-insensitive.")
           .arguments(keyArg("key"), FROM, BY, ORDER, COUNT, WITH_COORD, WITH_DIST, WITH_HASH)
@@ -270,13 +264,11 @@ final class GeoCommands {
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.OPTIONS, false));
 
   static final CommandSpec GEOSEARCHSTORE =
-      command("geosearchstore")
+      declare("geosearchstore")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.GEO)
           .since("6.2.0")
           .arity(-8)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.GEO)
           .keys(key(1).ow().update(), key(2).ro().access())
           .history("7.0.0", "Units are case-insensitive.")
           .arguments(
@@ -294,13 +286,11 @@ final class GeoCommands {
               (DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.OPTIONS_STORE, true));
 
   static final CommandSpec GEORADIUS =
-      command("georadius")
+      declare("georadius")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.GEO)
           .since("3.2.0")
           .arity(-6)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.GEO)
           .keys(
               key(1).ro().access(),
               keyword("STORE", 6).ow().update(),
@@ -328,12 +318,10 @@ final class GeoCommands {
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.POINT, true));
 
   static final CommandSpec GEORADIUS_RO =
-      command("georadius_ro")
-          .group(CommandGroup.GEO)
+      declare("georadius_ro")
           .since("3.2.10")
           .arity(-6)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .deprecated("6.2.0", "`GEOSEARCH` with `BYRADIUS`")
           .history("6.2.0", "`COUNT` accepts `ANY`.")
@@ -354,13 +342,11 @@ final class GeoCommands {
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.POINT, false));
 
   static final CommandSpec GEORADIUSBYMEMBER =
-      command("georadiusbymember")
+      declare("georadiusbymember")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.GEO)
           .since("3.2.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.GEO)
           .keys(
               key(1).ro().access(),
               keyword("STORE", 5).ow().update(),
@@ -386,12 +372,10 @@ final class GeoCommands {
           .handler((DataInvocation call) -> GeoSearch.run(call, GeoSearch.Form.MEMBER, true));
 
   static final CommandSpec GEORADIUSBYMEMBER_RO =
-      command("georadiusbymember_ro")
-          .group(CommandGroup.GEO)
+      declare("georadiusbymember_ro")
           .since("3.2.10")
           .arity(-5)
           .flags(CommandFlag.READONLY)
-          .categories(AclCategory.GEO)
           .keys(key(1).ro().access())
           .deprecated("6.2.0", "`GEOSEARCH` with `BYRADIUS` and `FROMMEMBER`")
           .arguments(

@@ -44,15 +44,19 @@ final class ZsetAlgebraCommands {
           .optional();
   private static final ArgumentSpec WITH_SCORES = flag("withscores", "WITHSCORES").optional();
 
+  private static CommandSpec.Builder readsSets(String name) {
+    return command(name)
+        .routing(Routing.ONE_SLOT)
+        .group(CommandGroup.SORTED_SET)
+        .arity(-3)
+        .flags(CommandFlag.READONLY)
+        .categories(AclCategory.SORTEDSET)
+        .keys(key(1).keynum(0, 1, 1).ro().access());
+  }
+
   static final CommandSpec ZUNION =
-      command("zunion")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
+      readsSets("zunion")
           .since("6.2.0")
-          .arity(-3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).keynum(0, 1, 1).ro().access())
           .history("8.8.0", "Added the `COUNT` option of `AGGREGATE`.")
           .arguments(
               arg("numkeys", Type.INTEGER),
@@ -65,14 +69,8 @@ final class ZsetAlgebraCommands {
           .handler((DataInvocation call) -> show(call, Operation.UNION));
 
   static final CommandSpec ZINTER =
-      command("zinter")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
+      readsSets("zinter")
           .since("6.2.0")
-          .arity(-3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).keynum(0, 1, 1).ro().access())
           .history("8.8.0", "Added the `COUNT` option of `AGGREGATE`.")
           .arguments(
               arg("numkeys", Type.INTEGER),
@@ -86,14 +84,8 @@ final class ZsetAlgebraCommands {
           .handler((DataInvocation call) -> show(call, Operation.INTERSECTION));
 
   static final CommandSpec ZDIFF =
-      command("zdiff")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
+      readsSets("zdiff")
           .since("6.2.0")
-          .arity(-3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).keynum(0, 1, 1).ro().access())
           .arguments(arg("numkeys", Type.INTEGER), keyArg("key").multiple(), WITH_SCORES)
           .summary("Returns the difference between the first sorted set and the others.")
           .complexity("O(N*K + M log M) for K inputs, N members in the first and M in the result")
@@ -186,14 +178,8 @@ final class ZsetAlgebraCommands {
   }
 
   static final CommandSpec ZINTERCARD =
-      command("zintercard")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
+      readsSets("zintercard")
           .since("7.0.0")
-          .arity(-3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).keynum(0, 1, 1).ro().access())
           .arguments(
               arg("numkeys", Type.INTEGER),
               keyArg("key").multiple(),

@@ -28,13 +28,15 @@ final class ZsetCommands {
     return List.of(ZADD, ZINCRBY, ZREM, ZCARD, ZSCORE, ZMSCORE, ZRANK, ZREVRANK);
   }
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.SORTED_SET).categories(AclCategory.SORTEDSET);
+  }
+
   static final CommandSpec ZADD =
-      command("zadd")
-          .group(CommandGroup.SORTED_SET)
+      declare("zadd")
           .since("1.2.0")
           .arity(-4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().update())
           .history("2.4.0", "Accepts any number of members.")
           .history("3.0.2", "Accepts options `XX`, `NX`, `CH` and `INCR`.")
@@ -57,12 +59,10 @@ final class ZsetCommands {
   }
 
   static final CommandSpec ZINCRBY =
-      command("zincrby")
-          .group(CommandGroup.SORTED_SET)
+      declare("zincrby")
           .since("1.2.0")
           .arity(4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("increment", Type.INTEGER), arg("member", Type.STRING))
           .summary("Increments a member's score, adding the member if needed.")
@@ -131,12 +131,10 @@ final class ZsetCommands {
   }
 
   static final CommandSpec ZREM =
-      command("zrem")
-          .group(CommandGroup.SORTED_SET)
+      declare("zrem")
           .since("1.2.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().delete())
           .history("2.4.0", "Accepts any number of members.")
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
@@ -159,12 +157,10 @@ final class ZsetCommands {
   }
 
   static final CommandSpec ZCARD =
-      command("zcard")
-          .group(CommandGroup.SORTED_SET)
+      declare("zcard")
           .since("1.2.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro())
           .arguments(keyArg("key"))
           .summary("Returns the number of members of a sorted set.")
@@ -177,12 +173,10 @@ final class ZsetCommands {
   }
 
   static final CommandSpec ZSCORE =
-      command("zscore")
-          .group(CommandGroup.SORTED_SET)
+      declare("zscore")
           .since("1.2.0")
           .arity(3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING))
           .summary("Returns a member's score.")
@@ -194,12 +188,10 @@ final class ZsetCommands {
   }
 
   static final CommandSpec ZMSCORE =
-      command("zmscore")
-          .group(CommandGroup.SORTED_SET)
+      declare("zmscore")
           .since("6.2.0")
           .arity(-3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("member", Type.STRING).multiple())
           .summary("Returns the scores of several members.")
@@ -225,12 +217,10 @@ final class ZsetCommands {
   }
 
   static final CommandSpec ZRANK =
-      command("zrank")
-          .group(CommandGroup.SORTED_SET)
+      declare("zrank")
           .since("2.0.0")
           .arity(-3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .history("7.2.0", "Accepts option `WITHSCORE`.")
           .arguments(
@@ -242,12 +232,10 @@ final class ZsetCommands {
           .handler((DataInvocation call) -> rank(call, false));
 
   static final CommandSpec ZREVRANK =
-      command("zrevrank")
-          .group(CommandGroup.SORTED_SET)
+      declare("zrevrank")
           .since("2.0.0")
           .arity(-3)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .history("7.2.0", "Accepts option `WITHSCORE`.")
           .arguments(

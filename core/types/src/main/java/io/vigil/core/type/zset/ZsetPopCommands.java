@@ -28,13 +28,15 @@ final class ZsetPopCommands {
     return List.of(ZPOPMIN, ZPOPMAX, ZMPOP, BZPOPMIN, BZPOPMAX, BZMPOP);
   }
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.SORTED_SET).categories(AclCategory.SORTEDSET);
+  }
+
   static final CommandSpec ZPOPMIN =
-      command("zpopmin")
-          .group(CommandGroup.SORTED_SET)
+      declare("zpopmin")
           .since("5.0.0")
           .arity(-2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"), arg("count", Type.INTEGER).optional())
           .summary("Removes and returns the members with the lowest scores.")
@@ -42,12 +44,10 @@ final class ZsetPopCommands {
           .handler((DataInvocation call) -> pop(call, false));
 
   static final CommandSpec ZPOPMAX =
-      command("zpopmax")
-          .group(CommandGroup.SORTED_SET)
+      declare("zpopmax")
           .since("5.0.0")
           .arity(-2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"), arg("count", Type.INTEGER).optional())
           .summary("Removes and returns the members with the highest scores.")
@@ -103,13 +103,11 @@ final class ZsetPopCommands {
   }
 
   static final CommandSpec ZMPOP =
-      command("zmpop")
+      declare("zmpop")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
           .since("7.0.0")
           .arity(-4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).keynum(0, 1, 1).rw().access().delete())
           .arguments(
               arg("numkeys", Type.INTEGER),
@@ -139,13 +137,11 @@ final class ZsetPopCommands {
   }
 
   static final CommandSpec BZMPOP =
-      command("bzmpop")
+      declare("bzmpop")
           .routing(Routing.blocking(1))
-          .group(CommandGroup.SORTED_SET)
           .since("7.0.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.BLOCKING)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(2).keynum(0, 1, 1).rw().access().delete())
           .arguments(
               arg("timeout", Type.DOUBLE),
@@ -167,13 +163,11 @@ final class ZsetPopCommands {
   }
 
   static final CommandSpec BZPOPMIN =
-      command("bzpopmin")
+      declare("bzpopmin")
           .routing(Routing.blocking(-1))
-          .group(CommandGroup.SORTED_SET)
           .since("5.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST, CommandFlag.BLOCKING)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))
@@ -182,13 +176,11 @@ final class ZsetPopCommands {
           .handler((DataInvocation call) -> popOrWait(call, false));
 
   static final CommandSpec BZPOPMAX =
-      command("bzpopmax")
+      declare("bzpopmax")
           .routing(Routing.blocking(-1))
-          .group(CommandGroup.SORTED_SET)
           .since("5.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST, CommandFlag.BLOCKING)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).range(-2, 1, 0).rw().access().delete())
           .history("6.0.0", "The timeout may be fractional.")
           .arguments(keyArg("key").multiple(), arg("timeout", Type.DOUBLE))

@@ -41,14 +41,21 @@ final class ZsetRangeCommands {
         ZREMRANGEBYLEX);
   }
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.SORTED_SET).categories(AclCategory.SORTEDSET);
+  }
+
+  private static CommandSpec.Builder rangeCommand(String name) {
+    return declare(name)
+        .arity(-4)
+        .flags(CommandFlag.READONLY)
+        .keys(key(1).ro().access())
+        .complexity("O(log N + M) for M members returned out of N");
+  }
+
   static final CommandSpec ZRANGE =
-      command("zrange")
-          .group(CommandGroup.SORTED_SET)
+      rangeCommand("zrange")
           .since("1.2.0")
-          .arity(-4)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ro().access())
           .history("6.2.0", "Accepts `REV`, `BYSCORE`, `BYLEX` and `LIMIT`.")
           .arguments(
               keyArg("key"),
@@ -64,17 +71,11 @@ final class ZsetRangeCommands {
                   .optional(),
               flag("withscores", "WITHSCORES").optional())
           .summary("Returns sorted set members by rank, score or lexicographic range.")
-          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, null, null));
 
   static final CommandSpec ZREVRANGE =
-      command("zrevrange")
-          .group(CommandGroup.SORTED_SET)
+      rangeCommand("zrevrange")
           .since("1.2.0")
-          .arity(-4)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ro().access())
           .deprecated("6.2.0", "`ZRANGE` with `REV`")
           .arguments(
               keyArg("key"),
@@ -82,17 +83,11 @@ final class ZsetRangeCommands {
               arg("stop", Type.INTEGER),
               flag("withscores", "WITHSCORES").optional())
           .summary("Returns the members in a range of ranks, highest first.")
-          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.RANK, true));
 
   static final CommandSpec ZRANGEBYSCORE =
-      command("zrangebyscore")
-          .group(CommandGroup.SORTED_SET)
+      rangeCommand("zrangebyscore")
           .since("1.0.5")
-          .arity(-4)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ro().access())
           .deprecated("6.2.0", "`ZRANGE` with `BYSCORE`")
           .history("2.0.0", "Accepts `WITHSCORES`.")
           .arguments(
@@ -104,17 +99,11 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a range of scores.")
-          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.SCORE, false));
 
   static final CommandSpec ZREVRANGEBYSCORE =
-      command("zrevrangebyscore")
-          .group(CommandGroup.SORTED_SET)
+      rangeCommand("zrevrangebyscore")
           .since("2.2.0")
-          .arity(-4)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ro().access())
           .deprecated("6.2.0", "`ZRANGE` with `REV` and `BYSCORE`")
           .history("2.1.6", "A bound may be exclusive.")
           .arguments(
@@ -126,17 +115,11 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a range of scores, highest first.")
-          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.SCORE, true));
 
   static final CommandSpec ZRANGEBYLEX =
-      command("zrangebylex")
-          .group(CommandGroup.SORTED_SET)
+      rangeCommand("zrangebylex")
           .since("2.8.9")
-          .arity(-4)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ro().access())
           .deprecated("6.2.0", "`ZRANGE` with `BYLEX`")
           .arguments(
               keyArg("key"),
@@ -146,17 +129,11 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a lexicographic range.")
-          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.MEMBER, false));
 
   static final CommandSpec ZREVRANGEBYLEX =
-      command("zrevrangebylex")
-          .group(CommandGroup.SORTED_SET)
+      rangeCommand("zrevrangebylex")
           .since("2.8.9")
-          .arity(-4)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ro().access())
           .deprecated("6.2.0", "`ZRANGE` with `REV` and `BYLEX`")
           .arguments(
               keyArg("key"),
@@ -166,7 +143,6 @@ final class ZsetRangeCommands {
                   .token("LIMIT")
                   .optional())
           .summary("Returns the members in a lexicographic range, in reverse order.")
-          .complexity("O(log N + M) for M members returned out of N")
           .handler((DataInvocation call) -> show(call, By.MEMBER, true));
 
   private static void show(DataInvocation call, By by, Boolean reverse) {
@@ -189,13 +165,11 @@ final class ZsetRangeCommands {
   }
 
   static final CommandSpec ZRANGESTORE =
-      command("zrangestore")
+      declare("zrangestore")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
           .since("6.2.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ow().update(), key(2).ro().access())
           .arguments(
               keyArg("dst"),
@@ -223,12 +197,10 @@ final class ZsetRangeCommands {
   }
 
   static final CommandSpec ZCOUNT =
-      command("zcount")
-          .group(CommandGroup.SORTED_SET)
+      declare("zcount")
           .since("2.0.0")
           .arity(4)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("min", Type.DOUBLE), arg("max", Type.DOUBLE))
           .summary("Counts the members in a range of scores.")
@@ -236,12 +208,10 @@ final class ZsetRangeCommands {
           .handler((DataInvocation call) -> count(call, By.SCORE));
 
   static final CommandSpec ZLEXCOUNT =
-      command("zlexcount")
-          .group(CommandGroup.SORTED_SET)
+      declare("zlexcount")
           .since("2.8.9")
           .arity(4)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"), arg("min", Type.STRING), arg("max", Type.STRING))
           .summary("Counts the members in a lexicographic range.")
@@ -255,12 +225,10 @@ final class ZsetRangeCommands {
   }
 
   static final CommandSpec ZREMRANGEBYRANK =
-      command("zremrangebyrank")
-          .group(CommandGroup.SORTED_SET)
+      declare("zremrangebyrank")
           .since("2.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("start", Type.INTEGER), arg("stop", Type.INTEGER))
           .summary("Removes the members in a range of ranks.")
@@ -268,12 +236,10 @@ final class ZsetRangeCommands {
           .handler((DataInvocation call) -> removeRange(call, By.RANK));
 
   static final CommandSpec ZREMRANGEBYSCORE =
-      command("zremrangebyscore")
-          .group(CommandGroup.SORTED_SET)
+      declare("zremrangebyscore")
           .since("1.2.0")
           .arity(4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("min", Type.DOUBLE), arg("max", Type.DOUBLE))
           .summary("Removes the members in a range of scores.")
@@ -281,12 +247,10 @@ final class ZsetRangeCommands {
           .handler((DataInvocation call) -> removeRange(call, By.SCORE));
 
   static final CommandSpec ZREMRANGEBYLEX =
-      command("zremrangebylex")
-          .group(CommandGroup.SORTED_SET)
+      declare("zremrangebylex")
           .since("2.8.9")
           .arity(4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.SORTEDSET)
           .keys(key(1).rw().delete())
           .arguments(keyArg("key"), arg("min", Type.STRING), arg("max", Type.STRING))
           .summary("Removes the members in a lexicographic range.")

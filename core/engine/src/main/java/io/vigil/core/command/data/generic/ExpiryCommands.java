@@ -15,6 +15,7 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.AclCategory;
+import io.vigil.core.spec.ArgumentSpec;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
@@ -27,6 +28,11 @@ public final class ExpiryCommands {
   private static final byte[] PEXPIREAT_NAME = ascii("PEXPIREAT");
   private static final byte[] DEL_NAME = ascii("DEL");
 
+  private static final ArgumentSpec CONDITION =
+      oneOf("condition", flag("nx", "NX"), flag("xx", "XX"), flag("gt", "GT"), flag("lt", "LT"))
+          .since("7.0.0")
+          .optional();
+
   private ExpiryCommands() {}
 
   /** All declarations of this file. */
@@ -35,28 +41,22 @@ public final class ExpiryCommands {
         EXPIRE, PEXPIRE, EXPIREAT, PEXPIREAT, PERSIST, TTL, PTTL, EXPIRETIME, PEXPIRETIME);
   }
 
+  private static CommandSpec.Builder setsDeadline(String name) {
+    return command(name)
+        .group(CommandGroup.GENERIC)
+        .arity(-3)
+        .flags(CommandFlag.WRITE, CommandFlag.FAST)
+        .categories(AclCategory.KEYSPACE)
+        .keys(key(1).rw().update())
+        .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
+        .complexity("O(1)");
+  }
+
   static final CommandSpec EXPIRE =
-      command("expire")
-          .group(CommandGroup.GENERIC)
+      setsDeadline("expire")
           .since("1.0.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).rw().update())
-          .arguments(
-              keyArg("key"),
-              arg("seconds", Type.INTEGER),
-              oneOf(
-                      "condition",
-                      flag("nx", "NX"),
-                      flag("xx", "XX"),
-                      flag("gt", "GT"),
-                      flag("lt", "LT"))
-                  .since("7.0.0")
-                  .optional())
-          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
+          .arguments(keyArg("key"), arg("seconds", Type.INTEGER), CONDITION)
           .summary("Sets the TTL of a key in seconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> expire(call));
 
   static void expire(DataInvocation call) {
@@ -64,27 +64,10 @@ public final class ExpiryCommands {
   }
 
   static final CommandSpec PEXPIRE =
-      command("pexpire")
-          .group(CommandGroup.GENERIC)
+      setsDeadline("pexpire")
           .since("2.6.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).rw().update())
-          .arguments(
-              keyArg("key"),
-              arg("milliseconds", Type.INTEGER),
-              oneOf(
-                      "condition",
-                      flag("nx", "NX"),
-                      flag("xx", "XX"),
-                      flag("gt", "GT"),
-                      flag("lt", "LT"))
-                  .since("7.0.0")
-                  .optional())
-          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
+          .arguments(keyArg("key"), arg("milliseconds", Type.INTEGER), CONDITION)
           .summary("Sets the TTL of a key in milliseconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> expireMs(call));
 
   static void expireMs(DataInvocation call) {
@@ -92,27 +75,10 @@ public final class ExpiryCommands {
   }
 
   static final CommandSpec EXPIREAT =
-      command("expireat")
-          .group(CommandGroup.GENERIC)
+      setsDeadline("expireat")
           .since("1.2.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).rw().update())
-          .arguments(
-              keyArg("key"),
-              arg("unix-time-seconds", Type.UNIX_TIME),
-              oneOf(
-                      "condition",
-                      flag("nx", "NX"),
-                      flag("xx", "XX"),
-                      flag("gt", "GT"),
-                      flag("lt", "LT"))
-                  .since("7.0.0")
-                  .optional())
-          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
+          .arguments(keyArg("key"), arg("unix-time-seconds", Type.UNIX_TIME), CONDITION)
           .summary("Sets the expiry time of a key as a Unix time in seconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> expireAt(call));
 
   static void expireAt(DataInvocation call) {
@@ -120,27 +86,10 @@ public final class ExpiryCommands {
   }
 
   static final CommandSpec PEXPIREAT =
-      command("pexpireat")
-          .group(CommandGroup.GENERIC)
+      setsDeadline("pexpireat")
           .since("2.6.0")
-          .arity(-3)
-          .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).rw().update())
-          .arguments(
-              keyArg("key"),
-              arg("unix-time-milliseconds", Type.UNIX_TIME),
-              oneOf(
-                      "condition",
-                      flag("nx", "NX"),
-                      flag("xx", "XX"),
-                      flag("gt", "GT"),
-                      flag("lt", "LT"))
-                  .since("7.0.0")
-                  .optional())
-          .history("7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`.")
+          .arguments(keyArg("key"), arg("unix-time-milliseconds", Type.UNIX_TIME), CONDITION)
           .summary("Sets the expiry time of a key as a Unix time in milliseconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> expireAtMs(call));
 
   static void expireAtMs(DataInvocation call) {
@@ -257,19 +206,23 @@ public final class ExpiryCommands {
     call.reply().integer(removed ? 1 : 0);
   }
 
+  private static CommandSpec.Builder readsDeadline(String name) {
+    return command(name)
+        .group(CommandGroup.GENERIC)
+        .arity(2)
+        .flags(CommandFlag.READONLY, CommandFlag.FAST)
+        .categories(AclCategory.KEYSPACE)
+        .keys(key(1).ro().access())
+        .arguments(keyArg("key"))
+        .complexity("O(1)");
+  }
+
   static final CommandSpec TTL =
-      command("ttl")
-          .group(CommandGroup.GENERIC)
+      readsDeadline("ttl")
           .since("1.0.0")
-          .arity(2)
-          .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).ro().access())
-          .arguments(keyArg("key"))
           .history("2.8.0", "Replies -2 for a missing key.")
           .tips("nondeterministic_output")
           .summary("Returns the TTL of a key in seconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> timeToLive(call));
 
   static void timeToLive(DataInvocation call) {
@@ -277,18 +230,11 @@ public final class ExpiryCommands {
   }
 
   static final CommandSpec PTTL =
-      command("pttl")
-          .group(CommandGroup.GENERIC)
+      readsDeadline("pttl")
           .since("2.6.0")
-          .arity(2)
-          .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).ro().access())
-          .arguments(keyArg("key"))
           .history("2.8.0", "Replies -2 for a missing key.")
           .tips("nondeterministic_output")
           .summary("Returns the TTL of a key in milliseconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> timeToLiveMs(call));
 
   static void timeToLiveMs(DataInvocation call) {
@@ -296,16 +242,9 @@ public final class ExpiryCommands {
   }
 
   static final CommandSpec EXPIRETIME =
-      command("expiretime")
-          .group(CommandGroup.GENERIC)
+      readsDeadline("expiretime")
           .since("7.0.0")
-          .arity(2)
-          .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).ro().access())
-          .arguments(keyArg("key"))
           .summary("Returns the expiry time of a key as a Unix time in seconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> deadline(call));
 
   static void deadline(DataInvocation call) {
@@ -313,16 +252,9 @@ public final class ExpiryCommands {
   }
 
   static final CommandSpec PEXPIRETIME =
-      command("pexpiretime")
-          .group(CommandGroup.GENERIC)
+      readsDeadline("pexpiretime")
           .since("7.0.0")
-          .arity(2)
-          .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(1).ro().access())
-          .arguments(keyArg("key"))
           .summary("Returns the expiry time of a key as a Unix time in milliseconds.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> deadlineMs(call));
 
   static void deadlineMs(DataInvocation call) {

@@ -34,14 +34,16 @@ public final class KeyCommands {
     return List.of(DEL, UNLINK, EXISTS, TOUCH, TYPE, RENAME, RENAMENX, COPY, MOVE, RANDOMKEY);
   }
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.GENERIC).categories(AclCategory.KEYSPACE);
+  }
+
   static final CommandSpec DEL =
-      command("del")
+      declare("del")
           .routing(Routing.of(Kind.COUNTING))
-          .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(-2)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).range(-1, 1, 0).rm().delete())
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
@@ -50,13 +52,11 @@ public final class KeyCommands {
           .handler((DataInvocation call) -> delete(call));
 
   static final CommandSpec UNLINK =
-      command("unlink")
+      declare("unlink")
           .routing(Routing.of(Kind.COUNTING))
-          .group(CommandGroup.GENERIC)
           .since("4.0.0")
           .arity(-2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).range(-1, 1, 0).rm().delete())
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
@@ -78,13 +78,11 @@ public final class KeyCommands {
   }
 
   static final CommandSpec EXISTS =
-      command("exists")
+      declare("exists")
           .routing(Routing.of(Kind.COUNTING))
-          .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(-2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).range(-1, 1, 0).ro())
           .arguments(keyArg("key").multiple())
           .history("3.0.3", "Takes several keys.")
@@ -102,13 +100,11 @@ public final class KeyCommands {
   }
 
   static final CommandSpec TOUCH =
-      command("touch")
+      declare("touch")
           .routing(Routing.of(Kind.COUNTING))
-          .group(CommandGroup.GENERIC)
           .since("3.2.1")
           .arity(-2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).range(-1, 1, 0).ro())
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_sum")
@@ -128,12 +124,10 @@ public final class KeyCommands {
   }
 
   static final CommandSpec TYPE =
-      command("type")
-          .group(CommandGroup.GENERIC)
+      declare("type")
           .since("1.0.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).ro())
           .arguments(keyArg("key"))
           .summary("Returns the type of the value at a key.")
@@ -146,13 +140,11 @@ public final class KeyCommands {
   }
 
   static final CommandSpec RENAME =
-      command("rename")
+      declare("rename")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(3)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).rw().access().delete(), key(2).ow().update())
           .arguments(keyArg("key"), arg("newkey", Type.KEY).keySpec(1))
           .summary("Renames a key, replacing any existing destination.")
@@ -164,13 +156,11 @@ public final class KeyCommands {
   }
 
   static final CommandSpec RENAMENX =
-      command("renamenx")
+      declare("renamenx")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).rw().access().delete(), key(2).ow().insert())
           .arguments(keyArg("key"), arg("newkey", Type.KEY).keySpec(1))
           .history("3.2.0", "Renaming a key to itself is not an error.")
@@ -215,13 +205,11 @@ public final class KeyCommands {
   }
 
   static final CommandSpec COPY =
-      command("copy")
+      declare("copy")
           .routing(Routing.ONE_SLOT.between(DatabaseFinder.SELECTED, KeyCommands::copyTarget))
-          .group(CommandGroup.GENERIC)
           .since("6.2.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).ro().access(), key(2).ow().update())
           .arguments(
               keyArg("source"),
@@ -275,13 +263,11 @@ public final class KeyCommands {
   }
 
   static final CommandSpec MOVE =
-      command("move")
+      declare("move")
           .routing(Routing.ONE_SLOT.between(DatabaseFinder.SELECTED, DatabaseFinder.at(2)))
-          .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(3)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.KEYSPACE)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("db", Type.INTEGER))
           .summary("Transfers a key to another database, unless it exists there.")
@@ -312,13 +298,11 @@ public final class KeyCommands {
   }
 
   static final CommandSpec RANDOMKEY =
-      command("randomkey")
+      declare("randomkey")
           .routing(Routing.of(Kind.RANDOMKEY))
-          .group(CommandGroup.GENERIC)
           .since("1.0.0")
           .arity(1)
           .flags(CommandFlag.READONLY, CommandFlag.TOUCHES_ARBITRARY_KEYS)
-          .categories(AclCategory.KEYSPACE)
           .tips("request_policy:all_shards", "nondeterministic_output")
           .summary("Returns a key chosen at random.")
           .complexity("O(1)")

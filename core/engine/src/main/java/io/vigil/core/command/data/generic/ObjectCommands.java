@@ -39,18 +39,22 @@ public final class ObjectCommands {
     return List.of(OBJECT);
   }
 
+  private static CommandSpec.Builder inspection(String name) {
+    return command(name)
+        .group(CommandGroup.GENERIC)
+        .arity(3)
+        .flags(CommandFlag.READONLY)
+        .categories(AclCategory.KEYSPACE)
+        .keys(key(2).ro())
+        .arguments(keyArg("key"))
+        .tips("nondeterministic_output")
+        .complexity("O(1)");
+  }
+
   static final CommandSpec OBJECT_ENCODING =
-      command("encoding")
-          .group(CommandGroup.GENERIC)
+      inspection("encoding")
           .since("2.2.3")
-          .arity(3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(2).ro())
-          .arguments(keyArg("key"))
-          .tips("nondeterministic_output")
           .summary("Returns the encoding of a key's value.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> encoding(call));
 
   static void encoding(DataInvocation call) {
@@ -71,17 +75,9 @@ public final class ObjectCommands {
   }
 
   static final CommandSpec OBJECT_FREQ =
-      command("freq")
-          .group(CommandGroup.GENERIC)
+      inspection("freq")
           .since("4.0.0")
-          .arity(3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(2).ro())
-          .arguments(keyArg("key"))
-          .tips("nondeterministic_output")
           .summary("Returns a key's logarithmic LFU counter.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> frequency(call));
 
   static void frequency(DataInvocation call) {
@@ -99,17 +95,9 @@ public final class ObjectCommands {
   }
 
   static final CommandSpec OBJECT_IDLETIME =
-      command("idletime")
-          .group(CommandGroup.GENERIC)
+      inspection("idletime")
           .since("2.2.3")
-          .arity(3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(2).ro())
-          .arguments(keyArg("key"))
-          .tips("nondeterministic_output")
           .summary("Returns the seconds since a key was last used.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> idleTime(call));
 
   static void idleTime(DataInvocation call) {
@@ -127,17 +115,9 @@ public final class ObjectCommands {
   }
 
   static final CommandSpec OBJECT_REFCOUNT =
-      command("refcount")
-          .group(CommandGroup.GENERIC)
+      inspection("refcount")
           .since("2.2.3")
-          .arity(3)
-          .flags(CommandFlag.READONLY)
-          .categories(AclCategory.KEYSPACE)
-          .keys(key(2).ro())
-          .arguments(keyArg("key"))
-          .tips("nondeterministic_output")
           .summary("Returns the number of references to the value at a key.")
-          .complexity("O(1)")
           .handler((DataInvocation call) -> referenceCount(call));
 
   static void referenceCount(DataInvocation call) {

@@ -43,13 +43,15 @@ public final class StringCommands {
     return List.of(GET, SET, SETNX, SETEX, PSETEX, GETEX, GETDEL, GETSET, MGET, MSET, MSETNX);
   }
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.STRING).categories(AclCategory.STRING);
+  }
+
   static final CommandSpec GET =
-      command("get")
-          .group(CommandGroup.STRING)
+      declare("get")
           .since("1.0.0")
           .arity(2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.STRING)
           .keys(key(1).ro().access())
           .arguments(keyArg("key"))
           .summary("Returns the string at a key.")
@@ -92,12 +94,10 @@ public final class StringCommands {
   }
 
   static final CommandSpec SET =
-      command("set")
-          .group(CommandGroup.STRING)
+      declare("set")
           .since("1.0.0")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.STRING)
           .keys(
               key(1)
                   .rw()
@@ -212,12 +212,10 @@ public final class StringCommands {
   }
 
   static final CommandSpec SETNX =
-      command("setnx")
-          .group(CommandGroup.STRING)
+      declare("setnx")
           .since("1.0.0")
           .arity(3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.STRING)
           .keys(key(1).ow().insert())
           .arguments(keyArg("key"), arg("value", Type.STRING))
           .summary("Sets a string if the key does not exist.")
@@ -234,12 +232,10 @@ public final class StringCommands {
   }
 
   static final CommandSpec SETEX =
-      command("setex")
-          .group(CommandGroup.STRING)
+      declare("setex")
           .since("2.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.STRING)
           .keys(key(1).ow().update())
           .arguments(keyArg("key"), arg("seconds", Type.INTEGER), arg("value", Type.STRING))
           .summary("Sets a string and its TTL in seconds.")
@@ -251,12 +247,10 @@ public final class StringCommands {
   }
 
   static final CommandSpec PSETEX =
-      command("psetex")
-          .group(CommandGroup.STRING)
+      declare("psetex")
           .since("2.6.0")
           .arity(4)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.STRING)
           .keys(key(1).ow().update())
           .arguments(keyArg("key"), arg("milliseconds", Type.INTEGER), arg("value", Type.STRING))
           .summary("Sets a string and its TTL in milliseconds.")
@@ -274,12 +268,10 @@ public final class StringCommands {
   }
 
   static final CommandSpec GETEX =
-      command("getex")
-          .group(CommandGroup.STRING)
+      declare("getex")
           .since("6.2.0")
           .arity(-2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update().notes("May set or remove the TTL"))
           .arguments(keyArg("key"), expiration(flag("persist", "PERSIST")))
           .summary("Returns a string, optionally setting or removing its TTL.")
@@ -321,12 +313,10 @@ public final class StringCommands {
   }
 
   static final CommandSpec GETDEL =
-      command("getdel")
-          .group(CommandGroup.STRING)
+      declare("getdel")
           .since("6.2.0")
           .arity(2)
           .flags(CommandFlag.WRITE, CommandFlag.FAST)
-          .categories(AclCategory.STRING)
           .keys(key(1).rw().access().delete())
           .arguments(keyArg("key"))
           .summary("Returns the string at a key and deletes the key.")
@@ -345,12 +335,10 @@ public final class StringCommands {
   }
 
   static final CommandSpec GETSET =
-      command("getset")
-          .group(CommandGroup.STRING)
+      declare("getset")
           .since("1.0.0")
           .arity(3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM, CommandFlag.FAST)
-          .categories(AclCategory.STRING)
           .keys(key(1).rw().access().update())
           .arguments(keyArg("key"), arg("value", Type.STRING))
           .deprecated("6.2.0", "`SET ... GET`")
@@ -367,13 +355,11 @@ public final class StringCommands {
   }
 
   static final CommandSpec MGET =
-      command("mget")
+      declare("mget")
           .routing(Routing.of(Kind.MGET))
-          .group(CommandGroup.STRING)
           .since("1.0.0")
           .arity(-2)
           .flags(CommandFlag.READONLY, CommandFlag.FAST)
-          .categories(AclCategory.STRING)
           .keys(key(1).range(-1, 1, 0).ro().access())
           .arguments(keyArg("key").multiple())
           .tips("request_policy:multi_shard")
@@ -395,13 +381,11 @@ public final class StringCommands {
   }
 
   static final CommandSpec MSET =
-      command("mset")
+      declare("mset")
           .routing(Routing.of(Kind.MSET))
-          .group(CommandGroup.STRING)
           .since("1.0.1")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.STRING)
           .keys(key(1).range(-1, 2, 0).ow().update())
           .arguments(block("key_value", keyArg("key"), arg("value", Type.STRING)).multiple())
           .tips("request_policy:multi_shard", "response_policy:all_succeeded")
@@ -416,13 +400,11 @@ public final class StringCommands {
   }
 
   static final CommandSpec MSETNX =
-      command("msetnx")
+      declare("msetnx")
           .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.STRING)
           .since("1.0.1")
           .arity(-3)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.STRING)
           .keys(key(1).range(-1, 2, 0).ow().insert())
           .arguments(block("key_value", keyArg("key"), arg("value", Type.STRING)).multiple())
           .tips("request_policy:multi_shard", "response_policy:agg_min")
