@@ -6,7 +6,7 @@ public record Gap(String command, String reason) {
   public Gap redacted() {
     return command.isEmpty()
         ? this
-        : new Gap(command, reason.replaceFirst("(?s)^([A-Z]+).*", "$1."));
+        : new Gap(command, reason.replaceFirst("(?s)^([A-Z]{2,}).*", "$1."));
   }
 
   @Override
