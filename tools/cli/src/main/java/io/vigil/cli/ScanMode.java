@@ -24,7 +24,9 @@ final class ScanMode {
         show(key);
       }
       out.flush();
-      pause();
+      if (options.intervalMs > 0) {
+        Timing.SYSTEM.pause(options.intervalMs);
+      }
     } while (!pages.wasLast());
     return 0;
   }
@@ -38,11 +40,5 @@ final class ScanMode {
     }
     line.write('\n');
     line.writeTo(out);
-  }
-
-  private void pause() {
-    if (options.intervalMs > 0) {
-      Timing.SYSTEM.pause(options.intervalMs);
-    }
   }
 }

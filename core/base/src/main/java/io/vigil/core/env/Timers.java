@@ -18,8 +18,7 @@ public interface Timers {
     /** Takes the timer back; no effect once it has fired. */
     void cancel();
 
-    /** Does nothing for null. */
-    static void cancel(Timer timer) {
+    static void cancelIfSet(Timer timer) {
       if (timer != null) {
         timer.cancel();
       }

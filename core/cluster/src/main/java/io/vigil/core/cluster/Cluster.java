@@ -306,7 +306,7 @@ public final class Cluster implements DebugCommands.Bus {
   /** Takes part no more. */
   public void stop() {
     migrations.failAll("This node is shutting down");
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     timer = null;
     context.running(false);
     membership.cancelPending();

@@ -56,7 +56,7 @@ final class OutageWatch {
   }
 
   void stop() {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     timer = null;
     if (probe != null) {
       probe.stop();

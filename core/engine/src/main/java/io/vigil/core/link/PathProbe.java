@@ -58,7 +58,7 @@ final class PathProbe {
 
   void stop() {
     stopped = true;
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     while (!pending.isEmpty()) {
       pending.remove().connection.close("probe ended");
     }

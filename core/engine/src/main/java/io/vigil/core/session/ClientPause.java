@@ -172,7 +172,7 @@ public final class ClientPause {
     boolean weaker = holds.size() < holdCount;
     holdCount = holds.size();
     mode = strictest;
-    Timers.Timer.cancel(timer);
+    Timers.Timer.cancelIfSet(timer);
     timer = null;
     if (mode != Mode.OFF) {
       timer = timers.schedule(nextEndMs - nowMs, this::update);

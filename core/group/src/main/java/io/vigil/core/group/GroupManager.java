@@ -74,10 +74,10 @@ final class GroupManager implements Manager {
 
   private void wakeAt(long wakeMs, long nowMs) {
     if (wakeMs - nowMs >= Consensus.TICK_MS) {
-      Timer.cancel(timer); // The next tick comes first.
+      Timer.cancelIfSet(timer); // The next tick comes first.
       dueMs = wakeMs;
     } else if (wakeMs < dueMs || dueMs <= nowMs) {
-      Timer.cancel(timer);
+      Timer.cancelIfSet(timer);
       dueMs = wakeMs;
       timer =
           group
@@ -95,7 +95,7 @@ final class GroupManager implements Manager {
   @Override
   public void stop() {
     group.health.stop();
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
   }
 
   @Override

@@ -740,7 +740,7 @@ public final class Relay implements CommandRunner {
   }
 
   private void cancelRedial() {
-    Timer.cancel(redial);
+    Timer.cancelIfSet(redial);
     redial = null;
   }
 
@@ -811,7 +811,7 @@ public final class Relay implements CommandRunner {
     stopped = true;
     dropLink("stopped");
     cancelRedial();
-    Timer.cancel(tick);
+    Timer.cancelIfSet(tick);
   }
 
   // ---- for the channels

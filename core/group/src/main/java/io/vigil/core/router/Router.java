@@ -195,7 +195,7 @@ public final class Router implements CommandRunner {
   }
 
   public void start() {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     tick();
   }
 

@@ -246,7 +246,7 @@ public final class Shards {
 
   void soon(long delayMs) {
     if (running && (timer == null || nowMs() + delayMs < timerMs)) {
-      Timer.cancel(timer);
+      Timer.cancelIfSet(timer);
       timerMs = nowMs() + delayMs;
       timer =
           env.timers()

@@ -43,7 +43,7 @@ final class TlsReload {
   }
 
   private void checkIn(long delayMs) {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     boolean wanted = settings.tlsAutoReloadSeconds.get() != 0 && env.network().tls() != null;
     timer = wanted ? env.timers().schedule(delayMs, this::check) : null;
   }

@@ -200,7 +200,7 @@ public final class Consensus {
     if (voter != null) {
       voter.close();
     }
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
   }
 
   /** The operator has given up this node's data, so it forgets its group and its promises. */

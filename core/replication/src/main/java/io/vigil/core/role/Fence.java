@@ -115,7 +115,7 @@ final class Fence {
   }
 
   void stop() {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
   }
 
   /** A full or read-only disk must not prevent a failover. */

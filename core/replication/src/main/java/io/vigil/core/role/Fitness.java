@@ -199,7 +199,7 @@ public final class Fitness {
     troubleSinceMs = node.nowMs();
     logged = false;
     loopLag = new ObservedDelay();
-    Timer.cancel(lagTimer);
+    Timer.cancelIfSet(lagTimer);
     lagTimer = null;
     if (next == Trouble.SLOW_DISK && node.settings.vigilMinReplicasToAnswer.getInt() > 0) {
       measureLag();

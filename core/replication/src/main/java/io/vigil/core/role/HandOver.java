@@ -229,7 +229,7 @@ public final class HandOver {
     if (!waiting || !pause().isActive(ClientPause.Purpose.FAILOVER)) {
       return;
     }
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     if (node.env.clock().monotonicMs() >= deadlineMs) {
       timeIsUp();
       return;
@@ -354,7 +354,7 @@ public final class HandOver {
     waiting = false;
     node.role.settle();
     host = null;
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     timer = null;
     pause().resume(ClientPause.Purpose.FAILOVER);
   }

@@ -197,7 +197,7 @@ public final class RestartCheck {
   }
 
   void stop() {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     timer = null;
   }
 

@@ -149,7 +149,7 @@ final class RoleSwitch {
   }
 
   void stop() {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     timer = null;
   }
 

@@ -342,7 +342,7 @@ public final class StallCheck {
   }
 
   void stop() {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     timer = null;
   }
 }

@@ -27,11 +27,11 @@ final class Copier implements RdbVisitor, ValueVisitor {
   private static final int BATCH_BYTES = 16 << 10;
   private static final int LAST_TYPE_OF_REDIS_7_0 = 19;
 
-  private static final byte[] SET = bytes("SET");
-  private static final byte[] PXAT = bytes("PXAT");
-  private static final byte[] RESTORE = bytes("RESTORE");
-  private static final byte[] ABSTTL = bytes("ABSTTL");
-  private static final byte[] REPLACE = bytes("REPLACE");
+  private static final byte[] SET = Ascii.bytes("SET");
+  private static final byte[] PXAT = Ascii.bytes("PXAT");
+  private static final byte[] RESTORE = Ascii.bytes("RESTORE");
+  private static final byte[] ABSTTL = Ascii.bytes("ABSTTL");
+  private static final byte[] REPLACE = Ascii.bytes("REPLACE");
 
   private final Image image;
   private final TargetWriter out;
@@ -51,7 +51,7 @@ final class Copier implements RdbVisitor, ValueVisitor {
     private int size;
 
     Batch(String name) {
-      command.add(bytes(name));
+      command.add(Ascii.bytes(name));
     }
 
     void add(byte[] value) {
@@ -147,7 +147,9 @@ final class Copier implements RdbVisitor, ValueVisitor {
     for (int at = offset, end = offset + length; at < end; at += PART_BYTES) {
       send(
           List.of(
-              bytes("APPEND"), key, Arrays.copyOfRange(array, at, Math.min(end, at + PART_BYTES))));
+              Ascii.bytes("APPEND"),
+              key,
+              Arrays.copyOfRange(array, at, Math.min(end, at + PART_BYTES))));
     }
   }
 
@@ -183,10 +185,10 @@ final class Copier implements RdbVisitor, ValueVisitor {
             version,
             current.type(),
             PART_BYTES,
-            index -> bytes(tag + index),
+            index -> Ascii.bytes(tag + index),
             List.of(),
             this::send);
-    send(List.of(bytes("DEL"), key));
+    send(List.of(Ascii.bytes("DEL"), key));
     try {
       for (long at = from; at < end; at += PART_BYTES) {
         int length = (int) Math.min(PART_BYTES, end - at);
@@ -212,7 +214,7 @@ final class Copier implements RdbVisitor, ValueVisitor {
 
   private void sendExpiry() {
     if (current.deadlineMs() != RdbEntry.NONE) {
-      send(List.of(bytes("PEXPIREAT"), key, expiry()));
+      send(List.of(Ascii.bytes("PEXPIREAT"), key, expiry()));
     }
   }
 
@@ -222,9 +224,5 @@ final class Copier implements RdbVisitor, ValueVisitor {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static byte[] bytes(String text) {
-    return Ascii.bytes(text);
   }
 }

@@ -85,7 +85,7 @@ final class CommandReplies {
   private void keySpec(KeySpec key) {
     reply.map(key.notes() == null ? 3 : 4);
     if (key.notes() != null) {
-      pair("notes", key.notes());
+      reply.field("notes", key.notes());
     }
     reply.bulk("flags");
     keyFlags(key.flags());
@@ -93,18 +93,18 @@ final class CommandReplies {
     reply.map(2);
     switch (key.begin()) {
       case INDEX -> {
-        pair("type", "index");
+        reply.field("type", "index");
         numbers("index", key.beginIndex());
       }
       case KEYWORD -> {
-        pair("type", "keyword");
+        reply.field("type", "keyword");
         reply.bulk("spec");
         reply.map(2);
-        pair("keyword", key.beginKeyword());
+        reply.field("keyword", key.beginKeyword());
         reply.field("startfrom", key.beginIndex());
       }
       case UNKNOWN -> {
-        pair("type", "unknown");
+        reply.field("type", "unknown");
         reply.bulk("spec");
         reply.map(0);
       }
@@ -117,19 +117,19 @@ final class CommandReplies {
   private void findKeys(KeySpec key) {
     switch (key.find()) {
       case RANGE -> {
-        pair("type", "range");
+        reply.field("type", "range");
         reply.bulk("spec");
         reply.map(3);
         triple(key, "lastkey", "keystep", "limit");
       }
       case KEYNUM -> {
-        pair("type", "keynum");
+        reply.field("type", "keynum");
         reply.bulk("spec");
         reply.map(3);
         triple(key, "keynumidx", "firstkey", "keystep");
       }
       case UNKNOWN -> {
-        pair("type", "unknown");
+        reply.field("type", "unknown");
         reply.bulk("spec");
         reply.map(0);
       }
@@ -152,21 +152,16 @@ final class CommandReplies {
     reply.integer(value);
   }
 
-  private void pair(String name, String value) {
-    reply.bulk(name);
-    reply.bulk(value);
-  }
-
   /** The documentation of a command, without its name. */
   void docs(Command command) {
     CommandSpec spec = command.spec();
     reply.map(docsFields(command));
     optionalPair("summary", spec.summary());
     optionalPair("since", spec.since());
-    pair("group", spec.group().wireName());
+    reply.field("group", spec.group().wireName());
     optionalPair("complexity", spec.complexity());
     if (spec.module() != null) {
-      pair("module", spec.module().wireName());
+      reply.field("module", spec.module().wireName());
     }
     if (hasDocFlags(spec)) {
       List<String> names = new ArrayList<>();
@@ -229,7 +224,7 @@ final class CommandReplies {
 
   private void optionalPair(String name, String value) {
     if (value != null) {
-      pair(name, value);
+      reply.field(name, value);
     }
   }
 
@@ -250,8 +245,8 @@ final class CommandReplies {
             + one(argument.deprecatedSinceVersion() != null)
             + one(flagged)
             + one(group));
-    pair("name", argument.name());
-    pair("type", argument.type().wireName());
+    reply.field("name", argument.name());
+    reply.field("type", argument.type().wireName());
     if (argument.keySpecIndex() >= 0) {
       reply.field("key_spec_index", argument.keySpecIndex());
     }

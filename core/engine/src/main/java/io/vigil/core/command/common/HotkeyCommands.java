@@ -102,7 +102,7 @@ public final class HotkeyCommands {
   }
 
   private void end() {
-    Timer.cancel(end);
+    Timer.cancelIfSet(end);
     end = null;
     meters.set(session, false);
     session.end();

@@ -61,7 +61,7 @@ public final class SpeedMonitor {
   }
 
   public void stop() {
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
   }
 
   private void schedule(long nowMs) {

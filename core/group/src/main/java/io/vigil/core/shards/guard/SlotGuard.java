@@ -423,7 +423,7 @@ public final class SlotGuard {
 
   private void review() {
     reviewScheduled = false;
-    Timer.cancel(ownerTimeout);
+    Timer.cancelIfSet(ownerTimeout);
     ownerTimeout = null;
     keyspace.blockedKeys().signalAll(slots.database());
     reviewBlocked.accept(this::objectionToWaiting);

@@ -727,7 +727,7 @@ public final class ReplicaSide implements SyncTarget {
         && refusedSync == RefusedSync.NONE
         && downSinceMs >= 0
         && nowMs() - downSinceMs < QUICK_RETRIES_FOR_MS) {
-      Timer.cancel(retryTimer);
+      Timer.cancelIfSet(retryTimer);
       retryTimer = env.timers().schedule(linkPolicy().redialMs(), this::connectIfIdle);
     }
   }

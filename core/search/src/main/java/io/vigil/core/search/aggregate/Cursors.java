@@ -53,7 +53,7 @@ public final class Cursors {
     void close() {
       open.remove(id);
       charge(0);
-      Timers.Timer.cancel(timer);
+      Timers.Timer.cancelIfSet(timer);
     }
 
     /** As in Redis, only a read that falls short is the last, even if it has no row. */

@@ -80,23 +80,18 @@ public final class SchemaInfo {
   private static void vector(ReplyWriter out, Field.Vector vector) {
     pair(out, "algorithm", vector.isHnsw() ? "HNSW" : "FLAT");
     pair(out, "data_type", vector.type().name());
-    pair(out, "dim", vector.dimension());
+    out.simpleField("dim", vector.dimension());
     pair(out, "distance_metric", vector.metric().name());
     if (vector.isHnsw()) {
-      pair(out, "M", vector.m());
-      pair(out, "ef_construction", vector.efConstruction());
-      pair(out, "ef_runtime", vector.efRuntime());
+      out.simpleField("M", vector.m());
+      out.simpleField("ef_construction", vector.efConstruction());
+      out.simpleField("ef_runtime", vector.efRuntime());
     }
   }
 
   private static void pair(ReplyWriter out, String name, String value) {
     out.simple(name);
     text(out, value);
-  }
-
-  private static void pair(ReplyWriter out, String name, int value) {
-    out.simple(name);
-    out.integer(value);
   }
 
   private static void list(ReplyWriter out, String name, Collection<String> values) {

@@ -108,7 +108,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
   /** Ends it: no timer and no link remain. */
   void release() {
     released = true;
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     link.release(this);
     cancelScriptKill();
   }
@@ -140,7 +140,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     if (released) {
       return;
     }
-    Timer.cancel(timer);
+    Timer.cancelIfSet(timer);
     timer = sentinel.env().timers().schedule(Math.max(1, dueMs - nowMs), this::step);
   }
 

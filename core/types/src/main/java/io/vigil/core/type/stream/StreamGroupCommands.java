@@ -125,13 +125,15 @@ final class StreamGroupCommands {
   private static final int CREATE_WORDS = 8;
   private static final int SETID_WORDS = 7;
 
+  private static CommandSpec.Builder declare(String name) {
+    return command(name).group(CommandGroup.STREAM).categories(AclCategory.STREAM);
+  }
+
   static final CommandSpec CREATE =
-      command("create")
-          .group(CommandGroup.STREAM)
+      declare("create")
           .since("5.0.0")
           .arity(-5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.STREAM)
           .keys(key(2).rw().insert())
           .history("7.0.0", "Accepts the option `ENTRIESREAD`.")
           .arguments(
@@ -173,12 +175,10 @@ final class StreamGroupCommands {
   }
 
   static final CommandSpec SETID =
-      command("setid")
-          .group(CommandGroup.STREAM)
+      declare("setid")
           .since("5.0.0")
           .arity(-5)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.STREAM)
           .keys(key(2).rw().update())
           .history("7.0.0", "Accepts the option `ENTRIESREAD`.")
           .arguments(
@@ -206,12 +206,10 @@ final class StreamGroupCommands {
   }
 
   static final CommandSpec DESTROY =
-      command("destroy")
-          .group(CommandGroup.STREAM)
+      declare("destroy")
           .since("5.0.0")
           .arity(4)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.STREAM)
           .keys(key(2).rw().delete())
           .arguments(keyArg("key"), arg("groupname", Type.STRING))
           .summary("Deletes a consumer group and its pending entries list.")
@@ -233,12 +231,10 @@ final class StreamGroupCommands {
   }
 
   static final CommandSpec CREATECONSUMER =
-      command("createconsumer")
-          .group(CommandGroup.STREAM)
+      declare("createconsumer")
           .since("6.2.0")
           .arity(5)
           .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.STREAM)
           .keys(key(2).rw().insert())
           .arguments(keyArg("key"), arg("groupname", Type.STRING), arg("consumername", Type.STRING))
           .summary("Adds a consumer to a group.")
@@ -258,12 +254,10 @@ final class StreamGroupCommands {
   }
 
   static final CommandSpec DELCONSUMER =
-      command("delconsumer")
-          .group(CommandGroup.STREAM)
+      declare("delconsumer")
           .since("5.0.0")
           .arity(5)
           .flags(CommandFlag.WRITE)
-          .categories(AclCategory.STREAM)
           .keys(key(2).rw().delete())
           .arguments(keyArg("key"), arg("groupname", Type.STRING), arg("consumername", Type.STRING))
           .summary("Removes a consumer and its pending entries from a group.")
