@@ -3,7 +3,6 @@ package io.vigil.core.consensus;
 import static io.vigil.core.consensus.ElectionTiming.POLL_MS;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.Generations;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.RecoveryVerdict.Kind;
 import io.vigil.core.consensus.RecoveryVerdict.Plan;
@@ -14,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * The state of a node that tries to become the elected primary.
@@ -493,7 +491,7 @@ final class Candidate implements State {
     VoteCount.Result result = count.result();
     if (result == VoteCount.Result.LOST) {
       withdraw();
-    } else if (result == VoteCount.Result.WON || (isRecovering() && hasRecovered(own))) {
+    } else if (result == VoteCount.Result.WON || (isRecovering() && hasRecovered(count))) {
       long ownLeaseEndsMs = node.nowMs() + ReadLease.waitFor(own.leaseMs());
       long leaseEndsMs =
           votes.values().stream().mapToLong(Vote::leaseEndsMs).reduce(ownLeaseEndsMs, Math::max);
@@ -528,38 +526,22 @@ final class Candidate implements State {
   }
 
   /** The plan is made again from the votes, after which no participant's log can have grown. */
-  private boolean hasRecovered(Status own) {
-    List<Status> others = compared();
-    Predicate<String> hasVoted = id -> id.equals(own.id()) || votes.containsKey(id);
-    Predicate<Status> hasBetterCopy =
-        each ->
-            each.holdsCopy()
-                && (each.isAheadOf(own) || !own.has(Status.COMPLETE))
-                && !(recovery.forced() && node.hasBug(PlantedBug.FORCE_SKIPS_CATCH_UP));
-    // Nodes may have come or gone since the votes were requested.
-    boolean losesTooMuch =
-        recovery.losesData()
-            && (node.recovery.awaitsAbsent()
-                || node.recovery.others().stream()
-                    .anyMatch(hasBetterCopy.or(node.sharedState::lacks)));
-    boolean waits =
-        losesTooMuch
-            || !recovery.participants().stream().allMatch(hasVoted)
-            || others.stream().anyMatch(hasBetterCopy);
-    if (waits || !(node.recovery.plan(others) instanceof Plan decided)) {
+  private boolean hasRecovered(VoteCount count) {
+    List<Status> copies = compared();
+    if (recovery.losesData()) {
+      // Nodes may have come or gone since the votes were requested.
+      List<Status> others = node.recovery.others();
+      if (node.recovery.awaitsAbsent() || others.stream().anyMatch(node.sharedState::lacks)) {
+        return false;
+      }
+      copies.addAll(others);
+    }
+    if (!(node.recovery.plan(compared()) instanceof Plan decided)
+        || count.resultOf(recovery, decided, node.view(), copies) != VoteCount.Result.WON) {
       return false;
     }
-    // Another node of this site may have been promoted in the same generation.
-    boolean overtaken =
-        recovery.forced()
-            && !Generations.separate(node.view().epoch(), epoch)
-            && !node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID);
-    boolean won =
-        !overtaken
-            && recovery.covers(decided)
-            && decided.participants().stream().allMatch(hasVoted);
-    recovery = won ? decided : recovery;
-    return won;
+    recovery = decided;
+    return true;
   }
 
   /** The rival may have withdrawn before it replied, but it is among the voters that refuse. */

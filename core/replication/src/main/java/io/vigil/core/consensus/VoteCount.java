@@ -1,7 +1,9 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Generations;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.RecoveryVerdict.Plan;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -46,6 +48,30 @@ record VoteCount(
         : Result.SPLIT;
   }
 
+  /** For a recovery whose votes have led to the plan {@code decided}. */
+  Result resultOf(Plan requested, Plan decided, View held, List<Status> copies) {
+    if (!requested.covers(decided) || !allVoted(requested) || !allVoted(decided)) {
+      return Result.OPEN;
+    }
+    // Another node of this site may have been promoted in the same generation.
+    if (requested.forced()
+        && !Generations.separate(held.epoch(), epoch)
+        && bug != PlantedBug.FORCED_PROMOTION_OUTBID) {
+      return Result.OPEN;
+    }
+    boolean behind =
+        copies.stream()
+            .filter(Status::holdsCopy)
+            .anyMatch(each -> each.isAheadOf(own) || !own.has(Status.COMPLETE));
+    boolean skips = requested.forced() && bug == PlantedBug.FORCE_SKIPS_CATCH_UP;
+    return behind && !skips ? Result.OPEN : Result.WON;
+  }
+
+  private boolean allVoted(Plan plan) {
+    return plan.participants().stream()
+        .allMatch(id -> id.equals(own.id()) || has(votes, id, any -> true));
+  }
+
   private boolean isOvertaken() {
     return own.promised() != epoch
         || own.position().epoch() >= epoch
@@ -69,7 +95,7 @@ record VoteCount(
               && (electorate.hasMajority(this::supports)
                   || bug == PlantedBug.STRONG_MINORITY_ELECTS);
       case FIRST_VIEW -> electorate.count(this::supports) == electorate.voters().size();
-      case RECOVERY -> false; // Its plan is made again from the votes.
+      case RECOVERY -> false; // See resultOf.
     };
   }
 

@@ -3,6 +3,8 @@ package io.vigil.core.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.RecoveryVerdict.Kind;
+import io.vigil.core.consensus.RecoveryVerdict.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,5 +51,42 @@ class VoteCountTest {
             Nodes.all(votes),
             PlantedBug.NONE);
     assertThat(count.result()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # requested, decided, candidate, votes, copies, result
+          LOSES_DATA, LOSES_DATA, a:9,           b:9, b:9,          WON
+          LOSES_DATA, LOSSLESS,   a:9,           b:9, b:9,          WON
+          LOSSLESS,   LOSES_DATA, a:9,           b:9, b:9,          OPEN
+          LOSES_DATA, LOSES_DATA, a:9,           c:9, b:9,          OPEN
+          LOSES_DATA, LOSES_DATA, a:9,           b:9, d:10,         OPEN
+          LOSES_DATA, LOSES_DATA, a:9,           b:9, d:10/partial, WON
+          LOSES_DATA, LOSES_DATA, a:9/partial,   b:1, b:1,          OPEN
+          FORCED,     FORCED,     a:9,           b:9, b:9,          OPEN
+          FORCED,     FORCED,     a:9/overruled, b:9, b:9,          WON
+          """)
+  void aRecoveryNeedsEveryVoteAndTheBestCopy(
+      Kind requested,
+      Kind decided,
+      String node,
+      String votes,
+      String copies,
+      VoteCount.Result expected) {
+    Status own = Nodes.one(node);
+    var count =
+        new VoteCount(
+            VoteCount.Election.RECOVERY,
+            Nodes.VIEW,
+            own.promised(),
+            own,
+            List.of(),
+            Nodes.all(votes),
+            PlantedBug.NONE);
+    Plan before = new Plan(requested, Nodes.VIEW, List.of("a", "b"));
+    Plan after = new Plan(decided, Nodes.VIEW, List.of("a", "b"));
+    assertThat(count.resultOf(before, after, Nodes.VIEW, Nodes.all(copies))).isEqualTo(expected);
   }
 }
