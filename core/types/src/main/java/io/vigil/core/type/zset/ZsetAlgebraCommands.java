@@ -107,15 +107,19 @@ final class ZsetAlgebraCommands {
     }
   }
 
+  private static CommandSpec.Builder storesResult(String name) {
+    return command(name)
+        .routing(Routing.ONE_SLOT)
+        .group(CommandGroup.SORTED_SET)
+        .arity(-4)
+        .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
+        .categories(AclCategory.SORTEDSET)
+        .keys(key(1).ow().update(), key(2).keynum(0, 1, 1).ro().access());
+  }
+
   static final CommandSpec ZUNIONSTORE =
-      command("zunionstore")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
+      storesResult("zunionstore")
           .since("2.0.0")
-          .arity(-4)
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ow().update(), key(2).keynum(0, 1, 1).ro().access())
           .history("8.8.0", "Added the `COUNT` option of `AGGREGATE`.")
           .arguments(
               keyArg("destination"),
@@ -129,14 +133,8 @@ final class ZsetAlgebraCommands {
           .handler((DataInvocation call) -> store(call, Operation.UNION));
 
   static final CommandSpec ZINTERSTORE =
-      command("zinterstore")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
+      storesResult("zinterstore")
           .since("2.0.0")
-          .arity(-4)
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ow().update(), key(2).keynum(0, 1, 1).ro().access())
           .history("8.8.0", "Added the `COUNT` option of `AGGREGATE`.")
           .arguments(
               keyArg("destination"),
@@ -151,14 +149,8 @@ final class ZsetAlgebraCommands {
           .handler((DataInvocation call) -> store(call, Operation.INTERSECTION));
 
   static final CommandSpec ZDIFFSTORE =
-      command("zdiffstore")
-          .routing(Routing.ONE_SLOT)
-          .group(CommandGroup.SORTED_SET)
+      storesResult("zdiffstore")
           .since("6.2.0")
-          .arity(-4)
-          .flags(CommandFlag.WRITE, CommandFlag.DENYOOM)
-          .categories(AclCategory.SORTEDSET)
-          .keys(key(1).ow().update(), key(2).keynum(0, 1, 1).ro().access())
           .arguments(
               keyArg("destination"),
               arg("numkeys", Type.INTEGER),
