@@ -83,11 +83,12 @@ class ElectionRulesTest {
     ClusterNode sibling = replica(id);
     sibling.address(new NodeAddress(new Address("10.0.0.1", 1), 1, 1));
     sibling.progress(offset, 0);
-    sibling.position(epoch == null ? null : new Position("group", epoch, "id", offset, 0, "s"));
+    sibling.position(
+        epoch == null ? null : new Position("group", epoch, "id" + epoch, offset, 0, "s"));
     if (flag != null) {
       sibling.set(flag, true);
     }
-    var ranking = new ReplicaRanking(candidate, 9, new Position("group", 2, "id", 9, 0, "s"));
+    var ranking = new ReplicaRanking(candidate, 9, new Position("group", 2, "id2", 9, 0, "s"));
     assertThat(ranking.rank(any -> true)).isEqualTo(rank);
     assertThat(ranking.ties()).isEqualTo(ties);
     assertThat(
