@@ -33,7 +33,7 @@ import java.util.function.Predicate;
 public final class Sessions {
   public static final long COSTLY_BURST_NANOS = 2_000_000;
 
-  private static final String TOO_MANY = "-" + Phrase.TOO_MANY_CLIENTS.error(" reached\r\n");
+  private static final String TOO_MANY = "-ERR max number of clients reached\r\n";
   private static final String TOO_MANY_IN_CLUSTER =
       "-" + Phrase.TOO_MANY_CLIENTS.error(" + cluster connections reached\r\n");
   public static final String NO_MEMORY =

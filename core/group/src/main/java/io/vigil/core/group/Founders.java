@@ -34,7 +34,7 @@ record Founders(
     String seeker,
     boolean listening,
     boolean succeedsOutsider,
-    PlantedBug bug) {
+    Predicate<PlantedBug> hasBug) {
   record Founder(
       Address address, Heartbeat.Data data, long offset, int priority, Address outsidePrimary) {
     static Founder of(Peer peer) {
@@ -93,7 +93,7 @@ record Founders(
     if (seeker != null) {
       return Kind.SOUGHT.with(seeker);
     }
-    if (!silent.isEmpty() && bug != PlantedBug.SILENT_FOUNDERS_IGNORED) {
+    if (!silent.isEmpty() && !hasBug.test(PlantedBug.SILENT_FOUNDERS_IGNORED)) {
       return Kind.SILENT_NODES.with(describe(silent));
     }
     if (!members()

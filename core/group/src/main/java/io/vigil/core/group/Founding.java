@@ -101,7 +101,7 @@ final class Founding {
         group.nowMs() - soughtMs < SOUGHT_MS ? seeker.replaceAll("[^ -~]", "?") : null,
         group.nowMs() - group.watch.lostMs() < DISCOVERY_MS,
         group.outside.wasPromoted(),
-        group.env.plantedBug());
+        group.env::hasBug);
   }
 
   private FoundingVerdict exclusion() {

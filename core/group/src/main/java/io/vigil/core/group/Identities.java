@@ -154,7 +154,7 @@ final class Identities {
         group.consensus().view(),
         seen,
         group.controls()::contacts,
-        group.env.plantedBug());
+        group.env::hasBug);
   }
 
   private String objection(Status peer) {

@@ -29,7 +29,7 @@ record IdentityClaim(
     View view,
     Map<Address, Seen> seen,
     Supplier<List<Contact>> contacts,
-    PlantedBug bug) {
+    Predicate<PlantedBug> hasBug) {
   enum Verdict {
     GENUINE,
     COPY,
@@ -102,7 +102,7 @@ record IdentityClaim(
             && !last.runId.equals(runId)
             && !peer.introduction().isEmpty()
             && !peer.isAmnesic()
-            && bug != PlantedBug.STRONG_SHORT_LOG_IGNORED;
+            && !hasBug.test(PlantedBug.STRONG_SHORT_LOG_IGNORED);
     return forgot ? new Reminder(peer.id(), last.acknowledged) : null;
   }
 

@@ -2,7 +2,6 @@ package io.vigil.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,7 +49,7 @@ class FoundersTest {
                 "sought".equals(situation) ? "d:1" : null,
                 "listening".equals(situation),
                 "promoted".equals(situation),
-                PlantedBug.NONE)
+                bug -> false)
             .verdict();
     assertThat(verdict.kind()).isEqualTo(expected);
     verdict

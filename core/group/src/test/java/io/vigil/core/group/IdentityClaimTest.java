@@ -3,7 +3,6 @@ package io.vigil.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import java.util.List;
@@ -43,7 +42,7 @@ class IdentityClaimTest {
             Nodes.VIEW,
             Map.of(Nodes.address("b"), new IdentityClaim.Seen(before, "b", before.position())),
             () -> Nodes.all(replying).stream().map(Peer::contact).toList(),
-            PlantedBug.NONE);
+            bug -> false);
     assertThat(claim.verdict()).isEqualTo(expected);
   }
 

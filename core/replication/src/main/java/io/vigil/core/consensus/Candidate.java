@@ -482,7 +482,7 @@ final class Candidate implements State {
     election = recovery == null ? election : Election.RECOVERY;
     List<Status> granted = votes.values().stream().map(Vote::voter).toList();
     return new VoteCount(
-        election, electorate(), epoch, own, node.peers.statuses(), granted, node.env.plantedBug());
+        election, electorate(), epoch, own, node.peers.statuses(), granted, node.env::hasBug);
   }
 
   private void countVotes() {

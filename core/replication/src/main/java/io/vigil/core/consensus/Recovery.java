@@ -75,7 +75,7 @@ final class Recovery {
             node.storage.durability(),
             node.peers.silent().isEmpty(),
             node.peers.closedPorts(),
-            node.env.plantedBug())
+            node.env::hasBug)
         .plan();
   }
 

@@ -26,7 +26,7 @@ record RecoveryPlanner(
     Durability durability,
     boolean allReply,
     List<Address> portClosed,
-    PlantedBug bug) {
+    Predicate<PlantedBug> hasBug) {
   RecoveryVerdict plan() {
     if (any(Status::knowsOfPrimary)) {
       return None.PRIMARY_POSSIBLE;
@@ -86,7 +86,7 @@ record RecoveryPlanner(
       voters.add(successor == null ? voter : new View.Voter(successor.id(), voter.name()));
     }
     int mayBeIntact = voters.size() - amnesic - replaced - ended;
-    if (mayBeIntact >= view.majority() && bug != PlantedBug.RECOVERY_TOO_EAGER) {
+    if (mayBeIntact >= view.majority() && !hasBug.test(PlantedBug.RECOVERY_TOO_EAGER)) {
       return None.AWAITS_NODES;
     }
     Plan plan =

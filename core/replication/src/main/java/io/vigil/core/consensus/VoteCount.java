@@ -20,7 +20,7 @@ record VoteCount(
     Status own,
     List<Status> peers,
     List<Status> votes,
-    PlantedBug bug) {
+    Predicate<PlantedBug> hasBug) {
   enum Election {
     ORDINARY,
     FIRST_VIEW,
@@ -56,14 +56,14 @@ record VoteCount(
     // Another node of this site may have been promoted in the same generation.
     if (requested.forced()
         && !Generations.separate(held.epoch(), epoch)
-        && bug != PlantedBug.FORCED_PROMOTION_OUTBID) {
+        && !hasBug.test(PlantedBug.FORCED_PROMOTION_OUTBID)) {
       return Result.OPEN;
     }
     boolean behind =
         copies.stream()
             .filter(Status::holdsCopy)
             .anyMatch(each -> each.isAheadOf(own) || !own.has(Status.COMPLETE));
-    boolean skips = requested.forced() && bug == PlantedBug.FORCE_SKIPS_CATCH_UP;
+    boolean skips = requested.forced() && hasBug.test(PlantedBug.FORCE_SKIPS_CATCH_UP);
     return behind && !skips ? Result.OPEN : Result.WON;
   }
 
@@ -93,14 +93,14 @@ record VoteCount(
       case ORDINARY ->
           own.has(Status.COMPLETE)
               && (electorate.hasMajority(this::supports)
-                  || bug == PlantedBug.STRONG_MINORITY_ELECTS);
+                  || hasBug.test(PlantedBug.STRONG_MINORITY_ELECTS));
       case FIRST_VIEW -> electorate.count(this::supports) == electorate.voters().size();
       case RECOVERY -> false; // See resultOf.
     };
   }
 
   private boolean supports(String id) {
-    boolean anyLog = bug == PlantedBug.STRONG_STALE_NODE_ELECTED;
+    boolean anyLog = hasBug.test(PlantedBug.STRONG_STALE_NODE_ELECTED);
     return (id.equals(own.id()) && !own.isAmnesic())
         || has(votes, id, vote -> anyLog || !vote.isAheadOf(own));
   }
@@ -108,7 +108,7 @@ record VoteCount(
   private boolean replies(String id) {
     return id.equals(own.id())
         || has(peers, id, any -> true)
-        || bug == PlantedBug.STRONG_MINORITY_ELECTS;
+        || hasBug.test(PlantedBug.STRONG_MINORITY_ELECTS);
   }
 
   /** The voters that have given this epoch to another node. */

@@ -3,7 +3,6 @@ package io.vigil.core.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,7 @@ class RecoveryPlannerTest {
     View held = all.getLast().has(Status.ACTIVE) ? Nodes.VIEW : View.NONE;
     List<Address> ports = closed == null ? List.of() : List.of(new Address(closed, 1));
     RecoveryVerdict verdict =
-        new RecoveryPlanner(held, "group", all, durability, all.size() == 3, ports, PlantedBug.NONE)
+        new RecoveryPlanner(held, "group", all, durability, all.size() == 3, ports, bug -> false)
             .plan();
     assertThat(
             verdict instanceof RecoveryVerdict.Plan plan

@@ -2,7 +2,6 @@ package io.vigil.core.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.RecoveryVerdict.Kind;
 import io.vigil.core.consensus.RecoveryVerdict.Plan;
 import java.util.ArrayList;
@@ -49,7 +48,7 @@ class VoteCountTest {
             Nodes.one(own + "/voted"),
             peers,
             Nodes.all(votes),
-            PlantedBug.NONE);
+            bug -> false);
     assertThat(count.result()).isEqualTo(expected);
   }
 
@@ -84,7 +83,7 @@ class VoteCountTest {
             own,
             List.of(),
             Nodes.all(votes),
-            PlantedBug.NONE);
+            bug -> false);
     Plan before = new Plan(requested, Nodes.VIEW, List.of("a", "b"));
     Plan after = new Plan(decided, Nodes.VIEW, List.of("a", "b"));
     assertThat(count.resultOf(before, after, Nodes.VIEW, Nodes.all(copies))).isEqualTo(expected);
