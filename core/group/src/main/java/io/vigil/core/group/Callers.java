@@ -2,6 +2,8 @@ package io.vigil.core.group;
 
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * When other nodes have last sent heartbeats to this one. Behind a firewall or a wrong {@code
@@ -13,11 +15,24 @@ final class Callers {
   private long lastMs = NEVER;
   private long primaryMs = NEVER;
 
+  /** The last request of each voter or standby, by its id. */
+  private final Map<String, Status> requests = new LinkedHashMap<>();
+
   void heard(Status caller, String ownId, View view, long nowMs) {
     if (!caller.id().equals(ownId) && !view.isRemoved(caller.id())) {
       lastMs = nowMs;
       primaryMs = caller.has(Status.LEADING) ? lastMs : primaryMs;
+      requests.put(caller.id(), caller);
+      requests.keySet().removeIf(id -> !view.contains(id) && !view.isStandby(id));
     }
+  }
+
+  /** True if a node had the data when it last called, and did not say that it was shutting down. */
+  boolean anyMayHoldData() {
+    return requests.values().stream()
+        .filter(each -> each.has(Status.COMPLETE))
+        .map(Heartbeat::of)
+        .anyMatch(said -> said == null || !said.shuttingDown());
   }
 
   boolean any() {

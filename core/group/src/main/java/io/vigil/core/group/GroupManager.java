@@ -194,7 +194,8 @@ final class GroupManager implements Manager {
         site(),
         group.siteSwitch.requested(),
         group.health.vitals(),
-        group.settings.replicaAnnounced.get());
+        group.settings.replicaAnnounced.get(),
+        group.replication.service.isShuttingDown());
   }
 
   @Override

@@ -25,6 +25,7 @@ import java.util.List;
  * @param requestedSwitch see {@link SiteSwitch#requested}
  * @param vitals unknown up to release 0.5.0
  * @param announced its {@code replica-announced}
+ * @param shuttingDown false up to release 0.5.0
  */
 record Heartbeat(
     String runId,
@@ -42,7 +43,8 @@ record Heartbeat(
     String site,
     long requestedSwitch,
     Vitals vitals,
-    boolean announced) {
+    boolean announced,
+    boolean shuttingDown) {
   private static final int FIELDS = 9;
   private static final int MAX_PORT = 65_535;
   private static final String NO_DATA = "-";
@@ -115,7 +117,8 @@ record Heartbeat(
             : "",
         fields.length > FIELDS + 5 ? Position.number(fields[FIELDS + 5]) : 0,
         fields.length > FIELDS + 6 ? Vitals.parse(fields[FIELDS + 6]) : Vitals.UNKNOWN,
-        fields.length <= FIELDS + 7 || !fields[FIELDS + 7].equals("0"));
+        fields.length <= FIELDS + 7 || !fields[FIELDS + 7].equals("0"),
+        fields.length > FIELDS + 8 && fields[FIELDS + 8].equals("1"));
   }
 
   private static int port(String text) {
@@ -137,6 +140,7 @@ record Heartbeat(
         shards,
         readPort + ";" + site + ";" + requestedSwitch,
         vitals.encode(),
-        announced ? "1" : "0");
+        announced ? "1" : "0",
+        shuttingDown ? "1" : "0");
   }
 }

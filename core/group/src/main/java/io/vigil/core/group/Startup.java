@@ -62,7 +62,7 @@ public final class Startup {
 
   /** Records a shutdown without contact, if a firewall may be hiding nodes that have the data. */
   void endsAlone() {
-    if (group.settings.isMemoryOnly() && group.roster.any(peer -> peer.contact().fellSilent())) {
+    if (group.settings.isMemoryOnly() && group.callers.anyMayHoldData()) {
       mark.set(true);
     }
   }

@@ -55,15 +55,12 @@ final class Nodes {
     if (words.contains("silent")) {
       String failure = value(words, "error", "no reply");
       return new Peer(
-          new Contact(address, null, 0, 0, false, false, false, false, failure, null),
-          null,
-          NOW_MS,
-          0);
+          new Contact(address, null, 0, 0, false, false, false, failure, null), null, NOW_MS, 0);
     }
     long askedMs = words.contains("stale") ? 0 : NOW_MS;
     Status status = status(words);
     return new Peer(
-        new Contact(address, status, askedMs, NOW_MS, false, false, true, false, "", null),
+        new Contact(address, status, askedMs, NOW_MS, false, true, false, "", null),
         Heartbeat.of(status),
         0,
         1);
@@ -97,7 +94,8 @@ final class Nodes {
             "",
             0,
             Vitals.UNKNOWN,
-            true);
+            true,
+            false);
     var told =
         new Introduction(
             value(words, "name", "same"), words.contains("copy"), position, null, null);

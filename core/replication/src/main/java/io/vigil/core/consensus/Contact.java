@@ -12,7 +12,6 @@ import io.vigil.core.resp.Reply;
  * @param heardMs when it arrived, or else when the address was first dialed
  * @param isGone true if the process that sent it has ended: it has closed the link and takes no new
  *     one, or another process is loading there
- * @param fellSilent true if its replies stopped while the link was open, which no shutdown causes
  * @param isMember true if that status is current and comes from another node of this group
  * @param isStranger true if that status comes from a node that counts for nothing here
  * @param failure why the last attempt brought no status; empty if it did
@@ -24,7 +23,6 @@ public record Contact(
     long askedMs,
     long heardMs,
     boolean isGone,
-    boolean fellSilent,
     boolean isMember,
     boolean isStranger,
     String failure,

@@ -55,7 +55,6 @@ final class Peers {
 
     // These outlast the link; see Contact.
     private Status lastStatus;
-    private boolean fellSilent;
     private long heardMs = node.nowMs();
     private boolean gone;
     private boolean loading;
@@ -111,7 +110,6 @@ final class Peers {
     }
 
     private void timedOut() {
-      fellSilent |= status != null;
       boolean inHandshake = link.error() == IoError.TLS;
       failure = inHandshake ? "the TLS handshake timed out" : "no reply";
       dialError = inHandshake ? IoError.TLS : link.wasOpened() ? null : IoError.TIMED_OUT;
@@ -208,7 +206,6 @@ final class Peers {
     }
 
     private void remember(Reply reply) {
-      fellSilent = false;
       String[] parts = (reply instanceof Reply.Failure error ? error.text() : "").split(PROCESS, 2);
       failure = parts[0];
       loadingAs = parts.length == 2 ? parts[1] : null;
@@ -373,7 +370,6 @@ final class Peers {
               peer.statusAskedMs,
               peer.heardMs,
               peer.gone,
-              peer.fellSilent,
               peer.hasReplied() && isMember(peer, own),
               peer.lastStatus != null && !(peer.accepted && peer.lastStatus.isRelatedTo(own)),
               peer.failure,

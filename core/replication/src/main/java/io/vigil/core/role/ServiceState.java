@@ -53,6 +53,10 @@ public final class ServiceState implements Obstacle.Source {
     shuttingDown = isUnderWay;
   }
 
+  public boolean isShuttingDown() {
+    return shuttingDown.getAsBoolean();
+  }
+
   /** For a group that may be no member of its deployment; supplies why it is none, or null. */
   public void bindMembership(Supplier<String> problem) {
     groupProblem = problem;
