@@ -215,4 +215,8 @@ public final class Arguments {
   public void immutable(boolean value) {
     immutable = value;
   }
+
+  public boolean isImmutable() {
+    return immutable;
+  }
 }

@@ -246,6 +246,9 @@ public final class Propagation {
   private void keep(Effect effect) {
     pending.add(effect);
     long bytes = effect.words.retainedBytes() + effect.words.totalBytes() * copies();
+    if (effect.words.isImmutable()) {
+      bytes -= effect.words.totalBytes(); // Those of a queued command are charged to its client.
+    }
     chargedBytes += bytes;
     budget.charge(bytes);
   }

@@ -56,6 +56,9 @@ public interface Attachment {
   /** All output has been sent. */
   default void drained() {}
 
+  /** The client is about to be closed for its memory, so its unsent commands must not linger. */
+  default void discard() {}
+
   /** The client is gone. */
   default void left() {}
 }

@@ -129,8 +129,12 @@ public final class Backpressure {
 
   /** Frees memory at once for the primary's stream; false if too little can be freed. */
   public boolean takeForPrimary(long bytes) {
+    long needed = bytes - streamOverdraftBytes(); // Closing clients lowers the overdraft.
     supply.reclaimNow(bytes, 0);
-    return bytes <= budget.freeBytes() + streamOverdraftBytes();
+    if (needed > budget.freeBytes()) {
+      closeLargestUntilFree(needed, true);
+    }
+    return needed <= budget.freeBytes();
   }
 
   void add(Session session, MemoryDemand demand, boolean forInput) {
@@ -171,13 +175,17 @@ public final class Backpressure {
 
   /** The last resort. Closes nobody if the memory is not held by clients. */
   public void closeLargestUntilFree(long bytes) {
+    closeLargestUntilFree(bytes, false);
+  }
+
+  private void closeLargestUntilFree(long bytes, boolean alsoWaiting) {
     long missing = bytes - budget.freeBytes();
     List<Session> holders = new ArrayList<>();
     sessions.forEach(
         session -> {
           // A request that waits holds only what was reserved for it.
           if (session.isSubjectToBackpressure()
-              && !waiting.containsKey(session)
+              && (alsoWaiting || !waiting.containsKey(session))
               && session.footprintBytes() > IDLE_BYTES) {
             holders.add(session);
           }
@@ -187,8 +195,22 @@ public final class Backpressure {
     }
     sortForClosing(holders);
     for (int i = 0; i < holders.size() && budget.freeBytes() < bytes; i++) {
-      sessions.evictClient(holders.get(i));
+      Session holder = holders.get(i);
+      if (!holder.isClosing() && !fitsTransitOverdraft(holder)) {
+        if (holder.attachment() != null) {
+          holder.attachment().discard();
+        }
+        sessions.evictClient(holder);
+      }
     }
+  }
+
+  /** Closing such a client gains little, since the budget may be overdrawn by what it holds. */
+  private boolean fitsTransitOverdraft(Session session) {
+    long transit = session.attachment() == null ? 0 : session.attachment().transitBytes();
+    return sessions.memory().countsTransit(session)
+        && sessions.memory().transitBytes() <= MAX_TRANSIT_OVERDRAFT_BYTES
+        && session.footprintBytes() <= 4 * transit;
   }
 
   private static void sortForClosing(List<Session> candidates) {

@@ -35,7 +35,9 @@ public final class Transaction {
 
   private Arguments copy(Arguments arguments) {
     if (room == null || arguments.totalBytes() > room.length - usedBytes) {
-      return arguments.retain();
+      Arguments copy = arguments.retain();
+      copy.immutable(true); // Its effect needs no further copy.
+      return copy;
     }
     Arguments copy = arguments.copyTo(room, usedBytes);
     usedBytes += (int) arguments.totalBytes();

@@ -535,6 +535,13 @@ public final class Channel implements Attachment {
   }
 
   @Override
+  public void discard() {
+    relay.remove(this);
+    input.restartAt(input.end());
+    incomplete.restartAt(incomplete.end());
+  }
+
+  @Override
   public void left() {
     inputEnded();
     if (number != 0 && (link != null || everSent < input.end())) {

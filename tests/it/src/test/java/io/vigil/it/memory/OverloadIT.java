@@ -260,7 +260,7 @@ class OverloadIT {
     Await.until(
         "the buffers are returned to the budget",
         Duration.ofSeconds(60),
-        () -> Long.parseLong(primary.info("vigil_memory_buffers")) < 2 << 20);
+        () -> bufferBytes(primary, entry.port() != primary.port()) < 2 << 20);
     if (duration.isPositive()) {
       Duration cpu =
           cpu(primary.process().toHandle())
@@ -271,6 +271,12 @@ class OverloadIT {
         primary.call("FLUSHALL");
       }
     }
+  }
+
+  /** A group's backlog is larger than the bound, and stays. */
+  private static long bufferBytes(DataNode node, boolean inGroup) throws IOException {
+    return Long.parseLong(node.info("vigil_memory_buffers"))
+        - (inGroup ? Long.parseLong(node.info("mem_total_replication_buffers")) : 0);
   }
 
   private void probeUntilDone(DataNode primary, Future<Void> round) throws Exception {
