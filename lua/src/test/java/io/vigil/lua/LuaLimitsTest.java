@@ -104,6 +104,7 @@ class LuaLimitsTest {
         "table.insert({x = 1}, -1.2e8, 0) | position out of bounds",
         "return string.char(256) | invalid value"
       })
+  @Tag("slow")
   void whatIsTooLargeIsAnError(String source, String expected) {
     assertThat(scripts.failure(source)).contains(expected.strip());
     assertThat(scripts.run("return 'alive'")).isEqualTo("alive");
@@ -182,6 +183,7 @@ class LuaLimitsTest {
         "return ('x'):find(('('):rep(1e5))",
         "return ('b'):rep(1e5):find('[' .. ('a'):rep(3e4) .. 'b]*$')"
       })
+  @Tag("slow")
   void patternsThatBlowUpAreErrors(String source) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long begin = threads.getCurrentThreadCpuTime();

@@ -39,6 +39,7 @@ final class ClusterSimulatorTest {
   /** Its old primary is its replica by then: each would wait for the other. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("slow")
   void aPrimaryThatForgotItsPromotionLeadsAgain(long seed) {
     Fault fault = new Fault(Kind.FORGET_PROMOTION, 5_000, 1_000, seed);
     Outcome<ClusterTotals> outcome =

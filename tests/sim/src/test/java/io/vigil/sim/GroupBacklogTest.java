@@ -64,6 +64,7 @@ class GroupBacklogTest {
   }
 
   @Test
+  @Tag("slow")
   void itShrinksAsTheDataFillTheHeap() {
     int withRedisDefault = fill(start(48, SIZE + " 1mb").primary());
     OneLineGroup group = start(48, "");

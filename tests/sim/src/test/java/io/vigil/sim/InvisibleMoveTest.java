@@ -125,6 +125,7 @@ class InvisibleMoveTest extends ShardFixture {
 
   /** Such a node sends every large collection in parts. */
   @Test
+  @Tag("slow")
   void aLongElementArrives() {
     start("allkeys-lfu");
     create("HSET @ f v; HEXPIRE @ 9000 FIELDS 1 f; HSET @ long " + "%".repeat(5000), 1);

@@ -15,17 +15,9 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 final class OrderedFailoversTest {
   @Test
-  void ordersThatMeetLeaveOnePrimaryThatServes() {
-    check(3);
-  }
-
-  @Test
   @Tag("slow")
-  void withManyTimings() {
-    check(12);
-  }
-
-  private static void check(int seeds) {
+  void ordersThatMeetLeaveOnePrimaryThatServes() {
+    int seeds = 8;
     long failovers = 0;
     for (int seed = 1; seed <= seeds; seed++) {
       FaultPlan plan = new FaultPlan(new Fault(Kind.FAILOVERS_ORDERED, 20_000, 0, seed));

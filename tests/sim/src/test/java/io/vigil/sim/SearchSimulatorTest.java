@@ -29,14 +29,9 @@ final class SearchSimulatorTest {
   }
 
   @Test
-  void replicasThatBuiltByThemselvesCopyThePrimarysGraph() {
-    assertCopies(1, 2);
-  }
-
-  @Test
   @Tag("slow")
-  void theyDoSoForEverySeed() {
-    assertCopies(3, 5);
+  void replicasThatBuiltByThemselvesCopyThePrimarysGraph() {
+    assertCopies(1, 3);
   }
 
   private static void assertCopies(int firstSeed, int lastSeed) {

@@ -324,6 +324,7 @@ class SentinelMembersTest {
   }
 
   @Test
+  @Tag("slow")
   void eachVersionHasOneValueUnderRandomFaults() {
     for (long seed = 0; seed < 5; seed++) {
       churn(seed);

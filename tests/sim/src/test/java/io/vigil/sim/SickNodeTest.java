@@ -71,6 +71,7 @@ class SickNodeTest {
 
   @ParameterizedTest
   @CsvSource({"3, always, 1000", "3, memory, 500", "3, everysec, 10000", "5, always, 1000"})
+  @Tag("slow")
   void aPrimaryBehindABlackHoleGivesWayOnce(int size, String level, long timeoutMs) {
     start(size, "vigil-group-durability " + level, "vigil-group-timeout " + timeoutMs);
     scenario.network.dropLargePackets(around(primary));
@@ -119,6 +120,7 @@ class SickNodeTest {
   }
 
   @Test
+  @Tag("slow")
   void anElectionDoesNotWaitForASickPrimaryThatStallsInItsHandOver() {
     start(3, "vigil-group-timeout 20000", "vigil-group-durability memory");
     sicken(primary, "no dial");

@@ -206,6 +206,7 @@ class BoundedWorkTest {
   }
 
   @Test
+  @Tag("slow")
   void bloomFiltersWithManySubFilters() {
     assertRefused("BF.INSERT k CAPACITY 100 EXPANSION 1 ITEMS " + each(100_000, i -> i));
     run("BF.INSERT k CAPACITY 1 EXPANSION 1 ITEMS " + each(1000, i -> i));
@@ -313,6 +314,7 @@ class BoundedWorkTest {
   // ---- Accepted elsewhere
 
   @Test
+  @Tag("slow")
   void aLoggedCommandIsNeverRefused() {
     List<String> commands =
         List.of(

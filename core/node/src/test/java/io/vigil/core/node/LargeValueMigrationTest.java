@@ -82,6 +82,7 @@ class LargeValueMigrationTest {
   }
 
   @Test
+  @Tag("slow")
   void anAofRewriteFallsBackToAnRdbForPendingEntriesThatDoNotFit() {
     String options = "enable-debug-command yes\nappendonly yes\naof-use-rdb-preamble no\n";
     CommandTester node =

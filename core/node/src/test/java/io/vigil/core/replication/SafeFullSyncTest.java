@@ -155,6 +155,7 @@ class SafeFullSyncTest extends PlayedPrimary {
   }
 
   @Test
+  @Tag("slow")
   void oldDataAreNotDroppedForWhatCannotFitByItself() {
     limitMemory();
     follow();

@@ -25,7 +25,7 @@ class IndexUpkeepTest {
   private final Corpus corpus = new Corpus(tester);
 
   @Test
-  @Tag("extended")
+  @Tag("slow")
   void everyWriteReachesTheIndexAndReplaysToTheSameGraph() {
     tester.configure("appendonly", "yes");
     tester.world().advanceMs(200);

@@ -183,6 +183,7 @@ class SlicedQueryTest {
   }
 
   @Test
+  @Tag("slow")
   void aQueryThatWritersOutrunFails() {
     create();
     String costly =

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The managers of clusters, stock and ours, with nodes of either kind. */
 @Tag("peer")
-@Tag("extended")
+@Tag("slow")
 class ClusterManagerIT {
   private static final int KEYS = 600;
 
@@ -121,7 +121,6 @@ class ClusterManagerIT {
 
   @ParameterizedTest
   @CsvSource({"redis-cli, STOCK", "redis-cli, OURS", "/usr/bin/redis-cli, OURS"})
-  @Tag("slow")
   void aClusterIsMadeAndChangedWithoutLosingKeys(String client, TestCluster.Maker others)
       throws IOException {
     start(client, others);

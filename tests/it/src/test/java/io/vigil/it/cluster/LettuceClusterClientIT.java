@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lettuce in a cluster of ours. */
-@Tag("extended")
+@Tag("slow")
 class LettuceClusterClientIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -131,7 +131,6 @@ class LettuceClusterClientIT {
   }
 
   @Test
-  @Tag("slow")
   void writesGoOnWhenAPrimaryDies() throws Exception {
     RedisAdvancedClusterCommands<String, String> commands = connection.sync();
     ClusterLoad.assertWritesGoOnAfterDeath(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </pre>
  */
 @Tag("peer")
-@Tag("extended")
+@Tag("slow")
 class MixedClusterIT {
   private static final int KEYS = 300;
 
@@ -98,7 +98,6 @@ class MixedClusterIT {
   }
 
   @Test
-  @Tag("slow")
   void eachHandsOverToTheOther() throws Exception {
     DataNode ours = cluster.node(0);
     DataNode stock = cluster.node(1);
@@ -122,7 +121,6 @@ class MixedClusterIT {
   }
 
   @Test
-  @Tag("slow")
   void allSayTheSame() throws Exception {
     write("one", cluster.node(0), cluster.node(1), cluster.node(2));
     cluster.node(3).awaitEqualTo(cluster.node(0));

@@ -114,6 +114,7 @@ class ImportIT {
   }
 
   @Test
+  @Tag("slow")
   void goesOnThroughAHandOverAndABrokenLink() throws IOException {
     source.call("FUNCTION", "LOAD", LIBRARY);
     source.call(
@@ -286,6 +287,7 @@ class ImportIT {
   }
 
   @Test
+  @Tag("slow")
   void aScanOfANearlyFullSourceEvictsNothing() throws IOException {
     source.call(
         "EVAL",

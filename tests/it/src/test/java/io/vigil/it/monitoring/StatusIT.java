@@ -90,6 +90,7 @@ class StatusIT {
   }
 
   @Test
+  @Tag("slow")
   void twoSitesThroughAPartitionAndAForcedSwitch() throws IOException {
     try (VigilGroup group =
         VigilGroup.builder().standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts of the administrator as real processes of a Sentinel. */
-@Tag("extended")
+@Tag("slow")
 final class SentinelScriptsIT {
 
   private static final String NOTE =

@@ -345,6 +345,7 @@ class ConfigurationFilesIT {
   }
 
   @Test
+  @Tag("slow")
   void sentinelsWithPasswordsFailOverAndRewriteTheirFiles() throws Exception {
     startGuardedGroup();
     assertThat(Resp.text(port, "GET", "a")).isEqualTo("NOAUTH Authentication required.");
