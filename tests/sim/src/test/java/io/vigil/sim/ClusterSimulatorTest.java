@@ -24,7 +24,7 @@ final class ClusterSimulatorTest {
   @Test
   @Tag("slow")
   void everySeedHoldsAndEveryKindOfEventOccurs() {
-    FixedSeeds.assertHold(4, seed -> SimMain.clusters(seed, seed, false, false));
+    FixedSeeds.assertHold(10, seed -> SimMain.clusters(seed, seed, false, false));
   }
 
   @Test
