@@ -193,6 +193,18 @@ class ShardGuardTest {
     assertThat(groups.status()).contains("cross_slot_commands:" + noted + "\r");
   }
 
+  @Test
+  void anAbortedTransactionIsCheckedForRightsButNotNoted() {
+    start(1);
+    groups.primary(0).require("ACL", "SETUSER", "default", "-append");
+    RawClient client = new RawClient(scenario, node(0, false));
+    assertThat(client.send("MULTI", "SELECT", "FLUSHALL", "APPEND a b", "DISCARD").read(500))
+        .containsSubsequence("+OK", "-ERR", "+QUEUED", "-NOPERM", "+OK");
+    assertThat(groups.status()).contains("cross_slot_commands:\r");
+    client.send("MULTI", "FLUSHALL").read(500);
+    assertThat(groups.status()).contains("cross_slot_commands:flushall\r");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {GIVEN, "c"})
   void aCompactionRuleAcrossSlotsRefusesSamplesUntilItIsRemoved(String destination) {

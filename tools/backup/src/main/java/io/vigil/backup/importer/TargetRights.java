@@ -79,6 +79,9 @@ record TargetRights(Target target, Findings findings, Report report) {
         report.sayOnce("Warning: cannot check the rights on the target: " + failure.text());
         return;
       }
+      // This error aborts the transaction, so that no shard takes its commands for an
+      // application's.
+      connection.call("SELECT");
       String key = Transfer.unusedKey(slot -> true);
       for (String name : names) {
         List<String> words = new ArrayList<>(List.of(name.split("\\|", -1)));

@@ -137,6 +137,9 @@ public final class SlotGuard {
   /** A lane's transaction is placed at EXEC: no shard would take it if it has several slots. */
   private Refusal checkQueued(Invocation in, Kind kind) {
     Session session = in.session();
+    if (isAlone() && session.transaction().failed()) {
+      return null; // It will not run, so it shows nothing that the application depends on.
+    }
     if (!isAlone()
         && !session.isClusterClient()
         && placement.selectsNoDatabase(in.command(), in.arguments())) {
