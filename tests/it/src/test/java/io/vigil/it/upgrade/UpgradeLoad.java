@@ -21,8 +21,12 @@ import java.util.regex.Pattern;
 final class UpgradeLoad implements AutoCloseable {
   private static final int PAUSE_MS = 10;
 
+  /** Shards have three times the writers, whose load would starve each node that restarts. */
+  private static final int PAUSE_WITH_SHARDS_MS = 100;
+
   final int port;
   private final boolean mayDrop;
+  private final int pauseMs;
   private final NavigableSet<Long> acknowledged = new ConcurrentSkipListSet<>();
   private final String name;
   private final Queue<String> faults = new ConcurrentLinkedQueue<>();
@@ -37,6 +41,7 @@ final class UpgradeLoad implements AutoCloseable {
   UpgradeLoad(int port, String hashTag, boolean mayDrop) {
     this.mayDrop = mayDrop;
     this.port = port;
+    this.pauseMs = hashTag.isEmpty() ? PAUSE_MS : PAUSE_WITH_SHARDS_MS;
     this.name = hashTag + "through-" + port;
     writer = Thread.ofPlatform().daemon().start(() -> reconnect(this::write, true));
     Thread.ofPlatform().daemon().start(() -> reconnect(this::listen, false));
@@ -108,7 +113,7 @@ final class UpgradeLoad implements AutoCloseable {
         faults.add("INCR of " + written + ": " + reply);
         return;
       }
-      Await.sleep(PAUSE_MS);
+      Await.sleep(pauseMs);
     }
   }
 
