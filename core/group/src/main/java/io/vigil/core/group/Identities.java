@@ -162,6 +162,8 @@ final class Identities {
       return null;
     }
     IdentityClaim claim = claimOf(peer);
+    Holder holder =
+        claim.holder(); // Before the verdict, since its last reply may expire meanwhile.
     return switch (claim.verdict()) {
       case GENUINE -> null;
       case COPY -> "a copy of a member takes part in no group";
@@ -172,7 +174,7 @@ final class Identities {
                   + "' and '"
                   + group.name()
                   + "'). Correct the name, or the addresses in vigil-group");
-      case TAKEN -> "it has the identity of the member that runs at " + claim.holder().address();
+      case TAKEN -> "it has the identity of the member that runs at " + holder.address();
       case ROLLED_BACK -> "it has lost writes that it had acknowledged";
     };
   }

@@ -181,8 +181,7 @@ public final class SiteSwitch {
     if (!site.equals(group.sites.own())) {
       return "ERR Send FORCE to a node of the site " + site;
     }
-    SitePromotion promotion = group.consensus().promotion;
-    return promotion.isPossible() ? null : promotion.error();
+    return group.consensus().promotion.error();
   }
 
   /** For heartbeats: the number of the planned switch that this node asks for, or 0. */

@@ -310,11 +310,12 @@ final class Candidate implements State {
       return false;
     }
     if (!node.view().isActive() && best == null) {
-      Formation.Verdict verdict = node.formation.verdict(node.nowMs() - startedMs);
+      Formation.Snapshot seen = node.formation.snapshot();
+      Formation.Verdict verdict = seen.verdict(node.nowMs() - startedMs);
       if (verdict == Formation.Verdict.FORM) {
         return hasTurn();
       }
-      hindered(node.formation.describe(verdict));
+      hindered(node.formation.describe(seen, verdict));
       lostGroup = verdict == Formation.Verdict.GROUP_LOST;
       return false;
     }

@@ -59,23 +59,22 @@ final class Formation {
     soughtMs = node.nowMs();
   }
 
-  /** Whether a group may form after {@code waitedMs}. */
-  Verdict verdict(long waitedMs) {
+  Snapshot snapshot() {
     return new Snapshot(
-            node.status(),
-            node.peers.statuses(),
-            node.peers.size(),
-            !node.peers.silent().isEmpty() && !node.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED),
-            switchedOnLive,
-            wasPromoted,
-            switchedOnLive || node.manager.knowsAllPeers(),
-            !switchedOnLive && node.manager.remembersGroup(),
-            node.manager.objectionToForming(switchedOnLive) != null,
-            node.nowMs() - soughtMs < SOUGHT_MS,
-            node.log.isInDoubt())
-        .verdict(waitedMs);
+        node.status(),
+        node.peers.statuses(),
+        node.peers.size(),
+        !node.peers.silent().isEmpty() && !node.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED),
+        switchedOnLive,
+        wasPromoted,
+        switchedOnLive || node.manager.knowsAllPeers(),
+        !switchedOnLive && node.manager.remembersGroup(),
+        node.manager.objectionToForming(switchedOnLive),
+        node.nowMs() - soughtMs < SOUGHT_MS,
+        node.log.isInDoubt());
   }
 
+  /** {@code managerObjection} is null if there is none. It can lapse between two calls. */
   record Snapshot(
       Status own,
       List<Status> peers,
@@ -85,16 +84,17 @@ final class Formation {
       boolean wasPromoted,
       boolean knowsPeers,
       boolean managerRemembers,
-      boolean managerObjects,
+      String managerObjection,
       boolean sought,
       boolean inDoubt) {
+    /** Whether a group may form after {@code waitedMs}. */
     Verdict verdict(long waitedMs) {
       if (managerRemembers
           || own.has(Status.FORMED)
           || peers.stream().anyMatch(peer -> peer.has(Status.FORMED) && !own.isAheadOf(peer))) {
         return Verdict.GROUP_LOST;
       }
-      if (managerObjects) {
+      if (managerObjection != null) {
         return Verdict.MANAGER_OBJECTS;
       }
       if (sought && !knowsPeers) {
@@ -117,11 +117,11 @@ final class Formation {
     }
   }
 
-  String describe(Verdict verdict) {
+  String describe(Snapshot seen, Verdict verdict) {
     return switch (verdict) {
       case FORM -> "";
       case GROUP_LOST -> LOST;
-      case MANAGER_OBJECTS -> node.manager.objectionToForming(switchedOnLive);
+      case MANAGER_OBJECTS -> seen.managerObjection;
       case SOUGHT ->
           "an existing group expects a member at this address; point the Sentinels at its primary";
       case REPLICA_MAY_BE_AHEAD -> "a replica may have newer data";

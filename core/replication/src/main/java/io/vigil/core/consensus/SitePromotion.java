@@ -72,9 +72,10 @@ public final class SitePromotion {
     return planner(node.recovery.others()).obstacle() == PromotionPlanner.Obstacle.NONE;
   }
 
-  /** The error reply, unless it {@link #isPossible}. */
+  /** The error reply; null if the promotion is possible. */
   public String error() {
-    return planner(node.recovery.others()).error();
+    PromotionPlanner planner = planner(node.recovery.others());
+    return planner.obstacle() == PromotionPlanner.Obstacle.NONE ? null : planner.error();
   }
 
   PromotionPlanner planner(List<Status> others) {

@@ -40,9 +40,14 @@ class FormationTest {
             situation.equals("promoted"),
             live,
             situation.equals("remembered"),
-            situation.equals("objection"),
+            situation.equals("objection") ? "not yet" : null,
             situation.equals("sought"),
             situation.equals("in doubt"));
     assertThat(node.verdict(waitedMs)).isEqualTo(expected);
+    if (expected == Formation.Verdict.MANAGER_OBJECTS) {
+      assertThat(new Formation(null).describe(node, expected))
+          .as("the objection as it was decided on, without asking the node again")
+          .isEqualTo("not yet");
+    }
   }
 }
