@@ -132,6 +132,7 @@ public final class ConsistencyCommand {
             leaders.map(peer -> peer.address).findFirst().orElse(null),
             ahead == null ? null : ahead.address,
             node.manager.isApart() && node.manager.ownAddress() == null,
+            !node.manager.peers().isEmpty(),
             node.peers.any(node.sharedState::lacks),
             node.peers.anyRefuses());
     SurvivorVerdict verdict = SurvivorVerdict.of(survivor);

@@ -27,6 +27,7 @@ enum SurvivorVerdict {
       Address primary,
       Address ahead,
       boolean unlisted,
+      boolean dials,
       boolean lacksSharedState,
       boolean anyRefuses) {}
 
@@ -40,13 +41,14 @@ enum SurvivorVerdict {
     if (node.primary != null) {
       return HEARS_PRIMARY;
     }
+    boolean looking = node.own.has(Status.WITHHOLDS) && !node.own.has(Status.LEADING);
     if (node.unlisted) {
-      return UNLISTED;
+      return looking && node.dials ? LOOKING : UNLISTED; // It finds itself by dialing.
     }
     if (node.ahead != null) {
       return BEHIND;
     }
-    if (node.own.has(Status.WITHHOLDS) && !node.own.has(Status.LEADING)) {
+    if (looking) {
       return LOOKING;
     }
     if (node.lacksSharedState) {

@@ -17,6 +17,8 @@ class SurvivorVerdictTest {
           a:9,                 primary,     HEARS_PRIMARY
           a:9,                 ahead,       BEHIND
           a:9,                 unlisted,    UNLISTED
+          a:9/withholds,       unlisted,    LOOKING
+          a:9/withholds,       no address,  UNLISTED
           a:9/withholds,       alone,       LOOKING
           a:9/withholds/leads, alone,       BEST
           a:9,                 later users, LACKS_SHARED_STATE
@@ -33,7 +35,8 @@ class SurvivorVerdictTest {
             own.position(),
             primary,
             ahead,
-            situation.equals("unlisted"),
+            situation.equals("unlisted") || situation.equals("no address"),
+            !situation.equals("no address"),
             situation.equals("later users"),
             situation.equals("refused"));
     assertThat(SurvivorVerdict.of(survivor)).isEqualTo(expected);
