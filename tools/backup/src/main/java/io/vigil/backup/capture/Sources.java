@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Works out the {@link Source} of a running deployment. */
 public final class Sources {
@@ -46,13 +47,17 @@ public final class Sources {
   public Source of(List<Primary> primaries) {
     String name = "";
     Set<String> addresses = new TreeSet<>(List.of(text(connector.seed())));
+    Set<String> named = new TreeSet<>();
     Set<String> ids = new TreeSet<>();
     Map<String, String> processes = new TreeMap<>();
     for (Primary primary : primaries) {
       Sample sample = primary.sample();
       addresses.add(text(primary.address()));
       if (sample != null) {
-        name = sample.info().text("vigil_group_name");
+        if (!sample.info().is("vigil_shard_is_first", "0")) {
+          name = sample.info().text("vigil_group_name");
+          primary.members().forEach(each -> named.add(text(each.address())));
+        }
         primary.members().forEach(each -> addresses.add(text(each.address())));
         ids.addAll(List.of(sample.history(), sample.previousHistory()));
         if (sample.info().has("vigil_group_id")) {
@@ -65,9 +70,9 @@ public final class Sources {
       }
     }
     ids.removeIf(id -> id.chars().allMatch(each -> each == '0'));
-    return processes.isEmpty()
-        ? null
-        : new Source(name, List.copyOf(addresses), List.copyOf(ids), processes);
+    // Only the first few are shown beside the name.
+    List<String> ordered = Stream.concat(named.stream(), addresses.stream()).distinct().toList();
+    return processes.isEmpty() ? null : new Source(name, ordered, List.copyOf(ids), processes);
   }
 
   private String text(Address address) {
