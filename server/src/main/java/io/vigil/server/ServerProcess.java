@@ -78,7 +78,8 @@ final class ServerProcess {
         return 1;
       }
       supervision =
-          Supervision.begin(settings.supervised.get(), System::getenv, log, new DatagramNotifier());
+          Supervision.begin(
+              settings.supervised.get(), System::getenv, log, new DatagramNotifier(false));
       boolean background = settings.daemonize.get() && !supervision.isSupervised();
       if (background && !Daemon.isDaemon()) {
         return Daemon.start(

@@ -69,7 +69,9 @@ final class StartConfiguration {
       }
       log.syslog(
           new Syslog(
-              new DatagramNotifier(), settings.syslogIdent.get(), settings.syslogFacility.get()));
+              new DatagramNotifier(true),
+              settings.syslogIdent.get(),
+              settings.syslogFacility.get()));
     }
     warnOfUnwritableDirectory(log);
   }

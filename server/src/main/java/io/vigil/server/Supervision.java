@@ -24,6 +24,7 @@ final class Supervision {
   private final String socket;
   private boolean stopping;
   private boolean ready;
+  private boolean failing;
   private String status = "";
   private long extendsAgainMs = Long.MIN_VALUE;
 
@@ -72,19 +73,17 @@ final class Supervision {
     return socket != null;
   }
 
-  /** The start is complete; only the first call counts. */
+  /** The start is complete. Calls count until one message has got through. */
   void ready() {
     if (!ready && !stopping) {
-      ready = true;
-      tell("READY=1\n");
+      ready = tell("READY=1\n");
     }
   }
 
   /** Sets the line in {@code systemctl status}. It may quote a peer, which must add no line. */
   void status(String text) {
-    if (!text.equals(status)) {
+    if (!text.equals(status) && tell("STATUS=" + text.replaceAll("[^ -~]", "?") + "\n")) {
       status = text;
-      tell("STATUS=" + text.replaceAll("[^ -~]", "?") + "\n");
     }
   }
 
@@ -105,14 +104,19 @@ final class Supervision {
     }
   }
 
-  private void tell(String message) {
+  private boolean tell(String message) {
     if (socket == null || socket.isEmpty()) {
-      return;
+      return true;
     }
     try {
       notifier.send(socket, message);
+      failing = false;
     } catch (IOException e) {
-      log.warning("systemd supervision error: sd_notify: " + e.getMessage());
+      if (!failing) {
+        log.warning("systemd supervision error: sd_notify: " + e.getMessage());
+      }
+      failing = true;
     }
+    return !failing;
   }
 }

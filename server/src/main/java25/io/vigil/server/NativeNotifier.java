@@ -16,10 +16,11 @@ import java.util.Arrays;
  * Loaded only for systemd supervision and syslog.
  */
 @SuppressWarnings("restricted") // Native functions are the point of it.
-final class NativeNotifier implements Supervision.Notifier {
+record NativeNotifier(boolean waits) implements Supervision.Notifier {
   // Linux, all architectures of ours.
   private static final int AF_UNIX = 1;
   private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
+  private static final int MSG_DONTWAIT = 0x40;
   private static final int MSG_NOSIGNAL = 0x4000;
   private static final int PATH_OFFSET = 2;
   private static final int LONGEST_PATH = 107;
@@ -51,8 +52,7 @@ final class NativeNotifier implements Supervision.Notifier {
     }
   }
 
-  private static long send(int descriptor, MemorySegment text, MemorySegment address)
-      throws Throwable {
+  private long send(int descriptor, MemorySegment text, MemorySegment address) throws Throwable {
     MethodHandle sendTo =
         Linker.nativeLinker()
             .downcallHandle(
@@ -65,10 +65,11 @@ final class NativeNotifier implements Supervision.Notifier {
                     ValueLayout.JAVA_INT,
                     ValueLayout.ADDRESS,
                     ValueLayout.JAVA_INT));
+    int flags = MSG_NOSIGNAL | (waits ? 0 : MSG_DONTWAIT);
     long sent =
         (long)
             sendTo.invoke(
-                descriptor, text, text.byteSize(), MSG_NOSIGNAL, address, (int) address.byteSize());
+                descriptor, text, text.byteSize(), flags, address, (int) address.byteSize());
     int closed = (int) function("close", 1).invoke(descriptor);
     return closed == 0 ? sent : -1;
   }
