@@ -4,6 +4,9 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.Tenure;
+import io.vigil.core.consensus.View;
+import java.util.List;
 
 /**
  * The failure detector: whether this node hears a primary, and whether a primary hears a majority.
@@ -208,10 +211,14 @@ final class PrimaryWatch {
 
   /** A primary that no majority answers makes room for one that the others can reach. */
   void requireMajority() {
-    if (group.consensus().leadership() != null
-        && !group.consensus().view().hasMajority(this::isHeard)
-        && !group.env.hasBug(PlantedBug.PRIMARY_NEVER_STEPS_DOWN)) {
-      group.controls().stepDown(group.consensus().view().describeMissing(this::isHeard));
+    if (group.consensus().leadership() == null
+        || group.env.hasBug(PlantedBug.PRIMARY_NEVER_STEPS_DOWN)) {
+      return;
+    }
+    View view = group.consensus().view();
+    List<String> heard = view.ids(this::isHeard);
+    if (Tenure.hearing(view, heard) == Tenure.NO_MAJORITY) {
+      group.controls().stepDown(view.describeMissing(heard::contains));
     }
   }
 

@@ -6,6 +6,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.RecoveryVerdict.Kind;
 import io.vigil.core.consensus.RecoveryVerdict.Plan;
+import io.vigil.core.consensus.Rivalry.Rival;
 import io.vigil.core.consensus.VoteCount.Election;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -150,12 +151,12 @@ final class Candidate implements State {
     }
     boolean groupDissolved = isCatchingUp() && node.log.isLinked() && !node.view().isActive();
     boolean late = !saving && node.nowMs() - progressMs > node.timing.attemptMs();
-    if (isRunning() && (groupDissolved || late || yieldsToWinner() || findsPrimaryAgain())) {
+    if (isRunning() && (groupDissolved || late || yieldsToWinner())) {
       giveUp();
       return;
     }
-    if (epoch == 0 && !node.ballot.isSaving() && mayStand()) {
-      stand();
+    if (epoch == 0 && !node.ballot.isSaving()) {
+      standIfPossible();
     }
     if (epoch != 0 && !saving) {
       countVotes();
@@ -191,25 +192,21 @@ final class Candidate implements State {
     if (node.manager.nominatesItself()) {
       return hearsPrimary();
     }
-    if (!mayYield() || epoch != 0) {
-      return false;
-    }
-    long latest = node.highestKnownEpoch();
-    boolean yields =
-        node.knowsNewWinner()
-            || node.peers.any(peer -> peer.has(Status.NEW) && peer.promised() == latest);
-    return hinderedIf(yields, "another node has just been elected");
+    Rival rival = rival();
+    return hinderedIf(rival == Rival.WINNER || rival == Rival.PRIMARY, rival.text);
   }
 
-  /** A nomination from inside a partition must not depose a primary that served outside it. */
-  private boolean findsPrimaryAgain() {
-    if (epoch != 0 || !isNomineeInPartition()) {
-      return false;
+  private Rival rival() {
+    if (!mayYield() || epoch != 0) {
+      return Rival.NONE;
     }
-    long promised = node.status().promised();
-    boolean finds =
-        node.peers.any(peer -> peer.has(Status.LEADING) && peer.position().epoch() >= promised);
-    return hinderedIf(finds, "the primary can be reached again");
+    return new Rivalry(
+            node.status(),
+            node.peers.statuses(),
+            node.highestKnownEpoch(),
+            node.timing.wasJustCutOff(),
+            node.ballot.isPendingForRival())
+        .rival();
   }
 
   private boolean isNomineeInPartition() {
@@ -229,18 +226,13 @@ final class Candidate implements State {
     return false;
   }
 
-  /** True if all peers reply, and each has been switched to {@code async} and lost its vote. */
   private boolean isGroupGone() {
     boolean knowsPeers =
         node.view().isActive() || node.manager.knowsAllPeers() || node.manager.namesThisNode();
-    return knowsPeers
-        && node.nowMs() - startedMs >= Formation.DISCOVERY_MS
-        && node.peers.silent().isEmpty()
-        && !node.peers.any(
-            peer ->
-                peer.has(Status.STRONG)
-                    || peer.has(Status.LEADING)
-                    || node.view().contains(peer.id()));
+    List<Status> peers = node.peers.statuses();
+    boolean allReply = knowsPeers && node.peers.silent().isEmpty();
+    long waitedMs = node.nowMs() - startedMs;
+    return Tenure.ofFormerVoter(node.view(), allReply, waitedMs, peers) == Tenure.DISSOLVED;
   }
 
   private void noteProgress() {
@@ -291,50 +283,57 @@ final class Candidate implements State {
 
   // ---- the poll
 
-  private boolean mayStand() {
+  private void standIfPossible() {
     Peers.Peer best = furthestAhead();
     if (best != null && !nominated) {
       fallBehind(best);
-      return false;
+      return;
     }
     behindSinceMs = Long.MAX_VALUE;
-    if (node.recovery.plan() instanceof Plan) {
-      return hasTurn();
-    }
-    if (node.promotion.isRenewing()) {
-      return false; // An ordinary election would stay in the old generation.
-    }
-    if (node.forced.overruleView()) {
-      hindered(node.forced.explanation());
-      catchUp(best);
-      return false;
-    }
-    if (!node.view().isActive() && best == null) {
-      Formation.Snapshot seen = node.formation.snapshot();
-      Formation.Verdict verdict = seen.verdict(node.nowMs() - startedMs);
-      if (verdict == Formation.Verdict.FORM) {
-        return hasTurn();
+    Plan plan = node.recovery.plan() instanceof Plan found ? found : null;
+    var poll =
+        new Poll(
+            node.view(),
+            node.view().ids(node::canVote),
+            node.status().has(Status.COMPLETE),
+            best != null,
+            plan != null,
+            node.promotion.isRenewing(),
+            node.forced.overruleView());
+    switch (poll.verdict()) {
+      case STAND -> standInTurn(plan);
+      case AWAITS_RENEWAL -> {}
+      case OVERRULED -> {
+        hindered(node.forced.explanation());
+        catchUp(best);
       }
+      case NO_GROUP -> formGroup();
+      case NO_MAJORITY -> awaitMajority(poll, best);
+      case INCOMPLETE ->
+          hindered("this node's data are incomplete, and no node that has them replies");
+    }
+  }
+
+  private void formGroup() {
+    Formation.Snapshot seen = node.formation.snapshot();
+    Formation.Verdict verdict = seen.verdict(node.nowMs() - startedMs);
+    if (verdict == Formation.Verdict.FORM) {
+      standInTurn(null);
+    } else {
       hindered(node.formation.describe(seen, verdict));
       lostGroup = verdict == Formation.Verdict.GROUP_LOST;
-      return false;
     }
-    if (!node.view().hasMajority(node::canVote)) {
-      hindered(node.view().describeMissing(node::canVote));
-      lostGroup = !node.view().isActive();
-      node.timing.missedMajority(node.nowMs() - startedMs);
-      if (isNomineeInPartition()) {
-        // The primary's link may heal a little after the others.
-        notBeforeMs = Math.max(notBeforeMs, node.nowMs() + 3 * POLL_MS);
-      }
-      catchUp(best); // Its view may have voters that this node does not know.
-      return false;
+  }
+
+  private void awaitMajority(Poll poll, Peers.Peer best) {
+    hindered(poll.view().describeMissing(poll.able()::contains));
+    lostGroup = !poll.view().isActive();
+    node.timing.missedMajority(node.nowMs() - startedMs);
+    if (isNomineeInPartition()) {
+      // The primary's link may heal a little after the others.
+      notBeforeMs = Math.max(notBeforeMs, node.nowMs() + 3 * POLL_MS);
     }
-    if (best == null && !node.status().has(Status.COMPLETE)) {
-      hindered("this node's data are incomplete, and no node that has them replies");
-      return false;
-    }
-    return hasTurn();
+    catchUp(best); // Its view may have voters that this node does not know.
   }
 
   private boolean hasTurn() {
@@ -352,14 +351,8 @@ final class Candidate implements State {
 
   /** A replica does not interrupt an election that may still succeed. */
   private boolean awaitsRival() {
-    if (!mayYield()) {
-      return false;
-    }
-    long latest = node.highestKnownEpoch();
-    boolean awaits =
-        node.ballot.isPendingForRival()
-            || node.peers.any(peer -> peer.has(Status.REQUESTING) && peer.promised() == latest);
-    return hinderedIf(awaits, "another node is requesting votes");
+    Rival rival = rival();
+    return hinderedIf(rival != Rival.NONE, rival.text);
   }
 
   /** A node that has been given the primary's role is the one that clients are sent to. */
@@ -401,8 +394,11 @@ final class Candidate implements State {
 
   // ---- the vote
 
-  private void stand() {
-    recovery = node.recovery.plan() instanceof Plan plan ? plan : null;
+  private void standInTurn(Plan plan) {
+    if (!hasTurn()) {
+      return;
+    }
+    recovery = plan;
     long next = nextEpoch();
     epoch = next;
     proposal = node.view().isActive() || recovery != null ? null : node.formation.firstView();

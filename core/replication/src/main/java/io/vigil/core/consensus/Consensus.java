@@ -632,7 +632,8 @@ public final class Consensus {
   void heardFrom(Status peer) {
     learnOfGroup(peer);
     forced.heard(peer);
-    if (state instanceof Leader && peer.promised() > view.epoch()) {
+    if (state instanceof Leader
+        && Tenure.afterPromise(view, voter.promised(), peer.promised()) != Tenure.KEPT) {
       stepDown("another node is in epoch " + peer.promised());
       refresh();
     }

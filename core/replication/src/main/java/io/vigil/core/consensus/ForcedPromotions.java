@@ -81,7 +81,7 @@ final class ForcedPromotions {
   /** A node of this group has promised that epoch. */
   void heard(long promised) {
     if (node.isMember()
-        && Generations.separate(Math.max(node.view().epoch(), node.voter.promised()), promised)) {
+        && Tenure.afterPromise(node.view(), node.voter.promised(), promised) == Tenure.OVERRULED) {
       node.stepDown("the operator has promoted another node");
       // If the save fails, the promise still holds in this run and the save is retried.
       node.ballot.promise(Generations.of(promised) << Generations.LOW_BITS, "", saved -> {});

@@ -110,13 +110,13 @@ public final class Handshakes {
   }
 
   /**
-   * Why the source's data must be refused, or null. {@code source} is null if it sent no status.
+   * Whether the source's data may be taken. {@code source} is null if it sent no status.
    *
    * @param extendsOwn see {@link Discards#review}
    */
-  public String accept(Status source, boolean fullSync, boolean extendsOwn) {
+  public SyncVerdict accept(Status source, boolean fullSync, boolean extendsOwn) {
     if (claimedId == null) {
-      return null;
+      return SyncVerdict.ALLOWED;
     }
     SyncVerdict verdict = node.discards.review(source, extendsOwn);
     boolean elected =
@@ -130,7 +130,7 @@ public final class Handshakes {
         node.sharedState.beforeFullSync(source);
       }
     }
-    return verdict.objection;
+    return verdict;
   }
 
   /** True if the current link's acknowledgements count towards commits. */

@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -69,18 +70,19 @@ final class Leader implements State {
     }
   }
 
-  /** The operator has asked for it here, or has switched every node of the group. */
   private boolean endsStrongMode() {
     if (node.isStrong()) {
       return false;
     }
-    return leadership.committedOffset() >= dissolveOffset
-        || node.hasBug(PlantedBug.LEAVING_VOTER_ENDS_STRONG_MODE)
-        || (node.view().voters().size() == 1
-            && node.nowMs() - electedMs >= Formation.DISCOVERY_MS
-            && leadership.followers().stream()
-                .noneMatch(each -> each.link().isOpen() && each.wantsToVote())
-            && !node.peers.any(peer -> peer.has(Status.STRONG)));
+    List<Status> others = new ArrayList<>(node.peers.statuses());
+    leadership.followers().stream()
+        .filter(each -> each.link().isOpen())
+        .forEach(each -> others.add(each.status()));
+    boolean ordered =
+        leadership.committedOffset() >= dissolveOffset
+            || node.hasBug(PlantedBug.LEAVING_VOTER_ENDS_STRONG_MODE);
+    long ledMs = node.nowMs() - electedMs;
+    return Tenure.ofAsyncLeader(node.view(), ordered, ledMs, others) == Tenure.DISSOLVED;
   }
 
   private void warnIfSetToAsync() {

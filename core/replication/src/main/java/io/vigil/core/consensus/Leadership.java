@@ -29,7 +29,7 @@ public final class Leadership {
   private final Map<String, AttachedReplica> followers = new LinkedHashMap<>();
   private final Map<String, Long> committedAtAttach = new LinkedHashMap<>();
   private final long epoch;
-  private final long electedMs;
+  final long electedMs;
 
   /** Until then an earlier primary may still serve reads. */
   private long leaseEndsMs;
@@ -388,11 +388,6 @@ public final class Leadership {
 
   private boolean isAttached(String id) {
     return followers.containsKey(id) && followers.get(id).link().isOpen();
-  }
-
-  long attachedForMs(String id) {
-    AttachedReplica follower = followers.get(id);
-    return node.nowMs() - (follower == null ? electedMs : follower.attachedMs());
   }
 
   /** Since that voter last sent anything on its replication link, or else since the election. */

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The part of {@link Membership} that concerns {@link Sites}. Each step follows from the view
+ * The part of {@link VoterPlanner} that concerns {@link Sites}. Each step follows from the view
  * alone, so any primary continues a switch.
  *
  * <pre>
@@ -13,20 +13,20 @@ import java.util.List;
  *                     add singly          demote singly     hand over         demote
  * </pre>
  */
-record SiteChanges(Consensus node, Leadership leadership) {
+record SiteChanges(View view, Attendance nodes) {
   private Sites sites() {
-    return node.view().sites();
+    return view.sites();
   }
 
   /** Before the sites begin, the first node of a second site already gets no vote. */
-  boolean mayVote(AttachedReplica follower) {
-    if (node.view().contains(follower.voter().id())) {
+  boolean mayVote(Attendance.Node follower) {
+    if (view.contains(follower.voter().id())) {
       return true;
     }
     if (sites().exist()) {
       return sites().wants(follower.voter().id());
     }
-    String own = node.manager.site();
+    String own = nodes.self().site();
     return own.isEmpty()
         || follower.site().isEmpty()
         || follower.site().equals(own)
@@ -35,11 +35,11 @@ record SiteChanges(Consensus node, Leadership leadership) {
 
   /** The view that begins or ends the sites, or updates their members; null if none is due. */
   View roster() {
-    if (node.manager.site().isEmpty()) {
+    if (nodes.self().site().isEmpty()) {
       return null;
     }
     Sites next = sites().exist() ? updated() : first();
-    return next.equals(sites()) ? null : node.view().withSites(next);
+    return next.equals(sites()) ? null : view.withSites(next);
   }
 
   /** Release 0.4.0 would drop the sites from the view, so every voter must report its own. */
@@ -47,7 +47,7 @@ record SiteChanges(Consensus node, Leadership leadership) {
     List<Sites.Member> online = online();
     List<Sites.Member> voters = votersAmong(online);
     List<String> names = namesOf(online);
-    if (voters.size() < node.view().voters().size() || names.size() != 2) {
+    if (voters.size() < view.voters().size() || names.size() != 2) {
       return Sites.NONE;
     }
 
@@ -57,7 +57,6 @@ record SiteChanges(Consensus node, Leadership leadership) {
   }
 
   private Sites updated() {
-    View view = node.view();
     // A group that has moved without its standby has no addresses for it.
     Sites next =
         sites()
@@ -80,12 +79,11 @@ record SiteChanges(Consensus node, Leadership leadership) {
             each ->
                 each.name().equals(claim.name())
                     && !each.equals(claim)
-                    && leadership.isOnline(each.id()));
+                    && nodes.isOnline(each.id()));
   }
 
   /** The possible next steps of a switch, once no node is left to add. */
   List<View> steps() {
-    View view = node.view();
     if (!view.isSwitching()) {
       return List.of();
     }
@@ -93,21 +91,20 @@ record SiteChanges(Consensus node, Leadership leadership) {
     if (unwanted.isEmpty()) {
       return List.of(view.withSites(sites().switched()));
     }
-    if (!sites()
-        .hasMajority(sites().wanted(), id -> view.contains(id) && leadership.isOnline(id))) {
+    if (!sites().hasMajority(sites().wanted(), id -> view.contains(id) && nodes.isOnline(id))) {
       return List.of();
     }
     return unwanted.stream()
-        .filter(each -> !each.id().equals(node.id()))
-        .sorted(Comparator.comparing(each -> leadership.isOnline(each.id())))
+        .filter(each -> !nodes.isSelf(each.id()))
+        .sorted(Comparator.comparing(each -> nodes.isOnline(each.id())))
         .map(view::without)
         .toList();
   }
 
   /** Outside a switch, a spare voter has been replaced, and does not stay as a standby. */
   View withoutSpare(View.Voter voter) {
-    View next = node.view().without(voter);
-    return sites().exist() && !node.view().isSwitching()
+    View next = view.without(voter);
+    return sites().exist() && !view.isSwitching()
         ? next.withSites(sites().without(voter::equals))
         : next;
   }
@@ -115,19 +112,18 @@ record SiteChanges(Consensus node, Leadership leadership) {
   /** The nodes that report a site, this one first. */
   private List<Sites.Member> online() {
     List<Sites.Member> online = new ArrayList<>();
-    online.add(new Sites.Member(node.asVoter(), node.manager.site()));
-    for (AttachedReplica each : leadership.followers()) {
-      if (!each.site().isEmpty() && leadership.isOnline(each.voter().id())) {
+    online.add(new Sites.Member(nodes.self().voter(), nodes.self().site()));
+    for (Attendance.Node each : nodes.followers()) {
+      if (!each.site().isEmpty() && nodes.isOnline(each.voter().id())) {
         online.add(new Sites.Member(each.voter(), each.site()));
       }
     }
-    online.removeIf(
-        each -> node.view().isRemoved(each.node().id()) || each.node().name().isEmpty());
+    online.removeIf(each -> view.isRemoved(each.node().id()) || each.node().name().isEmpty());
     return online;
   }
 
   private List<Sites.Member> votersAmong(List<Sites.Member> members) {
-    return members.stream().filter(each -> node.view().contains(each.node().id())).toList();
+    return members.stream().filter(each -> view.contains(each.node().id())).toList();
   }
 
   private static List<String> namesOf(List<Sites.Member> members) {

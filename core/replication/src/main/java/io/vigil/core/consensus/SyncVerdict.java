@@ -1,14 +1,14 @@
 package io.vigil.core.consensus;
 
 /** Whether a node may replicate from another, and so give up its data. Both ends ask. */
-enum SyncVerdict {
-  ALLOWED(null),
+public enum SyncVerdict {
+  ALLOWED(""),
   VOTED_LATER("the replica has voted in a later epoch"),
   SOURCE_INCOMPLETE("the primary's data are incomplete"),
   OTHER_GROUP("the primary holds no data of the replica's strongly consistent group"),
   REPLICA_AHEAD("the replica has newer data");
 
-  final String objection;
+  public final String objection;
 
   SyncVerdict(String objection) {
     this.objection = objection;

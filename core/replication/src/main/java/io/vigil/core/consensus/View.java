@@ -155,6 +155,10 @@ public record View(
     return count;
   }
 
+  public List<String> ids(Predicate<String> which) {
+    return voters.stream().map(Voter::id).filter(which).toList();
+  }
+
   public boolean hasMajority(Predicate<String> byId) {
     return count(byId) >= majority();
   }

@@ -113,11 +113,8 @@ record VoteCount(
 
   /** The voters that have given this epoch to another node. */
   List<String> refusing() {
-    return electorate.voters().stream()
-        .map(View.Voter::id)
-        .filter(id -> !has(votes, id, any -> true))
-        .filter(id -> has(peers, id, peer -> peer.promised() == epoch))
-        .toList();
+    return electorate.ids(
+        id -> !has(votes, id, any -> true) && has(peers, id, peer -> peer.promised() == epoch));
   }
 
   private static boolean has(List<Status> nodes, String id, Predicate<Status> which) {

@@ -35,7 +35,7 @@ final class VoterState {
   private static final long RETRY_MS = 1_000;
 
   /** The first field of the file. */
-  private enum Mode {
+  enum Mode {
     /** Acknowledgements do not wait for the disk. */
     VOLATILE,
     /** Every vote and acknowledged write is fsynced first. */
@@ -248,17 +248,15 @@ final class VoterState {
       group = group.isEmpty() ? savedGroup : group;
       return;
     }
-    if (savedMode == Mode.RELAXED && !restored && (group.isEmpty() || group.equals(savedGroup))) {
+    var file = new VoterFile(savedMode, savedGroup, savedFloor, awaitedFirstSync);
+    VoterFile.Proof proof = file.proof(group, loaded, restored, storage.isAppendOnly());
+    if (proof == VoterFile.Proof.VOTES) {
       loadRelaxed(savedPromise, loaded);
       return;
     }
     remembered = Remembered.NOTHING;
-    boolean complete =
-        savedGroup.isEmpty()
-            || (savedGroup.equals(group) && !savedFloor.isAfter(loaded))
-            || (group.isEmpty() && awaitedFirstSync);
-    boolean kept = savedMode == Mode.STOPPED || (isDurable() && storage.isAppendOnly());
-    if ((kept && complete && !restored) || env.hasBug(PlantedBug.STRONG_LOST_STATE_IGNORED)) {
+    if (proof == VoterFile.Proof.VOTES_AND_WRITES
+        || env.hasBug(PlantedBug.STRONG_LOST_STATE_IGNORED)) {
       id = savedId;
       promised = env.hasBug(PlantedBug.STRONG_VOTE_NOT_SAVED) ? 0 : savedPromise;
     } else if (!savedGroup.isEmpty()) {

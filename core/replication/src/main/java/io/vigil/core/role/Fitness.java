@@ -81,7 +81,23 @@ public final class Fitness {
     void unfit(Verdict verdict);
   }
 
-  private record Report(String disk, String name, long receivedMs) {}
+  record Report(String disk, String name, long receivedMs) {}
+
+  /** A primary's trouble. {@code fsyncMs} excludes the lag of its event loop. */
+  record Snapshot(Trouble trouble, long sinceMs, long fsyncMs, long slowMs) {
+    List<String> successors(List<Report> online) {
+      return online.stream().filter(this::isFit).map(Report::name).toList();
+    }
+
+    private boolean isFit(Report replica) {
+      if (replica.receivedMs - sinceMs < MIN_TROUBLE_MS / 2 || replica.disk.equals(FAILING)) {
+        return false;
+      }
+      long theirMs = Position.number(replica.disk);
+      return trouble == Trouble.FAILING_DISK
+          || (fsyncMs >= slowMs && theirMs >= 0 && theirMs <= fsyncMs / SLOW_FACTOR);
+    }
+  }
 
   private final Replication node;
   private final Map<Replica, Report> reports = new LinkedHashMap<>();
@@ -224,11 +240,9 @@ public final class Fitness {
     if (trouble == null || node.handOver.isActive()) {
       return;
     }
-    List<String> successors =
-        reports.entrySet().stream()
-            .filter(each -> each.getKey().isOnline() && isFit(each.getValue()))
-            .map(each -> each.getValue().name)
-            .toList();
+    List<Report> online =
+        reports.keySet().stream().filter(Replica::isOnline).map(reports::get).toList();
+    List<String> successors = snapshot().successors(online);
     if (successors.isEmpty()) {
       return;
     }
@@ -243,18 +257,11 @@ public final class Fitness {
     manager.unfit(new Verdict(trouble, forMs, hung ? runningMs : 0, successors));
   }
 
-  private boolean isFit(Report report) {
-    if (report.receivedMs - troubleSinceMs < MIN_TROUBLE_MS / 2 || report.disk.equals(FAILING)) {
-      return false;
-    }
-    if (trouble == Trouble.FAILING_DISK) {
-      return true;
-    }
+  private Snapshot snapshot() {
     FsyncLatency fsyncs = node.aof.fsyncLatency();
     long runningMs = fsyncs.runningMs() < MIN_TROUBLE_MS ? 0 : fsyncs.runningMs();
     long ownMs = Math.max(fsyncs.typicalMs(), runningMs) - 2 * loopLag.ms();
-    long theirMs = Position.number(report.disk);
-    return ownMs >= slowMs() && theirMs >= 0 && theirMs <= ownMs / SLOW_FACTOR;
+    return new Snapshot(trouble, troubleSinceMs, ownMs, slowMs());
   }
 
   /** The node is a primary no longer, or stops. */

@@ -9,6 +9,7 @@ import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -29,17 +30,6 @@ public final class StallCheck {
   /** Time to read what arrived during the stall. */
   private static final long DRAIN_MS = 100;
 
-  /** A Sentinel has reconnected and sent its periodic hello by then. */
-  private static final long NO_REPLY_MS = 2_500;
-
-  /** A leader that goes on with its failover has detached a replica by then. */
-  private static final long DETACH_MS = 1_000;
-
-  private static final long ELECTION_MS = 10_000;
-
-  /** A replaced primary that no Sentinel demotes or contacts for this long serves again. */
-  private static final long REPLACED_MS = 30_000;
-
   private static final long FORGET_MS = 10_000;
   private static final long POLL_MS = 10;
 
@@ -54,7 +44,7 @@ public final class StallCheck {
   public record Hello(String sender, long currentEpoch, Address primary, long configEpoch) {}
 
   /** What a Sentinel has said since the stall. */
-  private enum Verdict {
+  enum Verdict {
     NONE,
     UNCHANGED,
     ELECTION,
@@ -101,7 +91,7 @@ public final class StallCheck {
 
   /** True if a Sentinel has named another primary since the stall. */
   boolean isReplaced() {
-    return checking && count(Verdict.REPLACED) > 0;
+    return checking && verdicts().contains(Verdict.REPLACED);
   }
 
   /** A Sentinel's down-after, which counts from a PONG that may be a quarter of it old. */
@@ -208,8 +198,8 @@ public final class StallCheck {
         });
   }
 
-  private long count(Verdict verdict) {
-    return sentinels.values().stream().filter(each -> each.verdict == verdict).count();
+  private List<Verdict> verdicts() {
+    return sentinels.values().stream().map(each -> each.verdict).toList();
   }
 
   /** Runs each time before output leaves. */
@@ -306,26 +296,12 @@ public final class StallCheck {
   }
 
   private void decide(long waitedMs) {
-    boolean hasMajority = 2 * count(Verdict.NONE) < sentinels.size();
-    if (isReplaced()) {
-      if (nowMs() - replacedMs >= REPLACED_MS) {
-        serve("No Sentinel has demoted this primary");
-      }
-    } else if (count(Verdict.ELECTION) > 0) {
-      boolean attached = node.primary.replicaCount() >= replicasBefore;
-      if (waitedMs >= (attached && hasMajority ? DETACH_MS : ELECTION_MS)) {
-        serve("The Sentinels' election has named no other primary");
-      }
-    } else if (hasMajority) {
-      serve("The Sentinels confirm this primary");
-    } else if (waitedMs >= NO_REPLY_MS) {
-      serve("No majority of the Sentinels has replied");
+    boolean attached = node.primary.replicaCount() >= replicasBefore;
+    StallOutcome outcome = StallOutcome.of(verdicts(), attached, waitedMs, nowMs() - replacedMs);
+    if (outcome != StallOutcome.WAIT) {
+      node.log().notice(outcome.reason + ": serving clients again.");
+      end();
     }
-  }
-
-  private void serve(String reason) {
-    node.log().notice(reason + ": serving clients again.");
-    end();
   }
 
   /** Also for a role change, which settles the question. */

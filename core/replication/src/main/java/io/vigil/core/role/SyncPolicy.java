@@ -2,6 +2,7 @@ package io.vigil.core.role;
 
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.SyncVerdict;
 import io.vigil.core.consensus.View;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.replica.ReplicaGroup;
@@ -74,13 +75,14 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
       return false;
     }
     boolean extendsOwn = !fullSync || (offer != null && offer.includes(node.lineage.announced()));
-    String objection = consensus().handshakes().accept(source, fullSync, extendsOwn);
-    if (objection != null) {
-      node.log().warning("Synchronization refused under strong consistency: " + objection + ".");
+    SyncVerdict verdict = consensus().handshakes().accept(source, fullSync, extendsOwn);
+    if (verdict != SyncVerdict.ALLOWED) {
+      node.log()
+          .warning("Synchronization refused under strong consistency: " + verdict.objection + ".");
     }
     node.service.offeredOffset = source == null ? 0 : source.position().offset();
     node.service.acknowledgedOffset = 0;
-    return objection == null;
+    return verdict == SyncVerdict.ALLOWED;
   }
 
   @Override

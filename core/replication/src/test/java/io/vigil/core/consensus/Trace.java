@@ -135,7 +135,8 @@ final class Trace {
   /** The node's replication handshake with {@code source}; returns its objection, or null. */
   String handshake(Status source) {
     node.handshakes().claim();
-    String objection = node.handshakes().accept(source, false, true);
+    SyncVerdict verdict = node.handshakes().accept(source, false, true);
+    String objection = verdict == SyncVerdict.ALLOWED ? null : verdict.objection;
     log.linked = objection == null;
     return objection;
   }

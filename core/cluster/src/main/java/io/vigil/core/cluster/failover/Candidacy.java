@@ -89,7 +89,7 @@ final class Candidacy {
   private long toldMs = ClusterNode.NEVER;
 
   /** Why a replica does not take over. */
-  private enum Obstacle {
+  enum Obstacle {
     NONE(null),
     OLD_DATA(
         "Disconnected from master for longer than allowed. Please check the"
@@ -183,30 +183,16 @@ final class Candidacy {
   }
 
   private Obstacle dataObstacle() {
-    ElectionPolicy.Eligibility eligibility = failover.policy.eligibility(asked);
-    if (eligibility != ElectionPolicy.Eligibility.DEPENDS_ON_DATA) {
-      return eligibility == ElectionPolicy.Eligibility.ELIGIBLE
-          ? Obstacle.NONE
-          : Obstacle.NO_QUORUM;
-    }
-    if (failover.handover.isReady()) {
-      return Obstacle.NONE;
-    }
-    if (context.server().holdsOtherData()) {
-      return Obstacle.OTHER_DATA;
-    }
-    if (!context.isSynced()) {
-      return Obstacle.NEVER_SYNCED;
-    }
-    // However old the data are, they are newer than the primary's.
-    if (context.server().isAheadOfPrimary() || failover.fencing.catchUpSource() != null) {
-      return Obstacle.NONE;
-    }
     ClusterNode primary = map.myself().primary();
-    if (primary.has(BusMessage.STEPPING_DOWN) && primary.isConnected()) {
-      return Obstacle.NOT_AHEAD;
-    }
-    return hasOldData() ? Obstacle.OLD_DATA : Obstacle.NONE;
+    long pingMs = context.settings().replPingReplicaPeriodSeconds.get() * 1000;
+    long factor = context.settings().clusterReplicaValidityFactor.get();
+    return new ReplicaData(
+            context.server().holdsOtherData(),
+            context.isSynced(),
+            context.server().isAheadOfPrimary() || failover.fencing.catchUpSource() != null,
+            primary.has(BusMessage.STEPPING_DOWN) && primary.isConnected(),
+            new ReplicaData.Age(context.server().dataAgeMs(), context.timeoutMs(), pingMs, factor))
+        .obstacle(failover.policy.eligibility(asked), failover.handover.isReady());
   }
 
   /** Lifts the fences. Votes that were requested under them must not count afterwards. */
@@ -241,14 +227,6 @@ final class Candidacy {
   private long yieldMs() {
     long turnMs = 3 * stepMs();
     return rank * Math.max(RANK_DELAY_MS, turnMs) + ties * Math.max(TIE_DELAY_MS, turnMs);
-  }
-
-  private boolean hasOldData() {
-    long factor = context.settings().clusterReplicaValidityFactor.get();
-    long ageMs = context.server().dataAgeMs();
-    ageMs -= ageMs > context.timeoutMs() ? context.timeoutMs() : 0;
-    long pingMs = context.settings().replPingReplicaPeriodSeconds.get() * 1000;
-    return factor != 0 && ageMs > pingMs + context.timeoutMs() * factor;
   }
 
   private void plan() {

@@ -535,20 +535,24 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   private void selectFenced(Candidates candidates, long nowMs, Deadline deadline) {
-    MonitoredReplica preferred = candidates.preferred();
-    MonitoredReplica newest = candidates.newest();
     if (fencing.higherEpoch() != 0) {
       retryAbove(fencing.higherEpoch(), nowMs, deadline);
-    } else if (isPrimaryBack() && !candidates.hasSuccessor()) {
-      keepAddress(nowMs);
-    } else if (!forced && candidates.isBestAtPrimaryAddress()) {
-      primary.sendReplicaOf(null);
-      keepAddress(nowMs);
-    } else if (preferred == null
-        || preferred.report().dataOffset() >= newest.report().dataOffset()) {
-      select(preferred, nowMs);
-    } else if (!fencing.catchesUp(preferred, newest, nowMs, deadline)) {
-      select(fencing.isCatchingUp(preferred) ? candidates.newestPromotable() : preferred, nowMs);
+      return;
+    }
+    MonitoredReplica preferred = candidates.preferred();
+    switch (candidates.select(forced)) {
+      case KEEP_PRIMARY -> keepAddress(nowMs);
+      case PROMOTE_IN_PLACE -> {
+        primary.sendReplicaOf(null);
+        keepAddress(nowMs);
+      }
+      case PROMOTE_PREFERRED, NO_REPLICA -> select(preferred, nowMs);
+      case CATCH_UP_FIRST -> {
+        if (!fencing.catchesUp(preferred, candidates.newest(), nowMs, deadline)) {
+          select(
+              fencing.isCatchingUp(preferred) ? candidates.newestPromotable() : preferred, nowMs);
+        }
+      }
     }
   }
 

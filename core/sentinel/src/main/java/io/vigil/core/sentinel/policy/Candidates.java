@@ -3,7 +3,6 @@ package io.vigil.core.sentinel.policy;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.monitor.DataNode;
-import io.vigil.core.sentinel.monitor.InfoReport;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import java.util.Comparator;
@@ -12,13 +11,6 @@ import java.util.stream.Stream;
 
 /** The replicas of a group that hold its data at one moment, and which of them to promote. */
 public final class Candidates {
-  static final Comparator<MonitoredReplica> MOST_DATA =
-      Comparator.comparingLong(replica -> -replica.report().dataOffset());
-  static final Comparator<MonitoredReplica> BY_PRIORITY =
-      Comparator.comparingInt(replica -> replica.priority());
-  private static final Comparator<MonitoredReplica> BY_RUN_ID =
-      Comparator.comparing(
-          replica -> replica.runId(), Comparator.nullsLast(Comparator.naturalOrder()));
 
   private final MonitoredPrimary group;
   private final long nowMs;
@@ -43,9 +35,7 @@ public final class Candidates {
 
   /** The promotable replicas by lowest priority number, then most data, then smallest run id. */
   List<MonitoredReplica> ranked() {
-    return promotable()
-        .sorted(BY_PRIORITY.thenComparing(MOST_DATA).thenComparing(BY_RUN_ID))
-        .toList();
+    return promotable().sorted(Comparator.comparing(Contender::of, Contender.PREFERRED)).toList();
   }
 
   /** The first of {@link #ranked}; null if none is promotable. */
@@ -55,11 +45,11 @@ public final class Candidates {
 
   /** The replica with the most data, promotable or not; null if there is none. */
   public MonitoredReplica newest() {
-    return first(holders.stream(), MOST_DATA);
+    return first(holders.stream(), Contender.NEWEST);
   }
 
   public MonitoredReplica newestPromotable() {
-    return first(promotable(), MOST_DATA.thenComparing(BY_PRIORITY));
+    return first(promotable(), Contender.NEWEST_PREFERRED);
   }
 
   private Stream<MonitoredReplica> promotable() {
@@ -68,34 +58,16 @@ public final class Candidates {
   }
 
   private static MonitoredReplica first(
-      Stream<MonitoredReplica> replicas, Comparator<MonitoredReplica> order) {
-    return replicas.min(order.thenComparing(BY_RUN_ID)).orElse(null);
+      Stream<MonitoredReplica> replicas, Comparator<Contender> order) {
+    return replicas.min(Comparator.comparing(Contender::of, order)).orElse(null);
   }
 
-  /** True if an earlier leader has promoted a replica without the Sentinels learning of it. */
-  public boolean hasSuccessor() {
-    return holders.stream().anyMatch(each -> copies.supersedes(each.report(), group.report()));
-  }
-
-  /**
-   * True if the node at the primary's address is a replica without a primary and has more data than
-   * any other: it took over that address, or restarted with an outdated configuration.
-   */
-  public boolean isBestAtPrimaryAddress() {
-    InfoReport report = group.report();
-    boolean orphan =
-        report.knowsPositions()
-            && !report.isPrimary()
-            && !report.linkUp()
-            && report.priority() != 0;
-    if (!orphan || !report.isSynced() || !group.takesOrders() || group.replicas().isEmpty()) {
-      return false;
-    }
-    MonitoredReplica rival = newestPromotable();
-    return rival == null
-        || copies.supersedes(group.report(), rival.report())
-        || (!copies.supersedes(rival.report(), group.report())
-            && report.dataOffset() > rival.report().dataOffset());
+  /** Once the replicas are fenced; {@code ordered} is true for an operator's failover. */
+  public Selection select(boolean ordered) {
+    boolean reachable = group.takesOrders() && !group.replicas().isEmpty();
+    var primary =
+        new Selection.Primary(!ordered && !group.subjectivelyDown(), !ordered && reachable);
+    return Selection.of(copies, primary, promotable().map(Contender::of).toList());
   }
 
   private boolean isCurrent(MonitoredReplica replica) {

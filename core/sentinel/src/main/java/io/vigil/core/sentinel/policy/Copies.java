@@ -35,6 +35,11 @@ record Copies(
     return replica.isBehind() || copiedStalePrimary ? Verdict.STALE : Verdict.CURRENT;
   }
 
+  boolean isAhead(InfoReport one, InfoReport other) {
+    return supersedes(one, other)
+        || (!supersedes(other, one) && one.dataOffset() > other.dataOffset());
+  }
+
   /** Offsets of different epochs do not compare. */
   boolean supersedes(InfoReport newer, InfoReport older) {
     return hasEpochs

@@ -12,9 +12,6 @@ final class StrongPolicy extends FailoverPolicy {
   /** A second leader can do no harm, so no step waits longer than this for another Sentinel. */
   private static final long MAX_WAIT_MS = 2_000;
 
-  /** A replica that lost its election lets the others try for this long. */
-  private static final long REFUSED_MS = 10_000;
-
   private final FailoverMode mode;
 
   StrongPolicy(MonitoredPrimary group, FailoverMode mode) {
@@ -33,32 +30,14 @@ final class StrongPolicy extends FailoverPolicy {
                     && each.report().takesPartInElections())
         .filter(each -> refusal(each) == null)
         .filter(each -> each.priority() != 0 || each.report().isElected())
-        .sorted(
-            Comparator.comparingLong((MonitoredReplica each) -> lossMs(each, nowMs))
-                .thenComparing(each -> !each.report().isElected())
-                .thenComparing(each -> !each.report().isCatchingUp())
-                .thenComparing(each -> !each.report().isVoter())
-                .thenComparing(each -> each.report().isLeavingVoter())
-                .thenComparing(Candidates.BY_PRIORITY)
-                .thenComparingLong(each -> -each.report().epoch())
-                .thenComparing(Candidates.MOST_DATA))
+        .sorted(Comparator.comparing(Contender::of, Contender.nominees(nowMs)))
         .toList();
-  }
-
-  private static long lossMs(MonitoredReplica replica, long nowMs) {
-    return Math.max(
-        hasWonSince(replica) ? Long.MIN_VALUE : replica.lostElectionMs(), nowMs - REFUSED_MS);
-  }
-
-  /** A slow nominee that was given up on may have won after all. */
-  private static boolean hasWonSince(MonitoredReplica replica) {
-    return replica.report().isElected() && replica.infoRefreshMs() > replica.lostElectionMs();
   }
 
   @Override
   public void selectReplica(Leader leader, long startedMs, long nowMs, Deadline deadline) {
     MonitoredReplica best = best(nowMs);
-    boolean tried = best == null || (best.lostElectionMs() >= startedMs && !hasWonSince(best));
+    boolean tried = best == null || Contender.of(best).lossMs() >= startedMs;
     if (tried
         && !group.reportedPrimary()
         && group.report().priority() != 0
