@@ -155,6 +155,26 @@ public final class Arguments {
         otherFrom + other.length(otherIndex));
   }
 
+  /** The first index of that word at or after {@code from}, or -1. */
+  public int find(int from, String upperCase) {
+    for (int i = from; i < count(); i++) {
+      if (is(i, upperCase)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** The constant that the word names, or null. */
+  public <T extends Enum<T>> T constant(int index, T[] constants) {
+    for (T each : constants) {
+      if (is(index, each.name())) {
+        return each;
+      }
+    }
+    return null;
+  }
+
   /** True when the word equals {@code upperCase} without regard to the case of ASCII letters. */
   public boolean is(int index, String upperCase) {
     int length = lengths[index];

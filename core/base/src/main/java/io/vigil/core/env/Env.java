@@ -46,6 +46,18 @@ public record Env(
     return new Env(clock, timers, entropy, network, disk, dns, offload, processes, host, log, bug);
   }
 
+  /** For work on files whose failure only needs to be logged. */
+  public void offloadOrWarn(String lane, String problem, Offload.FileJob job) {
+    offload.run(
+        lane,
+        job,
+        failure -> {
+          if (failure != null) {
+            log.warning(problem + ": " + failure.getMessage());
+          }
+        });
+  }
+
   public boolean hasBug(PlantedBug bug) {
     return plantedBug == bug;
   }

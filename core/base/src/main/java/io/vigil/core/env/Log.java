@@ -1,5 +1,7 @@
 package io.vigil.core.env;
 
+import java.util.Locale;
+
 /** Where log lines go. The prefix (pid, role, time, mark) is the receiver's work. */
 public interface Log {
   /**
@@ -28,8 +30,16 @@ public interface Log {
     log(Level.NOTICE, message);
   }
 
+  default void notice(String format, Object... values) {
+    notice(String.format(Locale.ROOT, format, values));
+  }
+
   default void warning(String message) {
     log(Level.WARNING, message);
+  }
+
+  default void warning(String format, Object... values) {
+    warning(String.format(Locale.ROOT, format, values));
   }
 
   default void verbose(String message) {

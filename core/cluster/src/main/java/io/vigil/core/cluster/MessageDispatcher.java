@@ -16,25 +16,13 @@ import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
 
 /** Passes each incoming bus message to the parts that it concerns, in the required order. */
-final class MessageDispatcher implements Bus.Listener {
-  private final ClusterContext context;
-  private final Greetings greetings;
-  private final SlotClaims claims;
-  private final Failover failover;
-  private final OwnershipPolicy policy;
-
-  MessageDispatcher(
-      ClusterContext context,
-      Greetings greetings,
-      SlotClaims claims,
-      Failover failover,
-      OwnershipPolicy policy) {
-    this.context = context;
-    this.greetings = greetings;
-    this.claims = claims;
-    this.failover = failover;
-    this.policy = policy;
-  }
+record MessageDispatcher(
+    ClusterContext context,
+    Greetings greetings,
+    SlotClaims claims,
+    Failover failover,
+    OwnershipPolicy policy)
+    implements Bus.Listener {
 
   @Override
   public void connected(ClusterNode node) {

@@ -178,9 +178,7 @@ final class FunctionCommands {
   }
 
   private void flush(DataInvocation in) {
-    if (in.count() > 3) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(3);
     if (in.count() == 3 && !in.is(2, "SYNC") && !in.is(2, "ASYNC")) {
       throw new CommandError("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
     }
@@ -214,9 +212,7 @@ final class FunctionCommands {
   }
 
   private void restore(DataInvocation in) {
-    if (in.count() > 4) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(4);
     boolean replace = in.count() == 4 && in.is(3, "REPLACE");
     boolean flush = in.count() == 4 && in.is(3, "FLUSH");
     if (in.count() == 4 && !replace && !flush && !in.is(3, "APPEND")) {

@@ -95,8 +95,7 @@ public final class Scripting {
             services.access(),
             services.tracking());
     this.machine = machineForScripts();
-    this.functions =
-        new Functions(newMachine(), calls, services.env().log(), services.env().clock());
+    this.functions = new Functions(newMachine(), calls, services.log(), services.env().clock());
     this.debugger = new Debugger(this);
   }
 
@@ -121,7 +120,7 @@ public final class Scripting {
 
   private ScriptMachine machineForScripts() {
     ScriptMachine made = newMachine();
-    RedisLibrary library = new RedisLibrary(made, calls, services.env().log());
+    RedisLibrary library = new RedisLibrary(made, calls, services.log());
     LuaTable redis = library.open();
     library.openForScripts(redis);
     LuaEngine lua = made.lua();
@@ -467,7 +466,6 @@ public final class Scripting {
     boolean slow = thresholdMs > 0 && run.elapsedMs() >= thresholdMs;
     if (slow && exclusive.isActive() && exclusive.busyError() == null) {
       services
-          .env()
           .log()
           .warning(
               "Slow script detected: still in execution after "
@@ -513,7 +511,7 @@ public final class Scripting {
       throw new CommandError(eval ? BUSY_FUNCTION : BUSY_SCRIPT);
     }
     running.kill("ERR Script killed by user with SCRIPT KILL...");
-    services.env().log().warning("Lua script killed by user with SCRIPT KILL.");
+    services.log().warning("Lua script killed by user with SCRIPT KILL.");
   }
 
   /** True while a script or function is between two of its turns. */
@@ -530,7 +528,6 @@ public final class Scripting {
       return;
     }
     services
-        .env()
         .log()
         .warning(
             "Script "

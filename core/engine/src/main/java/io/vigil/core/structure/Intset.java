@@ -81,18 +81,18 @@ public final class Intset {
 
   /** Writes a set without integers. */
   public static void writeEmpty(byte[] array, int at) {
-    write(array, at, 2, 4);
-    write(array, at + 4, 0, 4);
+    Listpack.putLittleEndian(array, at, 2, 4);
+    Listpack.putLittleEndian(array, at + 4, 0, 4);
   }
 
   /** A set of these integers, which are different; sorts them. */
   public static byte[] of(long[] values, int width) {
     java.util.Arrays.sort(values);
     byte[] array = new byte[bytes(values.length, width)];
-    write(array, 0, width, 4);
-    write(array, 4, values.length, 4);
+    Listpack.putLittleEndian(array, 0, width, 4);
+    Listpack.putLittleEndian(array, 4, values.length, 4);
     for (int i = 0; i < values.length; i++) {
-      write(array, HEADER_BYTES + i * width, values[i], width);
+      Listpack.putLittleEndian(array, HEADER_BYTES + i * width, values[i], width);
     }
     return array;
   }
@@ -115,12 +115,12 @@ public final class Intset {
       // From the end: the wider places of the first ones overlap the narrow ones of later ones.
       for (int i = count - 1; i >= 0; i--) {
         long moved = read(array, from + i * width, width);
-        write(array, from + (i < index ? i : i + 1) * newWidth, moved, newWidth);
+        Listpack.putLittleEndian(array, from + (i < index ? i : i + 1) * newWidth, moved, newWidth);
       }
-      write(array, at, newWidth, 4);
+      Listpack.putLittleEndian(array, at, newWidth, 4);
     }
-    write(array, from + index * newWidth, value, newWidth);
-    write(array, at + 4, count + 1, 4);
+    Listpack.putLittleEndian(array, from + index * newWidth, value, newWidth);
+    Listpack.putLittleEndian(array, at + 4, count + 1, 4);
   }
 
   /** Bytes of the set once an integer that is missing has been inserted. */
@@ -134,7 +134,7 @@ public final class Intset {
     int width = width(array, at);
     int slot = at + HEADER_BYTES + index * width;
     System.arraycopy(array, slot + width, array, slot, (count - index - 1) * width);
-    write(array, at + 4, count - 1, 4);
+    Listpack.putLittleEndian(array, at + 4, count - 1, 4);
   }
 
   /** True when the bytes are an intset from the first to the last, in ascending order. */
@@ -162,11 +162,5 @@ public final class Intset {
       value = value << 8 | array[at + i] & 0xFF;
     }
     return value;
-  }
-
-  private static void write(byte[] array, int at, long value, int bytes) {
-    for (int i = 0; i < bytes; i++) {
-      array[at + i] = (byte) (value >>> (8 * i));
-    }
   }
 }

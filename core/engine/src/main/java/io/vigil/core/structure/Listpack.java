@@ -523,7 +523,7 @@ public final class Listpack {
     return value;
   }
 
-  private static void putLittleEndian(byte[] array, int at, long value, int bytes) {
+  static void putLittleEndian(byte[] array, int at, long value, int bytes) {
     for (int i = 0; i < bytes; i++) {
       array[at + i] = (byte) (value >>> (8 * i));
     }

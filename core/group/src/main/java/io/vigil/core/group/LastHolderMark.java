@@ -30,17 +30,12 @@ final class LastHolderMark {
     }
     isSet = wanted;
     String path = path();
-    env.offload()
-        .run(
-            StateFile.LANE,
-            wanted
-                ? () -> env.disk().replace(path, path + ".tmp", new byte[0])
-                : () -> env.disk().delete(path),
-            failure -> {
-              if (failure != null) {
-                env.log().warning("Cannot update " + path + ": " + failure.getMessage());
-              }
-            });
+    env.offloadOrWarn(
+        StateFile.LANE,
+        "Cannot update " + path,
+        wanted
+            ? () -> env.disk().replace(path, path + ".tmp", new byte[0])
+            : () -> env.disk().delete(path));
   }
 
   private String path() {

@@ -4,7 +4,6 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
-import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.persist.store.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -171,7 +170,10 @@ final class Provenance {
     group.log().warning("The group has refused this node: " + problem() + ".");
     byte[] line = (markPrefix() + holder + "\n").getBytes(StandardCharsets.ISO_8859_1);
     String path = path();
-    change("save", () -> group.env.disk().replace(path, path + ".tmp", line));
+    group.env.offloadOrWarn(
+        StateFile.LANE,
+        "Cannot save " + path,
+        () -> group.env.disk().replace(path, path + ".tmp", line));
   }
 
   /** The mark lapses with other data or another list. */
@@ -194,21 +196,8 @@ final class Provenance {
 
   private void deleteMark() {
     String path = path();
-    change("delete", () -> group.env.disk().delete(path));
-  }
-
-  private void change(String verb, FileJob job) {
-    group
-        .env
-        .offload()
-        .run(
-            StateFile.LANE,
-            job,
-            failure -> {
-              if (failure != null) {
-                group.log().warning("Cannot " + verb + " " + path() + ": " + failure.getMessage());
-              }
-            });
+    group.env.offloadOrWarn(
+        StateFile.LANE, "Cannot delete " + path, () -> group.env.disk().delete(path));
   }
 
   private String markPrefix() {

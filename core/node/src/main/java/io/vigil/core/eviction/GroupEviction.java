@@ -50,7 +50,7 @@ public final class GroupEviction {
     this.keyspace = keyspace;
     this.eviction = eviction;
     this.propagation = propagation;
-    this.reports = new UsageReports(keyspace, propagation, services.env().log());
+    this.reports = new UsageReports(keyspace, propagation, services.log());
     this.reads = new ReadReports(keyspace, services.env().timers(), this::sendReads);
     replication.readReports(reports::replicaRead);
     group
@@ -109,7 +109,6 @@ public final class GroupEviction {
     if (limit < Math.min(own.dataBytes(), own.maxMemoryBytes()) && limit != loggedLimitBytes) {
       loggedLimitBytes = limit;
       services
-          .env()
           .log()
           .notice(
               "Another node of the group has less memory: the effective maxmemory is "

@@ -53,7 +53,7 @@ public final class MemoryReclaim implements MemorySupply {
       AppendOnlyFile aof,
       Persistence persistence) {
     this.persistence = persistence;
-    this.log = services.env().log();
+    this.log = services.log();
     this.sessions = services.sessions();
     this.budget = sessions.budget();
     this.keyspace = keyspace;

@@ -11,7 +11,7 @@ import io.vigil.core.base.PlantedBug;
  * <p>A node that hears of a later generation promises that generation's epoch 0. The promise is
  * saved and passed on like any other, and ends the node's part in all earlier epochs.
  */
-final class ForcedPromotions {
+record ForcedPromotions(Consensus node) {
   private static final String OVERRULED =
       "CONSISTENCY ACCEPT-LOSS has promoted another node, with which this one has yet to"
           + " synchronize";
@@ -26,12 +26,6 @@ final class ForcedPromotions {
 
   /** Leaves room for thousands of skips in one generation. */
   private static final int NARROW_SKIP = 2_000;
-
-  private final Consensus node;
-
-  ForcedPromotions(Consensus node) {
-    this.node = node;
-  }
 
   /** The clock only orders promotions that know nothing of each other: the later one holds. */
   long forcedEpoch() {

@@ -390,12 +390,7 @@ public final class Leadership {
     return followers.containsKey(id) && followers.get(id).link().isOpen();
   }
 
-  /** Since that voter last sent anything on its replication link, or else since the election. */
-  public long silentMs(String id) {
-    return node.nowMs() - heardMs(id);
-  }
-
-  /** As {@link #silentMs}, but slow commands here or there are no silence. */
+  /** On its replication link. Slow commands here or there are no silence. */
   public boolean isHeardWithin(long timeoutMs, String id) {
     return node.leftMs(timeoutMs, Math.max(heardMs(id), node.peers.busyMs(id))) > 0;
   }

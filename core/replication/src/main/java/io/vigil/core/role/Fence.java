@@ -125,13 +125,10 @@ final class Fence {
     byte[] line =
         (epoch + " " + leader + " " + expiryMs + "\n").getBytes(StandardCharsets.ISO_8859_1);
     env.offload()
-        .submit(
+        .run(
             "fence",
-            () -> {
-              env.disk().replace(path, path + ".tmp", line);
-              return null;
-            },
-            (result, failure) -> {
+            () -> env.disk().replace(path, path + ".tmp", line),
+            failure -> {
               if (failure != null) {
                 env.log().warning("Cannot save " + path + ": " + failure.getMessage());
               }

@@ -178,13 +178,13 @@ public final class HandOver {
         throw new CommandError(
             "ERR FAILOVER target replica has replica-priority 0 or a failing disk.");
       }
-      node.env.log().notice("FAILOVER requested to " + targetHost + ":" + targetPort + ".");
+      node.log().notice("FAILOVER requested to " + targetHost + ":" + targetPort + ".");
     } else if (isInGroup() && successorsAt(0).isEmpty()) {
       throw new CommandError(
           "ERR FAILOVER requires a connected voter with a replica-priority above 0 and a working"
               + " disk.");
     } else {
-      node.env.log().notice("FAILOVER requested to any replica.");
+      node.log().notice("FAILOVER requested to any replica.");
     }
     host = targetHost;
     port = targetPort;
@@ -244,7 +244,7 @@ public final class HandOver {
       return;
     }
     aimAt(level);
-    node.env.log().notice("Failover target " + host + ":" + port + " is synced, failing over.");
+    node.log().notice("Failover target " + host + ":" + port + " is synced, failing over.");
     handOver();
   }
 
@@ -304,9 +304,7 @@ public final class HandOver {
 
   private void timeIsUp() {
     if (force) {
-      node.env
-          .log()
-          .notice("FAILOVER to " + host + ":" + port + " time out exceeded, failing over.");
+      node.log().notice("FAILOVER to " + host + ":" + port + " time out exceeded, failing over.");
       handOver();
     } else {
       abort("Replica never caught up before timeout");
@@ -321,7 +319,7 @@ public final class HandOver {
   /** A Sentinel has decided on the roles: a hand-over in progress ends where it is. */
   void overrule() {
     if (isActive()) {
-      node.env.log().notice("FAILOVER aborted: a Sentinel has chosen the primary");
+      node.log().notice("FAILOVER aborted: a Sentinel has chosen the primary");
       clear();
       node.roleSwitch.cancel();
     }
@@ -336,8 +334,7 @@ public final class HandOver {
 
   /** Ends without a change of roles. */
   void abort(String reason) {
-    node.env
-        .log()
+    node.log()
         .notice(
             "FAILOVER to "
                 + (host == null ? "any replica" : host + ":" + port)

@@ -25,15 +25,9 @@ import java.util.stream.Stream;
  *   REPLICAOF ...                           as from any client, but the node keeps protecting its data
  * </pre>
  */
-final class SentinelOrders {
+record SentinelOrders(Replication node) {
   /** By then Sentinels and replicas that know an older group id have had time to name it. */
   private static final long NEW_GROUP_AFTER_MS = 2_000;
-
-  private final Replication node;
-
-  SentinelOrders(Replication node) {
-    this.node = node;
-  }
 
   private void requireReady(Invocation in) {
     in.refuseInCluster("ERR REPLCONF " + in.text(1) + " not allowed in cluster mode.");

@@ -73,15 +73,7 @@ final class DurabilityLevel {
     try {
       file.writeTrial(trial, moreBytes);
     } finally {
-      env.offload()
-          .run(
-              StateFile.LANE,
-              () -> env.disk().delete(trial),
-              failure -> {
-                if (failure != null) {
-                  env.log().warning("Cannot delete " + trial + ": " + failure.getMessage());
-                }
-              });
+      env.offloadOrWarn(StateFile.LANE, "Cannot delete " + trial, () -> env.disk().delete(trial));
     }
   }
 

@@ -103,7 +103,7 @@ public final class SharedState implements SharedStore {
     this.data = data;
     entries = new Entries(services.sessions().budget());
     retired = new RetiredPasswords(entries::get);
-    live = new LiveState(services.access(), config, scripts, services.env().log());
+    live = new LiveState(services.access(), config, scripts, services.log());
     file = new NodeFile(services.env(), config.settings());
     node.links.nodeKey = file.key();
     auth =
@@ -112,7 +112,7 @@ public final class SharedState implements SharedStore {
             : null;
     level = auth == null ? null : new DurabilityLevel(services.env(), node, entries, data);
     keys = new NodeKeys(entries, services, config.settings(), node, file.key(), auth);
-    edits = new FileEdits(file, live, config.settings(), services.env().log());
+    edits = new FileEdits(file, live, config.settings(), services.log());
     importRun = new ImportRun(this, node);
     notices = new EditNotices(this, services.env(), node);
     proposals = new Proposals(this, services.env(), node, data.stream);
@@ -174,7 +174,7 @@ public final class SharedState implements SharedStore {
     services.access().ensureLoaded();
     edits.find();
     if (level != null) {
-      node.recoverWith(new RecoveredState(this, data, services.env().log()));
+      node.recoverWith(new RecoveredState(this, data, services.log()));
     }
     services.env().timers().schedule(TICK_MS, this::tick);
   }

@@ -77,7 +77,7 @@ public final class SentinelService {
   /** Takes the {@code sentinel} statements of the configuration file, in any order. */
   public void configure(List<Statement> statements) throws Refused {
     new ConfigurationReader(sentinel, groups).read(statements);
-    GroupState.restore(groups, sentinel.env().log(), store.groupStates());
+    GroupState.restore(groups, sentinel.log(), store.groupStates());
   }
 
   /** Starts watching. */

@@ -332,9 +332,7 @@ public final class ClusterCommands {
   }
 
   private void meet(Invocation in) {
-    if (in.count() > 5) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(5);
     String host = in.text(2);
     long port =
         in.integer(3, new CommandError("ERR Invalid TCP base port specified: " + in.text(3)));

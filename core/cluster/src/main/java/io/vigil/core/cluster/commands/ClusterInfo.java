@@ -11,16 +11,7 @@ import io.vigil.core.cluster.topology.NodeFlag;
 import java.util.function.ToLongFunction;
 
 /** The text of CLUSTER INFO. */
-final class ClusterInfo {
-  private final ClusterContext context;
-  private final Bus bus;
-  private final Health health;
-
-  ClusterInfo(ClusterContext context, Bus bus, Health health) {
-    this.context = context;
-    this.bus = bus;
-    this.health = health;
-  }
+record ClusterInfo(ClusterContext context, Bus bus, Health health) {
 
   String text() {
     ClusterMap map = context.map();

@@ -14,19 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /** The cluster as CLUSTER SLOTS, SHARDS and LINKS answer it. */
-final class ClusterReplies {
-  private final ClusterContext context;
-  private final Bus bus;
-  private final ReplyWriter reply;
-
-  private final ClientRoute route;
-
-  ClusterReplies(ClusterContext context, Bus bus, ReplyWriter reply, ClientRoute route) {
-    this.context = context;
-    this.bus = bus;
-    this.reply = reply;
-    this.route = route;
-  }
+record ClusterReplies(ClusterContext context, Bus bus, ReplyWriter reply, ClientRoute route) {
 
   // ---- SLOTS
 

@@ -21,14 +21,8 @@ import java.util.function.Consumer;
  * CLUSTER FLUSHSLOT: deletes all keys of a slot at once. Big values are taken apart later, with
  * SYNC as with ASYNC. Replicas are told of each key, as older ones do not know the command.
  */
-final class FlushSlotCommand {
+record FlushSlotCommand(ClusterCommands common) {
   private static final byte[] DEL = "DEL".getBytes(StandardCharsets.ISO_8859_1);
-
-  private final ClusterCommands common;
-
-  FlushSlotCommand(ClusterCommands common) {
-    this.common = common;
-  }
 
   CommandSpec spec() {
     return command("flushslot")
@@ -47,9 +41,7 @@ final class FlushSlotCommand {
   }
 
   private static void flush(DataInvocation in) {
-    if (in.count() > 4) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(4);
     int slot = SlotCommands.slot(in, 2);
     if (in.count() == 4 && !in.is(3, "ASYNC") && !in.is(3, "SYNC")) {
       throw CommandError.SYNTAX;

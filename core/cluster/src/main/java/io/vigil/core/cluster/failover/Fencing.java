@@ -128,7 +128,7 @@ final class Fencing {
         : Long.MAX_VALUE;
   }
 
-  private boolean repliesDependedOnReplicas() {
+  boolean repliesDependedOnReplicas() {
     ClusterNode primary = context.myself().primary();
     return context.waitsForReplicas()
         || (primary != null && primary.has(BusMessage.WAITS_FOR_REPLICAS));

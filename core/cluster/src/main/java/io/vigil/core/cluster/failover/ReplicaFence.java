@@ -60,10 +60,8 @@ final class ReplicaFence {
 
   /** Otherwise the candidate waits only briefly, and a slow disk would hide this replica's data. */
   private boolean isPromised(ClusterNode candidate) {
-    ClusterNode primary = context.myself().primary();
-    return context.waitsForReplicas()
-        || candidate.has(BusMessage.WAITS_FOR_REPLICAS)
-        || (primary != null && primary.has(BusMessage.WAITS_FOR_REPLICAS));
+    return failover.fencing.repliesDependedOnReplicas()
+        || candidate.has(BusMessage.WAITS_FOR_REPLICAS);
   }
 
   /** Requests and withdrawals are both PINGs, which arrive in order. */

@@ -7,14 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The standard handoff: the target claims the slots under a new epoch, and gossip spreads that. */
-final class EpochHandoff implements Handoff {
-  private final ClusterContext context;
-  private final Membership membership;
-
-  EpochHandoff(ClusterContext context, Membership membership) {
-    this.context = context;
-    this.membership = membership;
-  }
+record EpochHandoff(ClusterContext context, Membership membership) implements Handoff {
 
   @Override
   public List<String> establishArguments() {

@@ -8,22 +8,9 @@ import io.vigil.core.spec.CommandError;
 import java.util.BitSet;
 
 /** Refuses the CLUSTER subcommands that would break a strong shard's guarantees. */
-final class StrongCommandRules implements CommandPolicy {
-  private final ClusterContext context;
-  private final StrongShard shard;
-  private final SlotTransfers transfers;
-  private final SlotMigrations migrations;
-
-  StrongCommandRules(
-      ClusterContext context,
-      StrongShard shard,
-      SlotTransfers transfers,
-      SlotMigrations migrations) {
-    this.context = context;
-    this.shard = shard;
-    this.transfers = transfers;
-    this.migrations = migrations;
-  }
+record StrongCommandRules(
+    ClusterContext context, StrongShard shard, SlotTransfers transfers, SlotMigrations migrations)
+    implements CommandPolicy {
 
   @Override
   public void checkTakeover() {

@@ -8,14 +8,7 @@ import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.consensus.ConsensusState;
 
 /** Elections in a strong shard, which only nominate: the winner catches up before it serves. */
-final class StrongElections implements ElectionPolicy {
-  private final ClusterContext context;
-  private final StrongShard shard;
-
-  StrongElections(ClusterContext context, StrongShard shard) {
-    this.context = context;
-    this.shard = shard;
-  }
+record StrongElections(ClusterContext context, StrongShard shard) implements ElectionPolicy {
 
   @Override
   public Eligibility eligibility(boolean requested) {

@@ -194,9 +194,7 @@ public final class AclCommands {
           .handler(AclCommands::categories);
 
   private static void categories(Invocation in) {
-    if (in.count() > 3) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(3);
     if (in.count() == 2) {
       in.reply().array(AclCategory.values().length);
       for (AclCategory category : AclCategory.values()) {
@@ -268,9 +266,7 @@ public final class AclCommands {
           .handler(AclCommands::generatePassword);
 
   private static void generatePassword(Invocation in) {
-    if (in.count() > 3) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(3);
     long bits = in.count() == 3 ? in.integer(2) : GENPASS_BITS;
     if (bits <= 0 || bits > GENPASS_MAX_BITS) {
       throw new CommandError(
@@ -296,9 +292,7 @@ public final class AclCommands {
           .handler(AclCommands::log);
 
   private static void log(Invocation in) {
-    if (in.count() > 3) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(3);
     if (in.count() == 3 && in.is(2, "RESET")) {
       access(in).log().clear();
       in.reply().ok();
@@ -366,7 +360,7 @@ public final class AclCommands {
     try {
       access(in).saveFile();
     } catch (IOException e) {
-      in.services().env().log().warning("Writing ACL file for ACL SAVE: " + e.getMessage());
+      in.services().log().warning("Writing ACL file for ACL SAVE: " + e.getMessage());
       throw new CommandError(
           "ERR There was an error trying to save the ACLs. Please check the server logs for more"
               + " information");

@@ -345,9 +345,7 @@ public final class ClientCommands {
           .handler(ClientCommands::unblock);
 
   private static void unblock(Invocation in) {
-    if (in.count() > 4) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(4);
     boolean withError = in.count() == 4 && in.is(3, "ERROR");
     if (in.count() == 4 && !withError && !in.is(3, "TIMEOUT")) {
       throw new CommandError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
@@ -380,9 +378,7 @@ public final class ClientCommands {
           .handler(ClientCommands::pause);
 
   private static void pause(Invocation in) {
-    if (in.count() > 4) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(4);
     ClientPause.Mode mode = ClientPause.Mode.ALL;
     if (in.count() == 4 && in.is(3, "WRITE")) {
       mode = ClientPause.Mode.WRITE;

@@ -124,10 +124,10 @@ public final class ConfigCommands {
     try {
       observed.rewriter().rewrite();
     } catch (IOException e) {
-      in.services().env().log().warning("CONFIG REWRITE failed: " + e.getMessage());
+      in.services().log().warning("CONFIG REWRITE failed: " + e.getMessage());
       throw new CommandError("ERR Rewriting config file: " + e.getMessage());
     }
-    in.services().env().log().warning("CONFIG REWRITE executed with success.");
+    in.services().log().warning("CONFIG REWRITE executed with success.");
     in.reply().ok();
   }
 

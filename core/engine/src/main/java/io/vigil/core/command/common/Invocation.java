@@ -231,6 +231,12 @@ public class Invocation extends CommandContext {
             + " HELP.");
   }
 
+  public final void limitSubcommand(int maxCount) {
+    if (count() > maxCount) {
+      throw subcommandSyntax();
+    }
+  }
+
   // ---- what the dispatcher asks
 
   @Override
@@ -250,7 +256,6 @@ public class Invocation extends CommandContext {
       // It ran elsewhere, or earlier, and does not here: from now on the data may differ.
       services.sessions().counters().unexpectedErrorReplies++;
       services
-          .env()
           .log()
           .warning(
               switch (origin()) {
@@ -260,7 +265,7 @@ public class Invocation extends CommandContext {
                     case SLOT_SOURCE -> "A command of a slot import failed: '-";
                     default -> "== CRITICAL == This replica is sending an error to its master: '-";
                   }
-                  + services.env().log().userData(text)
+                  + services.log().userData(text)
                   + "' after processing the command '"
                   + text(0)
                   + "'");
@@ -344,7 +349,6 @@ public class Invocation extends CommandContext {
   protected void drop(String reason) {
     if (reason != null) {
       services
-          .env()
           .log()
           .warning(
               "Possible SECURITY ATTACK detected. It looks like somebody is sending POST or Host:"
@@ -366,7 +370,7 @@ public class Invocation extends CommandContext {
       throw Invariant.broken(describe(failure));
     }
     services.sessions().counters().unexpectedFailures++;
-    services.env().log().warning(describe(failure) + "; closing the client");
+    services.log().warning(describe(failure) + "; closing the client");
     session.fail("unexpected failure");
   }
 

@@ -113,9 +113,7 @@ public final class LogCommands {
         .complexity("O(N) for N entries returned")
         .handler(
             (Invocation in) -> {
-              if (in.count() > 3) {
-                throw in.subcommandSyntax();
-              }
+              in.limitSubcommand(3);
               show(in, observed.slowLog, in.count() == 3 ? count(in) : USUAL_COUNT);
             });
   }

@@ -228,9 +228,7 @@ public final class PubSubCommands {
           .handler((Invocation in) -> channels(in, PubSub.Kind.SHARD_CHANNEL));
 
   private static void channels(Invocation in, PubSub.Kind kind) {
-    if (in.count() > 3) {
-      throw in.subcommandSyntax();
-    }
+    in.limitSubcommand(3);
     ByteString pattern = in.count() == 3 ? ByteString.copyOf(in.arguments(), 2) : null;
     List<ByteString> names = in.services().pubSub().active(kind, pattern);
     in.reply().array(names.size());

@@ -2,6 +2,7 @@ package io.vigil.core.command.common;
 
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandClock;
@@ -23,4 +24,8 @@ public record Services(
     Tracking tracking,
     Monitors monitors,
     ServerRole role,
-    String runId) {}
+    String runId) {
+  public Log log() {
+    return env.log();
+  }
+}

@@ -53,6 +53,8 @@ public final class DataInvocation extends Invocation {
   public static final String NO_ROOM = "no memory is left for its next command";
 
   private static final CommandError OUT_OF_MEMORY = new CommandError(MemoryBudget.OOM);
+  private static final CommandError BAD_TIMEOUT =
+      new CommandError("ERR timeout is not a float or out of range");
 
   private static final int SHARED_INTEGERS = 10_000;
 
@@ -193,12 +195,7 @@ public final class DataInvocation extends Invocation {
    * The word at {@code index}, seconds with a fraction, in milliseconds; 0 means to wait for ever.
    */
   public long timeoutMs(int index) {
-    Arguments words = arguments();
-    double seconds =
-        Numbers.parseDouble(words.array(index), words.offset(index), words.length(index));
-    if (Double.isNaN(seconds)) {
-      throw new CommandError("ERR timeout is not a float or out of range");
-    }
+    double seconds = real(index, BAD_TIMEOUT);
     double ms = Math.ceil(seconds * 1000);
     if (ms >= Long.MAX_VALUE) {
       throw new CommandError(Message.HUGE_TIMEOUT.in(redisVersion()));
@@ -394,6 +391,22 @@ public final class DataInvocation extends Invocation {
   /** The error of a command called with too many or too few words. */
   public CommandError wrongArity() {
     return CommandError.wrongArity(spec().name());
+  }
+
+  public void limitArity(int maxCount) {
+    if (count() > maxCount) {
+      throw wrongArity();
+    }
+  }
+
+  public double real(int index, CommandError otherwise) {
+    Arguments words = arguments();
+    double value =
+        Numbers.parseDouble(words.array(index), words.offset(index), words.length(index));
+    if (Double.isNaN(value)) {
+      throw otherwise;
+    }
+    return value;
   }
 
   /** Chance, for commands that leave a choice to it. */
@@ -645,6 +658,13 @@ public final class DataInvocation extends Invocation {
   /** Says that {@code changes} changes were made. */
   public void dirty(long changes) {
     dirty += changes;
+  }
+
+  /** Reports a change of the key at {@code index} to watchers, subscribers and persistence. */
+  public void changed(int index, NotifyClass type, String event, long changes) {
+    modified(index);
+    event(type, event, index);
+    dirty(changes);
   }
 
   /** The key at argument {@code index} was changed or removed. */

@@ -20,7 +20,6 @@ import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Sessions;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Loads the append-only file, a piece per turn of the loop: the base, then the increments in order.
@@ -367,7 +366,7 @@ public final class AofLoad {
 
   private void log(String what, long sinceNanos) {
     double seconds = (env.clock().monotonicNanos() - sinceNanos) / 1e9;
-    env.log().notice(String.format(Locale.ROOT, "%s: %.3f seconds", what, seconds));
+    env.log().notice("%s: %.3f seconds", what, seconds);
   }
 
   /** Cuts off the torn end of the last file and goes on, unless the node has to stop. */

@@ -50,18 +50,13 @@ public final class DamagedFiles {
   /** The node holds its group's data again, or the operator has decided otherwise. */
   public void repaired() {
     String path = marker();
-    env.offload()
-        .run(
-            LANE,
-            () -> {
-              env.disk().delete(path);
-              env.disk().syncDirectory(".");
-            },
-            failure -> {
-              if (failure != null) {
-                env.log().warning("Cannot delete " + path + ": " + failure.getMessage());
-              }
-            });
+    env.offloadOrWarn(
+        LANE,
+        "Cannot delete " + path,
+        () -> {
+          env.disk().delete(path);
+          env.disk().syncDirectory(".");
+        });
   }
 
   /** True if Sentinels watched this node in its last run. */

@@ -10,7 +10,6 @@ import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import java.io.IOException;
-import java.util.Locale;
 
 /**
  * Loads the data file at the start, a piece per turn of the loop, so that clients are answered
@@ -129,7 +128,7 @@ final class DataFileLoad extends DataFileVisitor {
     state.end();
     loaded(persistence.state(), expired);
     double seconds = (env.clock().monotonicNanos() - startedNanos) / 1e9;
-    env.log().notice(String.format(Locale.ROOT, "DB loaded from disk: %.3f seconds", seconds));
+    env.log().notice("DB loaded from disk: %.3f seconds", seconds);
     owner.loaded(facts());
   }
 

@@ -351,10 +351,7 @@ public final class DumpCommands {
       if (e.kind() == RdbException.Kind.NO_ROOM) {
         throw in.noRoom(in.database(), length);
       }
-      in.services()
-          .env()
-          .log()
-          .warning("RESTORE payload integrity check failed: " + e.getMessage());
+      in.services().log().warning("RESTORE payload integrity check failed: " + e.getMessage());
       throw BAD_FORMAT;
     }
     if (loader.isEmpty()) {
@@ -402,9 +399,7 @@ public final class DumpCommands {
   }
 
   private static void changed(DataInvocation in, String event) {
-    in.modified(1);
-    in.event(NotifyClass.GENERIC, event, 1);
-    in.dirty(1);
+    in.changed(1, NotifyClass.GENERIC, event, 1);
   }
 
   /** The same words with the deadline as a point in time: replicas may be late. */

@@ -2,7 +2,6 @@ package io.vigil.core.persist.store;
 
 import io.vigil.core.env.Log;
 import io.vigil.core.propagation.Position;
-import java.util.Locale;
 
 /**
  * What a data file says of itself: logged as it is read, and kept where a replica goes on from it.
@@ -39,9 +38,7 @@ public final class FileFacts {
       case "redis-ver" -> log.notice("Loading RDB produced by version " + value);
       case "valkey-ver" -> log.notice("Loading RDB produced by Valkey version " + value);
       case "ctime" ->
-          log.notice(
-              String.format(
-                  Locale.ROOT, "RDB age %d seconds", Math.max(0, nowMs / 1000 - number(value, 0))));
+          log.notice("RDB age %d seconds", Math.max(0, nowMs / 1000 - number(value, 0)));
       case "used-mem" -> {
         usedBytes = number(value, 0);
         log.notice(

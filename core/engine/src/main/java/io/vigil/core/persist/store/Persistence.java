@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -507,13 +506,7 @@ public final class Persistence {
       if (state.changes >= point.changes()
           && now - state.lastSaveSeconds > point.seconds()
           && mayTry) {
-        env.log()
-            .notice(
-                String.format(
-                    Locale.ROOT,
-                    "%d changes in %d seconds. Saving...",
-                    point.changes(),
-                    point.seconds()));
+        env.log().notice("%d changes in %d seconds. Saving...", point.changes(), point.seconds());
         startBackgroundSave((failure, cancelled) -> {});
         return;
       }

@@ -82,9 +82,7 @@ public final class RestoreBatchCommand {
         stopAt(in, key, e);
         return;
       }
-      in.modified(key);
-      in.event(NotifyClass.GENERIC, "restore", key);
-      in.dirty(1);
+      in.changed(key, NotifyClass.GENERIC, "restore", 1);
     }
     in.reply().ok();
   }

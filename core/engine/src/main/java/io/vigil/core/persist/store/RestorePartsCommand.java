@@ -161,9 +161,7 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
     if (!isString) {
       loader.attach(key, 0, key.length, Database.NO_DEADLINE);
     }
-    in.modified(1);
-    in.event(NotifyClass.GENERIC, "restore", 1);
-    in.dirty(1);
+    in.changed(1, NotifyClass.GENERIC, "restore", 1);
     // Only the first step of a command is propagated by itself.
     byte[][] arguments = new byte[in.count()][];
     for (int i = 0; i < arguments.length; i++) {

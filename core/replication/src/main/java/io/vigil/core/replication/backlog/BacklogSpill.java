@@ -54,21 +54,16 @@ public final class BacklogSpill {
 
   /** Removes what an earlier process left behind. */
   public void start() {
-    env.offload()
-        .run(
-            LANE,
-            () -> {
-              for (String name : env.disk().list(".")) {
-                if (name.startsWith(prefix()) && name.endsWith(SUFFIX)) {
-                  env.disk().delete(name);
-                }
-              }
-            },
-            failure -> {
-              if (failure != null) {
-                env.log().warning("Cannot look for old backlog files: " + failure.getMessage());
-              }
-            });
+    env.offloadOrWarn(
+        LANE,
+        "Cannot look for old backlog files",
+        () -> {
+          for (String name : env.disk().list(".")) {
+            if (name.startsWith(prefix()) && name.endsWith(SUFFIX)) {
+              env.disk().delete(name);
+            }
+          }
+        });
   }
 
   /** Bytes of the backlog that may stay in memory. */
@@ -181,15 +176,7 @@ public final class BacklogSpill {
   }
 
   private void remove(String path) {
-    env.offload()
-        .run(
-            LANE,
-            () -> env.disk().delete(path),
-            failure -> {
-              if (failure != null) {
-                env.log().warning("Cannot remove " + path + ": " + failure.getMessage());
-              }
-            });
+    env.offloadOrWarn(LANE, "Cannot remove " + path, () -> env.disk().delete(path));
   }
 
   /** What a reading of a file gives. */

@@ -9,7 +9,6 @@ import io.vigil.core.propagation.ReplicationStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -155,12 +154,9 @@ public final class LostTail {
     if (start == null) {
       env.log()
           .warning(
-              String.format(
-                  Locale.ROOT,
-                  "The commands from offset %d to %d, which no replica has acknowledged, are no"
-                      + " longer in memory and cannot be kept in a file.",
-                  lost.acknowledged + 1,
-                  lost.end));
+              "The commands from offset %d to %d, which no replica has acknowledged, are no"
+                  + " longer in memory and cannot be kept in a file.",
+              lost.acknowledged + 1, lost.end);
       return;
     }
     byte[] bytes = stream.copy(start.offset + 1, lost.end);
@@ -254,12 +250,9 @@ public final class LostTail {
       lastBytes = length;
       env.log()
           .warning(
-              String.format(
-                  Locale.ROOT,
-                  "The new master goes on without %d bytes of commands that no replica has"
-                      + " acknowledged; they are kept in %s.",
-                  length,
-                  path));
+              "The new master goes on without %d bytes of commands that no replica has"
+                  + " acknowledged; they are kept in %s.",
+              length, path);
     }
     List<Runnable> actions = List.copyOf(waiting);
     waiting.clear();

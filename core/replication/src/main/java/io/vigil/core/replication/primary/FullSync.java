@@ -12,7 +12,6 @@ import io.vigil.core.type.DataType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Full synchronisations: replicas wait until a snapshot may begin, and one snapshot serves all that
@@ -264,11 +263,9 @@ final class FullSync {
     for (Replica replica : receivers) {
       env.log()
           .notice(
-              String.format(
-                  Locale.ROOT,
-                  "Streamed RDB transfer with replica %s succeeded (socket). Waiting for REPLCONF"
-                      + " ACK from slave to enable streaming",
-                  replica.name()));
+              "Streamed RDB transfer with replica %s succeeded (socket). Waiting for REPLCONF"
+                  + " ACK from slave to enable streaming",
+              replica.name());
       primary.putOnline(replica, true);
     }
   }

@@ -406,20 +406,15 @@ public final class PrimarySide {
     if (!stream.covers(offset)) {
       log()
           .notice(
-              String.format(
-                  Locale.ROOT,
-                  "Unable to partial resync with replica %s for lack of backlog (Replica request"
-                      + " was: %d).",
-                  replica.name(),
-                  offset));
+              "Unable to partial resync with replica %s for lack of backlog (Replica request"
+                  + " was: %d).",
+              replica.name(), offset);
       if (offset > stream.offset()) {
         log()
             .warning(
-                String.format(
-                    Locale.ROOT,
-                    "Warning: replica %s tried to PSYNC with an offset that is greater than the"
-                        + " master replication offset.",
-                    replica.name()));
+                "Warning: replica %s tried to PSYNC with an offset that is greater than the"
+                    + " master replication offset.",
+                replica.name());
       }
       return false;
     }
@@ -441,13 +436,9 @@ public final class PrimarySide {
     feed(replica);
     log()
         .notice(
-            String.format(
-                Locale.ROOT,
-                "Partial resynchronization request from %s accepted. Sending %d bytes of backlog"
-                    + " starting from offset %d.",
-                replica.name(),
-                bytes,
-                offset));
+            "Partial resynchronization request from %s accepted. Sending %d bytes of backlog"
+                + " starting from offset %d.",
+            replica.name(), bytes, offset);
     log().failoverStep("", FailoverTimeline.PARTIAL_SYNC, replica.name() + ": " + bytes + " bytes");
     return true;
   }
@@ -458,22 +449,15 @@ public final class PrimarySide {
     } else if (secondId) {
       log()
           .notice(
-              String.format(
-                  Locale.ROOT,
-                  "Partial resynchronization not accepted: Requested offset for second ID was %d,"
-                      + " but I can reply up to %d",
-                  offset,
-                  stream.secondIdLimit()));
+              "Partial resynchronization not accepted: Requested offset for second ID was %d,"
+                  + " but I can reply up to %d",
+              offset, stream.secondIdLimit());
     } else {
       log()
           .notice(
-              String.format(
-                  Locale.ROOT,
-                  "Partial resynchronization not accepted: Replication ID mismatch (Replica asked"
-                      + " for '%s', my replication IDs are '%s' and '%s')",
-                  id,
-                  stream.id(),
-                  stream.secondId()));
+              "Partial resynchronization not accepted: Replication ID mismatch (Replica asked"
+                  + " for '%s', my replication IDs are '%s' and '%s')",
+              id, stream.id(), stream.secondId());
     }
   }
 
@@ -489,11 +473,8 @@ public final class PrimarySide {
       tail.promoted();
       log()
           .notice(
-              String.format(
-                  Locale.ROOT,
-                  "Replication backlog created, my new replication IDs are '%s' and '%s'",
-                  stream.id(),
-                  stream.secondId()));
+              "Replication backlog created, my new replication IDs are '%s' and '%s'",
+              stream.id(), stream.secondId());
     } else if (!stream.isActive()) {
       stream.activate();
     }
@@ -703,14 +684,7 @@ public final class PrimarySide {
             replica.listeningPort,
             replica.state.wireName(),
             reason);
-    log()
-        .warning(
-            String.format(
-                Locale.ROOT,
-                "Replica %s is dropped (%s): %s.",
-                replica.name(),
-                reason,
-                explanation));
+    log().warning("Replica %s is dropped (%s): %s.", replica.name(), reason, explanation);
     replica.session().close(reason);
   }
 
@@ -771,20 +745,15 @@ public final class PrimarySide {
       replica.state = Replica.State.HAS_DATA_FILE;
       log()
           .notice(
-              String.format(
-                  Locale.ROOT,
-                  "RDB transfer completed, rdb only replica (%s) should be disconnected asap",
-                  replica.name()));
+              "RDB transfer completed, rdb only replica (%s) should be disconnected asap",
+              replica.name());
       replica.session().closeAfterReply("only the RDB file was requested");
       return;
     }
     replica.state = Replica.State.ONLINE;
     replica.acknowledgedMs = nowMs();
     replica.streamsOnAcknowledgement = afterAcknowledgement;
-    log()
-        .notice(
-            String.format(
-                Locale.ROOT, "Synchronization with replica %s succeeded", replica.name()));
+    log().notice("Synchronization with replica %s succeeded", replica.name());
     feed(replica);
   }
 
@@ -794,7 +763,7 @@ public final class PrimarySide {
     if (!replica.counts()) {
       return;
     }
-    log().notice(String.format(Locale.ROOT, "Connection with replica %s lost.", replica.name()));
+    log().notice("Connection with replica %s lost.", replica.name());
     fullSync.lost(replica);
     absent.lost(replica);
     replica.cursor = null;
@@ -887,10 +856,8 @@ public final class PrimarySide {
     stream.deactivate();
     log()
         .notice(
-            String.format(
-                Locale.ROOT,
-                "Replication backlog freed after %d seconds without connected replicas.",
-                settings.replBacklogTtlSeconds.get()));
+            "Replication backlog freed after %d seconds without connected replicas.",
+            settings.replBacklogTtlSeconds.get());
   }
 
   // ---- guards and figures
@@ -941,23 +908,18 @@ public final class PrimarySide {
         lagging++;
         log()
             .warning(
-                String.format(
-                    Locale.ROOT,
-                    "Lagging replica %s reported offset %d behind master, lag=%d, state=%s.",
-                    replica.name(),
-                    stream.offset() - replica.acknowledgedOffset,
-                    lagSeconds(replica),
-                    replica.state.wireName()));
+                "Lagging replica %s reported offset %d behind master, lag=%d, state=%s.",
+                replica.name(),
+                stream.offset() - replica.acknowledgedOffset,
+                lagSeconds(replica),
+                replica.state.wireName());
       }
     }
     if (!all.isEmpty()) {
       log()
           .notice(
-              String.format(
-                  Locale.ROOT,
-                  "%d of %d replicas are in sync when shutting down.",
-                  all.size() - lagging,
-                  all.size()));
+              "%d of %d replicas are in sync when shutting down.",
+              all.size() - lagging, all.size());
     }
   }
 

@@ -135,15 +135,9 @@ final class DivergedData {
 
   private void deleteOldFiles() {
     int files = Math.min(MAX_FILES, side.settings.vigilTailFiles.getInt());
-    side.env
-        .offload()
-        .run(
-            LostTail.LANE,
-            () -> LostTail.keepNewest(side.env.disk(), SUFFIX, files),
-            failure -> {
-              if (failure != null) {
-                side.log().warning("Cannot delete old tail files: " + failure.getMessage());
-              }
-            });
+    side.env.offloadOrWarn(
+        LostTail.LANE,
+        "Cannot delete old tail files",
+        () -> LostTail.keepNewest(side.env.disk(), SUFFIX, files));
   }
 }

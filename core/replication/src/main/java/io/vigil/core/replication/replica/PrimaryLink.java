@@ -23,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * One connection to the primary, from the first PING to the stream.
@@ -169,11 +168,9 @@ final class PrimaryLink extends Link implements SyncSource {
         if (line.size() > LONGEST_LINE) {
           log()
               .warning(
-                  String.format(
-                      Locale.ROOT,
-                      "The MASTER sent a line of more than %d bytes in the handshake, are you sure"
-                          + " the host and port are right?",
-                      LONGEST_LINE));
+                  "The MASTER sent a line of more than %d bytes in the handshake, are you sure"
+                      + " the host and port are right?",
+                  LONGEST_LINE);
           fail(false);
         }
       }
@@ -440,11 +437,9 @@ final class PrimaryLink extends Link implements SyncSource {
     if (!text.startsWith("$")) {
       log()
           .warning(
-              String.format(
-                  Locale.ROOT,
-                  "Bad protocol from MASTER, the first byte is not '$' (we received '%s'), are you"
-                      + " sure the host and port are right?",
-                  text));
+              "Bad protocol from MASTER, the first byte is not '$' (we received '%s'), are you"
+                  + " sure the host and port are right?",
+              text);
       fail(true);
       return;
     }

@@ -29,7 +29,6 @@ import io.vigil.core.session.Sessions;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -366,13 +365,9 @@ public final class ReplicaSide implements SyncTarget {
       stream.takeOver(env.entropy().nextId());
       env.log()
           .warning(
-              String.format(
-                  Locale.ROOT,
-                  "Setting secondary replication ID to %s, valid up to offset: %d. New replication"
-                      + " ID is %s",
-                  stream.secondId(),
-                  stream.secondIdLimit(),
-                  stream.id()));
+              "Setting secondary replication ID to %s, valid up to offset: %d. New replication"
+                  + " ID is %s",
+              stream.secondId(), stream.secondIdLimit(), stream.id());
       primarySide.disconnectAll("the replication id has changed");
     } else {
       lineage.synced(lineage.isSynced());
@@ -743,13 +738,9 @@ public final class ReplicaSide implements SyncTarget {
     long delayMs = backoff.failed(nowMs());
     env.log()
         .warning(
-            String.format(
-                Locale.ROOT,
-                "The stream of the master cannot be applied after offset %d: %s. A full"
-                    + " synchronization is asked for in %d ms.",
-                stream.offset(),
-                reason,
-                delayMs));
+            "The stream of the master cannot be applied after offset %d: %s. A full"
+                + " synchronization is asked for in %d ms.",
+            stream.offset(), reason, delayMs);
     stream.newHistory(env.entropy().nextId());
     link.fail(false);
     resumable = false;
@@ -805,19 +796,17 @@ public final class ReplicaSide implements SyncTarget {
     long delayMs = backoff.failed(nowMs());
     env.log()
         .warning(
-            String.format(
-                Locale.ROOT,
-                "Full synchronization refused: the master %s:%d came back empty, with a history"
-                    + " (%s) unrelated to ours (%s), and this replica holds %d keys. They are kept"
-                    + " and served as stale; REPLICAOF %s %d gives them up. Next attempt in %d ms.",
-                role.primary().host(),
-                role.primary().port(),
-                offeredId,
-                heldId,
-                dataSet.size(),
-                role.primary().host(),
-                role.primary().port(),
-                delayMs));
+            "Full synchronization refused: the master %s:%d came back empty, with a history"
+                + " (%s) unrelated to ours (%s), and this replica holds %d keys. They are kept"
+                + " and served as stale; REPLICAOF %s %d gives them up. Next attempt in %d ms.",
+            role.primary().host(),
+            role.primary().port(),
+            offeredId,
+            heldId,
+            dataSet.size(),
+            role.primary().host(),
+            role.primary().port(),
+            delayMs);
     return true;
   }
 

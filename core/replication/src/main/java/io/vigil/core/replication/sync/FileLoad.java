@@ -99,7 +99,7 @@ final class FileLoad {
   /** The file is whole. */
   void whole(long bytes) {
     fileBytes = bytes;
-    store.env().log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
+    store.log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
     if (noRoom) {
       check();
     } else if (pass != null) {
@@ -115,7 +115,7 @@ final class FileLoad {
   private void prepare() {
     loading = store.data().loadBeside();
     readKeys = 0;
-    visitor = new PayloadVisitor(loading, store.env().log(), store.env().clock().wallMs());
+    visitor = new PayloadVisitor(loading, store.log(), store.env().clock().wallMs());
   }
 
   private void announce() {
@@ -185,7 +185,6 @@ final class FileLoad {
   /** The old data leave no room for the new ones; the file is whole. */
   private void check() {
     store
-        .env()
         .log()
         .warning(
             "MASTER <-> REPLICA sync: no memory for the new data beside the old. The file is"
@@ -265,7 +264,6 @@ final class FileLoad {
                 return;
               }
               store
-                  .env()
                   .log()
                   .warning(
                       "Failed trying to rename the temp DB into "

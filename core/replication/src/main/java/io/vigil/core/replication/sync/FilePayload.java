@@ -227,9 +227,9 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
   private void cleanUp(String pathToDelete) {
     store
         .env()
-        .offload()
-        .run(
+        .offloadOrWarn(
             lane,
+            "Cannot remove " + pathToDelete,
             () -> {
               if (file != null) {
                 file.close();
@@ -237,14 +237,6 @@ final class FilePayload extends PayloadReceiver implements FileLoad.Outcome {
               }
               if (pathToDelete != null) {
                 store.env().disk().delete(pathToDelete);
-              }
-            },
-            failure -> {
-              if (failure != null) {
-                store
-                    .env()
-                    .log()
-                    .warning("Cannot remove " + pathToDelete + ": " + failure.getMessage());
               }
             });
   }

@@ -29,10 +29,10 @@ final class ParsedPayload extends PayloadReceiver {
   @Override
   public void start() {
     store.persistence().cancel();
-    store.env().log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
+    store.log().notice("MASTER <-> REPLICA sync: Loading DB in memory");
     store.loading().begin(totalBytes(), sameHistory);
     loading = store.data().loadBeside();
-    visitor = new PayloadVisitor(loading, store.env().log(), store.env().clock().wallMs());
+    visitor = new PayloadVisitor(loading, store.log(), store.env().clock().wallMs());
     reader =
         new RdbReader(
             store.persistence().types(),
@@ -112,10 +112,10 @@ final class ParsedPayload extends PayloadReceiver {
     if (loading == null) {
       return;
     }
-    store.env().log().notice("MASTER <-> REPLICA sync: Swapping active DB with loaded DB");
+    store.log().notice("MASTER <-> REPLICA sync: Swapping active DB with loaded DB");
     side.commit(loading);
     loading = null;
-    store.env().log().notice("MASTER <-> REPLICA sync: Discarding old DB in background");
+    store.log().notice("MASTER <-> REPLICA sync: Discarding old DB in background");
     visitor.report(store.persistence().state());
     store.loading().end();
     link.payloadLoaded(visitor.facts());
@@ -124,7 +124,6 @@ final class ParsedPayload extends PayloadReceiver {
   @Override
   public void reportLoss(String reason) {
     store
-        .env()
         .log()
         .warning(
             "Internal error in RDB reading offset "
@@ -139,7 +138,7 @@ final class ParsedPayload extends PayloadReceiver {
       loading.discard();
       loading = null;
       store.loading().end();
-      store.env().log().notice("MASTER <-> REPLICA sync: Discarding temporary DB in background");
+      store.log().notice("MASTER <-> REPLICA sync: Discarding temporary DB in background");
     }
   }
 }

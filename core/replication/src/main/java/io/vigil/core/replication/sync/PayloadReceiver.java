@@ -56,12 +56,10 @@ public abstract class PayloadReceiver {
     String where = toParser ? "to parser" : "to disk";
     if (endMark != null) {
       store
-          .env()
           .log()
           .notice("MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF " + where);
     } else {
       store
-          .env()
           .log()
           .notice("MASTER <-> REPLICA sync: receiving " + length + " bytes from master " + where);
     }
@@ -99,7 +97,7 @@ public abstract class PayloadReceiver {
 
   /** Says that the link has ended before the payload was loaded; {@link #abandon} follows. */
   public void reportLoss(String reason) {
-    store.env().log().warning("I/O error trying to sync with MASTER: " + reason);
+    store.log().warning("I/O error trying to sync with MASTER: " + reason);
   }
 
   /** The link is gone: forgets everything, the file included. */
@@ -114,7 +112,7 @@ public abstract class PayloadReceiver {
   }
 
   final void failed(String what, Exception failure) {
-    store.env().log().warning(what + ": " + failure.getMessage());
+    store.log().warning(what + ": " + failure.getMessage());
     link.payloadFailed(
         failure instanceof RdbException || failure instanceof IOException
             ? failure

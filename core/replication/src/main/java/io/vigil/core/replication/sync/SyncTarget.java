@@ -2,6 +2,7 @@ package io.vigil.core.replication.sync;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
@@ -10,7 +11,11 @@ import io.vigil.core.persist.store.Persistence;
 public interface SyncTarget {
   /** What loading needs. */
   record Store(
-      Env env, Persistence persistence, DataSet data, LoadState loading, MemoryBudget budget) {}
+      Env env, Persistence persistence, DataSet data, LoadState loading, MemoryBudget budget) {
+    public Log log() {
+      return env.log();
+    }
+  }
 
   Store store();
 

@@ -170,7 +170,7 @@ public final class SchemaParser {
     if (accept("GEOSHAPE")) {
       throw unsupported("GEOSHAPE");
     }
-    Type type = constantAt(at++, Type.values());
+    Type type = args.constant(at++, Type.values());
     if (type == null) {
       throw arguments("Invalid field type for field `" + brief(name) + "`");
     }
@@ -179,7 +179,7 @@ public final class SchemaParser {
     double weight = 1;
     char separator = type == Type.TAG && !isJson ? ',' : 0;
     while (at < args.count() && !isAliasedField()) {
-      Option option = constantAt(at, Option.values());
+      Option option = args.constant(at, Option.values());
       if (option != null && applies(option, type, options)) {
         options |= bit(option);
         at++;
@@ -209,7 +209,7 @@ public final class SchemaParser {
   private boolean isAliasedField() {
     return at + 3 < args.count()
         && args.is(at + 1, "AS")
-        && constantAt(at + 3, Type.values()) != null;
+        && args.constant(at + 3, Type.values()) != null;
   }
 
   static int bit(Option option) {
@@ -284,7 +284,8 @@ public final class SchemaParser {
   }
 
   private Encoding vectorType() {
-    Encoding type = constantAt(next("vector TYPE"), Encoding.FIELD_TYPES.toArray(Encoding[]::new));
+    Encoding type =
+        args.constant(next("vector TYPE"), Encoding.FIELD_TYPES.toArray(Encoding[]::new));
     if (type == null) {
       throw bad("vector TYPE", "expected one of " + Encoding.FIELD_TYPES);
     }
@@ -292,20 +293,11 @@ public final class SchemaParser {
   }
 
   private Metric metric() {
-    Metric metric = constantAt(next("DISTANCE_METRIC"), Metric.values());
+    Metric metric = args.constant(next("DISTANCE_METRIC"), Metric.values());
     if (metric == null) {
       throw bad("DISTANCE_METRIC", "expected L2, IP or COSINE");
     }
     return metric;
-  }
-
-  private <T extends Enum<T>> T constantAt(int index, T[] constants) {
-    for (T constant : constants) {
-      if (args.is(index, constant.name())) {
-        return constant;
-      }
-    }
-    return null;
   }
 
   private boolean accept(String keyword) {

@@ -480,7 +480,7 @@ public final class SentinelCommands {
       throw new CommandError(
           "ERR The master is unreachable, so a coordinated failover is not possible");
     }
-    sentinel.env().log().warning("Executing user requested FAILOVER of '" + primary.name() + "'");
+    sentinel.log().warning("Executing user requested FAILOVER of '" + primary.name() + "'");
     group.failover().order(together, nowMs);
     call.reply().ok();
   }
@@ -726,6 +726,6 @@ public final class SentinelCommands {
   }
 
   private void tellSimulation(String when) {
-    sentinel.env().log().warning("Failure simulation: this Sentinel will crash " + when);
+    sentinel.log().warning("Failure simulation: this Sentinel will crash " + when);
   }
 }

@@ -49,8 +49,8 @@ public final class GroupOptions {
   public GroupOptions(Timings defaults, int quorum) {
     this.defaults = defaults;
     this.quorum = quorum;
-    this.downAfterMs = defaults.defaultDownAfterMs;
-    this.failoverTimeoutMs = defaults.defaultFailoverTimeoutMs;
+    this.downAfterMs = defaults.defaultDownAfter.ms;
+    this.failoverTimeoutMs = defaults.defaultFailoverTimeout.ms;
   }
 
   public long rebootDownAfterMs() {
@@ -162,8 +162,8 @@ public final class GroupOptions {
   /** The options that differ from their defaults, in the order in which Redis writes them. */
   public Map<String, String> changed() {
     Map<String, String> changed = new LinkedHashMap<>();
-    changed.put("down-after-milliseconds", unless(defaults.defaultDownAfterMs, downAfterMs));
-    changed.put("failover-timeout", unless(defaults.defaultFailoverTimeoutMs, failoverTimeoutMs));
+    changed.put("down-after-milliseconds", unless(defaults.defaultDownAfter.ms, downAfterMs));
+    changed.put("failover-timeout", unless(defaults.defaultFailoverTimeout.ms, failoverTimeoutMs));
     changed.put("forget-after-milliseconds", unless(DEFAULT_FORGET_AFTER_MS, forgetAfterMs));
     changed.put("parallel-syncs", unless(1, parallelSyncs));
     changed.put("notification-script", notificationScript);

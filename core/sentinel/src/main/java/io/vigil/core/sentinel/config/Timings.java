@@ -8,60 +8,41 @@ import java.util.Map;
  * DEBUG} shows and changes them; otherwise they are constants.
  */
 public final class Timings {
-  private long infoPeriodMs = 10_000;
-  private long pingPeriodMs = 1_000;
-  private long askPeriodMs = 1_000;
-  private long publishPeriodMs = 2_000;
-  long defaultDownAfterMs = 30_000;
-  long defaultFailoverTimeoutMs = 180_000;
-  private long tiltTriggerMs = 2_000;
-  private long tiltPeriodMs = 30_000;
-  private long replicaReconfigureTimeoutMs = 10_000;
-  private long minLinkReconnectPeriodMs = 15_000;
-  private long electionTimeoutMs = 10_000;
-  private long scriptMaxRuntimeMs = 60_000;
-  private long scriptRetryDelayMs = 30_000;
+  static final class Timing {
+    long ms;
+  }
+
+  private final Map<String, Timing> byName = new LinkedHashMap<>();
+  private final Timing infoPeriod = define("INFO-PERIOD", 10_000);
+  private final Timing pingPeriod = define("PING-PERIOD", 1_000);
+  private final Timing askPeriod = define("ASK-PERIOD", 1_000);
+  private final Timing publishPeriod = define("PUBLISH-PERIOD", 2_000);
+  final Timing defaultDownAfter = define("DEFAULT-DOWN-AFTER", 30_000);
+  final Timing defaultFailoverTimeout = define("DEFAULT-FAILOVER-TIMEOUT", 180_000);
+  private final Timing tiltTrigger = define("TILT-TRIGGER", 2_000);
+  private final Timing tiltPeriod = define("TILT-PERIOD", 30_000);
+  private final Timing replicaReconfigureTimeout = define("SLAVE-RECONF-TIMEOUT", 10_000);
+  private final Timing minLinkReconnectPeriod = define("MIN-LINK-RECONNECT-PERIOD", 15_000);
+  private final Timing electionTimeout = define("ELECTION-TIMEOUT", 10_000);
+  private final Timing scriptMaxRuntime = define("SCRIPT-MAX-RUNTIME", 60_000);
+  private final Timing scriptRetryDelay = define("SCRIPT-RETRY-DELAY", 30_000);
+
+  private Timing define(String name, long defaultMs) {
+    byName.put(name, new Timing());
+    set(name, defaultMs);
+    return byName.get(name);
+  }
 
   /** The names SENTINEL DEBUG uses, in its order, with the present values. */
   public Map<String, Long> all() {
     Map<String, Long> values = new LinkedHashMap<>();
-    values.put("INFO-PERIOD", infoPeriodMs);
-    values.put("PING-PERIOD", pingPeriodMs);
-    values.put("ASK-PERIOD", askPeriodMs);
-    values.put("PUBLISH-PERIOD", publishPeriodMs);
-    values.put("DEFAULT-DOWN-AFTER", defaultDownAfterMs);
-    values.put("DEFAULT-FAILOVER-TIMEOUT", defaultFailoverTimeoutMs);
-    values.put("TILT-TRIGGER", tiltTriggerMs);
-    values.put("TILT-PERIOD", tiltPeriodMs);
-    values.put("SLAVE-RECONF-TIMEOUT", replicaReconfigureTimeoutMs);
-    values.put("MIN-LINK-RECONNECT-PERIOD", minLinkReconnectPeriodMs);
-    values.put("ELECTION-TIMEOUT", electionTimeoutMs);
-    values.put("SCRIPT-MAX-RUNTIME", scriptMaxRuntimeMs);
-    values.put("SCRIPT-RETRY-DELAY", scriptRetryDelayMs);
+    byName.forEach((name, each) -> values.put(name, each.ms));
     return values;
   }
 
-  /** Sets one value; false when there is no such name. */
-  public boolean set(String upperCaseName, long valueMs) {
-    switch (upperCaseName) {
-      case "INFO-PERIOD" -> infoPeriodMs = valueMs;
-      case "PING-PERIOD" -> pingPeriodMs = valueMs;
-      case "ASK-PERIOD" -> askPeriodMs = valueMs;
-      case "PUBLISH-PERIOD" -> publishPeriodMs = valueMs;
-      case "DEFAULT-DOWN-AFTER" -> defaultDownAfterMs = valueMs;
-      case "DEFAULT-FAILOVER-TIMEOUT" -> defaultFailoverTimeoutMs = valueMs;
-      case "TILT-TRIGGER" -> tiltTriggerMs = valueMs;
-      case "TILT-PERIOD" -> tiltPeriodMs = valueMs;
-      case "SLAVE-RECONF-TIMEOUT" -> replicaReconfigureTimeoutMs = valueMs;
-      case "MIN-LINK-RECONNECT-PERIOD" -> minLinkReconnectPeriodMs = valueMs;
-      case "ELECTION-TIMEOUT" -> electionTimeoutMs = valueMs;
-      case "SCRIPT-MAX-RUNTIME" -> scriptMaxRuntimeMs = valueMs;
-      case "SCRIPT-RETRY-DELAY" -> scriptRetryDelayMs = valueMs;
-      default -> {
-        return false;
-      }
-    }
-    return true;
+  /** Sets a value by one of the names in {@link #all}. */
+  public void set(String name, long valueMs) {
+    byName.get(name).ms = valueMs;
   }
 
   /**
@@ -69,55 +50,55 @@ public final class Timings {
    * downAfterMs}.
    */
   public long pingPeriodFor(long downAfterMs) {
-    return Math.clamp(downAfterMs / 4, 1, pingPeriodMs);
+    return Math.clamp(downAfterMs / 4, 1, pingPeriod.ms);
   }
 
   /** How often the other Sentinels are asked about a primary that is down. */
   public long askPeriodFor(long downAfterMs) {
-    return Math.clamp(downAfterMs / 10, 1, askPeriodMs);
+    return Math.clamp(downAfterMs / 10, 1, askPeriod.ms);
   }
 
   public long askPeriodMs() {
-    return askPeriodMs;
+    return askPeriod.ms;
   }
 
   public long electionTimeoutMs() {
-    return electionTimeoutMs;
+    return electionTimeout.ms;
   }
 
   public long infoPeriodMs() {
-    return infoPeriodMs;
+    return infoPeriod.ms;
   }
 
   public long minLinkReconnectPeriodMs() {
-    return minLinkReconnectPeriodMs;
+    return minLinkReconnectPeriod.ms;
   }
 
   public long pingPeriodMs() {
-    return pingPeriodMs;
+    return pingPeriod.ms;
   }
 
   public long publishPeriodMs() {
-    return publishPeriodMs;
+    return publishPeriod.ms;
   }
 
   public long replicaReconfigureTimeoutMs() {
-    return replicaReconfigureTimeoutMs;
+    return replicaReconfigureTimeout.ms;
   }
 
   public long scriptMaxRuntimeMs() {
-    return scriptMaxRuntimeMs;
+    return scriptMaxRuntime.ms;
   }
 
   public long scriptRetryDelayMs() {
-    return scriptRetryDelayMs;
+    return scriptRetryDelay.ms;
   }
 
   public long tiltPeriodMs() {
-    return tiltPeriodMs;
+    return tiltPeriod.ms;
   }
 
   public long tiltTriggerMs() {
-    return tiltTriggerMs;
+    return tiltTrigger.ms;
   }
 }

@@ -311,7 +311,6 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     if (retryMs == 0 && delayLoggedForMs != lastAttemptMs) {
       delayLoggedForMs = lastAttemptMs;
       sentinel
-          .env()
           .log()
           .warning(
               "Next failover delay: I will not start a failover before "
@@ -693,7 +692,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   private void tellNoHandover(String reason) {
-    sentinel.env().log().warning(primary.describe() + " does not hand over: " + reason);
+    sentinel.log().warning(primary.describe() + " does not hand over: " + reason);
   }
 
   /** The primary does not hand over: its replica is promoted as if it were dead. */

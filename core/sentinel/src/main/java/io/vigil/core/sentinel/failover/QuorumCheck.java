@@ -118,15 +118,11 @@ public final class QuorumCheck {
       lastOkMs = nowMs;
       if (logged != null) {
         logged = null;
-        group.sentinel().env().log().notice("Failover of '" + group.name() + "' is possible again");
+        group.sentinel().log().notice("Failover of '" + group.name() + "' is possible again");
       }
     } else if (nowMs - lastOkMs > LOG_AFTER_MS && !result.text.equals(logged)) {
       logged = result.text;
-      group
-          .sentinel()
-          .env()
-          .log()
-          .warning("Failover of '" + group.name() + "' would fail: " + logged);
+      group.sentinel().log().warning("Failover of '" + group.name() + "' would fail: " + logged);
     }
   }
 

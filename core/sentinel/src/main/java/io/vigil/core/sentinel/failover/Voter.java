@@ -107,7 +107,7 @@ public final class Voter {
       sentinel.adoptEpoch(requested, primary);
       if (!candidate.equals(vote.leader)) {
         String epoch = Long.toUnsignedString(requested);
-        sentinel.env().log().verbose("Vote for " + candidate + " refused in epoch " + epoch);
+        sentinel.log().verbose("Vote for " + candidate + " refused in epoch " + epoch);
       }
     }
     whenDurable(outcome);

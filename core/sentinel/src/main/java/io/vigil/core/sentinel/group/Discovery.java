@@ -30,7 +30,7 @@ public final class Discovery {
       return;
     }
     if (!sentinel.canBeReached(hello.speaker()) || !sentinel.canBeReached(hello.primary())) {
-      sentinel.env().log().verbose("Ignored a hello message with an invalid address: " + text);
+      sentinel.log().verbose("Ignored a hello message with an invalid address: " + text);
       return;
     }
     Group group = groups.find(hello.primaryName());

@@ -166,7 +166,7 @@ public final class FailoverRecorder implements GroupObserver {
     if (open != null) {
       return false;
     }
-    open = history.begin(group.address().joined(), group.sentinel().env().log());
+    open = history.begin(group.address().joined(), group.sentinel().log());
     attempted = false;
     return true;
   }

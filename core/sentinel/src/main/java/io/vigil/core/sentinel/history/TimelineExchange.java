@@ -117,7 +117,6 @@ public final class TimelineExchange {
     } catch (IllegalArgumentException malformed) {
       group
           .sentinel()
-          .env()
           .log()
           .warning(leader.describe() + " sent an invalid timeline: " + malformed.getMessage());
     }

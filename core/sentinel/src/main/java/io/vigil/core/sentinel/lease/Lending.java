@@ -130,7 +130,6 @@ public final class Lending implements DataNode.LeaseRenewal {
     } else if (!refusalTold) {
       refusalTold = true;
       node.sentinel()
-          .env()
           .log()
           .warning(
               node.describe()

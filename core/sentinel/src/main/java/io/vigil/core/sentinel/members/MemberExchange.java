@@ -69,7 +69,7 @@ public final class MemberExchange implements OtherSentinel.MemberSync {
       report = MemberReport.parse(text);
     } catch (IllegalArgumentException malformed) {
       String problem = " sent an invalid member report: " + malformed.getMessage();
-      other.sentinel().env().log().warning(other.describe() + problem);
+      other.sentinel().log().warning(other.describe() + problem);
       return;
     }
     members.receive(report);

@@ -234,7 +234,6 @@ public final class InstanceLink {
         && kind.equals("cmd")
         && (failure.code().equals("NOAUTH") || failure.code().equals("NOPERM"))) {
       sentinel
-          .env()
           .log()
           .warning(
               user.describe()

@@ -6,6 +6,7 @@ import io.vigil.core.base.ObservedDelay;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
 import io.vigil.core.env.Log.Level;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
@@ -91,6 +92,10 @@ public final class LocalSentinel {
 
   public Env env() {
     return env;
+  }
+
+  public Log log() {
+    return env.log();
   }
 
   public Rng rng() {

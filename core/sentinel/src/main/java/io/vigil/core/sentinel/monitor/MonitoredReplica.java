@@ -175,10 +175,7 @@ public final class MonitoredReplica extends DataNode {
     link.send(
         reply -> {
           if (reply instanceof Reply.Failure failure) {
-            sentinel
-                .env()
-                .log()
-                .warning(describe() + " refused " + arguments[0] + ": " + failure.text());
+            sentinel.log().warning(describe() + " refused " + arguments[0] + ": " + failure.text());
             refused.run();
           }
         },

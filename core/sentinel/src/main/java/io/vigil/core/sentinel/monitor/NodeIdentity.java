@@ -131,7 +131,7 @@ public final class NodeIdentity {
       loggedStranger = report.groupId;
       String text = " holds the data of another group and is left alone. To use it here, ";
       String remedy = node == node.primary() ? "run SENTINEL RESET." : "send it REPLICAOF.";
-      node.sentinel.env().log().warning(node.describe() + text + remedy);
+      node.sentinel.log().warning(node.describe() + text + remedy);
     }
   }
 
@@ -197,7 +197,7 @@ public final class NodeIdentity {
     if (reply instanceof Reply.Failure failure && !introductionRefused) {
       introductionRefused = true;
       String text = " refuses REPLCONF, so a failover cannot fence it: ";
-      node.sentinel.env().log().warning(node.describe() + text + failure.text());
+      node.sentinel.log().warning(node.describe() + text + failure.text());
     }
   }
 

@@ -225,7 +225,6 @@ public final class OtherSentinel extends Instance {
       if (votedEpoch != epoch.value() && !isReleased()) {
         primary.observer.voted(this, leader);
         sentinel
-            .env()
             .log()
             .warning(name + " voted for " + leader + " " + Long.toUnsignedString(epoch.value()));
       }

@@ -71,7 +71,7 @@ final class RoleOrder {
   private void logFailure(String[] command, Reply reply) {
     if (reply instanceof Reply.Failure failure) {
       String refused = " refused " + String.join(" ", command) + ": ";
-      node.sentinel.env().log().warning(nodeName + refused + failure.text());
+      node.sentinel.log().warning(nodeName + refused + failure.text());
     }
   }
 }

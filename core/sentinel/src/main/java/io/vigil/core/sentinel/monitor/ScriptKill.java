@@ -65,7 +65,7 @@ final class ScriptKill implements RespLink.Events {
   private void finished(Reply reply) {
     cancel();
     if (!(reply instanceof Reply.Failure)) {
-      node.sentinel.env().log().warning("Killed a script that blocked " + node.describe());
+      node.sentinel.log().warning("Killed a script that blocked " + node.describe());
       // The node works, even if another script begins before it can reply to a PING.
       node.link.lastAvailableMs = node.sentinel.nowMs();
       if (node.link.canSend()) {

@@ -140,7 +140,6 @@ public final class FailoverMode {
               } else {
                 group
                     .sentinel()
-                    .env()
                     .log()
                     .warning(node.describe() + " was not elected: " + failure.text());
                 outcome.accept(false);

@@ -191,9 +191,7 @@ final class InsertionCommands {
       call.reply().emptyArray();
       return;
     }
-    if (call.count() > 4) {
-      throw call.wrongArity();
-    }
+    call.limitArity(4);
     boolean latestFirst = call.count() == 4;
     if (latestFirst && !call.is(3, "REV")) {
       throw CommandError.SYNTAX;

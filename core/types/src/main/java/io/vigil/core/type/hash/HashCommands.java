@@ -71,9 +71,7 @@ final class HashCommands {
   }
 
   static void changed(DataInvocation call, String event, long changes) {
-    call.modified(1);
-    call.event(NotifyClass.HASH, event, 1);
-    call.dirty(changes);
+    call.changed(1, NotifyClass.HASH, event, changes);
   }
 
   // ---- Setting ----

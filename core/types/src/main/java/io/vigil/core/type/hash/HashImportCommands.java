@@ -125,9 +125,7 @@ final class HashImportCommands {
     hash.attach(key, 0, key.length, Database.NO_DEADLINE);
     call.alsoPropagate(effect.toArray(byte[][]::new));
     call.preventPropagation();
-    call.modified(2);
-    call.event(NotifyClass.HASH, "hset", 2);
-    call.dirty(set.count());
+    call.changed(2, NotifyClass.HASH, "hset", set.count());
     call.reply().ok();
   }
 

@@ -273,7 +273,7 @@ final class JsonParser {
 
   // ---- Numbers
 
-  private static boolean isDigit(int c) {
+  static boolean isDigit(int c) {
     return c >= '0' && c <= '9';
   }
 

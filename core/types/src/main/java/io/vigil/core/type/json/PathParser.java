@@ -182,13 +182,9 @@ final class PathParser {
 
   private static boolean isInName(int c) {
     return c >= 'a' && c <= 'z'
-        || isDigit(c)
+        || JsonParser.isDigit(c)
         || c >= 'A' && c <= 'Z'
         || c > 0 && NAME_PUNCTUATION.indexOf(c) >= 0;
-  }
-
-  private static boolean isDigit(int c) {
-    return c >= '0' && c <= '9';
   }
 
   private Step bracket() {
@@ -287,7 +283,7 @@ final class PathParser {
     long stop = hasEnd ? integer() : Long.MAX_VALUE;
     long stride = 1;
     if (skip(':') && peek() != ']') {
-      if (peek() == '0' || !isDigit(peek())) {
+      if (peek() == '0' || !JsonParser.isDigit(peek())) {
         throw expected("pos_number", at);
       }
       stride = integer();
@@ -301,14 +297,15 @@ final class PathParser {
   }
 
   private boolean startsInteger() {
-    return isDigit(peek()) || peek() == '-' && at + 1 < end && isDigit(text[at + 1]);
+    return JsonParser.isDigit(peek())
+        || peek() == '-' && at + 1 < end && JsonParser.isDigit(text[at + 1]);
   }
 
   /** An index without leading zeros. One beyond any array is reduced to another such index. */
   private long integer() {
     boolean negative = skip('-');
     long value = text[at++] - '0';
-    while (value != 0 && at < end && isDigit(text[at])) {
+    while (value != 0 && at < end && JsonParser.isDigit(text[at])) {
       value = Math.min(1L << 40, 10 * value + text[at++] - '0');
     }
     return negative ? -value : value;
@@ -382,7 +379,7 @@ final class PathParser {
   private void number(Packer literal) {
     int from = at;
     skipDigits();
-    if (at + 1 < end && text[at] == '.' && isDigit(text[at + 1])) {
+    if (at + 1 < end && text[at] == '.' && JsonParser.isDigit(text[at + 1])) {
       skipDigits();
     }
     if (Numbers.isLong(text, from, at - from)) {
@@ -397,6 +394,6 @@ final class PathParser {
   private void skipDigits() {
     do {
       at++;
-    } while (at < end && isDigit(text[at]));
+    } while (at < end && JsonParser.isDigit(text[at]));
   }
 }

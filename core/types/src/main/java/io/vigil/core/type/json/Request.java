@@ -256,9 +256,7 @@ final class Request {
   // ---- Effects
 
   void changed(String event, int index) {
-    call.modified(index);
-    call.event(NotifyClass.MODULE, event, index);
-    call.dirty(1);
+    call.changed(index, NotifyClass.MODULE, event, 1);
   }
 
   /** Ends a write to the first key. As in Redis, WATCH also reacts to one that changed nothing. */

@@ -76,9 +76,7 @@ final class ListCommands {
       record = lists.push(record, atHead, call.arguments(), i);
     }
     call.reply().integer(lists.count(record));
-    call.modified(1);
-    call.event(NotifyClass.LIST, atHead ? "lpush" : "rpush", 1);
-    call.dirty(call.count() - 2L);
+    call.changed(1, NotifyClass.LIST, atHead ? "lpush" : "rpush", call.count() - 2L);
   }
 
   static final CommandSpec RPUSH =
@@ -145,9 +143,7 @@ final class ListCommands {
     }
     long index = after ? found[0] + 1 : found[0];
     record = lists.insert(record, index, words.array(4), words.offset(4), words.length(4));
-    call.modified(1);
-    call.event(NotifyClass.LIST, "linsert", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.LIST, "linsert", 1);
     call.reply().integer(lists.count(record));
   }
 
@@ -177,9 +173,7 @@ final class ListCommands {
     }
     lists.set(record, index, words.array(3), words.offset(3), words.length(3));
     call.reply().ok();
-    call.modified(1);
-    call.event(NotifyClass.LIST, "lset", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.LIST, "lset", 1);
   }
 
   // ---- Removing ----
@@ -197,9 +191,7 @@ final class ListCommands {
           .handler((DataInvocation call) -> pop(call, true));
 
   static void pop(DataInvocation call, boolean atHead) {
-    if (call.count() > 3) {
-      throw call.wrongArity();
-    }
+    call.limitArity(3);
     boolean counted = call.count() == 3;
     long count = counted ? call.integer(2, CommandError.OUT_OF_RANGE) : 1;
     if (count < 0) {

@@ -66,8 +66,8 @@ final class BloomCommands {
     Sketches.within(
         capacity, 1, Sketches.MAX_CAPACITY, "ERR capacity must be in the range [1, 1073741824]");
     long expansion = settings.bloomExpansion();
-    boolean scales = expansion > 0 && Sketches.find(words, 4, "NONSCALING") < 0;
-    int option = Sketches.find(words, 4, "EXPANSION");
+    boolean scales = expansion > 0 && words.find(4, "NONSCALING") < 0;
+    int option = words.find(4, "EXPANSION");
     if (option + 1 == words.count()) {
       throw new CommandError("ERR no expansion");
     }

@@ -78,9 +78,7 @@ final class BloomInspectionCommands {
           .handler((DataInvocation call) -> info(call));
 
   private static void info(DataInvocation call) {
-    if (call.count() > 3) {
-      throw call.wrongArity();
-    }
+    call.limitArity(3);
     BloomHeader header = new BloomFilter(existing(call).bytes).header();
     ReplyWriter reply = call.reply();
     if (call.count() == 2) {

@@ -233,7 +233,7 @@ final class CountMinCommands {
     boolean weighted =
         rest % 2 == 1 && rest / 2 == count && call.is(FIRST_SOURCE + rest / 2, "WEIGHTS");
     if (!weighted && count != rest) {
-      boolean hasOption = Sketches.find(words, FIRST_SOURCE, "WEIGHTS") > 0;
+      boolean hasOption = words.find(FIRST_SOURCE, "WEIGHTS") > 0;
       throw new CommandError("CMS: wrong number of keys" + (hasOption ? "/weights" : ""));
     }
     long[] weights = new long[(int) count];

@@ -92,7 +92,7 @@ final class CuckooCommands {
   }
 
   private static long option(Arguments words, String name, long low, long high, long otherwise) {
-    int at = Sketches.find(words, 3, name);
+    int at = words.find(3, name);
     if (at < 0) {
       return otherwise;
     }

@@ -180,16 +180,6 @@ final class Sketches {
     return value;
   }
 
-  /** The position of an option at or after {@code from}, or -1. */
-  static int find(Arguments words, int from, String option) {
-    for (int i = from; i < words.count(); i++) {
-      if (words.is(i, option)) {
-        return i;
-      }
-    }
-    return -1;
-  }
-
   /** True if an argument is an option or its abbreviation. */
   static boolean abbreviates(Arguments words, int index, String option) {
     int length = words.length(index);

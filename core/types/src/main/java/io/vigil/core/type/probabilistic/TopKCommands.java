@@ -238,9 +238,7 @@ final class TopKCommands {
           .handler((DataInvocation call) -> list(call));
 
   private static void list(DataInvocation call) {
-    if (call.count() > 3) {
-      throw call.wrongArity();
-    }
+    call.limitArity(3);
     boolean withCount = call.count() == 3;
     if (withCount && !Sketches.abbreviates(call.arguments(), 2, "WITHCOUNT")) {
       throw new CommandError("WITHCOUNT keyword expected");

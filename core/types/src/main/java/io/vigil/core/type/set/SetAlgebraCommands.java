@@ -223,15 +223,11 @@ final class SetAlgebraCommands {
     if (count > 0) {
       byte[] target = call.arguments().copy(1);
       result.attach(target, 0, target.length, Database.NO_DEADLINE);
-      call.modified(1);
-      call.event(NotifyClass.SET, event, 1);
-      call.dirty(1);
+      call.changed(1, NotifyClass.SET, event, 1);
     } else {
       result.abandon();
       if (call.database().delete(call.arguments(), 1)) {
-        call.modified(1);
-        call.event(NotifyClass.GENERIC, "del", 1);
-        call.dirty(1);
+        call.changed(1, NotifyClass.GENERIC, "del", 1);
       }
     }
     call.reply().integer(count);

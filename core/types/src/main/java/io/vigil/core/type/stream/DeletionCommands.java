@@ -206,9 +206,7 @@ final class DeletionCommands {
       acknowledged.values().forEach(ids -> call.dirty(ids.size()));
       if (!deleted.isEmpty()) {
         call.alsoPropagate(Streams.words(deleted, Streams.XDEL, key));
-        call.modified(1);
-        call.event(NotifyClass.STREAM, "xdel", 1);
-        call.dirty(deleted.size());
+        call.changed(1, NotifyClass.STREAM, "xdel", deleted.size());
       }
     }
   }

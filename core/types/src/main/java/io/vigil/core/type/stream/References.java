@@ -24,12 +24,7 @@ enum References {
 
   /** What the word at {@code index} says, or null if it is about something else. */
   static References at(DataInvocation call, int index) {
-    for (References each : values()) {
-      if (call.is(index, each.name())) {
-        return each;
-      }
-    }
-    return null;
+    return call.arguments().constant(index, values());
   }
 
   /** True if a group has yet to read or to acknowledge the entry, be it there or not. */

@@ -98,9 +98,7 @@ final class StreamCommands {
       streams.change(streams.record()).changeProducers().add(message, id, call.nowMs());
     }
     Streams.reply(call, id);
-    call.modified(1);
-    call.event(NotifyClass.STREAM, "xadd", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.STREAM, "xadd", 1);
     if (options.trim() != null && options.apply(call, streams.record(), last) > 0) {
       call.event(NotifyClass.STREAM, "xtrim", 1);
     }
@@ -277,9 +275,7 @@ final class StreamCommands {
       deleted += stream.delete(id) ? 1 : 0;
     }
     if (deleted > 0) {
-      call.modified(1);
-      call.event(NotifyClass.STREAM, "xdel", 1);
-      call.dirty(deleted);
+      call.changed(1, NotifyClass.STREAM, "xdel", deleted);
     }
     call.reply().integer(deleted);
   }

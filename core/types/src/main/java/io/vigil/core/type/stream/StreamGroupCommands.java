@@ -152,9 +152,7 @@ final class StreamGroupCommands {
     if (stream == null && !options.makesStream) {
       throw NO_KEY;
     }
-    if (call.count() > CREATE_WORDS) {
-      throw call.subcommandSyntax();
-    }
+    call.limitSubcommand(CREATE_WORDS);
     StreamId id;
     if (Streams.word(call, 4).equals("$")) {
       id = stream == null ? StreamId.MIN : stream.lastId();
@@ -193,9 +191,7 @@ final class StreamGroupCommands {
   static void setId(DataInvocation call) {
     Options options = Options.of(call, false);
     StreamGroup group = group(call);
-    if (call.count() > SETID_WORDS) {
-      throw call.subcommandSyntax();
-    }
+    call.limitSubcommand(SETID_WORDS);
     StreamId id =
         Streams.word(call, 4).equals("$") ? stream(call).lastId() : Streams.idOrEnd(call, 4, 0);
     group.setLastId(id);

@@ -17,12 +17,7 @@ enum DuplicatePolicy {
 
   /** The policy that an argument names, or null. */
   static DuplicatePolicy named(Arguments arguments, int index) {
-    for (DuplicatePolicy policy : ALL) {
-      if (arguments.is(index, policy.name())) {
-        return policy;
-      }
-    }
-    return null;
+    return arguments.constant(index, ALL);
   }
 
   boolean accepts(double old, double fresh) {

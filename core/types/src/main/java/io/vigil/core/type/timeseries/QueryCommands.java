@@ -41,9 +41,7 @@ final class QueryCommands {
           .handler((DataInvocation call) -> get(call));
 
   private static void get(DataInvocation call) {
-    if (call.count() > 3) {
-      throw call.wrongArity();
-    }
+    call.limitArity(3);
     Series series = SeriesValues.forReading(call, 1);
     if (call.count() == 3 && !call.is(2, "LATEST")) {
       throw new CommandError("ERR TSDB: wrong 3rd argument");
@@ -104,7 +102,7 @@ final class QueryCommands {
           .handler((DataInvocation call) -> getMany(call));
 
   private static void getMany(DataInvocation call) {
-    int filterAt = SeriesOptions.find(call, 1, "FILTER");
+    int filterAt = call.arguments().find(1, "FILTER");
     if (filterAt < 0) {
       throw call.wrongArity();
     }
@@ -144,8 +142,8 @@ final class QueryCommands {
   }
 
   private static void rangeMany(DataInvocation call, boolean reverse) {
-    int filterAt = SeriesOptions.find(call, 3, "FILTER");
-    int groupAt = SeriesOptions.find(call, 3, "GROUPBY");
+    int filterAt = call.arguments().find(3, "FILTER");
+    int groupAt = call.arguments().find(3, "GROUPBY");
     LabelReply labels = new LabelReply();
     RangeQuery query =
         new RangeQuery(call, 1, filterAt < 0 ? call.count() : filterAt, reverse, labels);

@@ -119,8 +119,8 @@ final class RangeQuery {
       if (at + 2 >= end) {
         throw new CommandError("ERR TSDB: FILTER_BY_VALUE one or more arguments are missing");
       }
-      min = SeriesOptions.real(call, at + 1, new CommandError("ERR TSDB: Couldn't parse MIN"));
-      max = SeriesOptions.real(call, at + 2, new CommandError("ERR TSDB: Couldn't parse MAX"));
+      min = call.real(at + 1, new CommandError("ERR TSDB: Couldn't parse MIN"));
+      max = call.real(at + 2, new CommandError("ERR TSDB: Couldn't parse MAX"));
       filtersValues = true;
       return at + 3;
     }

@@ -82,7 +82,7 @@ final class SampleCommands {
     } else if (series == null) {
       throw NOT_A_SERIES;
     } else {
-      override = SeriesOptions.parsePolicy(call, SeriesOptions.find(call, 4, "ON_DUPLICATE"), null);
+      override = SeriesOptions.parsePolicy(call, call.arguments().find(4, "ON_DUPLICATE"), null);
       requireRoom(call, series);
       requireCheapRules(call, series, timestamp);
     }
@@ -255,7 +255,7 @@ final class SampleCommands {
     if (!Double.isFinite(amount)) {
       throw new CommandError("ERR TSDB: invalid increase/decrease value");
     }
-    int option = SeriesOptions.find(call, 3, "TIMESTAMP");
+    int option = call.arguments().find(3, "TIMESTAMP");
     if (option == call.count() - 1) {
       throw BAD_TIMESTAMP;
     }

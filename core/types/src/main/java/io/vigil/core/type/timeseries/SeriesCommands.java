@@ -65,7 +65,7 @@ final class SeriesCommands {
     SeriesOptions options = series.options().with(call, 2, false);
     call.requireRoom(Math.max(0, options.heapBytes() - series.options().heapBytes()));
     series.setOptions(options);
-    if (SeriesOptions.find(call, 2, "LABELS") >= 0) {
+    if (call.arguments().find(2, "LABELS") >= 0) {
       series.inherit(List.of());
     }
     call.dirty(1);
@@ -84,9 +84,7 @@ final class SeriesCommands {
           .handler((DataInvocation call) -> info(call));
 
   private static void info(DataInvocation call) {
-    if (call.count() > 3) {
-      throw call.wrongArity();
-    }
+    call.limitArity(3);
     Series series = SeriesValues.forReading(call, 1);
     boolean debug = call.count() == 3 && call.is(2, "DEBUG");
     SeriesOptions options = series.options();

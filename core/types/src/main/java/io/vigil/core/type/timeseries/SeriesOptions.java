@@ -1,10 +1,8 @@
 package io.vigil.core.type.timeseries;
 
-import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.BriefDouble;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.config.TimeSeriesDefaults;
 import io.vigil.core.spec.CommandError;
@@ -41,48 +39,27 @@ record SeriesOptions(
    * is recognized anywhere, also among the labels, and unknown arguments are ignored.
    */
   SeriesOptions with(DataInvocation call, int first, boolean withEncoding) {
-    List<Label> newLabels = parseLabels(call, find(call, first, "LABELS"));
-    long newRetention = parseRetention(call, find(call, first, "RETENTION"));
-    int newChunkSize = parseChunkSize(call, find(call, first, "CHUNK_SIZE"));
+    List<Label> newLabels = parseLabels(call, call.arguments().find(first, "LABELS"));
+    long newRetention = parseRetention(call, call.arguments().find(first, "RETENTION"));
+    int newChunkSize = parseChunkSize(call, call.arguments().find(first, "CHUNK_SIZE"));
     boolean newCompressed = withEncoding ? parseEncoding(call, first) : compressed;
-    DuplicatePolicy newPolicy = parsePolicy(call, find(call, first, "DUPLICATE_POLICY"), policy);
+    DuplicatePolicy newPolicy =
+        parsePolicy(call, call.arguments().find(first, "DUPLICATE_POLICY"), policy);
     long newTime = ignoreTime;
     double newValue = ignoreValue;
-    int ignore = find(call, first, "IGNORE");
+    int ignore = call.arguments().find(first, "IGNORE");
     if (ignore >= 0) {
       if (ignore + 2 >= call.count()) {
         throw BAD_IGNORE;
       }
       newTime = call.integer(ignore + 1, BAD_IGNORE);
-      newValue = real(call, ignore + 2, BAD_IGNORE);
+      newValue = call.real(ignore + 2, BAD_IGNORE);
       if (newTime < 0 || newValue < 0) {
         throw new CommandError("ERR TSDB: IGNORE arguments cannot be negative");
       }
     }
     return new SeriesOptions(
         newRetention, newChunkSize, newCompressed, newPolicy, newTime, newValue, newLabels);
-  }
-
-  /** The index of the first such argument from {@code first} on, or -1. */
-  static int find(DataInvocation call, int first, String option) {
-    for (int i = first; i < call.count(); i++) {
-      if (call.is(i, option)) {
-        return i;
-      }
-    }
-    return -1;
-  }
-
-  /** A number in the syntax of the core commands, which allows infinity. */
-  static double real(DataInvocation call, int index, CommandError otherwise) {
-    Arguments arguments = call.arguments();
-    double value =
-        Numbers.parseDouble(
-            arguments.array(index), arguments.offset(index), arguments.length(index));
-    if (Double.isNaN(value)) {
-      throw otherwise;
-    }
-    return value;
   }
 
   /** The policy after the option at {@code at}, or {@code otherwise} if that is -1. */
@@ -129,9 +106,9 @@ record SeriesOptions(
   }
 
   private boolean parseEncoding(DataInvocation call, int first) {
-    int at = find(call, first, "ENCODING");
+    int at = call.arguments().find(first, "ENCODING");
     if (at < 0) {
-      return compressed && find(call, first, "UNCOMPRESSED") < 0;
+      return compressed && call.arguments().find(first, "UNCOMPRESSED") < 0;
     }
     if (at + 1 == call.count()) {
       throw call.wrongArity();

@@ -118,7 +118,7 @@ final class Algebra {
       if (weighs && left > sources.size() && call.is(i, "WEIGHTS")) {
         CommandError error = new CommandError("ERR weight value is not a float");
         for (Source source : sources) {
-          source.weight = Zsets.score(call, ++i, error);
+          source.weight = call.real(++i, error);
         }
         i++;
       } else if (weighs && left >= 2 && call.is(i, "AGGREGATE")) {

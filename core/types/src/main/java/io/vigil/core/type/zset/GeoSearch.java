@@ -74,8 +74,8 @@ final class GeoSearch {
 
   /** The point that the word at {@code index}, a longitude, and the next one give. */
   static Point point(DataInvocation call, int index) {
-    double longitude = Zsets.score(call, index, CommandError.NOT_FLOAT);
-    double latitude = Zsets.score(call, index + 1, CommandError.NOT_FLOAT);
+    double longitude = call.real(index, CommandError.NOT_FLOAT);
+    double latitude = call.real(index + 1, CommandError.NOT_FLOAT);
     if (longitude < -Geohash.MAX_LONGITUDE
         || longitude > Geohash.MAX_LONGITUDE
         || latitude < -Geohash.MAX_LATITUDE
@@ -111,7 +111,7 @@ final class GeoSearch {
   }
 
   private void readRadius(int index) {
-    width = Zsets.score(call, index, new CommandError("ERR need numeric radius"));
+    width = call.real(index, new CommandError("ERR need numeric radius"));
     if (width < 0) {
       throw new CommandError("ERR radius cannot be negative");
     }
@@ -121,8 +121,8 @@ final class GeoSearch {
   }
 
   private void readBox(int index) {
-    double across = Zsets.score(call, index, new CommandError("ERR need numeric width"));
-    double up = Zsets.score(call, index + 1, new CommandError("ERR need numeric height"));
+    double across = call.real(index, new CommandError("ERR need numeric width"));
+    double up = call.real(index + 1, new CommandError("ERR need numeric height"));
     if (across < 0 || up < 0) {
       throw new CommandError("ERR height or width cannot be negative");
     }

@@ -79,7 +79,7 @@ final class ZsetCommands {
     int pairs = (call.count() - first) / 2;
     double[] scores = new double[pairs];
     for (int i = 0; i < pairs; i++) {
-      scores[i] = Zsets.score(call, first + 2 * i, CommandError.NOT_FLOAT);
+      scores[i] = call.real(first + 2 * i, CommandError.NOT_FLOAT);
     }
     add(call, first + 1, 2, scores, options);
   }
@@ -117,9 +117,7 @@ final class ZsetCommands {
       }
     }
     if (added + updated > 0) {
-      call.modified(1);
-      call.event(NotifyClass.ZSET, options.increments() ? "zincr" : "zadd", 1);
-      call.dirty(added + updated);
+      call.changed(1, NotifyClass.ZSET, options.increments() ? "zincr" : "zadd", added + updated);
     }
     if (!options.increments()) {
       call.reply().integer(options.countsChanges() ? added + updated : added);
@@ -248,9 +246,7 @@ final class ZsetCommands {
 
   private static void rank(DataInvocation call, boolean reverse) {
     boolean withScore = call.count() > 3;
-    if (call.count() > 4) {
-      throw call.wrongArity();
-    }
+    call.limitArity(4);
     if (withScore && !call.is(3, "WITHSCORE")) {
       throw CommandError.SYNTAX;
     }

@@ -8,7 +8,6 @@ import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.NotifyClass;
-import io.vigil.core.spec.CommandError;
 import io.vigil.core.type.CollectionBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,17 +37,6 @@ public final class Zsets {
   /** The sorted set at the key at argument {@code index} for a change, 0 for none. */
   static long lookupWrite(DataInvocation call, int index) {
     return call.require(call.database().lookupWrite(call.arguments(), index), ZsetValues.TYPE);
-  }
-
-  /** The word at {@code index} as a score, or {@code otherwise}. */
-  static double score(DataInvocation call, int index, CommandError otherwise) {
-    Arguments words = call.arguments();
-    double score =
-        Numbers.parseDouble(words.array(index), words.offset(index), words.length(index));
-    if (Double.isNaN(score)) {
-      throw otherwise;
-    }
-    return score;
   }
 
   /** Tells of members removed from the key at argument {@code index}, which is gone if empty. */
@@ -135,13 +123,9 @@ public final class Zsets {
     if (count > 0) {
       builder.attach(
           words.array(index), words.offset(index), words.length(index), Database.NO_DEADLINE);
-      call.modified(index);
-      call.event(NotifyClass.ZSET, event, index);
-      call.dirty(1);
+      call.changed(index, NotifyClass.ZSET, event, 1);
     } else if (call.database().delete(words, index)) {
-      call.modified(index);
-      call.event(NotifyClass.GENERIC, "del", index);
-      call.dirty(1);
+      call.changed(index, NotifyClass.GENERIC, "del", 1);
     }
     call.reply().integer(count);
   }

@@ -71,9 +71,7 @@ public final class BitCommands {
     if (grows || old != bit) {
       call.requireRoom((offset >>> 3) + 1 - present);
       call.strings().setBit(words, 1, offset, (int) bit);
-      call.modified(1);
-      call.event(NotifyClass.STRING, "setbit", 1);
-      call.dirty(1);
+      call.changed(1, NotifyClass.STRING, "setbit", 1);
     } else if (call.database().encoding(record) != Encoding.RAW) {
       call.strings().makeRaw(words, 1);
     }
@@ -291,16 +289,12 @@ public final class BitCommands {
       if (operation.isNewer()) {
         call.rewrite(SET, words.copy(2), call.strings().bytes(call.database().peek(words, 2)));
       }
-      call.modified(2);
-      call.event(NotifyClass.STRING, "set", 2);
-      call.dirty(1);
+      call.changed(2, NotifyClass.STRING, "set", 1);
     } else if (call.database().delete(words, 2)) {
       if (operation.isNewer()) {
         call.rewrite(DEL, words.copy(2));
       }
-      call.modified(2);
-      call.event(NotifyClass.GENERIC, "del", 2);
-      call.dirty(1);
+      call.changed(2, NotifyClass.GENERIC, "del", 1);
     }
     call.reply().integer(longest);
   }

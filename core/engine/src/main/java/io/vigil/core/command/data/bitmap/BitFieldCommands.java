@@ -173,12 +173,7 @@ public final class BitFieldCommands {
   }
 
   private static Action action(DataInvocation call, int index) {
-    for (Action each : Action.values()) {
-      if (call.is(index, each.name())) {
-        return each;
-      }
-    }
-    return null;
+    return call.arguments().constant(index, Action.values());
   }
 
   private static Overflow overflow(DataInvocation call, int index) {
@@ -235,9 +230,7 @@ public final class BitFieldCommands {
       changes += run(call, each, grows) ? 1 : 0;
     }
     if (changes > 0) {
-      call.modified(1);
-      call.event(NotifyClass.STRING, "setbit", 1);
-      call.dirty(changes);
+      call.changed(1, NotifyClass.STRING, "setbit", changes);
     } else if (grows) {
       // Every write failed, and yet the string has grown: replicas must know.
       call.modified(1);

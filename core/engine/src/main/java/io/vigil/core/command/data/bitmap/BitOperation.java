@@ -92,12 +92,7 @@ enum BitOperation {
 
   /** The operation that the word at {@code index} names, or null. */
   static BitOperation named(DataInvocation call, int index) {
-    for (BitOperation each : values()) {
-      if (call.is(index, each.name())) {
-        return each;
-      }
-    }
-    return null;
+    return call.arguments().constant(index, values());
   }
 
   /**

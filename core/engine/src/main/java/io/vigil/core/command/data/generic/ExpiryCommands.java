@@ -199,9 +199,7 @@ public final class ExpiryCommands {
         call.database().lookupWrite(words, 1) != 0
             && call.database().expiry().removeDeadline(words, 1);
     if (removed) {
-      call.modified(1);
-      call.event(NotifyClass.GENERIC, "persist", 1);
-      call.dirty(1);
+      call.changed(1, NotifyClass.GENERIC, "persist", 1);
     }
     call.reply().integer(removed ? 1 : 0);
   }

@@ -68,9 +68,7 @@ public final class KeyCommands {
     long deleted = 0;
     for (int i = 1; i < call.count(); i++) {
       if (call.database().delete(call.arguments(), i)) {
-        call.modified(i);
-        call.event(NotifyClass.GENERIC, "del", i);
-        call.dirty(1);
+        call.changed(i, NotifyClass.GENERIC, "del", 1);
         deleted++;
       }
     }

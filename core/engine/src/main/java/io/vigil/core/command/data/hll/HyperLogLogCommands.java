@@ -99,9 +99,7 @@ public final class HyperLogLogCommands {
     Item dense = denseView(call, record);
     int changes = dense == null ? addToCopy(call, record) : addInPlace(call, dense);
     if (changes > 0) {
-      call.modified(1);
-      call.event(NotifyClass.STRING, "pfadd", 1);
-      call.dirty(changes);
+      call.changed(1, NotifyClass.STRING, "pfadd", changes);
     }
     call.reply().integer(changes > 0 ? 1 : 0);
   }
@@ -240,9 +238,7 @@ public final class HyperLogLogCommands {
       merged.forgetCount();
       write(call, 1, merged);
     }
-    call.modified(1);
-    call.event(NotifyClass.STRING, "pfadd", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.STRING, "pfadd", 1);
     call.reply().ok();
   }
 

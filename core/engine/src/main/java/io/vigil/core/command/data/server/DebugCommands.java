@@ -375,7 +375,7 @@ public final class DebugCommands {
   }
 
   private void changeReplicationId(DataInvocation call) {
-    call.services().env().log().notice("Changing replication IDs after receiving change-repl-id");
+    call.services().log().notice("Changing replication IDs after receiving change-repl-id");
     levers.changeReplicationId();
     call.reply().ok();
   }
@@ -390,7 +390,7 @@ public final class DebugCommands {
   }
 
   private static void log(DataInvocation call) {
-    call.services().env().log().log(Log.Level.WARNING, "DEBUG LOG: " + call.text(2));
+    call.services().log().log(Log.Level.WARNING, "DEBUG LOG: " + call.text(2));
     call.reply().ok();
   }
 

@@ -97,9 +97,7 @@ public final class ComparingCommands {
 
   private static void delete(DataInvocation call) {
     call.database().delete(call.arguments(), 1);
-    call.modified(1);
-    call.event(NotifyClass.GENERIC, "del", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.GENERIC, "del", 1);
     call.rewrite(DEL, call.arguments().copy(1));
     call.reply().integer(1);
   }

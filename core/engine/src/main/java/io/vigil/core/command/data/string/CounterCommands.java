@@ -112,9 +112,7 @@ public final class CounterCommands {
       throw new CommandError("ERR increment or decrement would overflow");
     }
     call.strings().changeInteger(record, words, 1, sum);
-    call.modified(1);
-    call.event(NotifyClass.STRING, "incrby", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.STRING, "incrby", 1);
     call.reply().integer(sum);
   }
 
@@ -151,9 +149,7 @@ public final class CounterCommands {
             0,
             text.length,
             Database.KEEP_DEADLINE);
-    call.modified(1);
-    call.event(NotifyClass.STRING, "incrbyfloat", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.STRING, "incrbyfloat", 1);
     call.reply().bulk(text);
     // The sum travels, not the summand: another machine might round another way.
     call.rewrite(SET_NAME, words.copy(1), text, KEEPTTL);

@@ -173,8 +173,6 @@ public final class IncrexCommand {
     } else {
       call.strings().set(key, offset, length, result, 0, result.length, deadlineMs);
     }
-    call.modified(1);
-    call.event(NotifyClass.STRING, decimal ? "incrbyfloat" : "incrby", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.STRING, decimal ? "incrbyfloat" : "incrby", 1);
   }
 }

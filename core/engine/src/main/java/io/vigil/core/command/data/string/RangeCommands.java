@@ -68,9 +68,7 @@ public final class RangeCommands {
       }
     }
     long length = call.strings().append(words, 1, 2);
-    call.modified(1);
-    call.event(NotifyClass.STRING, "append", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.STRING, "append", 1);
     call.reply().integer(length);
   }
 
@@ -109,9 +107,7 @@ public final class RangeCommands {
     long present = record == 0 ? 0 : call.strings().length(record);
     call.requireRoom(offset + words.length(3) - present);
     long length = call.strings().setRange(words, 1, offset, 3);
-    call.modified(1);
-    call.event(NotifyClass.STRING, "setrange", 1);
-    call.dirty(1);
+    call.changed(1, NotifyClass.STRING, "setrange", 1);
     call.reply().integer(length);
   }
 

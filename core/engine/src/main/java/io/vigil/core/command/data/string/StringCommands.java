@@ -73,12 +73,7 @@ public final class StringCommands {
   }
 
   private static boolean readsOldValue(Arguments words, int index) {
-    for (ValueCondition condition : ValueCondition.values()) {
-      if (words.is(index, condition.name())) {
-        return true;
-      }
-    }
-    return false;
+    return words.constant(index, ValueCondition.values()) != null;
   }
 
   /** SET reads the old value only with GET or a condition on it. */

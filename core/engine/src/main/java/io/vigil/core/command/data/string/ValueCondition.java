@@ -32,12 +32,7 @@ enum ValueCondition {
 
   /** The condition that a word names, or null. */
   static ValueCondition of(DataInvocation call, int index) {
-    for (ValueCondition each : values()) {
-      if (call.is(index, each.name())) {
-        return each;
-      }
-    }
-    return null;
+    return call.arguments().constant(index, values());
   }
 
   /** An error if the word at {@code index} cannot be compared with. */
