@@ -114,11 +114,14 @@ final class Provenance {
   /** Follows CONSISTENCY FORK on this node's primary, or on a copy with the same list. */
   void followFork() {
     for (Peer peer : group.roster.peers()) {
-      if (peer.replies()
-          && group.controls().mayChangeRole()
-          && peer.status().has(Status.LEADING)
-          && view().isOriginOf(peer.status().group())
-          && (group.identities.wasPrimary(peer) || (isApart() && hasSameLine(peer)))) {
+      Fork fork = fork(view(), peer, group.founding.listDigest(), group.name());
+      boolean joins =
+          switch (fork) {
+            case NONE -> false;
+            case OTHER_LINE -> group.identities.wasPrimary(peer);
+            case SAME_LINE -> group.identities.wasPrimary(peer) || isApart();
+          };
+      if (joins && group.controls().mayChangeRole()) {
         group.log().notice("Joining the new group that " + peer.address() + " has forked.");
         group.controls().joinFork(peer.status());
         return;
@@ -126,11 +129,21 @@ final class Provenance {
     }
   }
 
-  private boolean hasSameLine(Peer peer) {
-    Introduction told = Introduction.of(peer.status());
-    return peer.heartbeat().listDigest().equals(group.founding.listDigest())
-        && told != null
-        && told.name().equals(group.name());
+  /** Whether a peer leads a fork of this node's group, and with which vigil-group line. */
+  enum Fork {
+    NONE,
+    OTHER_LINE,
+    SAME_LINE
+  }
+
+  static Fork fork(View view, Peer peer, String listDigest, String name) {
+    Status status = peer.status();
+    if (!peer.replies() || !status.has(Status.LEADING) || !view.isOriginOf(status.group())) {
+      return Fork.NONE;
+    }
+    Introduction told = Introduction.of(status);
+    boolean sameList = peer.heartbeat().listDigest().equals(listDigest);
+    return sameList && told != null && told.name().equals(name) ? Fork.SAME_LINE : Fork.OTHER_LINE;
   }
 
   /**

@@ -73,6 +73,7 @@ final class Nodes {
         (isNew ? "" : "" + Status.ACTIVE + Status.FORMED)
             + (words.contains("partial") ? "" : Status.COMPLETE)
             + (words.contains("withholds") ? Status.WITHHOLDS : "")
+            + (words.contains("leads") ? Status.LEADING : "")
             + (words.contains("unfit") ? Status.UNFIT : "")
             + (words.contains("abdicated") ? Status.ABDICATED : "");
     LogPosition position = new LogPosition(5, Long.parseLong(value(words, "offset", "9")));

@@ -1,5 +1,7 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Invariant;
+
 /** Whether a node may replicate from another, and so give up its data. Both ends ask. */
 public enum SyncVerdict {
   ALLOWED(""),
@@ -16,6 +18,14 @@ public enum SyncVerdict {
 
   /** {@code source} is null for a node that knows nothing of strong mode. */
   static SyncVerdict of(Status replica, Status source) {
+    SyncVerdict verdict = compare(replica, source);
+    if (verdict == ALLOWED && replica.has(Status.ACTIVE) && replica.sharesGroupWith(source)) {
+      Invariant.check(!replica.position().isAfter(source.position()), "an older log is copied");
+    }
+    return verdict;
+  }
+
+  private static SyncVerdict compare(Status replica, Status source) {
     if (source == null) {
       return replica.has(Status.ACTIVE) ? OTHER_GROUP : ALLOWED;
     }

@@ -54,6 +54,9 @@ final class Nodes {
         case "overruled" -> promised = FORCED_EPOCH;
         case "forced" -> position = new LogPosition(FORCED_EPOCH, offset);
         case "recovered" -> survival = new Survival(EPOCH, LogPosition.START);
+        case "strong" -> flags += Status.STRONG;
+        case "won" -> flags += Status.NEW;
+        case "requests" -> flags += Status.REQUESTING;
         case "busy" -> flags += Status.BUSY;
         case "damaged" -> flags += Status.DAMAGED;
         case "leads" -> flags += Status.LEADING;

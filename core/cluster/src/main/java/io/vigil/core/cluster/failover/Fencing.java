@@ -100,25 +100,36 @@ final class Fencing {
       return true;
     }
     long elapsedMs = context.nowMs() - startedMs;
-    if (lacksReply() && elapsedMs < replyTimeoutMs()) {
-      return false;
-    }
     ClusterNode best = failover.ranking().catchUpSource(finalPositions);
-    if (best == null) {
-      return true;
-    }
-    if (elapsedMs > replyTimeoutMs() + Math.max(context.timeoutMs(), MIN_CATCH_UP_MS)) {
+    Step step = step(lacksReply(), best != null, elapsedMs - replyTimeoutMs(), context.timeoutMs());
+    if (step == Step.STAND_WITH_LOSS) {
       context
           .log()
           .warning("Could not catch up with replica " + best + ": its last writes are lost.");
-      return true;
-    }
-    if (best != catchUpSource) {
+    } else if (step == Step.CATCH_UP && best != catchUpSource) {
       context.log().notice("Catching up with replica " + best + " before the election.");
       catchUpSource = best;
       failover.upstream.update();
     }
-    return false;
+    return step == Step.STAND || step == Step.STAND_WITH_LOSS;
+  }
+
+  enum Step {
+    AWAIT_REPLIES,
+    CATCH_UP,
+    STAND,
+    STAND_WITH_LOSS
+  }
+
+  /** {@code lateMs} counts from when the siblings' replies were due. */
+  static Step step(boolean lacksReply, boolean behind, long lateMs, long nodeTimeoutMs) {
+    if (lacksReply && lateMs < 0) {
+      return Step.AWAIT_REPLIES;
+    }
+    if (!behind) {
+      return Step.STAND;
+    }
+    return lateMs > Math.max(nodeTimeoutMs, MIN_CATCH_UP_MS) ? Step.STAND_WITH_LOSS : Step.CATCH_UP;
   }
 
   /** An election that relies on the fences must end before they can expire. */

@@ -4,9 +4,12 @@ import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A replica of a primary that has several moves to one that has lost all of its own, so that no
@@ -37,11 +40,8 @@ final class ReplicaMigration {
     }
     List<ClusterNode> nodes = map.nodes();
     orphanedMs.keySet().removeIf(node -> map.find(node.id()) != node);
-    int most = 0;
     ClusterNode orphan = null;
     for (ClusterNode node : nodes) {
-      boolean works = node.isPrimary() && !node.is(NodeFlag.FAILED);
-      most = works ? Math.max(most, node.workingReplicas()) : most;
       if (isOrphan(node)) {
         orphanedMs.putIfAbsent(node, context.nowMs());
         orphan = orphan == null ? node : orphan;
@@ -49,16 +49,11 @@ final class ReplicaMigration {
         orphanedMs.remove(node);
       }
     }
-    boolean may =
-        orphan != null
-            && context.settings().clusterAllowReplicaMigration.get()
-            && failover.health.isOk()
-            && most >= 2
-            && self.primary().workingReplicas() == most
-            && isSpare();
-    if (may
+    if (orphan != null
+        && context.settings().clusterAllowReplicaMigration.get()
+        && failover.health.isOk()
         && context.nowMs() - orphanedMs.get(orphan) > ORPHANED_MS
-        && self == firstCandidate(nodes, most)) {
+        && spare(nodes, context.settings().clusterMigrationBarrier.get()).orElse(null) == self) {
       context.log().warning("Migrating to orphaned master " + orphan);
       failover.roles.get().follow(orphan);
     }
@@ -72,26 +67,22 @@ final class ReplicaMigration {
         && node.workingReplicas() == 0;
   }
 
-  /** {@code cluster-migration-barrier} replicas must be left to this node's primary. */
-  private boolean isSpare() {
-    int working = 0;
-    for (ClusterNode replica : map.myself().primary().replicas()) {
-      working += replica.isDoubted() ? 0 : 1;
-    }
-    return working > context.settings().clusterMigrationBarrier.get();
+  /** The replica that moves, if {@code barrier} others are then left to its primary. */
+  static Optional<ClusterNode> spare(List<ClusterNode> nodes, long barrier) {
+    List<ClusterNode> primaries = nodes.stream().filter(ClusterNode::isPrimary).toList();
+    int most =
+        primaries.stream()
+            .filter(node -> !node.is(NodeFlag.FAILED))
+            .mapToInt(ClusterNode::workingReplicas)
+            .reduce(0, Math::max);
+    return primaries.stream()
+        .filter(node -> most >= 2 && node.workingReplicas() == most)
+        .flatMap(ReplicaMigration::healthyReplicas)
+        .min(Comparator.comparing(ClusterNode::id))
+        .filter(first -> healthyReplicas(first.primary()).count() > barrier);
   }
 
-  private static ClusterNode firstCandidate(List<ClusterNode> nodes, int most) {
-    ClusterNode first = null;
-    for (ClusterNode node : nodes) {
-      if (!node.isPrimary() || node.workingReplicas() != most) {
-        continue;
-      }
-      for (ClusterNode replica : node.replicas()) {
-        boolean smaller = first == null || replica.id().compareTo(first.id()) < 0;
-        first = smaller && !replica.isDoubted() ? replica : first;
-      }
-    }
-    return first;
+  private static Stream<ClusterNode> healthyReplicas(ClusterNode primary) {
+    return primary.replicas().stream().filter(replica -> !replica.isDoubted());
   }
 }

@@ -34,6 +34,20 @@ final class RestartRecovery {
         && (context.server().isBehindReplica() || failover.policy.wantsReplacement());
   }
 
+  enum Step {
+    NONE,
+    ACCEPT_LOSS,
+    STEP_DOWN
+  }
+
+  static Step step(ClusterNode self, boolean behind, boolean stuck) {
+    if (!self.isPrimary() || !(behind || stuck)) {
+      return Step.NONE;
+    }
+    // A shard without slots has no keys to keep, and holds no elections.
+    return self.slotCount() == 0 && !stuck ? Step.ACCEPT_LOSS : Step.STEP_DOWN;
+  }
+
   void tick() {
     ClusterNode self = context.myself();
     LocalServer server = context.server();
@@ -45,12 +59,11 @@ final class RestartRecovery {
       // By now gossip has added the replicas that an outdated nodes.conf lacked.
       server.concludeRestart(self.replicas().size());
     }
-    boolean stuck = failover.policy.wantsReplacement();
-    if (!self.isPrimary() || !(stuck || server.isBehindReplica())) {
+    Step step = step(self, server.isBehindReplica(), failover.policy.wantsReplacement());
+    if (step == Step.NONE) {
       declaredMs = ClusterNode.NEVER;
-    } else if ((self.slotCount() == 0 && !stuck)
+    } else if (step == Step.ACCEPT_LOSS
         || context.env().hasBug(PlantedBug.CLUSTER_RESTART_NOT_CHECKED)) {
-      // A shard without slots has no keys to keep, and holds no elections.
       server.acceptLoss();
     } else if (context.nowMs() - declaredMs >= REPEAT_MS) {
       if (declaredMs == ClusterNode.NEVER) {

@@ -209,18 +209,6 @@ public final class SlotClaims {
     claim(node, claim.configEpoch(), claim.slots());
   }
 
-  /**
-   * True when this node's primary follows this node, under an epoch that is news here: this node
-   * has taken its place and does not know, as it could not write its file before it died. Only one
-   * of both can find that, since the other knows the epoch.
-   */
-  private boolean hasForgotten(ClusterNode sender, Header header) {
-    ClusterNode self = map.myself();
-    return self.primary() == sender
-        && self.id().equals(header.primary())
-        && header.configEpoch() > sender.configEpoch();
-  }
-
   /** Takes up again what this node served before it forgot, as its replica tells it. */
   private void recall(Header replica) {
     ClusterNode self = map.myself();
@@ -266,7 +254,8 @@ public final class SlotClaims {
     if (sender == map.myself().primary()) {
       migrations.marks().primaryFlags(header.flags());
     }
-    if (header.primary() == null) {
+    RoleClaim role = roleOf(sender, header);
+    if (role == RoleClaim.PRIMARY) {
       if (!sender.isPrimary()) {
         map.lead(sender);
         sender.promotedMs(context.nowMs());
@@ -274,16 +263,15 @@ public final class SlotClaims {
       }
       return;
     }
-    if (predatesPromotion(sender, header)) {
+    if (role == RoleClaim.OUTDATED) {
       return;
     }
-    boolean forgotten = hasForgotten(sender, header);
     if (sender.isPrimary()) {
       map.releaseAll(sender);
       map.becomeReplica(sender);
       context.changed();
     }
-    if (forgotten) {
+    if (role == RoleClaim.FORGOTTEN_PROMOTION) {
       recall(header);
     }
     ClusterNode primary = map.find(header.primary());
@@ -293,17 +281,8 @@ public final class SlotClaims {
     }
   }
 
-  /**
-   * True if a primary's claim to be a replica, under an older epoch, is to be ignored. Just after a
-   * promotion, the news has overtaken the message. Later, the sender has restarted with an outdated
-   * nodes.conf, which the named node corrects if it is the sender's replica.
-   */
-  private boolean predatesPromotion(ClusterNode sender, Header header) {
-    ClusterNode named = map.find(header.primary());
-    boolean isRecent = sender.promotedMs() > context.nowMs() - context.timeoutMs();
-    return sender.slotCount() > 0
-        && header.configEpoch() < sender.configEpoch()
-        && (isRecent || (named != null && named.primary() == sender && !named.isDoubted()));
+  private RoleClaim roleOf(ClusterNode sender, Header header) {
+    return RoleClaim.of(map, sender, header, context.nowMs() - context.timeoutMs());
   }
 
   public void compareSlots(ClusterNode sender, Header header) {
@@ -370,7 +349,8 @@ public final class SlotClaims {
       learnSuccessor(sender, header);
     }
     // The epoch under which this node is followed is not the sender's.
-    if (header.configEpoch() > sender.configEpoch() && !hasForgotten(sender, header)) {
+    if (header.configEpoch() > sender.configEpoch()
+        && roleOf(sender, header) != RoleClaim.FORGOTTEN_PROMOTION) {
       sender.configEpoch(header.configEpoch());
       context.changed();
     }

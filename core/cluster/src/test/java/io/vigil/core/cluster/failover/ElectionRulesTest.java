@@ -11,6 +11,7 @@ import io.vigil.core.cluster.topology.NodeAddress;
 import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.propagation.Position;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -94,5 +95,94 @@ class ElectionRulesTest {
     assertThat(
             ranking.catchUpSource(epoch == null ? Map.of() : Map.of(sibling, sibling.position())))
         .isSameAs(catchesUp ? sibling : null);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # eligibility, facts, silent ms, validity factor, obstacle
+          DEPENDS_ON_DATA, -,                1110, 10, NONE
+          DEPENDS_ON_DATA, -,                1111, 10, OLD_DATA
+          DEPENDS_ON_DATA, -,                9000, 0,  NONE
+          DEPENDS_ON_DATA, foreign unsynced, 0,    10, OTHER_DATA
+          DEPENDS_ON_DATA, unsynced ahead,   0,    10, NEVER_SYNCED
+          DEPENDS_ON_DATA, restarted,        0,    10, NOT_AHEAD
+          DEPENDS_ON_DATA, restarted ahead,  9000, 10, NONE
+          DEPENDS_ON_DATA, unsynced ordered, 9000, 10, NONE
+          ELIGIBLE,        unsynced,         9000, 10, NONE
+          NO_QUORUM,       ordered,          0,    10, NO_QUORUM
+          """)
+  void aReplicaStandsOnlyWithUsableData(
+      ElectionPolicy.Eligibility eligibility,
+      String facts,
+      long silentMs,
+      long factor,
+      Candidacy.Obstacle expected) {
+    var data =
+        new ReplicaData(
+            facts.contains("foreign"),
+            !facts.contains("unsynced"),
+            facts.contains("ahead"),
+            facts.contains("restarted"),
+            new ReplicaData.Age(silentMs, 100, 10, factor));
+    assertThat(data.obstacle(eligibility, facts.contains("ordered"))).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # lacks a reply, behind, late ms, node timeout ms, step
+          true,  true,  -1,    500,   AWAIT_REPLIES
+          true,  false, 0,     500,   STAND
+          false, false, -1,    500,   STAND
+          false, true,  10000, 500,   CATCH_UP
+          false, true,  10001, 500,   STAND_WITH_LOSS
+          false, true,  10001, 15000, CATCH_UP
+          """)
+  void aCandidateWaitsForItsSiblingsWithinLimits(
+      boolean lacksReply, boolean behind, long lateMs, long timeoutMs, Fencing.Step expected) {
+    assertThat(Fencing.step(lacksReply, behind, lateMs, timeoutMs)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # facts, step
+          slots,          NONE
+          slots behind,   STEP_DOWN
+          behind,         ACCEPT_LOSS
+          behind stuck,   STEP_DOWN
+          replica behind, NONE
+          """)
+  void aRestartedPrimaryAcceptsALossOnlyWithoutSlots(String facts, RestartRecovery.Step expected) {
+    map.myself(facts.contains("replica") ? candidate : primary);
+    if (facts.contains("slots")) {
+      map.assign(0, primary);
+    }
+    assertThat(
+            RestartRecovery.step(map.myself(), facts.contains("behind"), facts.contains("stuck")))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # sibling, its flag, barrier, who moves
+          a, REPLICA,   1, a
+          c, REPLICA,   1, b
+          a, REPLICA,   2,
+          a, SUSPECTED, 1,
+          a, SUSPECTED, 0, b
+          a, FAILED,    0,
+          """)
+  void onlyASpareReplicaMovesToAnotherShard(
+      String id, NodeFlag flag, long barrier, String expected) {
+    replica(id).set(flag, true);
+    assertThat(ReplicaMigration.spare(map.nodes(), barrier).map(node -> node.id().substring(0, 1)))
+        .isEqualTo(Optional.ofNullable(expected));
   }
 }

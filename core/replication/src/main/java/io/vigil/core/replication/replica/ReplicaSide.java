@@ -27,6 +27,7 @@ import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -782,14 +783,11 @@ public final class ReplicaSide implements SyncTarget {
    */
   @Override
   public boolean refuses(String offeredId, long keys, boolean hasIndexes) {
-    boolean unrelated =
-        heldId != null
-            && !offeredId.equals(ReplicationStream.NO_ID)
-            && !offeredId.equals(heldId)
-            && !offeredId.equals(heldSecondId);
+    List<String> heldIds = heldId == null ? List.of() : Arrays.asList(heldId, heldSecondId);
     // An application may create its indexes again on a primary that has lost the keys.
     boolean losesNothing = dataSet.isEmpty() || (hasIndexes && dataSet.size() == 0);
-    if (keys > 0 || group.comparesLogs() || !unrelated || losesNothing) {
+    if (group.comparesLogs()
+        || OldData.forPayload(offeredId, keys, heldIds, losesNothing) == OldData.REPLACE) {
       return false;
     }
     refusedSync = RefusedSync.EMPTY_PRIMARY;
@@ -814,11 +812,10 @@ public final class ReplicaSide implements SyncTarget {
   void fullSyncOffered(SyncOffer offer) {
     boolean inTail = lineage.isSynced() && tail.isOnlyLoss();
     boolean wanted = yields || holdsOtherData || !lineage.isManaged();
-    if (group.losesAcknowledged()
-        || (offer != null
-            && !wanted
-            && !inTail
-            && offer.mayLack(lineage.announced(), tookWrites))) {
+    boolean loses = group.losesAcknowledged();
+    OldData fate =
+        OldData.forOffer(offer, lineage.announced(), tookWrites, wanted || inTail, loses);
+    if (fate == OldData.SAVE_FIRST) {
       diverged.save();
     }
     tail.discarded();
