@@ -32,9 +32,4 @@ public final class NativeFunction extends LuaFunction {
     this.body = body;
     this.held = held;
   }
-
-  /** The name under which it was registered, for diagnosis. */
-  public String name() {
-    return name;
-  }
 }

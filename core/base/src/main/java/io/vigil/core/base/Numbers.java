@@ -378,13 +378,16 @@ public final class Numbers {
     while (end < text.length() && text.charAt(end) >= '0' && text.charAt(end) <= '9') {
       end++;
     }
-    if (end == start) {
-      return 0;
-    }
+    long limit = text.startsWith("-") ? Long.MIN_VALUE : Long.MAX_VALUE;
+    return end == start ? 0 : longOr(text.substring(0, end), limit);
+  }
+
+  /** Accepts what {@link Long#parseLong} does, which is more than a command's argument may be. */
+  public static long longOr(String text, long otherwise) {
     try {
-      return Long.parseLong(text.substring(0, end));
-    } catch (NumberFormatException e) {
-      return text.charAt(0) == '-' ? Long.MIN_VALUE : Long.MAX_VALUE;
+      return Long.parseLong(text);
+    } catch (NumberFormatException malformed) {
+      return otherwise;
     }
   }
 }

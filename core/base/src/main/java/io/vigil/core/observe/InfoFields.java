@@ -1,5 +1,6 @@
 package io.vigil.core.observe;
 
+import io.vigil.core.base.Numbers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,11 +54,7 @@ public record InfoFields(Map<String, String> all) {
   }
 
   public long number(String name) {
-    try {
-      return has(name) ? Long.parseLong(text(name)) : 0;
-    } catch (NumberFormatException malformed) {
-      return 0;
-    }
+    return has(name) ? Numbers.longOr(text(name), 0) : 0;
   }
 
   /** The pairs in a field such as {@code db0}. */

@@ -1,5 +1,7 @@
 package io.vigil.core.propagation;
 
+import io.vigil.core.base.Numbers;
+
 /**
  * Which data a node holds: their group, and how far into that group's history they reach. It is
  * stored in RDB and AOF files and exchanged in the replication handshake, as one token of text.
@@ -89,12 +91,8 @@ public record Position(
 
   /** A decimal number from 0 to {@link #MAX_NUMBER}, or -1 for anything else. */
   public static long number(String text) {
-    try {
-      long value = Long.parseLong(text);
-      return value < 0 || value > MAX_NUMBER ? -1 : value;
-    } catch (NumberFormatException malformed) {
-      return -1;
-    }
+    long value = Numbers.longOr(text, -1);
+    return value < 0 || value > MAX_NUMBER ? -1 : value;
   }
 
   /** True for 40 hexadecimal digits. */

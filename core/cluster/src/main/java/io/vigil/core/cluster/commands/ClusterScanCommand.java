@@ -39,9 +39,9 @@ import java.util.Locale;
  * begins such a slot anew, and may show keys again.
  *
  * <p>Limits: while a slot is moved key by key, the walk is sent after the keys that have left, and
- * misses those that have not.
+ * misses those that have not. Only {@code common} is set on a server without cluster support.
  */
-final class ClusterScanCommand {
+record ClusterScanCommand(ClusterContext context, ClusterCommands common) {
   private static final String START = "0";
   private static final int MARK_LENGTH = 6;
   private static final int DEFAULT_COUNT = 10;
@@ -51,15 +51,6 @@ final class ClusterScanCommand {
       new CommandError("ERR Cursor slot mismatch with SLOT argument");
   private static final CommandError REPEATED_SLOT =
       new CommandError("ERR SLOT option can only be specified once");
-
-  private final ClusterContext context;
-  private final ClusterCommands common;
-
-  /** Only {@code common} is set on a server without cluster support. */
-  ClusterScanCommand(ClusterContext context, ClusterCommands common) {
-    this.context = context;
-    this.common = common;
-  }
 
   CommandSpec spec() {
     return command("clusterscan")

@@ -26,34 +26,22 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The subcommands of CLUSTER about slots: who has them, and which keys are in them. */
-final class SlotCommands {
+/**
+ * The subcommands of CLUSTER about slots: who has them, and which keys are in them. Only {@code
+ * common} is set on a server without cluster support.
+ */
+record SlotCommands(
+    ClusterContext context,
+    RoleChanges roles,
+    SlotMigrations migrations,
+    CommandPolicy policy,
+    ClusterCommands common) {
   private static final CommandError WRONG_SLOT =
       new CommandError("ERR Invalid or out of range slot");
   private static final CommandError NOT_PRIMARY =
       new CommandError("ERR Target node is not a master");
 
   private static final long REPLICA_TIMEOUT_MS = 2000;
-
-  private final ClusterContext context;
-  private final RoleChanges roles;
-  private final SlotMigrations migrations;
-  private final CommandPolicy policy;
-  private final ClusterCommands common;
-
-  /** Only {@code common} is set on a server without cluster support. */
-  SlotCommands(
-      ClusterContext context,
-      RoleChanges roles,
-      SlotMigrations migrations,
-      CommandPolicy policy,
-      ClusterCommands common) {
-    this.context = context;
-    this.roles = roles;
-    this.migrations = migrations;
-    this.policy = policy;
-    this.common = common;
-  }
 
   List<CommandSpec> all() {
     return List.of(

@@ -23,24 +23,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** The subcommands of CLUSTER that move slots with their keys: see {@link SlotMigrations}. */
-final class SlotMigrationCommands {
-  private final ClusterContext context;
-  private final SlotMigrations migrations;
-  private final CommandPolicy policy;
-  private final ClusterCommands common;
-
-  /** Only {@code common} is set on a server without cluster support. */
-  SlotMigrationCommands(
-      ClusterContext context,
-      SlotMigrations migrations,
-      CommandPolicy policy,
-      ClusterCommands common) {
-    this.context = context;
-    this.migrations = migrations;
-    this.policy = policy;
-    this.common = common;
-  }
+/**
+ * The subcommands of CLUSTER that move slots with their keys: see {@link SlotMigrations}. Only
+ * {@code common} is set on a server without cluster support.
+ */
+record SlotMigrationCommands(
+    ClusterContext context,
+    SlotMigrations migrations,
+    CommandPolicy policy,
+    ClusterCommands common) {
 
   List<CommandSpec> all() {
     return List.of(cancel(), list(), migrate(), synchronise());

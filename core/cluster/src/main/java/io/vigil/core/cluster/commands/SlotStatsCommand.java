@@ -25,26 +25,16 @@ import java.util.function.ToLongFunction;
 /**
  * CLUSTER SLOT-STATS: which slots of this node's shard have the keys, and which take the time, the
  * network and the memory. All but the number of keys is there only where {@code
- * cluster-slot-stats-enabled} asks for it.
+ * cluster-slot-stats-enabled} asks for it. Only {@code common} is set on a server without cluster
+ * support.
  */
-final class SlotStatsCommand {
+record SlotStatsCommand(ClusterContext context, SlotUsage usage, ClusterCommands common) {
   private static final CommandError UNKNOWN_METRIC =
       new CommandError("ERR Unrecognized sort metric for ORDERBY.");
   private static final CommandError REPEATED =
       new CommandError("ERR Multiple filters of the same type are disallowed.");
   private static final CommandError WRONG_LIMIT =
       new CommandError("ERR Limit has to lie in between 1 and 16384 (maximum number of slots).");
-
-  private final ClusterContext context;
-  private final SlotUsage usage;
-  private final ClusterCommands common;
-
-  /** Only {@code common} is set on a server without cluster support. */
-  SlotStatsCommand(ClusterContext context, SlotUsage usage, ClusterCommands common) {
-    this.context = context;
-    this.usage = usage;
-    this.common = common;
-  }
 
   /** What is told of a slot, in the order of the answer. */
   private enum Metric {

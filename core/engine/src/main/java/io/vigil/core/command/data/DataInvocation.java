@@ -393,6 +393,10 @@ public final class DataInvocation extends Invocation {
     return CommandError.wrongArity(spec().name());
   }
 
+  public CommandError invalidExpiry() {
+    return new CommandError("ERR invalid expire time in '" + spec().name() + "' command");
+  }
+
   public void limitArity(int maxCount) {
     if (count() > maxCount) {
       throw wrongArity();

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.Numbers;
 import io.vigil.core.env.Log;
 import io.vigil.core.propagation.Position;
 
@@ -32,23 +33,23 @@ public final class FileFacts {
       case Position.RDB_FIELD -> position = Position.parse(value);
       case Position.RDB_VIEW_FIELD -> view = value;
       case OPEN_SLOTS -> openSlots = value;
-      case "repl-stream-db" -> streamDatabase = (int) number(value, -1);
+      case "repl-stream-db" -> streamDatabase = (int) Numbers.longOr(value, -1);
       case "repl-id" -> replicationId = value.length() == 40 ? value : null;
-      case "repl-offset" -> replicationOffset = number(value, -1);
+      case "repl-offset" -> replicationOffset = Numbers.longOr(value, -1);
       case "redis-ver" -> log.notice("Loading RDB produced by version " + value);
       case "valkey-ver" -> log.notice("Loading RDB produced by Valkey version " + value);
       case "ctime" ->
-          log.notice("RDB age %d seconds", Math.max(0, nowMs / 1000 - number(value, 0)));
+          log.notice("RDB age %d seconds", Math.max(0, nowMs / 1000 - Numbers.longOr(value, 0)));
       case "used-mem" -> {
-        usedBytes = number(value, 0);
+        usedBytes = Numbers.longOr(value, 0);
         log.notice(
             String.format(
                 java.util.Locale.ROOT,
                 "RDB memory usage when created %.2f Mb",
-                number(value, 0) / (1024.0 * 1024)));
+                Numbers.longOr(value, 0) / (1024.0 * 1024)));
       }
       case "aof-base" -> {
-        if (number(value, 0) != 0) {
+        if (Numbers.longOr(value, 0) != 0) {
           log.notice("RDB is base AOF");
         }
       }
@@ -57,14 +58,6 @@ public final class FileFacts {
           log.notice("RDB '" + name + "': " + value);
         }
       }
-    }
-  }
-
-  private static long number(String text, long otherwise) {
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      return otherwise;
     }
   }
 

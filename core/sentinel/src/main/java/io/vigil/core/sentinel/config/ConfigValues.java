@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.config;
 
+import io.vigil.core.base.Numbers;
 import java.util.Locale;
 
 /** Parses the values of {@code sentinel} statements. */
@@ -13,11 +14,7 @@ public final class ConfigValues {
         && (Character.isDigit(text.charAt(end)) || end == 0 && "+-".indexOf(text.charAt(0)) >= 0)) {
       end++;
     }
-    try {
-      return Long.parseLong(text.substring(0, end));
-    } catch (NumberFormatException none) {
-      return 0;
-    }
+    return Numbers.longOr(text.substring(0, end), 0);
   }
 
   static boolean yes(String value, String error) throws SentinelException {

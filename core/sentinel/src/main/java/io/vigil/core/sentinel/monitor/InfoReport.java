@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.consensus.ConsensusState;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
@@ -162,24 +163,24 @@ public final class InfoReport {
         roleKnown = true;
         isPrimary = value.equals("master");
       }
-      case "master_link_down_since_seconds" -> linkDownMs = number(value, 0) * 1000;
+      case "master_link_down_since_seconds" -> linkDownMs = Numbers.longOr(value, 0) * 1000;
       case "master_host" -> primaryHost = value;
-      case "master_port" -> primaryPort = (int) number(value, 0);
+      case "master_port" -> primaryPort = (int) Numbers.longOr(value, 0);
       case "master_link_status" -> linkUp = value.equals("up");
-      case "slave_priority" -> priority = (int) number(value, 100);
-      case "slave_repl_offset" -> offset = number(value, 0);
+      case "slave_priority" -> priority = (int) Numbers.longOr(value, 100);
+      case "slave_repl_offset" -> offset = Numbers.longOr(value, 0);
       case "vigil_min_sentinels_to_write" -> needsLease = true;
       case "vigil_version" -> guardsHellos = !value.equals("0.1.0"); // 0.2.0 reports that too
       case "vigil_held_answers" -> holdsReplies = true;
       case "master_replid" -> replicationId = value;
-      case "master_repl_offset" -> streamOffset = number(value, 0);
+      case "master_repl_offset" -> streamOffset = Numbers.longOr(value, 0);
       case "vigil_group_id" -> groupId = Position.isId(value) ? value : null;
-      case "vigil_epoch" -> epoch = number(value, 0);
-      case "vigil_fence_epoch" -> fenceEpoch = number(value, 0);
+      case "vigil_epoch" -> epoch = Numbers.longOr(value, 0);
+      case "vigil_fence_epoch" -> fenceEpoch = Numbers.longOr(value, 0);
       case "vigil_consensus_state" -> consensus = ConsensusState.named(value);
-      case "vigil_voters" -> voters = number(value, 0);
-      case "vigil_view_version" -> viewVersion = number(value, 0);
-      case "vigil_unavailable_ms" -> unavailableMs = number(value, 0);
+      case "vigil_voters" -> voters = Numbers.longOr(value, 0);
+      case "vigil_view_version" -> viewVersion = Numbers.longOr(value, 0);
+      case "vigil_unavailable_ms" -> unavailableMs = Numbers.longOr(value, 0);
       case "vigil_consistency" -> setToStrong = value.equals("strong");
       case "vigil_is_voter" -> isVoter = value.equals("1");
       case "vigil_synced" -> synced = value.equals("1");
@@ -187,7 +188,7 @@ public final class InfoReport {
       case "vigil_restart_check" -> restartCheck = value;
       case "vigil_loading_offset" -> {
         loadsOwnFiles = true;
-        loadingOffset = number(value, -1);
+        loadingOffset = Numbers.longOr(value, -1);
       }
       case "replica_announced" -> announced = !value.equals("0");
       default -> takeReplica(field, value);
@@ -207,19 +208,11 @@ public final class InfoReport {
       if (pair.startsWith("ip=")) {
         host = pair.substring(3);
       } else if (pair.startsWith("port=")) {
-        port = (int) number(pair.substring(5), 0);
+        port = (int) Numbers.longOr(pair.substring(5), 0);
       }
     }
     if (host != null && !host.isEmpty() && port > 0 && port < 65_536) {
       replicas.add(new Address(host, port));
-    }
-  }
-
-  private static long number(String text, long otherwise) {
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException malformed) {
-      return otherwise;
     }
   }
 

@@ -124,17 +124,13 @@ public final class ExpiryCommands {
   private static long deadlineMs(DataInvocation call, long unitMs, long baseMs) {
     long value = call.integer(2);
     if (value > Long.MAX_VALUE / unitMs || value < Long.MIN_VALUE / unitMs) {
-      throw invalid(call);
+      throw call.invalidExpiry();
     }
     long milliseconds = value * unitMs;
     if (milliseconds > Long.MAX_VALUE - baseMs) {
-      throw invalid(call);
+      throw call.invalidExpiry();
     }
     return Math.max(0, milliseconds + baseMs);
-  }
-
-  private static CommandError invalid(DataInvocation call) {
-    return new CommandError("ERR invalid expire time in '" + call.spec().name() + "' command");
   }
 
   /** NX, XX, GT and LT. */

@@ -120,7 +120,7 @@ final class SetOptions {
   static long deadlineMs(DataInvocation call, int index, ExpiryWord unit) {
     long value = call.integer(index);
     if (value <= 0 || value > Long.MAX_VALUE / unit.unitMs()) {
-      throw invalidTime(call);
+      throw call.invalidExpiry();
     }
     long milliseconds = value * unit.unitMs();
     if (unit.isAbsolute()) {
@@ -128,13 +128,9 @@ final class SetOptions {
     }
     long deadlineMs = milliseconds + call.nowMs();
     if (deadlineMs <= 0) {
-      throw invalidTime(call);
+      throw call.invalidExpiry();
     }
     return deadlineMs;
-  }
-
-  private static CommandError invalidTime(DataInvocation call) {
-    return new CommandError("ERR invalid expire time in '" + call.spec().name() + "' command");
   }
 
   boolean isConditional() {
