@@ -42,7 +42,7 @@ public final class Consensus {
   final Ballot ballot = new Ballot(this);
   final Confirmation confirmation = new Confirmation(this);
   final Formation formation = new Formation(this);
-  final Recovery recovery = new Recovery(this);
+  final Recovery recovery;
   final ForcedPromotions forced = new ForcedPromotions(this);
   public final SitePromotion promotion = new SitePromotion(this);
   public final Discards discards = new Discards(this);
@@ -102,6 +102,12 @@ public final class Consensus {
     this.timing = new ElectionTiming(env);
     this.availability = new Availability(this, sessions);
     this.handshakes = new Handshakes(this);
+    this.recovery = new Recovery(env, peers, promotion, this::own);
+  }
+
+  private Recovery.Own own() {
+    return new Recovery.Own(
+        status(), view, voter.group(), voter.isAmnesic(), storage.durability(), manager.site());
   }
 
   // ---- start, configuration and end
@@ -861,7 +867,7 @@ public final class Consensus {
     if (beats) {
       stalls.running(nowMs(), manager.heartbeatMs());
       ballot.step();
-      recovery.step();
+      recovery.step(isServing() || handshakes.isVoting());
       manager.step(!log.isBusy());
     }
     if (!log.isBusy()) {

@@ -84,9 +84,21 @@ public final class Controls {
     return node.recovery.plan() instanceof Plan plan ? plan.participants() : List.of();
   }
 
-  /** See {@link Recovery#obstacle}. */
+  /** Why no node is elected although a majority may reply; null if that is not the case. */
   public String recoveryObstacle() {
-    return node.recovery.obstacle();
+    if (node.recovery.isWaiting()) {
+      return node.recovery.absent().text();
+    }
+    if (node.forced.overruleView()) {
+      return node.forced.explanation();
+    }
+    boolean damaged = node.log.isDamaged() || node.peers.any(peer -> peer.has(Status.DAMAGED));
+    return damaged
+            && node.view().hasMajority(node::replies)
+            && !node.view().hasMajority(node::canVote)
+        ? "files that were set aside as damaged may hold writes that no running node has. Repair"
+            + " them, or restore a backup"
+        : null;
   }
 
   /** True if all nodes reply, and remember a group of which none has a view any more. */

@@ -1,6 +1,7 @@
 package io.vigil.core.role;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
@@ -9,7 +10,6 @@ import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.spec.CommandError;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -29,12 +29,6 @@ public final class HandOver {
 
   /** A shorter TIMEOUT leaves no time to drain consumers. */
   private static final int DRAINS_FROM_MS = 1_000;
-
-  /** For how long a voter that is in sync waits for one with a better priority. */
-  private static final int PREFERENCE_MS = 200;
-
-  /** A voter acknowledges several times within this. */
-  private static final int RESPONSIVE_MS = 1_000;
 
   /** Nobody watches a self-managed group, so its writes never pause without a limit. */
   private static final int GROUP_TIMEOUT_MS = 5_000;
@@ -119,8 +113,7 @@ public final class HandOver {
   /** The nodes of a self-managed group that could take over and have reached {@code offset}. */
   public List<Successor> successorsAt(long offset) {
     return node.primary.replicas().stream()
-        .filter(each -> each.isOnline() && each.acknowledgedOffset() >= offset)
-        .filter(each -> node.nowMs() - each.lastHeardMs() < RESPONSIVE_MS && maySucceed(each))
+        .filter(each -> each.acknowledgedOffset() >= offset && asTarget(each).isAvailable())
         .map(this::asSuccessor)
         .toList();
   }
@@ -167,16 +160,9 @@ public final class HandOver {
       if (target == null) {
         throw new CommandError(Phrase.NO_SUCH_TARGET.error(" is not a replica."));
       }
-      if (!target.isOnline()) {
-        throw new CommandError("ERR FAILOVER target replica is not online.");
-      }
-      if (!votes(target)) {
-        throw new CommandError(
-            "ERR FAILOVER target replica is no voter of this strongly consistent group.");
-      }
-      if (!maySucceed(target)) {
-        throw new CommandError(
-            "ERR FAILOVER target replica has replica-priority 0 or a failing disk.");
+      HandOverTarget.Verdict verdict = asTarget(target).verdict();
+      if (verdict != HandOverTarget.Verdict.FIT) {
+        throw new CommandError("ERR FAILOVER target replica " + verdict.text);
       }
       node.log().notice("FAILOVER requested to " + targetHost + ":" + targetPort + ".");
     } else if (isInGroup() && successorsAt(0).isEmpty()) {
@@ -243,6 +229,7 @@ public final class HandOver {
       timer = node.env.timers().schedule(CHECK_MS, this::check);
       return;
     }
+    Invariant.check(level.acknowledgedOffset() == node.stream.offset(), "a successor lacks writes");
     aimAt(level);
     node.log().notice("Failover target " + host + ":" + port + " is synced, failing over.");
     handOver();
@@ -269,12 +256,16 @@ public final class HandOver {
     port = listed == null ? target.listeningPort() : listed.port();
   }
 
-  private boolean maySucceed(Replica target) {
-    if (!votes(target) || !isInGroup()) {
-      return votes(target);
+  private HandOverTarget asTarget(Replica replica) {
+    boolean votes = votes(replica);
+    int priority = 1;
+    if (votes && isInGroup()) {
+      Successor known = asSuccessor(replica);
+      priority = known == null || node.fitness.isFailing(replica) ? 0 : known.priority();
     }
-    Successor known = asSuccessor(target);
-    return known != null && known.priority() > 0 && !node.fitness.isFailing(target);
+    long silentMs = node.nowMs() - replica.lastHeardMs();
+    return new HandOverTarget(
+        replica, replica.isOnline(), votes, priority, replica.acknowledgedOffset(), silentMs);
   }
 
   private boolean votes(Replica target) {
@@ -284,22 +275,14 @@ public final class HandOver {
   }
 
   private Replica levelReplica() {
-    Replica best =
+    List<HandOverTarget> all =
         node.primary.replicas().stream()
             .filter(each -> host == null || each == find(host, port))
-            .filter(each -> each.isOnline() && each.acknowledgedOffset() == node.stream.offset())
-            .filter(this::maySucceed)
-            .min(Comparator.comparingInt(each -> isInGroup() ? asSuccessor(each).priority() : 0))
-            .orElse(null);
-    return best == null || awaitsBetterThan(best) ? null : best;
-  }
-
-  private boolean awaitsBetterThan(Replica level) {
-    return isInGroup()
-        && host == null
-        && node.nowMs() - pausedMs < PREFERENCE_MS
-        && successorsAt(0).stream()
-            .anyMatch(each -> each.priority() < asSuccessor(level).priority());
+            .map(this::asTarget)
+            .toList();
+    return HandOverTarget.choose(all, node.stream.offset(), node.nowMs() - pausedMs)
+        .map(HandOverTarget::replica)
+        .orElse(null);
   }
 
   private void timeIsUp() {

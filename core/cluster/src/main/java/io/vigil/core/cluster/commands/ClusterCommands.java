@@ -24,7 +24,6 @@ import io.vigil.core.cluster.migration.SlotMigrations;
 import io.vigil.core.cluster.ownership.RoleChanges;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeAddress;
-import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.cluster.topology.NodesText;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Help;
@@ -404,18 +403,8 @@ public final class ClusterCommands {
       replicateNoOne(in);
       return;
     }
-    ClusterNode self = context.myself();
     ClusterNode primary = node(in, 2, "Unknown node");
-    if (primary == self) {
-      throw new CommandError("ERR Can't replicate myself");
-    }
-    if (primary.isReplica()) {
-      throw new CommandError("ERR I can only replicate a master, not a replica.");
-    }
-    if (self.isPrimary() && (self.slotCount() > 0 || context.server().hasKeys())) {
-      throw new CommandError(
-          "ERR To set a master the node must be empty and without assigned slots.");
-    }
+    RoleVerdict.ofReplicate(context.myself(), primary, context.server().hasKeys()).enforce();
     policy.checkLeaveShard();
     roles.replicate(primary);
     okOnceSaved(in);
@@ -436,40 +425,15 @@ public final class ClusterCommands {
     if (in.count() > 3 || in.count() == 3 && !forced) {
       throw CommandError.SYNTAX;
     }
-    ClusterNode self = context.myself();
-    if (self.isPrimary()) {
-      throw new CommandError("ERR You should send CLUSTER FAILOVER to a replica");
-    }
-    if (self.primary() == null) {
-      throw new CommandError("ERR I'm a replica but my master is unknown to me");
-    }
-    if (!forced && (self.primary().is(NodeFlag.FAILED) || !self.primary().hasLink())) {
-      throw new CommandError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
-    }
+    RoleVerdict.ofFailover(context.myself(), forced, takeover, context.isSynced()).enforce();
     if (takeover) {
       policy.checkTakeover();
-    }
-    if (forced && !takeover && !context.isSynced() && hasLiveCopy(self.primary())) {
-      throw new CommandError(
-          "ERR This replica has never completed a sync and another node has the data. CLUSTER"
-              + " FAILOVER TAKEOVER would discard them");
-    }
-    if (takeover) {
       roles.takeOver();
       okOnceSaved(in);
     } else {
       failover.beginHandover(forced);
       in.reply().ok();
     }
-  }
-
-  private static boolean hasLiveCopy(ClusterNode primary) {
-    return isLive(primary)
-        || primary.replicas().stream().anyMatch(node -> isLive(node) && node.mayBeSynced());
-  }
-
-  private static boolean isLive(ClusterNode node) {
-    return node.isConnected() && !node.isDoubted();
   }
 
   private CommandSpec reset() {

@@ -9,6 +9,7 @@ import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A primary's view of its replicas' elections whose outcome it does not know.
@@ -65,32 +66,59 @@ final class PendingElections {
   void tick() {
     ClusterNode self = map.myself();
     deadlines.keySet().removeIf(node -> !self.isPrimary() || !self.replicas().contains(node));
-    if (deadlines.isEmpty() || !failover.health.isOk() || !onlyCandidatesFailed()) {
-      quietSinceMs = ClusterNode.NEVER;
-    } else if (quietSinceMs == ClusterNode.NEVER) {
-      quietSinceMs = context.nowMs();
-      // Any node that knows of a win replies with UPDATE.
-      failover.gossip.ping(map.nodes());
-    } else if (context.nowMs() - quietSinceMs > context.exchangeTimeoutMs() && allReplied()) {
-      context.log().warning("A replica failed during its election: superseding any epoch it won.");
-      context.takeNewEpoch();
-      context.server().leadAgain(self.configEpoch());
-      deadlines.clear();
-      failover.gossip.saveAndAnnounce();
+    long nowMs = context.nowMs();
+    var seen = new Snapshot(map, deadlines.keySet(), failover.health.isOk(), quietSinceMs);
+    switch (seen.step(nowMs, context.exchangeTimeoutMs())) {
+      case NONE -> quietSinceMs = ClusterNode.NEVER;
+      case ASK -> {
+        quietSinceMs = nowMs;
+        // Any node that knows of a win replies with UPDATE.
+        failover.gossip.ping(map.nodes());
+      }
+      case WAIT -> {}
+      case SUPERSEDE -> supersede();
     }
   }
 
-  /** An unreachable replica may be following the winner and acknowledging its writes. */
-  private boolean onlyCandidatesFailed() {
-    return map.myself().replicas().stream()
-        .allMatch(node -> includes(node) ? node.is(NodeFlag.FAILED) : !node.isDoubted());
+  private void supersede() {
+    context.log().warning("A replica failed during its election: superseding any epoch it won.");
+    context.takeNewEpoch();
+    context.server().leadAgain(map.myself().configEpoch());
+    deadlines.clear();
+    failover.gossip.saveAndAnnounce();
   }
 
-  private boolean allReplied() {
-    return map.nodes().stream()
-        .filter(
-            node ->
-                node != map.myself() && !node.is(NodeFlag.FAILED) && !node.is(NodeFlag.HANDSHAKE))
-        .allMatch(node -> node.dataReceivedMs() >= quietSinceMs);
+  enum Step {
+    NONE,
+    ASK,
+    WAIT,
+    SUPERSEDE
+  }
+
+  record Snapshot(ClusterMap map, Set<ClusterNode> candidates, boolean healthy, long quietSinceMs) {
+    Step step(long nowMs, long timeoutMs) {
+      if (candidates.isEmpty() || !healthy || !onlyCandidatesFailed()) {
+        return Step.NONE;
+      }
+      if (quietSinceMs == ClusterNode.NEVER) {
+        return Step.ASK;
+      }
+      return nowMs - quietSinceMs > timeoutMs && allReplied() ? Step.SUPERSEDE : Step.WAIT;
+    }
+
+    /** An unreachable replica may be following the winner and acknowledging its writes. */
+    private boolean onlyCandidatesFailed() {
+      return map.myself().replicas().stream()
+          .allMatch(
+              node -> candidates.contains(node) ? node.is(NodeFlag.FAILED) : !node.isDoubted());
+    }
+
+    private boolean allReplied() {
+      return map.nodes().stream()
+          .filter(
+              node ->
+                  node != map.myself() && !node.is(NodeFlag.FAILED) && !node.is(NodeFlag.HANDSHAKE))
+          .allMatch(node -> node.dataReceivedMs() >= quietSinceMs);
+    }
   }
 }

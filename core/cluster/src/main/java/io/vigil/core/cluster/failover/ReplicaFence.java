@@ -29,7 +29,32 @@ final class ReplicaFence {
   /** Candidates whose grant is being written. */
   private final Set<ClusterNode> unsaved = new LinkedHashSet<>();
 
-  private record Grant(long renewedMs, long primaryEpoch) {}
+  record Grant(long renewedMs, long primaryEpoch) {
+    boolean isOver(ClusterNode candidate, ClusterNode primary, long expiredMs) {
+      return primary == null
+          || candidate.is(NodeFlag.FAILED) && primary.configEpoch() > primaryEpoch
+          || renewedMs < expiredMs;
+    }
+  }
+
+  /** What becomes of the fence that a sibling's PING asks for. */
+  enum Request {
+    WITHDRAWN,
+    REFUSED,
+    GRANTED,
+    RENEWED;
+
+    static Request of(Header header, ClusterNode primary, boolean held) {
+      if (!header.has(BusMessage.FENCING)) {
+        return WITHDRAWN;
+      }
+      if (held) {
+        return RENEWED;
+      }
+      // A replica that alone cannot reach the primary must not stop the others from replicating.
+      return primary.isDoubted() || header.has(BusMessage.FORCED) ? GRANTED : REFUSED;
+    }
+  }
 
   ReplicaFence(ClusterContext context, Failover failover) {
     this.context = context;
@@ -72,12 +97,13 @@ final class ReplicaFence {
         || !primary.id().equals(header.primary())) {
       return;
     }
-    // A replica that alone cannot reach the primary must not stop the others from replicating.
-    boolean justified = primary.isDoubted() || header.has(BusMessage.FORCED);
-    if (!header.has(BusMessage.FENCING)) {
-      grants.remove(sender);
-    } else if (justified || grants.containsKey(sender)) {
-      if (grants.put(sender, new Grant(context.nowMs(), primary.configEpoch())) == null) {
+    var grant = new Grant(context.nowMs(), primary.configEpoch());
+    switch (Request.of(header, primary, grants.containsKey(sender))) {
+      case WITHDRAWN -> grants.remove(sender);
+      case REFUSED -> {}
+      case RENEWED -> grants.put(sender, grant);
+      case GRANTED -> {
+        grants.put(sender, grant);
         context.log().notice("Replication suspended for the election of replica " + sender);
         save(sender);
       }
@@ -120,15 +146,10 @@ final class ReplicaFence {
   }
 
   void tick() {
-    grants.entrySet().removeIf(entry -> isOver(entry.getKey(), entry.getValue()));
-    record();
-  }
-
-  private boolean isOver(ClusterNode candidate, Grant grant) {
     ClusterNode primary = context.myself().primary();
-    return primary == null
-        || candidate.is(NodeFlag.FAILED) && primary.configEpoch() > grant.primaryEpoch()
-        || context.nowMs() - grant.renewedMs() > expiryMs();
+    long expiredMs = context.nowMs() - expiryMs();
+    grants.entrySet().removeIf(each -> each.getValue().isOver(each.getKey(), primary, expiredMs));
+    record();
   }
 
   /** How long a shard waits for the outcome of an election whose candidate is silent. */

@@ -6,6 +6,7 @@ import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.observe.FailoverTimeline;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -68,7 +69,7 @@ final class FailureDetector {
   private boolean isCutOff() {
     int answering = 0;
     for (ClusterNode node : context.map().nodes()) {
-      if (isVoter(node) && silentMs(node) <= context.timeoutMs() / 2) {
+      if (isVoter(node, health.size()) && silentMs(node) <= context.timeoutMs() / 2) {
         answering++;
       }
     }
@@ -104,15 +105,31 @@ final class FailureDetector {
     }
   }
 
+  enum Verdict {
+    NO_SUSPECT,
+    CUT_OFF,
+    NO_QUORUM,
+    FAILED
+  }
+
   /** A suspect has failed once most primaries say so. */
-  void judge(ClusterNode node) {
-    if (!node.is(NodeFlag.SUSPECTED) || node.is(NodeFlag.FAILED) || cutOffMs != ClusterNode.NEVER) {
-      return;
+  record Votes(
+      ClusterNode self, int shards, int quorum, Function<ClusterNode, Set<ClusterNode>> reporters) {
+    Verdict on(ClusterNode node, boolean cutOff) {
+      if (!node.is(NodeFlag.SUSPECTED) || node.is(NodeFlag.FAILED)) {
+        return Verdict.NO_SUSPECT;
+      }
+      if (cutOff) {
+        return Verdict.CUT_OFF;
+      }
+      long others = reporters.apply(node).stream().filter(each -> isVoter(each, shards)).count();
+      return others + (isVoter(self, shards) ? 1 : 0) < quorum ? Verdict.NO_QUORUM : Verdict.FAILED;
     }
-    long voices =
-        reporters(node).stream().filter(this::isVoter).count()
-            + (isVoter(context.myself()) ? 1 : 0);
-    if (voices < health.quorum()) {
+  }
+
+  void judge(ClusterNode node) {
+    var votes = new Votes(context.myself(), health.size(), health.quorum(), this::reporters);
+    if (votes.on(node, cutOffMs != ClusterNode.NEVER) != Verdict.FAILED) {
       return;
     }
     context.log().notice("Marking node " + node + " as failing (quorum reached).");
@@ -121,8 +138,8 @@ final class FailureDetector {
   }
 
   /** The quorum is a majority of the primaries with slots, so others must not help to reach it. */
-  private boolean isVoter(ClusterNode node) {
-    return node.isPrimary() && (node.slotCount() > 0 || health.size() == 0);
+  private static boolean isVoter(ClusterNode node, int shards) {
+    return node.isPrimary() && (node.slotCount() > 0 || shards == 0);
   }
 
   /** A node tells that {@code id} has failed. */

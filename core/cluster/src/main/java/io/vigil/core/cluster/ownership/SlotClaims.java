@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.ownership;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusMessage;
@@ -57,20 +58,19 @@ public final class SlotClaims {
     boolean promoted = claimant.formerPrimary() == shard && claimant.slotCount() == 0;
     BitSet lost = new BitSet();
     for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-      ClusterNode owner = map.owner(slot);
-      if (owner == claimant) {
+      SlotClaim claim = SlotClaim.of(map, shard, claimant, epoch, slot);
+      if (claim == SlotClaim.KNOWN) {
         map.claimed(slot, true);
         continue;
       }
-      boolean newer = map.isFree(slot) || owner.configEpoch() < epoch;
-      if (!newer || policy.rejectsClaim(claimant, slot)) {
+      if (claim == SlotClaim.OUTDATED || policy.rejectsClaim(claimant, slot)) {
         continue;
       }
       map.reassign(slot, claimant);
       context.changed();
-      if (claimant == shard) {
+      if (claim == SlotClaim.GAINED) {
         migrations.openSlots().gained(slot);
-      } else if (owner != null && owner == shard && !reopenImport(claimant, slot)) {
+      } else if (claim == SlotClaim.LOST && !reopenImport(claimant, slot)) {
         lost.set(slot);
       } else if (self.isPrimary() && map.migratingTo(slot) != null) {
         migrations.marks().close(slot);
@@ -82,7 +82,10 @@ public final class SlotClaims {
       migrations.review();
     }
 
-    if (policy.mayFollow(claimant) && isReplaced(shard, promoted, taken, slots.cardinality())) {
+    boolean mayMove = context.settings().clusterAllowReplicaMigration.get();
+    if (policy.mayFollow(claimant)
+        && isReplaced(shard, promoted, mayMove, taken, slots.cardinality())) {
+      Invariant.check(claimant != shard, "a shard is replaced by its own primary");
       roles.reconfigureAsReplicaOf(claimant);
     } else {
       lost.stream().forEach(slot -> giveUp(slot, claimant));
@@ -131,8 +134,8 @@ public final class SlotClaims {
    * True when the last slots of this node's shard have gone to one that has claimed nothing else;
    * to its own replica, which may know of an import more; or to anybody, where replicas may move.
    */
-  private boolean isReplaced(ClusterNode shard, boolean promoted, int taken, int claimed) {
-    boolean mayMove = context.settings().clusterAllowReplicaMigration.get();
+  static boolean isReplaced(
+      ClusterNode shard, boolean promoted, boolean mayMove, int taken, int claimed) {
     return taken > 0 && shard.slotCount() == 0 && (mayMove || promoted || taken == claimed);
   }
 

@@ -8,6 +8,7 @@ import io.vigil.core.type.ModuleType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -89,7 +90,7 @@ final class ModuleTypeGate {
         unused &= ~(1 << use.code);
         for (Replica replica : replicas) {
           if (replica.counts() && lacks(replica, use)) {
-            replica.refusal = explanation(replica, use);
+            replica.refusal = missing(replica, use);
           }
         }
       } else if (use.isCurrent() && !present.get(use.code)) {
@@ -100,20 +101,20 @@ final class ModuleTypeGate {
   }
 
   /**
-   * Why the replica cannot be served, or null if it can.
+   * The type that keeps the replica from being served, if any.
    *
    * @param offset up to which it has this history, or -1 if it needs a full sync
    */
-  String refusal(Replica replica, long offset) {
+  Optional<MissingType> refusal(Replica replica, long offset) {
     for (Use use : uses) {
       if (use.isCurrent() && lacks(replica, use)) {
         if (offset < 0 || offset <= use.firstOffset) {
-          return explanation(replica, use);
+          return Optional.of(missing(replica, use));
         }
         replica.formats.addModuleType(use.name);
       }
     }
-    return null;
+    return Optional.empty();
   }
 
   /** True if the stream after {@code offset} has values, since deleted, that the replica lacks. */
@@ -137,12 +138,18 @@ final class ModuleTypeGate {
         && (replica.formats.isVigil() || !settings.vigilAlwaysSyncModuleTypes.get());
   }
 
-  private static String explanation(Replica replica, Use use) {
-    return "the dataset has "
-        + (use.code >= KeyIndexes.TYPE_CODE ? "search indexes" : "keys of type " + use.name)
-        + (replica.formats.isVigil()
-            ? ", which the replica's release of Vigil cannot hold. Upgrade the replica"
-            : ", which the replica can hold only with a module. If it has the module, set"
-                + " vigil-always-sync-module-types yes on the primary");
+  private static MissingType missing(Replica replica, Use use) {
+    return new MissingType(use.name, use.code, replica.formats.isVigil());
+  }
+
+  record MissingType(String name, int code, boolean onVigil) {
+    String text() {
+      return "the dataset has "
+          + (code >= KeyIndexes.TYPE_CODE ? "search indexes" : "keys of type " + name)
+          + (onVigil
+              ? ", which the replica's release of Vigil cannot hold. Upgrade the replica"
+              : ", which the replica can hold only with a module. If it has the module, set"
+                  + " vigil-always-sync-module-types yes on the primary");
+    }
   }
 }

@@ -328,19 +328,18 @@ public final class PrimarySide {
     Replica replica = of(session);
     moduleTypes.update(replicas.values());
     boolean resumes = isOurHistory(id, offset) && stream.covers(offset);
-    String refusal = moduleTypes.refusal(replica, resumes ? offset - 1 : -1);
-    if (refusal == null) {
-      if (!resumes && moduleTypes.skipsIndexes(replica)) {
-        log()
-            .warning(
-                "Replica "
-                    + replica.name()
-                    + " gets the keys without the search indexes. Create them there after its"
-                    + " promotion.");
-      }
-      return;
+    var missing = moduleTypes.refusal(replica, resumes ? offset - 1 : -1);
+    if (missing.isPresent()) {
+      throw refuse(replica, missing.get().text());
     }
-    throw refuse(replica, refusal);
+    if (!resumes && moduleTypes.skipsIndexes(replica)) {
+      log()
+          .warning(
+              "Replica "
+                  + replica.name()
+                  + " gets the keys without the search indexes. Create them there after its"
+                  + " promotion.");
+    }
   }
 
   /** Refuses a standby that is too small, so that it keeps the complete copy that it has. */
@@ -555,7 +554,7 @@ public final class PrimarySide {
 
   private void dropIfRefused(Replica replica) {
     if (replica.refusal != null && !replica.session().isClosing()) {
-      drop(replica, "module-type", replica.refusal);
+      drop(replica, "module-type", replica.refusal.text());
     } else if (replica.counts() && !replica.session().isClosing() && replica.shortage() != null) {
       drop(replica, "standby-memory", replica.shortage());
     }

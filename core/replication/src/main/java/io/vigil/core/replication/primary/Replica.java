@@ -59,7 +59,7 @@ public final class Replica implements Peer {
   final ReplicaFormats formats = new ReplicaFormats();
 
   /** Why it must get nothing more of the stream and is about to be dropped; else null. */
-  String refusal;
+  ModuleTypeGate.MissingType refusal;
 
   /** It came by SYNC: it sends no acknowledgements and knows no offsets. */
   boolean isOld;

@@ -35,13 +35,45 @@ public final class Rewind {
   /** The id and offset of the stream when a rewind was last tried. */
   private Point tried;
 
-  private record Point(String id, long offset) {
+  record Point(String id, long offset) {
     /** Null for malformed text. */
     static Point parse(String text, String separator) {
       String[] fields = text.split(separator, -1);
       boolean valid =
           fields.length == 2 && Position.isId(fields[0]) && Position.number(fields[1]) >= 0;
       return valid ? new Point(fields[0], Position.number(fields[1])) : null;
+    }
+  }
+
+  /**
+   * This node's stream. {@code former} ends its previous id, at a negative offset if it had none.
+   */
+  record History(Point current, Point former, long firstInMemory) {
+    /** Where a replica must go back to; null if it has not diverged, or shares nothing. */
+    Point divergence(Point theirs, Point branch) {
+      Point common = shared(theirs);
+      if (common == null) {
+        common = shared(branch);
+      }
+      return theirs.equals(common) ? null : common;
+    }
+
+    /** True if the backlog has the stream from {@code anchor} to {@code common}. */
+    boolean holds(long anchor, Point common, long maxBytes) {
+      return common.equals(shared(common))
+          && common.offset <= current.offset
+          && anchor + 1 >= firstInMemory
+          && common.offset - anchor <= maxBytes;
+    }
+
+    /** How much of the history that ends at {@code end} is this node's too; null if none. */
+    private Point shared(Point end) {
+      if (end == null || end.id.equals(current.id)) {
+        return end;
+      }
+      return end.id.equals(former.id) && former.offset >= 0
+          ? new Point(end.id, Math.min(end.offset, former.offset))
+          : null;
     }
   }
 
@@ -58,25 +90,16 @@ public final class Rewind {
 
   /** Refuses the PSYNC of a replica that can rewind to a point in the backlog. */
   public void refuseIfDiverged(String branch, String id, long nextOffset) {
-    Point theirs = new Point(id, nextOffset - 1);
-    Point common = shared(theirs);
-    if (common == null) {
-      common = shared(Point.parse(branch, ":"));
-    }
-    if (common != null && !common.equals(theirs) && side.stream.covers(common.offset + 1)) {
+    Point common = history().divergence(new Point(id, nextOffset - 1), Point.parse(branch, ":"));
+    if (common != null && side.stream.covers(common.offset + 1)) {
       throw new CommandError(DIVERGED + common.id + " " + common.offset);
     }
   }
 
-  /** How much of the history that ends at {@code end} is this node's too; null if none. */
-  private Point shared(Point end) {
+  private History history() {
     ReplicationStream stream = side.stream;
-    if (end == null || end.id.equals(stream.id())) {
-      return end;
-    }
-    return end.id.equals(stream.secondId()) && stream.secondIdLimit() > 0
-        ? new Point(end.id, Math.min(end.offset, stream.secondIdLimit() - 1))
-        : null;
+    return new History(
+        here(), new Point(stream.secondId(), stream.secondIdLimit() - 1), stream.firstInMemory());
   }
 
   // ---- at the replica
@@ -156,7 +179,7 @@ public final class Rewind {
     }
     if (anchor == common.offset) {
       cut = tail.cut(new byte[0]);
-    } else if (anchor >= 0 && holds(anchor, common)) {
+    } else if (anchor >= 0 && history().holds(anchor, common, side.settings.vigilTailBytes.get())) {
       cut = tail.cut(side.stream.copy(anchor + 1, common.offset));
     }
     if (cut == null || cut.position().view().isEmpty() != side.group.view().isEmpty()) {
@@ -166,14 +189,6 @@ public final class Rewind {
     AofTail.Cut found = cut;
     side.tail().removed(found.removed(), common.offset + 1);
     side.whenKept(() -> side.whenNoScriptRuns(() -> apply(path, found)));
-  }
-
-  /** True if the backlog has the stream from {@code anchor} to {@code common}. */
-  private boolean holds(long anchor, Point common) {
-    return common.equals(shared(common))
-        && common.offset <= side.stream.offset()
-        && anchor + 1 >= side.stream.firstInMemory()
-        && common.offset - anchor <= side.settings.vigilTailBytes.get();
   }
 
   /** A fence promises that the offset stays, and a rewrite replaces the file. */

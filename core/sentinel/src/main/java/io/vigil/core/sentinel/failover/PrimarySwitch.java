@@ -2,6 +2,7 @@ package io.vigil.core.sentinel.failover;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Log.Level;
+import io.vigil.core.sentinel.failover.HeardConfiguration.Verdict;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
@@ -31,26 +32,30 @@ final class PrimarySwitch {
 
   /** Compares the configuration in a hello message with this Sentinel's. */
   void reconcile(HelloMessage hello, OtherSentinel from) {
-    int newer = Long.compareUnsigned(hello.configEpoch(), primary.configEpoch());
-    if (newer > 0) {
-      adoptConfiguration(hello, from);
-    } else if (newer == 0) {
-      settleDispute(hello);
+    Address current = primary.currentAddress();
+    var heard =
+        new HeardConfiguration(
+            hello.configEpoch(),
+            primary.configEpoch(),
+            failover.epoch(),
+            () -> sentinel.names().areSame(current, hello.primary()),
+            !hello.primary().equals(overruled) && sentinel.myId().compareTo(hello.speakerId()) > 0,
+            current != primary.address() || primary.looksSane(sentinel.nowMs()));
+    Verdict verdict = heard.verdict();
+    if (verdict == Verdict.OVERRULE) {
+      overrule(hello);
+    } else if (verdict != Verdict.IGNORE) {
+      adoptConfiguration(verdict, hello, from);
     }
   }
 
-  /**
-   * Takes a newer configuration. A failover that this Sentinel leads gives way to it where its
-   * epoch is newer still: two leaders, each by an administrator's order, need no votes.
-   */
-  private void adoptConfiguration(HelloMessage hello, OtherSentinel from) {
+  private void adoptConfiguration(Verdict verdict, HelloMessage hello, OtherSentinel from) {
     primary.configEpoch(hello.configEpoch());
     Address before = primary.currentAddress();
-    boolean isSame = sentinel.names().areSame(before, hello.primary());
-    if (!isSame || Long.compareUnsigned(hello.configEpoch(), failover.epoch()) > 0) {
+    if (verdict != Verdict.TAKE_EPOCH) {
       failover.giveWayTo(hello.primary(), sentinel.nowMs());
     }
-    if (isSame) {
+    if (verdict != Verdict.SWITCH) {
       sentinel.saveConfiguration();
       return;
     }
@@ -61,26 +66,12 @@ final class PrimarySwitch {
     observeSwitch(before, hello.primary());
   }
 
-  /**
-   * Two failovers by order may take the same epoch and choose different replicas. Equal epochs
-   * never give way to each other, so the Sentinel with the greater id takes a new one for what it
-   * says, once, if it is sure of its primary.
-   */
-  private void settleDispute(HelloMessage hello) {
-    boolean disputed =
-        primary.configEpoch() != 0
-            && !sentinel.names().areSame(primary.currentAddress(), hello.primary())
-            && !hello.primary().equals(overruled)
-            && sentinel.myId().compareTo(hello.speakerId()) > 0
-            && (primary.currentAddress() != primary.address()
-                || primary.looksSane(sentinel.nowMs()));
-    if (disputed) {
-      overruled = hello.primary();
-      primary.configEpoch(sentinel.nextEpoch());
-      sentinel.saveConfiguration();
-      sentinel.announceEpoch(primary);
-      primary.publishSoon();
-    }
+  private void overrule(HelloMessage hello) {
+    overruled = hello.primary();
+    primary.configEpoch(sentinel.nextEpoch());
+    sentinel.saveConfiguration();
+    sentinel.announceEpoch(primary);
+    primary.publishSoon();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.failover;
 
 import io.vigil.core.resp.Phrase;
+import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.members.Membership;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
@@ -9,6 +10,7 @@ import io.vigil.core.sentinel.policy.FailoverMode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Whether a group's Sentinels could elect a leader now, for SENTINEL CKQUORUM and the log. */
@@ -16,7 +18,7 @@ public final class QuorumCheck {
   /** Startup and membership changes pass through states that are not worth a warning. */
   private static final long LOG_AFTER_MS = 5_000;
 
-  /** The verdict, with the text of the CKQUORUM reply. */
+  /** The verdict, with its text for the operator. */
   public record Result(boolean ok, String text) {}
 
   private final MonitoredPrimary group;
@@ -53,20 +55,29 @@ public final class QuorumCheck {
       }
     }
     List<String> sentences = obstacles(usable);
-    String refusal = refusalByAllReplicas();
-    if (sentences.isEmpty() && refusal != null) {
+    Optional<Reply.Failure> refusal = refusalByAllReplicas();
+    if (sentences.isEmpty() && refusal.isPresent()) {
       String command = mode.policy().promotionCommand();
       return new Result(
-          false, "NOGOODSLAVE No replica accepts " + command + " from this Sentinel: " + refusal);
+          false,
+          "NOGOODSLAVE No replica accepts "
+              + command
+              + " from this Sentinel: "
+              + refusal.get().text());
     }
     if (lacksCandidate()) {
       notes.add(
           "But no replica can be promoted: each is down, out of date, not yet synchronized or has"
               + " priority 0");
     }
-    String minority = mode.obstacle(sentinel.nowMs());
-    if (minority != null) {
-      notes.add(minority);
+    FailoverMode.Voters voters = mode.voters(sentinel.nowMs());
+    if (!voters.canElect()) {
+      notes.add(
+          "But without the primary only "
+              + voters.left()
+              + " of "
+              + voters.all()
+              + " voting data nodes are available, which is no majority");
     }
     boolean ok = sentences.isEmpty();
     if (ok) {
@@ -77,14 +88,16 @@ public final class QuorumCheck {
     return new Result(ok, String.join(". ", sentences));
   }
 
-  /** A fault of the configuration, which does not go away by itself; null if there is none. */
-  private String refusalByAllReplicas() {
-    List<String> refusals =
+  /** A fault of the configuration, which does not go away by itself. */
+  private Optional<Reply.Failure> refusalByAllReplicas() {
+    List<Optional<Reply.Failure>> refusals =
         group.replicas().stream()
             .filter(each -> !each.subjectivelyDown() && each.priority() != 0)
             .map(mode.policy()::refusal)
             .toList();
-    return refusals.isEmpty() || refusals.contains(null) ? null : refusals.getFirst();
+    return refusals.isEmpty() || refusals.contains(Optional.empty())
+        ? Optional.empty()
+        : refusals.getFirst();
   }
 
   /** The reply stays OK, since readiness probes that use it run before the replicas are up. */
@@ -114,7 +127,7 @@ public final class QuorumCheck {
   /** Logs a lasting obstacle once, and its end. */
   public void logChanges(long nowMs) {
     Result result = run();
-    if (result.ok && !lacksCandidate() && mode.obstacle(nowMs) == null) {
+    if (result.ok && !lacksCandidate() && mode.voters(nowMs).canElect()) {
       lastOkMs = nowMs;
       if (logged != null) {
         logged = null;
@@ -126,24 +139,24 @@ public final class QuorumCheck {
     }
   }
 
-  /** Why this Sentinel could not replace the primary now, or null. */
-  public String obstacle() {
+  /** Whether this Sentinel could replace the primary now. */
+  public Result readiness() {
     long nowMs = group.sentinel().nowMs();
     Result quorum = run();
     if (!quorum.ok()) {
-      return quorum.text();
+      return quorum;
     }
     if (group.sentinel().isTilted()) {
-      return "This Sentinel is in TILT mode";
+      return new Result(false, "This Sentinel is in TILT mode");
     }
     if (group.sentinel().saveFailure() != null) {
-      return Phrase.SENTINEL_CANNOT_SAVE.text;
+      return new Result(false, Phrase.SENTINEL_CANNOT_SAVE.text);
     }
     if (mode.policy().candidates(nowMs).isEmpty()) {
-      return "No replica can be promoted";
+      return new Result(false, "No replica can be promoted");
     }
-    return mode.obstacle(nowMs) == null
-        ? null
-        : "Without the primary, the voting data nodes have no majority";
+    return mode.voters(nowMs).canElect()
+        ? quorum
+        : new Result(false, "Without the primary, the voting data nodes have no majority");
   }
 }

@@ -4,6 +4,9 @@ import io.vigil.core.sentinel.config.StateFields;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +29,29 @@ record MemberList(String origin, long version, List<String> voters, List<String>
   static MemberList first(long wallMs, String creator, Collection<String> voters) {
     String origin = String.format(Locale.ROOT, "%015d-%.8s", wallMs, creator);
     return new MemberList(origin, 1, List.copyOf(voters), List.of());
+  }
+
+  /** The version that should follow, with removals first; null if this one is up to date. */
+  MemberList next(
+      Set<String> dismissed,
+      BiPredicate<String, String> replaces,
+      Collection<String> known,
+      Predicate<String> inSync) {
+    for (String voter : voters) {
+      if (dismissed.contains(voter)) {
+        return remove(voter, null);
+      }
+      for (String spare : spares) {
+        if (replaces.test(spare, voter)) {
+          return remove(voter, spare);
+        }
+      }
+    }
+    return known.stream()
+        .filter(id -> !voters.contains(id) && inSync.test(id))
+        .findFirst()
+        .map(this::admit)
+        .orElse(null);
   }
 
   MemberList admit(String id) {

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.members;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.sentinel.config.StateFields;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
@@ -243,7 +244,11 @@ public final class Membership {
     }
     List<MemberAgreement> reports =
         voters.stream().map(this::durableStateOf).filter(Objects::nonNull).toList();
-    MemberList wanted = wantedChange();
+    MemberList wanted =
+        state.list().next(dismissed, this::replaces, group.sentinelIds(), this::isInSync);
+    Invariant.check(
+        wanted == null || Math.abs(wanted.voters().size() - state.list().voters().size()) == 1,
+        "a new member list does not differ by one voter");
     MemberAgreement next = state.advance(sentinel.myId(), reports, voters.size() / 2 + 1, wanted);
     boolean pending = wanted != null || state.proposal() != null;
     if (next.equals(state) && pending && nowMs >= nextBallotMs && isMajority(this::isInSync)) {
@@ -252,25 +257,9 @@ public final class Membership {
     change(next);
   }
 
-  /** The next version as this Sentinel would have it; null if the list is up to date. */
-  private MemberList wantedChange() {
-    MemberList list = state.list();
-    for (String voter : list.voters()) {
-      if (dismissed.contains(voter)) {
-        return list.remove(voter, null);
-      }
-      for (String spare : list.spares()) {
-        if (spare.equals(standIns.get(voter))
-            || (!isStock(voter) && contacts.replaces(spare, voter))) {
-          return list.remove(voter, spare);
-        }
-      }
-    }
-    return group.sentinelIds().stream()
-        .filter(id -> !list.voters().contains(id) && isInSync(id))
-        .findFirst()
-        .map(list::admit)
-        .orElse(null);
+  private boolean replaces(String spare, String voter) {
+    return spare.equals(standIns.get(voter))
+        || (!isStock(voter) && contacts.replaces(spare, voter));
   }
 
   private void change(MemberAgreement next) {

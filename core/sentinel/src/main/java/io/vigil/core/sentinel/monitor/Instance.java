@@ -74,7 +74,9 @@ public abstract sealed class Instance implements SentinelEvents.Subject
   /** The primary of the group this instance belongs to; itself for a primary. */
   public abstract MonitoredPrimary primary();
 
-  abstract long downAfterMs();
+  public final long downAfterMs() {
+    return primary().options.downAfterMs();
+  }
 
   /** What a new connection authenticates with. */
   abstract Credentials credentials();

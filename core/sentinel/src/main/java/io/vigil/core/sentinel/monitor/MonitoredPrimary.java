@@ -167,11 +167,6 @@ public final class MonitoredPrimary extends DataNode {
     return this;
   }
 
-  @Override
-  public long downAfterMs() {
-    return options.downAfterMs();
-  }
-
   /**
    * A group just taken up is looked at closely, as its replicas are known only by the primary's
    * INFO; and so is a primary that says it is none.
@@ -326,15 +321,15 @@ public final class MonitoredPrimary extends DataNode {
       return null;
     }
     MonitoredReplica successor = findReplica(reportedSuccessor);
-    if (successor == null
-        || !successor.reportedPrimary
-        || !successor.answers(nowMs)
-        || !successor.report.isSynced()
-        || successor.report.isBehind()) {
+    if (successor == null) {
       return null;
     }
-    // A Vigil node pauses its clients until a Sentinel follows, and its epoch proves the hand-over.
-    boolean proven = report.knowsPositions() && report.linkUp && successor.report.epoch > 0;
+    boolean leads = successor.reportedPrimary && successor.answers(nowMs);
+    HandOverEvidence evidence = HandOverEvidence.of(report, successor.report, leads);
+    if (evidence == HandOverEvidence.NONE) {
+      return null;
+    }
+    boolean proven = evidence == HandOverEvidence.PROVEN;
     long waitMs = proven ? ANNOUNCE_MS + failover.turnMs() : sentinel.timings().publishPeriodMs();
     long dueMs = Math.max(roleReportedSinceMs, successor.roleReportedSinceMs) + waitMs;
     deadline.at(dueMs);

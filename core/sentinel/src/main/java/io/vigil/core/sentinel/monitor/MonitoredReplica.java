@@ -89,11 +89,6 @@ public final class MonitoredReplica extends DataNode {
   }
 
   @Override
-  long downAfterMs() {
-    return primary.downAfterMs();
-  }
-
-  @Override
   long infoPeriodMs() {
     long calmMs = sentinel.timings().infoPeriodMs();
     if (primary.failover.isAwaiting(this)) {
@@ -230,15 +225,17 @@ public final class MonitoredReplica extends DataNode {
     closeDeadLink();
   }
 
+  private StrayNode.Verdict judge(long nowMs) {
+    boolean settled = !primary.failover.inProgress() && primary.looksSane(nowMs);
+    boolean fenced = primary.hasUnresolvedFence(0, nowMs);
+    return new StrayNode(
+            report, primary.report, isSameProcess(primary), identity.isMember(), settled, fenced)
+        .verdict();
+  }
+
   /** Points the primary at this node. The Sentinels then follow it, as after a hand-over. */
   private void yieldToRestore(long nowMs) {
-    boolean due =
-        !isSameProcess(primary)
-            && identity.isMember()
-            && !primary.failover.inProgress()
-            && primary.looksSane(nowMs)
-            && !primary.report.takesPartInElections();
-    if (due && primary.sendReplicaOf(address)) {
+    if (judge(nowMs) == StrayNode.Verdict.REPLACES_PRIMARY && primary.sendReplicaOf(address)) {
       sentinel.events().warning("+restored-slave", this, "");
       primary.requestInfo();
     }
@@ -293,11 +290,7 @@ public final class MonitoredReplica extends DataNode {
    */
   private boolean bringBack(long sinceMs, long patienceMs, long againMs, long nowMs) {
     boolean due =
-        !isSameProcess(primary)
-            && !primary.failover.inProgress()
-            && !primary.hasUnresolvedFence(0, nowMs)
-            && primary.looksSane(nowMs)
-            && !report.isElected()
+        judge(nowMs) == StrayNode.Verdict.FOLLOWS_PRIMARY
             && noDownFor(patienceMs, nowMs)
             && nowMs - sinceMs > patienceMs
             && nowMs - broughtBackMs > againMs

@@ -4,6 +4,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.net.Replies;
+import java.util.Optional;
 
 /**
  * Who answers at a data node's address. Addresses are reused, so a new connection carries no order,
@@ -29,8 +30,8 @@ public final class NodeIdentity {
   private String memberRunId;
   private String probedRunId;
   private String loggedStranger;
-  private String orderRefusal;
-  private String nominationRefusal;
+  private Reply.Failure orderRefusal;
+  private Reply.Failure nominationRefusal;
 
   NodeIdentity(DataNode node) {
     this.node = node;
@@ -85,14 +86,14 @@ public final class NodeIdentity {
     return introduced;
   }
 
-  /** Why the node would refuse REPLICAOF from this Sentinel, or null. */
-  public String orderRefusal() {
-    return orderRefusal;
+  /** Why the node would refuse REPLICAOF from this Sentinel. */
+  public Optional<Reply.Failure> orderRefusal() {
+    return Optional.ofNullable(orderRefusal);
   }
 
-  /** Why the node would refuse REPLCONF NOMINATE from this Sentinel, or null. */
-  public String nominationRefusal() {
-    return nominationRefusal;
+  /** Why the node would refuse REPLCONF NOMINATE from this Sentinel. */
+  public Optional<Reply.Failure> nominationRefusal() {
+    return Optional.ofNullable(nominationRefusal);
   }
 
   /** Takes the reply to REPLCONF PEERS, which needs the same rights as a nomination. */
@@ -215,8 +216,8 @@ public final class NodeIdentity {
   }
 
   /** The error in {@code reply} if an ACL rule or a rename caused it; otherwise null. */
-  private static String denial(Reply reply) {
+  private static Reply.Failure denial(Reply reply) {
     String text = Replies.statusOrError(reply);
-    return reply.isError("NOPERM") || Phrase.UNKNOWN.begins(text) ? text : null;
+    return reply.isError("NOPERM") || Phrase.UNKNOWN.begins(text) ? new Reply.Failure(text) : null;
   }
 }

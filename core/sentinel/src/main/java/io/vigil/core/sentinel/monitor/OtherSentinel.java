@@ -111,11 +111,6 @@ public final class OtherSentinel extends Instance {
   }
 
   @Override
-  long downAfterMs() {
-    return primary.downAfterMs();
-  }
-
-  @Override
   void appendRoleFlags(StringBuilder flags) {
     appendFlag(flags, saysPrimaryDown, "master_down");
   }

@@ -24,26 +24,40 @@ public final class UnfitPrimary {
     this.lastReadyMs = primary.sentinel.nowMs();
   }
 
-  /** Orders a hand-over after half of down-after. Sentinels of later rank wait longer. */
+  /** What a Sentinel does about a primary that calls itself unfit. */
+  enum Response {
+    WAIT,
+    COUNT_AS_DOWN,
+    HAND_OVER;
+
+    /** A hand-over is due after half of down-after. Sentinels of later rank wait longer. */
+    static Response to(UnfitMessage message, long downAfterMs, long turnMs, boolean mayOrder) {
+      if (message.hungMs() > 0) {
+        // A hand-over would wait for the fsync too.
+        return message.hungMs() >= downAfterMs ? COUNT_AS_DOWN : WAIT;
+      }
+      return mayOrder && message.forMs() >= downAfterMs / 2 + 4 * turnMs ? HAND_OVER : WAIT;
+    }
+  }
+
   void requested(UnfitMessage message) {
     LocalSentinel sentinel = primary.sentinel;
     long nowMs = sentinel.nowMs();
-    if (message.hungMs() > 0) {
-      // A hand-over would wait for the fsync too.
-      if (message.hungMs() >= primary.downAfterMs()) {
+    boolean mayOrder =
+        !primary.failover.inProgress() && !sentinel.isTilted() && attempts.mayTry(nowMs);
+    switch (Response.to(message, primary.downAfterMs(), primary.failover.turnMs(), mayOrder)) {
+      case WAIT -> {}
+      case COUNT_AS_DOWN -> {
         hungUntilMs = nowMs + REQUEST_VALID_MS;
         primary.step();
       }
-      return;
+      case HAND_OVER -> relieve(message, nowMs);
     }
-    if (message.forMs() < primary.downAfterMs() / 2 + 4 * primary.failover.turnMs()
-        || primary.failover.inProgress()
-        || sentinel.isTilted()
-        || !attempts.mayTry(nowMs)) {
-      return;
-    }
+  }
+
+  private void relieve(UnfitMessage message, long nowMs) {
     attempts.failed(nowMs);
-    sentinel.events().notice("+unfit", primary, "");
+    primary.sentinel.events().notice("+unfit", primary, "");
     successors = message.successors();
     successorsEndMs = nowMs + SUCCESSORS_VALID_MS;
     primary.failover.relieve(nowMs);
@@ -89,15 +103,14 @@ public final class UnfitPrimary {
       deadline.at(dueMs);
       return false;
     }
-    return primary.replicas.values().stream().anyMatch(each -> makesLoadNeedless(each, nowMs));
+    boolean lossless = primary.failover.isLossless();
+    return primary.replicas.values().stream()
+        .filter(each -> each.answers(nowMs) && each.priority() != 0)
+        .anyMatch(each -> makesLoadNeedless(each.report, primary.report.loadingOffset, lossless));
   }
 
-  private boolean makesLoadNeedless(MonitoredReplica replica, long nowMs) {
-    InfoReport report = replica.report;
-    long loadingOffset = primary.report.loadingOffset;
-    boolean hasAll =
-        primary.failover.isLossless()
-            || (loadingOffset >= 0 && report.dataOffset() >= loadingOffset);
-    return hasAll && replica.answers(nowMs) && replica.priority() != 0 && report.isSynced();
+  static boolean makesLoadNeedless(InfoReport replica, long loadingOffset, boolean lossless) {
+    boolean hasAll = lossless || (loadingOffset >= 0 && replica.dataOffset() >= loadingOffset);
+    return hasAll && replica.isSynced();
   }
 }

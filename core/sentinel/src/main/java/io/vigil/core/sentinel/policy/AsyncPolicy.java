@@ -1,10 +1,12 @@
 package io.vigil.core.sentinel.policy;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.monitor.Deadline;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import java.util.List;
+import java.util.Optional;
 
 /** With asynchronous replication, the one elected Sentinel decides which replica is promoted. */
 final class AsyncPolicy extends FailoverPolicy {
@@ -28,7 +30,7 @@ final class AsyncPolicy extends FailoverPolicy {
   }
 
   @Override
-  public String refusal(MonitoredReplica replica) {
+  public Optional<Reply.Failure> refusal(MonitoredReplica replica) {
     return replica.identity().orderRefusal();
   }
 
@@ -72,7 +74,7 @@ final class AsyncPolicy extends FailoverPolicy {
     if (candidates(nowMs).contains(replica)) {
       return null;
     }
-    return replica.identity().orderRefusal() != null
+    return replica.identity().orderRefusal().isPresent()
         ? "refuses REPLICAOF"
         : "had outdated data or no complete sync";
   }

@@ -20,7 +20,9 @@ public final class Candidates {
   public Candidates(MonitoredPrimary group, long nowMs) {
     this.group = group;
     this.nowMs = nowMs;
-    List<MonitoredReplica> heard = group.replicas().stream().filter(this::isCurrent).toList();
+    Limits limits = limits();
+    List<MonitoredReplica> heard =
+        group.replicas().stream().filter(each -> isCurrent(each, limits)).toList();
     this.copies =
         new Copies(
             group.report(),
@@ -54,7 +56,7 @@ public final class Candidates {
 
   private Stream<MonitoredReplica> promotable() {
     return holders.stream()
-        .filter(each -> each.priority() != 0 && each.identity().orderRefusal() == null);
+        .filter(each -> each.priority() != 0 && each.identity().orderRefusal().isEmpty());
   }
 
   private static MonitoredReplica first(
@@ -70,17 +72,37 @@ public final class Candidates {
     return Selection.of(copies, primary, promotable().map(Contender::of).toList());
   }
 
-  private boolean isCurrent(MonitoredReplica replica) {
+  enum Freshness {
+    CURRENT,
+    OLD_REPORT,
+    LONG_DISCONNECTED
+  }
+
+  /** How old a replica's report and data may be. */
+  record Limits(long infoValidMs, long primaryDownMs, long downAfterMs, boolean primaryLostData) {
+    Freshness judge(long infoAgeMs, long linkDownMs) {
+      if (infoAgeMs > infoValidMs) {
+        return Freshness.OLD_REPORT;
+      }
+      // Such a primary answered PING while it loaded, so the link was down for longer than it was.
+      boolean recent = primaryLostData || linkDownMs <= primaryDownMs + downAfterMs * 10;
+      return recent ? Freshness.CURRENT : Freshness.LONG_DISCONNECTED;
+    }
+  }
+
+  private Limits limits() {
     Timings timings = group.sentinel().timings();
     long infoValidMs =
         group.subjectivelyDown() ? timings.pingPeriodMs() * 5 : timings.infoPeriodMs() * 3;
     long primaryDownMs = Math.max(group.absentForMs(nowMs), lostByAllForMs());
-    // Such a primary answered PING while it loaded, so the link was down for longer than it was.
     boolean lostItsData = group.report().isBehind() || group.identity().isStranger();
+    return new Limits(infoValidMs, primaryDownMs, group.downAfterMs(), lostItsData);
+  }
+
+  private boolean isCurrent(MonitoredReplica replica, Limits limits) {
     return replica.answers(nowMs)
         && replica.infoRefreshMs() != 0
-        && nowMs - replica.infoRefreshMs() <= infoValidMs
-        && (lostItsData || replica.linkDownMs() <= primaryDownMs + group.downAfterMs() * 10);
+        && limits.judge(nowMs - replica.infoRefreshMs(), replica.linkDownMs()) == Freshness.CURRENT;
   }
 
   /**

@@ -150,20 +150,19 @@ public final class FailoverMode {
             token);
   }
 
-  /** Why no failover could succeed without the primary, or null. */
-  public String obstacle(long nowMs) {
-    long voters = group.report().voters();
+  /** The voting data nodes, and how many of them are available without the primary. */
+  public record Voters(long all, long left) {
+    public boolean canElect() {
+      return all == 0 || 2 * left > all;
+    }
+  }
+
+  public Voters voters(long nowMs) {
     long left =
         group.replicas().stream()
             .filter(each -> each.answers(nowMs) && each.report().isVoter())
             .count();
-    return voters == 0 || 2 * left > voters
-        ? null
-        : "But without the primary only "
-            + left
-            + " of "
-            + voters
-            + " voting data nodes are available, which is no majority";
+    return new Voters(group.report().voters(), left);
   }
 
   public void reset() {

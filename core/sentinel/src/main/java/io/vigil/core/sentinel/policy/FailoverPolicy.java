@@ -1,10 +1,12 @@
 package io.vigil.core.sentinel.policy;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.monitor.Deadline;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Everything in which an asynchronous and a strong failover differ. {@link FailoverMode} picks one.
@@ -44,8 +46,8 @@ public abstract sealed class FailoverPolicy permits AsyncPolicy, StrongPolicy {
   /** The command that promotes a replica. */
   public abstract String promotionCommand();
 
-  /** The error that {@code replica} would reply to that command from this Sentinel, or null. */
-  public abstract String refusal(MonitoredReplica replica);
+  /** The error that {@code replica} would reply to that command from this Sentinel. */
+  public abstract Optional<Reply.Failure> refusal(MonitoredReplica replica);
 
   /** True if a leader also needs a majority of the member list, so that there is only one. */
   public abstract boolean needsMemberMajority();

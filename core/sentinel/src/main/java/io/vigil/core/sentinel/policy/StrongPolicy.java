@@ -1,11 +1,13 @@
 package io.vigil.core.sentinel.policy;
 
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.monitor.Deadline;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** In strong mode a Sentinel only nominates a replica, and the data nodes elect it. */
 final class StrongPolicy extends FailoverPolicy {
@@ -28,7 +30,7 @@ final class StrongPolicy extends FailoverPolicy {
                 each.answers(nowMs)
                     && !each.isSameProcess(group)
                     && each.report().takesPartInElections())
-        .filter(each -> refusal(each) == null)
+        .filter(each -> refusal(each).isEmpty())
         .filter(each -> each.priority() != 0 || each.report().isElected())
         .sorted(Comparator.comparing(Contender::of, Contender.nominees(nowMs)))
         .toList();
@@ -54,7 +56,7 @@ final class StrongPolicy extends FailoverPolicy {
   }
 
   @Override
-  public String refusal(MonitoredReplica replica) {
+  public Optional<Reply.Failure> refusal(MonitoredReplica replica) {
     return replica.identity().nominationRefusal();
   }
 

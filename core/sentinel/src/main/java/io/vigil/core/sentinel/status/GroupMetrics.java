@@ -49,7 +49,7 @@ public final class GroupMetrics {
     out.gauge(
         "vigil_sentinel_failover_possible",
         "1 if this Sentinel could replace the primary now.",
-        group.quorumCheck().obstacle() == null ? 1 : 0,
+        group.quorumCheck().readiness().ok() ? 1 : 0,
         name);
     group.recorder().history().addMetrics(out, name);
   }

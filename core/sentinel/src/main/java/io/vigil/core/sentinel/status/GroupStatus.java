@@ -75,9 +75,10 @@ public final class GroupStatus {
     }
     JsonObject consensus = NodeStatus.consensus(members.get(primary));
     ChartSample sample = primary.sampler().sample();
+    var readiness = parts.quorumCheck().readiness();
     out.putBytes("group", group.name())
         .put("quorum", group.options().quorum())
-        .putBytes("obstacle", parts.quorumCheck().obstacle())
+        .putBytes("obstacle", readiness.ok() ? null : readiness.text())
         .put("nodes", all)
         .put("sample", sample == null ? null : sample.toJson())
         .put("consensus", parts.mode().policy().consensusStatus(consensus))
