@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import ctypes
 import os
 import re
 import resource
 import shutil
 import signal
 import subprocess
+import sys
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -16,6 +18,7 @@ from xml.etree import ElementTree
 
 LOGS = Path("target/tests")
 TIME_LIMIT_SECONDS = 30 * 60
+PR_SET_CHILD_SUBREAPER = 36
 
 # The share of a core that the scheduler reserves for a job.
 MANY_SERVERS = 1.5
@@ -60,6 +63,12 @@ def children_cpu_seconds() -> float:
     return usage.ru_utime + usage.ru_stime
 
 
+def adopt_orphans() -> None:
+    """Redis's suites never wait for their servers. The job's shell then does, so that their CPU time counts."""
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, ctypes.c_ulong(1))
+
+
 @dataclass
 class Job:
     kind: str
@@ -102,9 +111,10 @@ class Job:
     def start(self) -> None:
         self._started = time.monotonic()
         shutil.rmtree(self.reports, ignore_errors=True)
+        prepare = adopt_orphans if self.kind.endswith("-suite") else None
         with self.log.open("w") as log:
             self._process = subprocess.Popen(
-                self.command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+                self.command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True, preexec_fn=prepare
             )
 
     def poll(self) -> bool:
