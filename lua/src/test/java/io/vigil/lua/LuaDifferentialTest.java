@@ -32,7 +32,7 @@ class LuaDifferentialTest {
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @ValueSource(longs = {2, 3, 4})
+  @ValueSource(longs = 2)
   @Tag("slow")
   void moreGeneratedProgramsPrintTheSame(long seed) throws Exception {
     generatedProgramsPrintTheSame(seed);

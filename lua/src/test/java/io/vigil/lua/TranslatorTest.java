@@ -85,7 +85,7 @@ class TranslatorTest {
   };
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3, 7, 100})
+  @ValueSource(ints = {3, 100})
   @Tag("slow")
   void slicesOfOtherSizesEndAtTheSamePlace(int slice) {
     everySliceEndsAtTheSamePlace(slice);

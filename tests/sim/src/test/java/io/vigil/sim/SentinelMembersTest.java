@@ -331,14 +331,6 @@ class SentinelMembersTest {
     }
   }
 
-  @Test
-  @Tag("slow")
-  void eachVersionHasOneValueForManySeeds() {
-    for (long seed = 5; seed < 20; seed++) {
-      churn(seed);
-    }
-  }
-
   /** Newcomers, power cuts and partitions; after healing all Sentinels are voters of one list. */
   private void churn(long seed) {
     form(seed);

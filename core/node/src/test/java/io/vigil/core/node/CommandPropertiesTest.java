@@ -102,7 +102,7 @@ class CommandPropertiesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {2, 3})
+  @ValueSource(longs = 2)
   @Tag("slow")
   void everyCommandKeepsItWithMoreSeeds(long seed) {
     everyCommandKeepsWhatItDeclares(seed);

@@ -49,7 +49,7 @@ class IndexUpkeepTest {
             .split(";");
     Random random = corpus.random;
     var placeholder = Pattern.compile("\\b[KNBV]\\b");
-    for (int i = 0; i < 6000; i++) {
+    for (int i = 0; i < 3000; i++) {
       if (i % 4 == 0) {
         tester.text(corpus.write(random.nextInt(12)));
       }

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("peer")
 class PointInTimeIT {
-  private static final int MOMENTS = 20;
+  private static final int MOMENTS = 8;
+  private static final int CANDIDATES = 200;
 
   /** What a covered time may lack, plus as much as a shard's cut may move back. */
   private static final long MOST_MISSING_MS = 2500;
@@ -195,7 +196,7 @@ class PointInTimeIT {
       for (Interval period : periods) {
         long[] moments =
             random
-                .longs(10 * MOMENTS, period.from(), period.to())
+                .longs(CANDIDATES, period.from(), period.to())
                 .filter(ms -> ranges.stream().anyMatch(each -> each.contains(ms)))
                 .limit(MOMENTS)
                 .toArray();

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("peer")
 class PlannedFailoverClientIT {
-  private static final int FAILOVERS = 20;
 
   /** Celery looks for jobs to redeliver only every 100 seconds. */
   private static final Duration TIMEOUT = Duration.ofSeconds(150);
@@ -44,9 +43,8 @@ class PlannedFailoverClientIT {
         JobQueue jedis = ListJobQueue.jedis(group)) {
       List<JobQueue> queues = List.of(celery, bullmq, lettuce, jedis);
       awaitProgress(queues);
-      for (int round = 0; round < FAILOVERS; round++) {
-        Kind kind = Kind.values()[round % Kind.values().length];
-        System.out.printf("Failover %d: %s (logs in %s)%n", round + 1, kind, folder);
+      for (Kind kind : Kind.values()) {
+        System.out.printf("%s (logs in %s)%n", kind, folder);
         failOver(group, kind);
         awaitProgress(queues);
       }

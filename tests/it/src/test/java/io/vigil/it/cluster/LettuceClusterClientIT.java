@@ -100,6 +100,7 @@ class LettuceClusterClientIT {
         cluster,
         (key, value) -> assertThat(commands.set(key, value)).isEqualTo("OK"),
         commands::get);
+    writesGoOnWhenAPrimaryDies();
   }
 
   private static int slot(String key) {
@@ -130,8 +131,7 @@ class LettuceClusterClientIT {
     }
   }
 
-  @Test
-  void writesGoOnWhenAPrimaryDies() throws Exception {
+  private void writesGoOnWhenAPrimaryDies() throws Exception {
     RedisAdvancedClusterCommands<String, String> commands = connection.sync();
     ClusterLoad.assertWritesGoOnAfterDeath(
         cluster,

@@ -85,6 +85,7 @@ class RedissonClusterClientIT {
 
     messagesAreHeard();
     ClusterLoad.assertSlotsMove(cluster, this::set, this::get);
+    writesGoOnWhenAPrimaryDies();
   }
 
   private void messagesAreHeard() throws Exception {
@@ -99,8 +100,7 @@ class RedissonClusterClientIT {
     assertThat(heard.poll(Await.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("to a shard");
   }
 
-  @Test
-  void writesGoOnWhenAPrimaryDies() throws Exception {
+  private void writesGoOnWhenAPrimaryDies() throws Exception {
     ClusterLoad.assertWritesGoOnAfterDeath(cluster, this::set, this::get);
   }
 }

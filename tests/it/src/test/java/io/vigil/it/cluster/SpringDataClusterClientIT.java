@@ -94,6 +94,7 @@ class SpringDataClusterClientIT {
     theLibraryKnowsTheNodes();
     messagesAreHeard();
     ClusterLoad.assertSlotsMove(cluster, template.opsForValue()::set, template.opsForValue()::get);
+    writesGoOnWhenAPrimaryDies();
   }
 
   private static byte[] bytes(String text) {
@@ -135,8 +136,7 @@ class SpringDataClusterClientIT {
     }
   }
 
-  @Test
-  void writesGoOnWhenAPrimaryDies() throws Exception {
+  private void writesGoOnWhenAPrimaryDies() throws Exception {
     ClusterLoad.assertWritesGoOnAfterDeath(
         cluster, template.opsForValue()::set, template.opsForValue()::get);
   }

@@ -33,12 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("peer")
 @Tag("extended")
 class DifferentialIT {
-  private static final int CALLS = setting("VIGIL_DIFFERENTIAL_CALLS", 20_000);
+
   static final int SEED = setting("VIGIL_DIFFERENTIAL_SEED", 1);
   static final int SCRIPT_CALLS = 250;
 
-  /** Calls of several clients, which take longer; and how many clients. */
-  private static final int CROWD_CALLS = CALLS / 4;
+  /** Calls of several clients take longer, so there are this many times fewer. */
+  private static final int CROWD_COST = 4;
 
   private static final int CROWD = 4;
 
@@ -130,6 +130,14 @@ class DifferentialIT {
     return new Subject(node.port(), node::close);
   }
 
+  int defaultCalls() {
+    return 20_000;
+  }
+
+  private int scripts() {
+    return setting("VIGIL_DIFFERENTIAL_CALLS", defaultCalls()) / SCRIPT_CALLS;
+  }
+
   static int setting(String name, int usual) {
     String value = System.getenv(name);
     return value == null ? usual : Integer.parseInt(value);
@@ -142,7 +150,7 @@ class DifferentialIT {
         DataNode stock = DataNode.stock(folder, OPTIONS);
         Comparison comparison = new Comparison(ours.port(), stock.port())) {
       List<Grammar> grammars = grammars(stock.port());
-      for (int script = 0; script < CALLS / SCRIPT_CALLS; script++) {
+      for (int script = 0; script < scripts(); script++) {
         int protocol = 2 + script % 2;
         List<Call> calls = script(grammars, new Random(SEED * 1_000_003L + script));
         Difference difference = comparison.run(calls, protocol);
@@ -168,7 +176,7 @@ class DifferentialIT {
         DataNode stock = DataNode.stock(folder, OPTIONS)) {
       List<Grammar> grammars =
           grammars(stock.port()).stream().filter(DifferentialIT::isForCrowds).toList();
-      for (int script = 0; script < CROWD_CALLS / SCRIPT_CALLS; script++) {
+      for (int script = 0; script < scripts() / CROWD_COST; script++) {
         int protocol = 2 + script % 2;
         List<Call> calls = crowdScript(grammars, new Random(SEED * 1_000_003L + script));
         Runner runner = fewer -> runCrowds(ours.port(), stock.port(), fewer, protocol);

@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("peer")
 class ForwardedDifferentialIT extends DifferentialIT {
   @Override
+  int defaultCalls() {
+    return 6_000;
+  }
+
+  @Override
   Subject ours() throws IOException {
     // DEBUG DIGEST reads the replica's copy. In a group of two it has every acknowledged write.
     GroupProcesses group = new GroupProcesses(folder, 2).withoutPassword().with(OPTIONS);

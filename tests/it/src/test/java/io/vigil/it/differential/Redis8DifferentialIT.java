@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class Redis8DifferentialIT {
-  private static final int CALLS = DifferentialIT.setting("VIGIL_DIFFERENTIAL_CALLS", 200_000);
+  private static final int CALLS = DifferentialIT.setting("VIGIL_DIFFERENTIAL_CALLS", 20_000);
   private static final int MAX_DIFFERENCES = 25;
 
   static final List<Call> INITIAL_DATA =

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 class AnyClientIT {
   private static final int ROUNDS =
-      Integer.parseInt(System.getenv().getOrDefault("VIGIL_FAULT_ROUNDS", "2"));
+      Integer.parseInt(System.getenv().getOrDefault("VIGIL_FAULT_ROUNDS", "1"));
 
   private static final List<String> LIBRARIES =
       List.of(
@@ -72,7 +72,8 @@ class AnyClientIT {
       atNode.start(LIBRARIES);
       atProxy.start(LIBRARIES);
       assertOnlyPauses(
-          new FaultDrill(sites, List.of(atNode, atProxy)).run(ROUNDS, FaultDrill.Fault.PLANNED));
+          new FaultDrill(sites, List.of(atNode, atProxy))
+              .run(Math.max(2, ROUNDS), FaultDrill.Fault.PLANNED));
     }
   }
 

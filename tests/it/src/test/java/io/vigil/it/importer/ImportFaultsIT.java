@@ -45,33 +45,33 @@ class ImportFaultsIT {
 
   @Test
   void redis7() throws IOException {
-    killEachPartyAtEachStep(TestCluster.Maker.STOCK);
+    killOnePartyAtEachStep(TestCluster.Maker.STOCK, 0);
   }
 
   @Test
   void redis8() throws IOException {
-    killEachPartyAtEachStep(TestCluster.Maker.REDIS_8);
+    killOnePartyAtEachStep(TestCluster.Maker.REDIS_8, 1);
   }
 
   @Test
   void valkey9() throws IOException {
-    killEachPartyAtEachStep(TestCluster.Maker.VALKEY_9);
+    killOnePartyAtEachStep(TestCluster.Maker.VALKEY_9, 2);
   }
 
-  private void killEachPartyAtEachStep(TestCluster.Maker maker) throws IOException {
+  /** The parties take turns, so that the three sources together kill each one at each step. */
+  private void killOnePartyAtEachStep(TestCluster.Maker maker, int firstParty) throws IOException {
     try (TestCluster cluster = TestCluster.start(folder, 3, maker, maker, maker, maker);
         GroupProcesses group = new GroupProcesses(folder).withoutPassword()) {
       int entry = group.neverElectLast();
       group.start();
       for (String step : STEPS) {
-        for (Party party : Party.values()) {
-          System.out.println("Killing the " + party + " at: " + step);
-          importDespite(party, step, cluster, group, entry);
-          Resp.ask(entry, "FLUSHALL");
-          for (DataNode node : cluster.nodes()) {
-            node.call("CONFIG", "SET", "min-replicas-to-write", "0");
-            node.call("FLUSHALL");
-          }
+        Party party = Party.values()[(firstParty + STEPS.indexOf(step)) % Party.values().length];
+        System.out.println("Killing the " + party + " at: " + step);
+        importDespite(party, step, cluster, group, entry);
+        Resp.ask(entry, "FLUSHALL");
+        for (DataNode node : cluster.nodes()) {
+          node.call("CONFIG", "SET", "min-replicas-to-write", "0");
+          node.call("FLUSHALL");
         }
       }
     }

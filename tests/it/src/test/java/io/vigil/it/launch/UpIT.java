@@ -25,8 +25,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** `vigil up`: a group from the outside, as its user sees it. */
 @Tag("slow")
@@ -96,21 +94,25 @@ class UpIT {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"--consistency strong, 6", "--cluster 3, 6", "--cluster 3 --consistency strong, 9"})
-  void theTableMeansThatWritesSucceed(String options, int members) throws Exception {
-    String[] all = (options + " --port " + Ports.block(9)).split(" ");
+  @Test
+  void aStrongClusterFormsAndResumes() throws Exception {
+    String[] options = ("--cluster 3 --consistency strong --port " + Ports.block(9)).split(" ");
     for (String start : List.of("first.log", "second.log")) {
-      try (RunningUp up = up(start, all)) {
-        List<String> replies = new ArrayList<>();
-        for (RunningUp.Row row : up.awaitTable(members)) {
-          if (row.role().equals("primary")) {
-            replies.add(Resp.text(row.port(), "SET", "key", start));
-          }
-        }
-        assertThat(replies).containsOnlyOnce("OK").allMatch(reply -> reply.matches("OK|MOVED .*"));
+      try (RunningUp up = up(start, options)) {
+        assertWritesSucceed(up.awaitTable(9));
       }
     }
+  }
+
+  /** The table appears only once they do. */
+  private static void assertWritesSucceed(List<RunningUp.Row> table) throws Exception {
+    List<String> replies = new ArrayList<>();
+    for (RunningUp.Row row : table) {
+      if (row.role().equals("primary")) {
+        replies.add(Resp.text(row.port(), "SET", "key", "value"));
+      }
+    }
+    assertThat(replies).containsOnlyOnce("OK").allMatch(reply -> reply.matches("OK|MOVED .*"));
   }
 
   @Test
@@ -205,12 +207,12 @@ class UpIT {
   void aStrongGroupFormsAndResumes() throws Exception {
     int port = Ports.block(3);
     try (RunningUp up = up("up.log", "--port", Integer.toString(port), "--consistency", "strong")) {
-      up.awaitTable(MEMBERS);
+      assertWritesSucceed(up.awaitTable(MEMBERS));
       Await.until("three voters", SOON, () -> Resp.info(port, "vigil_voters_online").equals("3"));
       assertThat(Resp.text(port, "SET", "name", "vigil")).isEqualTo("OK");
     }
     try (RunningUp up = up("again.log")) {
-      up.awaitTable(MEMBERS);
+      assertWritesSucceed(up.awaitTable(MEMBERS));
       up.awaitLine("strong consistency");
       Await.until("the value", SOON, () -> "vigil".equals(Resp.text(port, "GET", "name")));
       assertThat(Resp.info(port, "vigil_voter_durable")).isEqualTo("1");
@@ -224,6 +226,7 @@ class UpIT {
     try (RunningUp up = up("up.log", options)) {
       List<RunningUp.Row> rows = up.awaitTable(6);
       assertThat(rows).filteredOn(row -> row.role().equals("primary")).hasSize(3);
+      assertWritesSucceed(rows);
       awaitState(port, "ok");
       up.awaitStep("node +" + (port + 3) + " +full resynchronisation from " + port);
       assertThat(Resp.text(port, "SET", "{b}name", "vigil")).isEqualTo("OK"); // slot 3300
@@ -239,6 +242,7 @@ class UpIT {
       List<RunningUp.Row> rows = up.awaitTable(6);
       assertThat(rowOf(rows, port + 3).role()).isEqualTo("primary");
       assertThat(rowOf(rows, port).role()).isEqualTo("replica");
+      assertWritesSucceed(rows);
       awaitState(port + 3, "ok");
       assertThat(Resp.text(port + 3, "GET", "{b}name")).isEqualTo("vigil");
     }
@@ -413,8 +417,8 @@ class UpIT {
   void processesEndWhenUpIsKilled() throws Exception {
     assumeThat(Programs.areForeign()).as("a stock server outlives its starter").isFalse();
     int port = Ports.block(3);
-    try (RunningUp up = up("killed.log", "--port", Integer.toString(port))) {
-      List<RunningUp.Row> rows = up.awaitTable(MEMBERS);
+    try (RunningUp up = up("killed.log", "--port=" + port, "--replicas=1", "--sentinels=1")) {
+      List<RunningUp.Row> rows = up.awaitTable(3);
       assertThat(Resp.text(port, "SET", "name", "yingges")).isEqualTo("OK");
       up.signal("KILL");
       Await.until(
@@ -423,7 +427,7 @@ class UpIT {
           () -> rows.stream().noneMatch(row -> ProcessHandle.of(row.pid()).isPresent()));
     }
     try (RunningUp up = up("again.log")) {
-      up.awaitTable(MEMBERS);
+      up.awaitTable(3);
       assertThat(Resp.text(port, "GET", "name")).isEqualTo("yingges");
     }
   }

@@ -113,27 +113,30 @@ class HeapInventoryIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "SETRANGE k 90000000 x",
-        "SETBIT k 720000000 1",
-        "BITFIELD k SET u8 #90000000 1",
-        "COPY big k",
-        "BITOP NOT k big"
-      })
-  void aTransactionThatWouldOutgrowTheHeapIsRefusedWhole(String command) throws IOException {
+  @Test
+  void aTransactionThatWouldOutgrowTheHeapIsRefusedWhole() throws IOException {
     try (DataNode node = start();
         Client client = new Client(node.port())) {
       node.call("SETRANGE", "big", "60000000", "x");
-      for (String queued : List.of("MULTI", "SET first 1", command)) {
-        client.send(queued.split(" "));
-        client.receive();
-      }
-      client.send("EXEC");
+      for (String command :
+          List.of(
+              "SETRANGE k 90000000 x",
+              "SETBIT k 720000000 1",
+              "BITFIELD k SET u8 #90000000 1",
+              "COPY big k",
+              "BITOP NOT k big")) {
+        for (String queued : List.of("MULTI", "SET first 1", command)) {
+          client.send(queued.split(" "));
+          client.receive();
+        }
+        client.send("EXEC");
 
-      assertThat(Client.text(client.receive())).startsWith("-EXECABORT").contains("OOM");
-      assertThat(node.call("DBSIZE")).endsWith("1");
+        assertThat(Client.text(client.receive()))
+            .as(command)
+            .startsWith("-EXECABORT")
+            .contains("OOM");
+        assertThat(node.call("DBSIZE")).endsWith("1");
+      }
     }
   }
 }

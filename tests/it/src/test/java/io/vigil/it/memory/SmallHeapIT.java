@@ -40,7 +40,7 @@ class SmallHeapIT {
   }
 
   private DataNode large() throws IOException {
-    return DataNode.ours(folder, "--save", "", "--rdbcompression", "no");
+    return DataNode.oursWithFullHeap(folder, "--save", "", "--rdbcompression", "no");
   }
 
   /** Sets keys from {@code from} on, to {@code to} or the first refusal; returns the next. */
@@ -243,6 +243,7 @@ class SmallHeapIT {
           if (checked && reply.equals("1")) {
             servedDuringCheck = true;
           }
+          Await.sleep(1);
         }
       } catch (IOException | AssertionError e) {
         failure = new IOException(e);

@@ -49,8 +49,8 @@ class FrameworkSuitesIT {
   @ParameterizedTest
   @FieldSource("SUITES")
   void passesThroughAReplica(String suite) throws IOException {
-    try (GroupProcesses group = new GroupProcesses(folder).withoutPassword()) {
-      int replica = group.neverElectLast();
+    try (GroupProcesses group = new GroupProcesses(folder, 2).withoutPassword()) {
+      int replica = group.with("--vigil-group-timeout", "60000").neverElectLast();
       group.start();
       run(suite, replica);
     }

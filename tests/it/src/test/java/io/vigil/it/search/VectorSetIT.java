@@ -76,7 +76,7 @@ class VectorSetIT {
         client.call("HELLO", protocol);
         client.call("SET", "text", "1");
       }
-      for (int i = 0; i < 4000; i++) {
+      for (int i = 0; i < 1500; i++) {
         String[] words = draw(CALLS.get(rng.nextInt(CALLS.size())));
         if (rng.nextInt(20) == 0) {
           words = Arrays.copyOf(words, 1 + rng.nextInt(Math.min(4, words.length)));

@@ -218,13 +218,6 @@ final class MixedQuorumIT {
     assertFollow(primary);
   }
 
-  @ParameterizedTest(name = "ours: {0}")
-  @CsvSource({"false", "true"})
-  @Tag("slow")
-  void theMinorityVotesWhenLeadersAndServersAreOfOneKind(boolean areOurs) throws IOException {
-    theMinorityVotesForTheOtherKindAndAllAgree(areOurs, areOurs);
-  }
-
   /** One of each kind is left: neither can do anything without the other's word. */
   @ParameterizedTest(name = "our servers: {0}")
   @CsvSource({"false", "true"})

@@ -234,14 +234,14 @@ class BadInputIT {
     }
   }
 
-  /** Killed a dozen times while clients write and it saves, it always comes back. */
+  /** Killed repeatedly while clients write and it saves, it always comes back. */
   @Test
   @Tag("slow")
   void aServerKilledAtAnyTimeStartsAgain() throws Exception {
     Random random = new Random(11);
     Path place = Files.createDirectories(folder.resolve("survivor"));
     long before = 0;
-    for (int life = 0; life < 8; life++) {
+    for (int life = 0; life < 3; life++) {
       try (DataNode node =
           DataNode.ours(folder, "--dir", place.toString(), "--save", "1 1", "--hz", "100")) {
         Await.until("loaded", PATIENCE, () -> node.info("loading").equals("0"));

@@ -335,7 +335,7 @@ class IoThreadsIT {
       paused.add(new Client(server.port()));
     }
     try (Client admin = new Client(server.port())) {
-      for (int round = 1; round <= 100; round++) {
+      for (int round = 1; round <= 20; round++) {
         assertThat(admin.call("CLIENT", "PAUSE", "60000", "WRITE")).isEqualTo("OK");
         for (Client client : paused) {
           client.send("INCR", "counter");

@@ -3,8 +3,10 @@ package io.vigil.it.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.it.Await;
+import io.vigil.it.Client;
 import io.vigil.it.SampleData;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +18,7 @@ final class MigrationWriter implements AutoCloseable {
 
   private final List<ReplaceableNode> nodes;
   private final int[] nodeOfKey = new int[KEYS.size()];
+  private final Client[] clientOfKey = new Client[KEYS.size()];
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final CompletableFuture<Void> task;
   private volatile boolean stopped;
@@ -45,14 +48,26 @@ final class MigrationWriter implements AutoCloseable {
     int key = number % KEYS.size();
     String reply;
     try {
-      reply = nodes.get(nodeOfKey[key]).call(command.replace("#", KEYS.get(key)).split(" "));
+      if (clientOfKey[key] == null) {
+        clientOfKey[key] = new Client(nodes.get(nodeOfKey[key]).port);
+      }
+      reply = clientOfKey[key].call(command.replace("#", KEYS.get(key)).split(" "));
     } catch (IOException restarting) {
       reply = "-" + restarting;
     }
     if (reply.startsWith("-")) {
+      disconnect(key);
       nodeOfKey[key] = (nodeOfKey[key] + 1) % nodes.size();
     }
     return reply;
+  }
+
+  private void disconnect(int key) {
+    try (Client _ = clientOfKey[key]) {
+      clientOfKey[key] = null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   void awaitProgress() {
@@ -79,5 +94,8 @@ final class MigrationWriter implements AutoCloseable {
   public void close() {
     stopped = true;
     task.join();
+    for (int key = 0; key < KEYS.size(); key++) {
+      disconnect(key);
+    }
   }
 }
