@@ -20,6 +20,7 @@ public enum Phrase {
   SETSLOT_ON_REPLICA("Please use SETSLOT only with masters."),
   FUNCTION_RUNS("FUNCTION KILL"),
   SENTINEL_CANNOT_SAVE("This Sentinel cannot save its configuration"),
+  FOREIGN_SHARD("it is a shard of another deployment"),
   SHARD_REMOVED("this shard has been removed");
 
   public final String text;

@@ -14,6 +14,7 @@ final class Callers {
 
   private long lastMs = NEVER;
   private long primaryMs = NEVER;
+  private View seen = View.NONE;
 
   /** The last request of each voter or standby, by its id. */
   private final Map<String, Status> requests = new LinkedHashMap<>();
@@ -22,8 +23,13 @@ final class Callers {
     if (!caller.id().equals(ownId) && !view.isRemoved(caller.id())) {
       lastMs = nowMs;
       primaryMs = caller.has(Status.LEADING) ? lastMs : primaryMs;
-      requests.put(caller.id(), caller);
-      requests.keySet().removeIf(id -> !view.contains(id) && !view.isStandby(id));
+      if (view.hasMember(caller.id())) {
+        requests.put(caller.id(), caller);
+      }
+      if (!view.equals(seen)) {
+        seen = view;
+        requests.keySet().removeIf(id -> !view.hasMember(id));
+      }
     }
   }
 

@@ -73,10 +73,13 @@ final class Founding {
 
   /** False if joining that peer's group would destroy data that it does not descend from. */
   boolean mayJoin(Status peer, Heartbeat said) {
-    Heartbeat.Data own = ownData();
     // A founder has compared the data before it asked for votes, and may have renamed them since.
     boolean voted =
         group.controls().status().promised() > 0 && listDigest.equals(said.listDigest());
+    return mayJoin(ownData(), voted, peer, said);
+  }
+
+  static boolean mayJoin(Heartbeat.Data own, boolean voted, Status peer, Heartbeat said) {
     return own == null
         || voted
         || peer.group().isEmpty()

@@ -6,6 +6,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.Manager;
+import io.vigil.core.consensus.View;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.replication.InfoLines;
@@ -45,7 +46,7 @@ public final class Group {
   final GroupSites sites;
   final GroupHealth health;
   final SickPrimary sickPrimary = new SickPrimary(this);
-  final SiteSwitch siteSwitch = new SiteSwitch(this);
+  final SiteSwitch siteSwitch;
   final SwitchDriver switchDriver = new SwitchDriver(this);
   final GroupMemory memory = new GroupMemory(this);
   final OwnCopy copy = new OwnCopy(this);
@@ -75,6 +76,9 @@ public final class Group {
     this.outside = new OutsidePrimary(this);
     this.donors = new DonorSync(this);
     this.sites = new GroupSites(this);
+    var election =
+        new SiteSwitch.Election(this::primary, nomination::isContested, this::waitingFor);
+    this.siteSwitch = new SiteSwitch(env, replication, sites, election);
     this.health = new GroupHealth(this);
     replication.service.bindSickness(health::problem);
     replication.entry(outside);
@@ -247,6 +251,10 @@ public final class Group {
 
   Consensus consensus() {
     return replication.consensus();
+  }
+
+  View view() {
+    return consensus().view();
   }
 
   Controls controls() {

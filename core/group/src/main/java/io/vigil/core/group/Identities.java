@@ -7,6 +7,7 @@ import io.vigil.core.group.IdentityClaim.Seen;
 import io.vigil.core.group.Introduction.Holder;
 import io.vigil.core.group.Introduction.Reminder;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Remembers who has replied from where, and acts on each peer's {@link IdentityClaim}. */
@@ -28,29 +29,29 @@ final class Identities {
 
   /** {@code asker} is the node that this one replies to, or null in a request. */
   String introduction(Status asker) {
-    boolean judges = asker != null && isOtherProcess(asker);
+    IdentityClaim claim = asker != null && isOtherProcess(asker) ? claimOf(asker) : null;
     return new Introduction(
             group.name(),
             group.provenance.isCopy(),
             group.controls().acknowledged(),
-            judges ? claimOf(asker).holder() : null,
-            judges ? claimOf(asker).reminder() : null)
+            claim == null ? null : claim.holder(),
+            claim == null ? null : claim.reminder())
         .encode();
   }
 
   /** Why the sender of this request must neither get a vote nor replicate; null if it may. */
   String objectionTo(Status sender) {
-    String objection = objection(sender);
+    IdentityClaim claim = isOtherProcess(sender) ? claimOf(sender) : null;
+    String objection = claim == null ? null : objection(claim);
     if (objection != null && sender.isRelatedTo(group.controls().status())) {
-      noteRefusal(sender, objection);
+      noteRefusal(sender, claim.holder(), objection);
     }
     return objection;
   }
 
   /** A restart looks like a second holder until the link to the former process has failed. */
-  private void noteRefusal(Status sender, String objection) {
+  private void noteRefusal(Status sender, Holder holder, String objection) {
     Refused before = refused.get(runId(sender));
-    Holder holder = claimOf(sender).holder();
     boolean certain = holder == null || holder.isProven();
     if (certain && (before == null || !before.logged) && !group.provenance.isCopy()) {
       String node = sender.nodeId().isEmpty() ? "a node" : "the node " + sender.nodeId();
@@ -79,8 +80,9 @@ final class Identities {
     if (objectionToReply(reply) != null) {
       return false;
     }
-    if (claimOf(reply).isInView()) {
-      remember(from, reply, told);
+    IdentityClaim claim = claimOf(reply);
+    if (claim.isInView()) {
+      remember(from, reply, told, claim.lastSeen());
       Reminder reminder = told == null ? null : told.reminder();
       if (reminder != null && reminder.voterId().equals(group.controls().id())) {
         group.controls().recall(reminder.acknowledged(), from);
@@ -98,7 +100,7 @@ final class Identities {
           + holder.address()
           + ". Stop one of the two, or correct vigil-group";
     }
-    return objection(reply);
+    return isOtherProcess(reply) ? objection(claimOf(reply)) : null;
   }
 
   /** A node that has a primary takes nobody else's word for being a copy. */
@@ -109,12 +111,12 @@ final class Identities {
   }
 
   private boolean isOwn(Address address) {
-    return address.equals(group.self()) || address.equals(addressInView(group.controls().id()));
+    return address.equals(group.self())
+        || address.equals(group.view().addressOf(group.controls().id()));
   }
 
-  private void remember(Address from, Status reply, Introduction told) {
+  private void remember(Address from, Status reply, Introduction told, Seen before) {
     LogPosition acknowledged = told == null ? LogPosition.START : told.acknowledged();
-    Seen before = claimOf(reply).lastSeen();
     seen.entrySet()
         .removeIf(
             each ->
@@ -146,6 +148,7 @@ final class Identities {
             group.provenance.isCopy(),
             group.self(),
             group.roster.found());
+    boolean disputed = IdentityClaim.disputed(peer, runId(peer), group.view(), seen) != null;
     return new IdentityClaim(
         peer,
         runId(peer),
@@ -153,34 +156,24 @@ final class Identities {
         judge,
         group.consensus().view(),
         seen,
-        group.controls()::contacts,
+        disputed ? group.controls().contacts() : List.of(),
         group.env::hasBug);
   }
 
-  private String objection(Status peer) {
-    if (!isOtherProcess(peer)) {
-      return null;
-    }
-    IdentityClaim claim = claimOf(peer);
-    Holder holder =
-        claim.holder(); // Before the verdict, since its last reply may expire meanwhile.
+  private String objection(IdentityClaim claim) {
     return switch (claim.verdict()) {
       case GENUINE -> null;
       case COPY -> "a copy of a member takes part in no group";
       case OTHER_NAME ->
           printable(
               "vigil-group-name differs ('"
-                  + Introduction.of(peer).name()
+                  + Introduction.of(claim.peer()).name()
                   + "' and '"
                   + group.name()
                   + "'). Correct the name, or the addresses in vigil-group");
-      case TAKEN -> "it has the identity of the member that runs at " + holder.address();
+      case TAKEN -> "it has the identity of the member that runs at " + claim.holder().address();
       case ROLLED_BACK -> "it has lost writes that it had acknowledged";
     };
-  }
-
-  private Address addressInView(String id) {
-    return group.consensus().view().addressOf(id);
   }
 
   /** False too for a node without {@code vigil-group}, and for the PSYNC of release 0.3.0. */

@@ -11,7 +11,6 @@ import io.vigil.core.group.Introduction.Reminder;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Checks that a peer is the member that it claims to be. A voter's identity belongs to the process
@@ -19,7 +18,7 @@ import java.util.function.Supplier;
  * acknowledged. Any other node must have this group's name.
  *
  * @param refusedMs when that process was first refused
- * @param contacts read only for a new process, since every heartbeat is checked
+ * @param contacts needed only if an address is {@link #disputed}
  */
 record IdentityClaim(
     Status peer,
@@ -28,7 +27,7 @@ record IdentityClaim(
     Judge judge,
     View view,
     Map<Address, Seen> seen,
-    Supplier<List<Contact>> contacts,
+    List<Contact> contacts,
     Predicate<PlantedBug> hasBug) {
   enum Verdict {
     GENUINE,
@@ -73,18 +72,25 @@ record IdentityClaim(
         && theirs.equals(Address.parse(peer.nodeId()));
   }
 
+  /** The address that a peer claims, unless its process has replied from there; otherwise null. */
+  static Address disputed(Status peer, String runId, View view, Map<Address, Seen> seen) {
+    Address claimed =
+        view.hasMember(peer.id()) ? view.addressOf(peer.id()) : Address.parse(peer.nodeId());
+    Seen last = claimed == null ? null : seen.get(claimed);
+    return last != null && last.runId.equals(runId) ? null : claimed;
+  }
+
   /** The running member whose voter id or address that peer claims; null if there is none. */
   Holder holder() {
-    boolean known = view.hasMember(peer.id());
-    Address claimed = known ? view.addressOf(peer.id()) : Address.parse(peer.nodeId());
-    if (claimed == null || (seen.containsKey(claimed) && seen.get(claimed).runId.equals(runId))) {
+    Address claimed = disputed(peer, runId, view, seen);
+    if (claimed == null) {
       return null;
     }
-    Predicate<String> holds = known ? peer.id()::equals : view::hasMember;
+    Predicate<String> holds = view.hasMember(peer.id()) ? peer.id()::equals : view::hasMember;
     if (claimed.equals(judge.found)) {
       return holds.test(judge.id) ? new Holder(claimed, true) : null;
     }
-    return contacts.get().stream()
+    return contacts.stream()
         .filter(each -> each.isMember() && each.address().equals(claimed))
         .filter(each -> holds.test(each.status().id()))
         .filter(each -> !Heartbeat.of(each.status()).runId().equals(runId))

@@ -1,5 +1,6 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.group.health.PrimaryVerdict;
@@ -22,6 +23,32 @@ final class SickPrimary {
 
   private static final long DISTANCE_WINDOW_MS = 5_000;
   private static final long NEVER = Long.MIN_VALUE / 2;
+
+  enum Reaction {
+    WAIT,
+    HAND_OVER,
+    STEP_DOWN
+  }
+
+  /** {@code ripe}: it has been seen for long enough that late reports cannot explain it. */
+  record Symptom(Trouble trouble, Vitals own, boolean ripe, boolean urgent) {
+    Reaction reaction(long timeoutMs, long slowDiskMs) {
+      boolean due =
+          switch (trouble) {
+            case NONE -> false;
+            // The evidence crosses the same slow links, and may arrive late.
+            case BLOCKED, NARROW_LINKS -> urgent || own.commitDelayMs() >= timeoutMs * 3 / 2;
+            case SLOW_DISK -> own.fsync().sustainedMs() >= slowDiskMs;
+            case FAILING_DISK, SLOW_CPU, CUT_OFF -> true;
+          };
+      if (!ripe || !due) {
+        return Reaction.WAIT;
+      }
+      // A hand-over pauses writes for about ten iterations of this node's event loop.
+      boolean starved = trouble == Trouble.SLOW_CPU && own.stallMs() >= timeoutMs / 4;
+      return trouble.needsElection() || starved ? Reaction.STEP_DOWN : Reaction.HAND_OVER;
+    }
+  }
 
   private final Group group;
   private PrimaryVerdict verdict = PrimaryVerdict.FIT;
@@ -99,45 +126,38 @@ final class SickPrimary {
     troubleMs = continues ? troubleMs : nowMs;
     requested &= continues;
     verdict = next;
-    if (isDue(self.vitals(), leadership)) {
-      giveWay(self.vitals());
+    long timeoutMs = group.timeoutMs();
+    boolean urgent =
+        requested || group.replication.handOver.isActive() || hasPassed(timeoutMs * 3 / 4);
+    Symptom symptom = new Symptom(next.trouble(), self.vitals(), isRipe(leadership), urgent);
+    Reaction reaction = symptom.reaction(timeoutMs, group.replication.fitness.slowMs());
+    if (reaction != Reaction.WAIT) {
+      giveWay(reaction);
     }
   }
 
-  private boolean isDue(Vitals own, Leadership leadership) {
-    long timeoutMs = group.timeoutMs();
-    boolean lasts = group.nowMs() - troubleMs >= Math.max(timeoutMs, COMPARISON_MS);
+  private boolean isRipe(Leadership leadership) {
     return switch (verdict.trouble()) {
-      case NONE -> false;
-      case BLOCKED, NARROW_LINKS ->
-          isConfirmed()
-              && !leadership.isTakingOffice()
-              && (requested
-                  || group.replication.handOver.isActive()
-                  || hasPassed(timeoutMs * 3 / 4, troubleMs)
-                  // The evidence crosses the same slow links, and may arrive late.
-                  || own.commitDelayMs() >= timeoutMs * 3 / 2);
-      case FAILING_DISK -> hasPassed(timeoutMs, troubleMs);
-      case SLOW_DISK -> lasts && own.fsync().sustainedMs() >= group.replication.fitness.slowMs();
-      case SLOW_CPU, CUT_OFF -> lasts;
+      case BLOCKED, NARROW_LINKS -> isConfirmed() && !leadership.isTakingOffice();
+      case FAILING_DISK -> hasPassed(group.timeoutMs());
+      default -> group.nowMs() - troubleMs >= Math.max(group.timeoutMs(), COMPARISON_MS);
     };
   }
 
   /** An acknowledgement that was on its way has arrived by then. */
   private boolean isConfirmed() {
-    return verdict.trouble().needsElection() && hasPassed(suspicionMs(), troubleMs);
+    return verdict.trouble().needsElection() && hasPassed(suspicionMs());
   }
 
-  private boolean hasPassed(long durationMs, long sinceMs) {
-    return group.controls().leftMs(durationMs, sinceMs) <= 0;
+  private boolean hasPassed(long durationMs) {
+    return group.controls().leftMs(durationMs, troubleMs) <= 0;
   }
 
-  private void giveWay(Vitals own) {
+  private void giveWay(Reaction reaction) {
+    Invariant.check(!verdict.successors().isEmpty(), "a primary gives way to nobody");
     Trouble trouble = verdict.trouble();
     slowMs = trouble.isSlowness() ? group.nowMs() : slowMs;
-    // A hand-over pauses writes for about ten iterations of this node's event loop.
-    if (trouble.needsElection()
-        || (trouble == Trouble.SLOW_CPU && own.stallMs() >= group.timeoutMs() / 4)) {
+    if (reaction == Reaction.STEP_DOWN) {
       abdicatedMs = group.nowMs();
       verdict = PrimaryVerdict.FIT;
       group.log().warning("This primary steps down: " + trouble.text + ".");

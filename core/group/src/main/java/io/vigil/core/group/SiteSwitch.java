@@ -2,6 +2,7 @@ package io.vigil.core.group;
 
 import static io.vigil.core.group.SwitchOutcome.failed;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
@@ -10,13 +11,17 @@ import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.SitePromotion;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.View;
+import io.vigil.core.env.Env;
 import io.vigil.core.group.SwitchState.Progress;
 import io.vigil.core.group.health.SwitchVerdict;
+import io.vigil.core.role.Replication;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * CONSISTENCY SWITCH on the node that receives it. That node asks the primary's {@link
@@ -30,6 +35,9 @@ public final class SiteSwitch {
     /** {@code outcome} is called later. */
     void run(String site, boolean force, Consumer<SwitchOutcome> outcome);
   }
+
+  /** What this node knows of its primary, or of the search for one. */
+  record Election(Supplier<Address> primary, BooleanSupplier contested, Supplier<String> awaited) {}
 
   private enum Kind {
     /** Only finds out whether a planned switch may begin. */
@@ -56,12 +64,18 @@ public final class SiteSwitch {
     }
   }
 
-  private final Group group;
+  private final Env env;
+  private final Replication node;
+  private final GroupSites sites;
+  private final Election election;
   private final List<Order> orders = new ArrayList<>();
   private Runner runner = this::run;
 
-  SiteSwitch(Group group) {
-    this.group = group;
+  SiteSwitch(Env env, Replication node, GroupSites sites, Election election) {
+    this.env = env;
+    this.node = node;
+    this.sites = sites;
+    this.election = election;
   }
 
   /** Replaces {@link #run} for clients, whose command concerns all shards. */
@@ -92,7 +106,7 @@ public final class SiteSwitch {
 
   /** Tells whether this group would begin a planned switch, and changes nothing. */
   public void check(String site, Consumer<SwitchOutcome> outcome) {
-    if (sites().has(site)) {
+    if (stored().has(site)) {
       add(Kind.CHECK, site, "", outcome);
     } else {
       finish(outcome, failed(unknownSite()));
@@ -101,7 +115,7 @@ public final class SiteSwitch {
 
   private void force(String site, Consumer<SwitchOutcome> outcome) {
     if (mayOverrule(site)) {
-      group.log().warning("By operator request, the site " + site + " overrules the other one.");
+      env.log().warning("By operator request, the site " + site + " overrules the other one.");
       add(Kind.OVERRULE, site, "", outcome);
       return;
     }
@@ -110,8 +124,7 @@ public final class SiteSwitch {
       finish(outcome, failed(error));
       return;
     }
-    group
-        .log()
+    env.log()
         .warning(
             "By operator request, the site "
                 + site
@@ -120,32 +133,32 @@ public final class SiteSwitch {
   }
 
   private void add(Kind kind, String site, String warning, Consumer<SwitchOutcome> outcome) {
-    orders.add(new Order(kind, site, view(), group.nowMs(), warning, outcome));
-    group.consensus().stepSoon();
+    orders.add(new Order(kind, site, view(), env.clock().monotonicMs(), warning, outcome));
+    node.consensus().stepSoon();
   }
 
   /** What a forced switch adds to its report. */
   private String warnings(String site) {
-    SwitchVerdict verdict = group.sites.verdict(site);
+    SwitchVerdict verdict = sites.verdict(site);
     String overruled =
-        group.consensus().promotion.overrulesOtherSite()
+        node.consensus().promotion.overrulesOtherSite()
             ? ", except that it gives up the writes of "
-                + sites().otherThan(site)
+                + stored().otherThan(site)
                 + " since that site was promoted"
             : "";
     return overruled + (verdict.wrongClock() == null ? "" : ". " + verdict.clockWarning());
   }
 
   private void finish(Consumer<SwitchOutcome> outcome, SwitchOutcome result) {
-    group.env.timers().schedule(0, () -> outcome.accept(result));
+    env.timers().schedule(0, () -> outcome.accept(result));
   }
 
   private SwitchState state() {
     boolean settled =
-        group.consensus().isViewFinal()
-            || (group.primary() != null && group.consensus().handshakes().isVoting());
+        node.consensus().isViewFinal()
+            || (election.primary.get() != null && node.consensus().handshakes().isVoting());
     return new SwitchState(
-        view(), group.primary(), settled, group.sites.standby(), group.sites::replies);
+        view(), election.primary.get(), settled, sites.standby(), sites::replies);
   }
 
   /** True if only that site votes, and this node is or follows its primary. */
@@ -155,38 +168,35 @@ public final class SiteSwitch {
 
   /** True if this node's site is that one and serves, while a standby may have been promoted. */
   public boolean mayOverrule(String site) {
-    return !site.isEmpty() && site.equals(group.sites.own()) && state().mayOverrule(site);
+    return !site.isEmpty() && site.equals(sites.own()) && state().mayOverrule(site);
   }
 
   private String unknownSite() {
-    return sites().exist()
-        ? "ERR No such site. The group has "
-            + group.sites.active()
-            + " and "
-            + group.sites.standby()
+    return stored().exist()
+        ? "ERR No such site. The group has " + sites.active() + " and " + sites.standby()
         : "ERR This node knows of no standby site. That needs vigil-group-site on every node,"
             + " with two names in all";
   }
 
   private String objectionToPromotion(String site) {
-    if (!sites().has(site)) {
+    if (!stored().has(site)) {
       return unknownSite();
     }
-    if (group.primary() != null) {
-      boolean planned = !sites().active().equals(site) && group.sites.verdict(site).canSwitch();
+    if (election.primary.get() != null) {
+      boolean planned = !stored().active().equals(site) && sites.verdict(site).canSwitch();
       return "ERR This node still hears a primary, "
-          + group.primary()
+          + election.primary.get()
           + (planned ? ". Switch without FORCE" : "");
     }
-    if (!site.equals(group.sites.own())) {
+    if (!site.equals(sites.own())) {
       return "ERR Send FORCE to a node of the site " + site;
     }
-    return group.consensus().promotion.error();
+    return node.consensus().promotion.error();
   }
 
   /** For heartbeats: the number of the planned switch that this node asks for, or 0. */
   long requested() {
-    return asksFor(Kind.PLANNED) ? sites().switches() + 1 : 0;
+    return asksFor(Kind.PLANNED) ? stored().switches() + 1 : 0;
   }
 
   boolean asksToOverrule() {
@@ -195,7 +205,7 @@ public final class SiteSwitch {
 
   private boolean asksFor(Kind kind) {
     for (Order each : orders) {
-      if (each.kind == kind && each.number() == sites().switches() + 1) {
+      if (each.kind == kind && each.number() == stored().switches() + 1) {
         return true;
       }
     }
@@ -205,8 +215,8 @@ public final class SiteSwitch {
   /** Runs on each step of the group. */
   void step() {
     orders.removeIf(this::ends);
-    SitePromotion promotion = group.consensus().promotion;
-    if (group.primary() == null && orders.stream().anyMatch(this::needsPromotion)) {
+    SitePromotion promotion = node.consensus().promotion;
+    if (election.primary.get() == null && orders.stream().anyMatch(this::needsPromotion)) {
       promotion.order();
     } else if (!promotion.isRenewing()) {
       promotion.cancel();
@@ -219,8 +229,8 @@ public final class SiteSwitch {
   private boolean needsPromotion(Order order) {
     return order.kind == Kind.PROMOTE
         || (order.kind == Kind.OVERRULE
-            && group.consensus().promotion.isUnfinished()
-            && !group.nomination.isContested());
+            && node.consensus().promotion.isUnfinished()
+            && !election.contested.getAsBoolean());
   }
 
   private boolean ends(Order order) {
@@ -241,18 +251,21 @@ public final class SiteSwitch {
 
   private Progress progressOf(Order order) {
     long limitMs = order.kind == Kind.CHECK ? SwitchDriver.GRACE_MS : TIMEOUT_MS;
-    boolean late = group.nowMs() - order.givenMs >= limitMs;
-    Consensus node = group.consensus();
+    boolean late = env.clock().monotonicMs() - order.givenMs >= limitMs;
+    Consensus consensus = node.consensus();
     SwitchState state = state();
     return switch (order.kind) {
       case CHECK -> {
-        SwitchVerdict verdict = group.sites.verdict(order.site);
+        SwitchVerdict verdict = sites.verdict(order.site);
         yield state.ofCheck(order.site, verdict.canSwitch(), verdict.isMisconfigured(), late);
       }
       case PLANNED -> state.ofPlanned(order.site, order.number(), late);
       case PROMOTE ->
           state.ofPromotion(
-              order.site, order.number(), node.leadership() != null, late && !node.isCatchingUp());
+              order.site,
+              order.number(),
+              consensus.leadership() != null,
+              late && !consensus.isCatchingUp());
       case OVERRULE -> state.ofOverruling(order.site, order.before, late);
     };
   }
@@ -262,8 +275,8 @@ public final class SiteSwitch {
       case DONE -> SwitchOutcome.OK;
       case NEEDLESS -> SwitchOutcome.ALREADY_ACTIVE;
       case UNCONFIRMED -> SwitchOutcome.unconfirmed(site);
-      case IMPOSSIBLE -> failed("ERR " + group.sites.verdict(site).obstacle());
-      default -> failed("TRYAGAIN " + group.sites.verdict(site).obstacle());
+      case IMPOSSIBLE -> failed("ERR " + sites.verdict(site).obstacle());
+      default -> failed("TRYAGAIN " + sites.verdict(site).obstacle());
     };
   }
 
@@ -273,7 +286,7 @@ public final class SiteSwitch {
       case SUPERSEDED -> failed("ERR The switch was given up or superseded" + obstacle(site));
       default ->
           failed(
-              sites().wanted().equals(site)
+              stored().wanted().equals(site)
                   ? "TRYAGAIN The switch has not finished yet. It finishes or goes back once a"
                       + " majority of the voters can commit"
                   : "TRYAGAIN No primary has confirmed the switch" + obstacle(site));
@@ -282,16 +295,16 @@ public final class SiteSwitch {
 
   private SwitchOutcome outcomeOfPromotion(Order order, Progress progress) {
     if (progress == Progress.DONE) {
-      Invariant.check(group.consensus().isServing(), "a promoted site does not serve");
+      Invariant.check(node.consensus().isServing(), "a promoted site does not serve");
       String report = order.site + " is active" + recency() + order.warning;
-      group.log().warning("The site " + report + ".");
+      env.log().warning("The site " + report + ".");
       return SwitchOutcome.succeeded(report);
     }
     return failed(
         progress == Progress.SUPERSEDED
-            ? "ERR The group has a primary again, " + group.primary()
+            ? "ERR The group has a primary again, " + election.primary.get()
             : "TRYAGAIN This site does not serve yet ("
-                + group.waitingFor()
+                + election.awaited.get()
                 + "). Repeat the command");
   }
 
@@ -305,38 +318,38 @@ public final class SiteSwitch {
                   + ". Before the sites meet, stop the other one if its vigil_epoch is higher,"
                   + " or if it has removed this site");
       case SUPERSEDED ->
-          failed("ERR The site " + sites().otherThan(site) + " has taken over meanwhile");
+          failed("ERR The site " + stored().otherThan(site) + " has taken over meanwhile");
       default -> failed("TRYAGAIN No primary has confirmed it. Repeat the command");
     };
   }
 
   private String obstacle(String site) {
-    SwitchVerdict verdict = group.sites.verdict(site);
+    SwitchVerdict verdict = sites.verdict(site);
     return verdict.canSwitch() ? "" : ". " + verdict.obstacle();
   }
 
   private View view() {
-    return group.consensus().view();
+    return node.consensus().view();
   }
 
   private String recency() {
-    Leadership leadership = group.consensus().leadership();
+    Leadership leadership = node.consensus().leadership();
     LogPosition inherited =
         new LogPosition(leadership.inheritedEpoch(), leadership.inheritedOffset());
-    LogTimeline.Sample sample = group.sites.timeline.latestWithin(inherited);
+    LogTimeline.Sample sample = sites.timeline.latestWithin(inherited);
     if (sample == null || sample.position().epoch() != inherited.epoch()) {
       return "; the age of its data is unknown, because this process was never in sync with the"
           + " last primary";
     }
-    long ageMs = group.nowMs() - sample.atMs();
+    long ageMs = env.clock().monotonicMs() - sample.atMs();
     return String.format(
         Locale.ROOT,
         " and has every write acknowledged before %s (%.1f s ago)",
-        Instant.ofEpochMilli(group.env.clock().wallMs() - ageMs),
+        Instant.ofEpochMilli(env.clock().wallMs() - ageMs),
         ageMs / 1000.0);
   }
 
-  private Sites sites() {
-    return group.sites.stored();
+  private Sites stored() {
+    return sites.stored();
   }
 }

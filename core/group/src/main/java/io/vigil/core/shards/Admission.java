@@ -2,7 +2,7 @@ package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
-import io.vigil.core.base.Numbers;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.shards.guard.Library;
@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -144,18 +145,15 @@ final class Admission {
     boolean lost =
         copy != null
             && copy.first().id().equals(node.own.groupId())
-            && (node.map() == null
-                || copy.version() > node.map().version()
-                || (!node.map().spread() && copy.version() > aloneSince()));
+            && hasLost(copy.version(), node.map(), node.notedNumber(ALONE_SINCE));
     if (lost) {
       resume(copy);
     }
     return lost;
   }
 
-  private long aloneSince() {
-    String noted = node.entries.note(ALONE_SINCE);
-    return noted == null ? 0 : Numbers.parseLong(noted).orElse(0);
+  static boolean hasLost(long version, ShardMap own, long aloneSince) {
+    return own == null || version > own.version() || (!own.spread() && version > aloneSince);
   }
 
   /** Call once this group owns every slot and is the only one in the map. */
@@ -218,7 +216,8 @@ final class Admission {
   }
 
   private String objectionToFormerShard(Caller caller) {
-    return node.map() != null && node.map().spread() ? Joining.FOREIGN : succession.inherit(caller);
+    boolean spread = node.map() != null && node.map().spread();
+    return spread ? Phrase.FOREIGN_SHARD.text : succession.inherit(caller);
   }
 
   private String objectionTo(Caller caller) {
@@ -297,19 +296,17 @@ final class Admission {
 
   // ---- leaving
 
+  private Optional<Shard> find(Address address) {
+    List<Shard> shards = node.map() == null ? List.of() : node.map().shards();
+    return shards.stream().filter(each -> each.nodes().contains(address)).findFirst();
+  }
+
   private Shard shardAt(Address address) {
-    ShardMap map = node.map();
-    Shard shard =
-        map == null
-            ? null
-            : map.shards().stream()
-                .filter(each -> each.nodes().contains(address))
-                .findFirst()
-                .orElse(null);
+    Shard shard = find(address).orElse(null);
     if (shard == null) {
       throw new CommandError("ERR No shard has a node at that address. SHARDS STATUS lists them");
     }
-    if (shard.equals(map.first())) {
+    if (shard.equals(node.map().first())) {
       throw new CommandError(
           "ERR The first group cannot leave: it keeps the other databases and the map");
     }
@@ -340,6 +337,7 @@ final class Admission {
 
   /** Gives up the shard at that address; its slots return empty. */
   void acceptLoss(Address address) {
+    ShardLink link = find(address).map(each -> node.coordinator.links.get(each.id())).orElse(null);
     if (succession.isBlocked() && node.nodes().contains(address)) {
       ShardMap map = succession.takeOver(self());
       refused.clear();
@@ -348,9 +346,8 @@ final class Admission {
       } else if (node.map() == null) {
         publish(new ShardMap(1, node.slots.database(), false, List.of(self())));
       }
-    } else if (!node.coordinator.reconciler.yields(linkAt(address))) {
+    } else if (!node.coordinator.reconciler.yields(link)) {
       Shard shard = shardAt(address);
-      ShardLink link = linkAt(address);
       switch (link == null
           ? Loss.GONE
           : Loss.of(link.problem.isEmpty(), node.nowMs() - link.heardMs)) {
@@ -364,15 +361,6 @@ final class Admission {
       }
     }
     noteLoss(address);
-  }
-
-  private ShardLink linkAt(Address address) {
-    List<Shard> shards = node.map() == null ? List.of() : node.map().shards();
-    return shards.stream()
-        .filter(each -> each.nodes().contains(address))
-        .findFirst()
-        .map(each -> node.coordinator.links.get(each.id()))
-        .orElse(null);
   }
 
   void noteLoss(Address address) {

@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.observe.InfoFields;
 import java.util.List;
 
@@ -75,6 +76,7 @@ record CommonSite(String name, long generations, long rollbacks) {
     }
     List<ShardState> moved =
         shards.stream().filter(each -> !each.sites.active().equals(name)).toList();
+    Invariant.check(moved.size() < shards.size(), "shards go back to a site that all have left");
     return moved.stream().allMatch(each -> each.sites.canSwitchTo().equals(name))
         ? new RollBack(moved, FIRST_DELAY_MS << Math.clamp(rollbacks, 0, MOST_DOUBLINGS))
         : Leave.CANNOT_GO_BACK;

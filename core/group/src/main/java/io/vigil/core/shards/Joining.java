@@ -12,8 +12,6 @@ import java.util.List;
 final class Joining implements RespLink.Events {
   static final String REMOVED = "REMOVED";
 
-  static final String FOREIGN = "it is a shard of another deployment";
-
   /** The reply of a first group that has lost the shared state, and wants this shard's copy. */
   static final String SEND_STATE = "STATE";
 
@@ -109,7 +107,7 @@ final class Joining implements RespLink.Events {
     if (reply instanceof Reply.Failure error && !error.isError("TRYAGAIN")) {
       waitFor("the first group, which says: " + error.text());
       // After other errors, a shard with a map still owns its slots.
-      if (node.map() == null || error.text().endsWith(FOREIGN)) {
+      if (node.map() == null || error.text().endsWith(Phrase.FOREIGN_SHARD.text)) {
         noteRefusal();
       }
     } else if (reply instanceof Reply.Bulk answer && answer.text().equals(SEND_STATE)) {

@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.Invariant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -263,7 +264,9 @@ final class Planner {
     return inner;
   }
 
-  private static Plan plan(Holder source, Holder target, BitSet slots) {
+  private Plan plan(Holder source, Holder target, BitSet slots) {
+    Invariant.check(slots.stream().allMatch(source.slots::get), "a shard gives another's slot");
+    Invariant.check(!slots.intersects(excluded), "a slot that is set aside moves");
     return slots.isEmpty() ? null : new Plan(source.id, target.id, slots);
   }
 }

@@ -54,8 +54,7 @@ final class ShardGenerations {
   }
 
   private long epochOf(String id) {
-    String note = node.entries.note(NOTE + id);
-    return note == null ? 0 : Numbers.parseLong(note).orElse(0);
+    return node.notedNumber(NOTE + id);
   }
 
   void step() {

@@ -9,16 +9,14 @@ import io.vigil.core.resp.Reply;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
 import io.vigil.core.shards.ShardCall.Message;
+import io.vigil.core.shards.SwitchRounds.Phase;
 import io.vigil.core.spec.CommandError;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * CONSISTENCY SWITCH for all shards. A planned switch first asks each of them, then moves all at
@@ -46,9 +44,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     } else if (force) {
       runHere(site, true, own -> forceOthers(site, own, outcome));
     } else {
-      Message question =
-          new Message(List.of(CHECK, site), site, true, CHECK_MS, ShardSwitch::readCheck);
-      new Round(question, any -> true, checks -> switchAll(site, checks, outcome))
+      new Round(new SwitchRounds(site, new ArrayList<>()), Phase.CHECK, site, outcome)
           .start(own -> node.group.siteSwitch().check(site, own));
     }
   }
@@ -58,40 +54,8 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
       outcome.accept(own);
       return;
     }
-    Consumer<Round> report =
-        round ->
-            outcome.accept(
-                round.hasFailed()
-                    ? incomplete(round)
-                    : SwitchOutcome.succeeded(round.describe(any -> true)));
-    new Round(order(site, true), any -> true, report).start(here -> here.accept(own));
-  }
-
-  private void switchAll(String site, Round checks, Consumer<SwitchOutcome> outcome) {
-    if (checks.hasFailed()) {
-      outcome.accept(SwitchOutcome.failed("ERR No shard has switched: " + checks.failures()));
-      return;
-    }
-    move(
-        site,
-        checks,
-        moves -> {
-          if (moves.hasFailed()) {
-            move(sites().otherThan(site), checks, back -> outcome.accept(undone(moves, back)));
-          } else {
-            confirm(site, checks, outcome);
-          }
-        });
-  }
-
-  /** Repeats the order, since a rollback may have taken a shard that was waiting for the others. */
-  private void confirm(String site, Round checks, Consumer<SwitchOutcome> outcome) {
-    SwitchOutcome done =
-        checks.any(SwitchOutcome::isUnconfirmed)
-            ? SwitchOutcome.unconfirmed(site)
-            : SwitchOutcome.OK;
-    Consumer<Round> report = round -> outcome.accept(round.hasFailed() ? incomplete(round) : done);
-    new Round(order(site, false), any -> true, report).start(own -> runHere(site, false, own));
+    new Round(new SwitchRounds(site, new ArrayList<>()), Phase.FORCE, site, outcome)
+        .start(here -> here.accept(own));
   }
 
   /** Does nothing if this shard has been switched or forced since it reported that number. */
@@ -105,30 +69,12 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     }
   }
 
-  /** Leaves alone the shards that {@code checks} found in the wanted site already. */
-  private void move(String site, Round checks, Consumer<Round> then) {
-    new Round(order(site, false), id -> !checks.wasNeedless(id), then)
-        .start(own -> runHere(site, false, own));
-  }
-
-  private static SwitchOutcome undone(Round moves, Round back) {
-    return back.hasFailed()
-        ? SwitchOutcome.failed(
-            "ERR Not every shard has switched: "
-                + moves.failures()
-                + ". Nor has every shard gone back yet. Check the status, or repeat the command: "
-                + back.failures())
-        : SwitchOutcome.failed(
-            "ERR The switch has failed, and the shards have gone back: " + moves.failures());
-  }
-
-  private static SwitchOutcome incomplete(Round round) {
-    return SwitchOutcome.failed(
-        "ERR Not every shard has switched, so repeat the command: " + round.describe(any -> true));
-  }
-
   /** After a disaster there are no primaries to carry the order. */
-  private Message order(String site, boolean force) {
+  private Message message(Phase phase, String site) {
+    if (phase == Phase.CHECK) {
+      return new Message(List.of(CHECK, site), site, true, CHECK_MS, ShardSwitch::readCheck);
+    }
+    boolean force = phase == Phase.FORCE;
     List<String> words = List.of("SWITCH", node.own.groupId(), site, force ? "FORCE" : "-");
     return new Message(
         words, site, !force, SWITCH_MS, force ? ShardSwitch::readForced : SwitchOutcome::of);
@@ -242,20 +188,20 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     return true;
   }
 
-  private record Result(String shard, SwitchOutcome outcome) {}
-
   /** One step on all shards at once. */
   private final class Round {
+    private final SwitchRounds rounds;
+    private final Phase phase;
     private final Message message;
-    private final Predicate<String> concerns;
-    private final Consumer<Round> then;
+    private final Consumer<SwitchOutcome> then;
     private final Set<String> called = new HashSet<>();
-    private final Map<String, Result> resultsById = new LinkedHashMap<>();
+    private final Set<String> replied = new HashSet<>();
     private long mapVersion;
 
-    Round(Message message, Predicate<String> concerns, Consumer<Round> then) {
-      this.message = message;
-      this.concerns = concerns;
+    Round(SwitchRounds rounds, Phase phase, String site, Consumer<SwitchOutcome> then) {
+      this.rounds = rounds;
+      this.phase = phase;
+      this.message = message(phase, site);
       this.then = then;
     }
 
@@ -266,8 +212,8 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
         include(knownMap());
         include(node.map());
       }
-      Consumer<SwitchOutcome> own = outcome -> ended(OWN, new Result("this shard", outcome));
-      if (concerns.test(OWN)) {
+      Consumer<SwitchOutcome> own = outcome -> ended(OWN, "this shard", outcome);
+      if (rounds.concerns(phase, OWN)) {
         here.accept(own);
       } else {
         own.accept(SwitchOutcome.ALREADY_ACTIVE);
@@ -281,41 +227,30 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
       }
       mapVersion = map.version();
       for (Shard shard : othersIn(map)) {
-        if (concerns.test(shard.id()) && called.add(shard.id())) {
-          Consumer<SwitchOutcome> its =
-              outcome -> ended(shard.id(), new Result(shard.name(), outcome));
+        if (rounds.concerns(phase, shard.id()) && called.add(shard.id())) {
+          Consumer<SwitchOutcome> its = outcome -> ended(shard.id(), shard.name(), outcome);
           new ShardCall(node, shard, message, this::include, its).start();
         }
       }
     }
 
-    private void ended(String id, Result result) {
-      if (resultsById.putIfAbsent(id, result) == null && resultsById.size() == called.size()) {
-        then.accept(this);
+    private void ended(String id, String shard, SwitchOutcome outcome) {
+      if (replied.add(id)) {
+        rounds.results().add(new SwitchRounds.Result(phase, id, shard, outcome));
+        if (replied.size() == called.size()) {
+          goOn();
+        }
       }
     }
 
-    boolean hasFailed() {
-      return any(SwitchOutcome::hasFailed);
-    }
-
-    boolean any(Predicate<SwitchOutcome> which) {
-      return resultsById.values().stream().map(Result::outcome).anyMatch(which);
-    }
-
-    boolean wasNeedless(String id) {
-      return resultsById.containsKey(id) && resultsById.get(id).outcome.wasNeedless();
-    }
-
-    String failures() {
-      return describe(SwitchOutcome::hasFailed);
-    }
-
-    String describe(Predicate<SwitchOutcome> which) {
-      return resultsById.values().stream()
-          .filter(each -> which.test(each.outcome))
-          .map(each -> "[" + each.shard + "] " + each.outcome.text())
-          .collect(Collectors.joining(" "));
+    private void goOn() {
+      switch (rounds.after(phase)) {
+        case SwitchRounds.End end -> then.accept(end.outcome());
+        case Phase next -> {
+          String site = next == Phase.GO_BACK ? sites().otherThan(rounds.site()) : rounds.site();
+          new Round(rounds, next, site, then).start(own -> runHere(site, false, own));
+        }
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Durability;
@@ -345,6 +346,11 @@ public final class Shards {
     return host.hasIndexes() && !slots.isSpread() ? (seen + " search-indexes").strip() : seen;
   }
 
+  long notedNumber(String name) {
+    String note = entries.note(name);
+    return note == null ? 0 : Numbers.parseLong(note).orElse(0);
+  }
+
   long nowMs() {
     return env.clock().monotonicMs();
   }
@@ -363,9 +369,7 @@ public final class Shards {
     out.field("vigil_shard_ranges", SlotRanges.text(slots.owned()));
     out.field("vigil_shard_held_ranges", SlotRanges.text(slots.held()));
     out.field("vigil_shards_spread", slots.isSpread() ? 1 : 0);
-    out.field(
-        "vigil_shards_last_loss_timestamp_seconds",
-        Objects.requireNonNullElse(entries.note(Admission.LAST_LOSS), "0"));
+    out.field("vigil_shards_last_loss_timestamp_seconds", notedNumber(Admission.LAST_LOSS));
     if (coordinator != null) {
       InfoFields status = InfoFields.parse(new ShardsCommand(this).status(coordinator));
       out.field("vigil_shards_state", status.text("state"));

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /** SHARDS, which runs on the first group's primary. */
@@ -194,7 +193,7 @@ record ShardsCommand(Shards node) {
         "database:" + node.slots.database(),
         "spread:" + (node.slots.isSpread() ? 1 : 0),
         "cross_slot_commands:" + node.crossSlotCommands(),
-        "last_loss_timestamp_seconds:" + note(Admission.LAST_LOSS, "0"),
+        "last_loss_timestamp_seconds:" + node.notedNumber(Admission.LAST_LOSS),
         "slots_to_move:" + toMove,
         "move:"
             + (move == null
@@ -244,9 +243,5 @@ record ShardsCommand(Shards node) {
 
   private static String ranges(BitSet slots) {
     return SlotRanges.text(slots).replace(',', ' ');
-  }
-
-  private String note(String name, String absent) {
-    return Objects.requireNonNullElse(node.entries.note(name), absent);
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.consensus.View;
 import io.vigil.core.router.Shard;
 import io.vigil.core.router.ShardMap;
@@ -21,6 +22,41 @@ final class Succession {
 
   /** A new first group listens for this long for the shards of one that has lost its files. */
   private static final long LISTEN_MS = 1_000;
+
+  enum Verdict {
+    FREE,
+    AWAITS_LISTED_NODES,
+    ORPHANS_SILENT,
+    AWAITS_STATE,
+    AWAITS_OPERATOR,
+    AWAITS_LATER_MAP,
+    TAKES_OVER
+  }
+
+  /** Orphans are an earlier first group's shards, and the state is their users and functions. */
+  record Snapshot(
+      boolean orphansCall,
+      boolean orphansNoted,
+      boolean hasState,
+      List<Address> unheard,
+      boolean relaxed,
+      boolean listening) {
+    Verdict verdict() {
+      if (!orphansCall && orphansNoted) {
+        return Verdict.ORPHANS_SILENT;
+      }
+      if (!orphansCall) {
+        return unheard.isEmpty() ? Verdict.FREE : Verdict.AWAITS_LISTED_NODES;
+      }
+      if (!hasState) {
+        return Verdict.AWAITS_STATE;
+      }
+      if (!relaxed) {
+        return Verdict.AWAITS_OPERATOR;
+      }
+      return listening ? Verdict.AWAITS_LATER_MAP : Verdict.TAKES_OVER;
+    }
+  }
 
   private final Shards node;
 
@@ -52,11 +88,17 @@ final class Succession {
 
   /** True if it must not start over with all slots. */
   boolean isBlocked() {
-    return hasOrphans() || !unheard().isEmpty();
+    return snapshot().verdict() != Verdict.FREE;
   }
 
-  boolean hasOrphans() {
-    return inherited != null || node.entries.note(ORPHANS) != null;
+  private Snapshot snapshot() {
+    return new Snapshot(
+        inherited != null,
+        node.entries.note(ORPHANS) != null,
+        inheritedState != null,
+        unheard(),
+        node.isRelaxed(),
+        isListening());
   }
 
   /** The other shards' nodes in {@code vigil-shards} for which an empty first group waits. */
@@ -75,20 +117,24 @@ final class Succession {
 
   /** Empty unless it {@link #isBlocked}. */
   String waitingFor() {
+    return describe(snapshot());
+  }
+
+  private String describe(Snapshot seen) {
     String remedy = "SHARDS ACCEPT-LOSS " + node.nodes().getFirst().joined();
-    if (hasOrphans()) {
-      return "the operator: the shards belong to an earlier first group, whose data this one"
-          + " lacks. "
-          + remedy
-          + (inherited == null ? " starts without them, as none replies" : " takes its place");
-    }
-    return unheard().isEmpty()
-        ? ""
-        : Joining.text(unheard()).replace(',', ' ')
-            + ", which vigil-shards lists and which may have data. Start them. If they are gone for"
-            + " good, "
-            + remedy
-            + " starts without them";
+    return switch (seen.verdict()) {
+      case FREE -> "";
+      case AWAITS_LISTED_NODES ->
+          Joining.text(seen.unheard).replace(',', ' ')
+              + ", which vigil-shards lists and which may have data. Start them. If they are gone"
+              + " for good, "
+              + remedy
+              + " starts without them";
+      default ->
+          "the operator: the shards belong to an earlier first group, whose data this one lacks. "
+              + remedy
+              + (seen.orphansCall ? " takes its place" : " starts without them, as none replies");
+    };
   }
 
   void step() {
@@ -126,16 +172,13 @@ final class Succession {
     if (inheritedState == null && caller.map().version() == inherited.version()) {
       inheritedState = caller.state();
     }
-    if (inheritedState == null) {
-      return null;
-    }
-    if (!node.isRelaxed()) {
-      return "it waits for " + waitingFor();
-    }
-    if (!isListening()) { // Another shard may have a later map.
+    Snapshot seen = snapshot();
+    Verdict verdict = seen.verdict();
+    Invariant.check(verdict != Verdict.FREE, "a first group ignores an earlier one's shard");
+    if (verdict == Verdict.TAKES_OVER) {
       node.coordinator.admission.acceptLoss(node.nodes().getFirst());
     }
-    return null;
+    return verdict == Verdict.AWAITS_OPERATOR ? "it waits for " + describe(seen) : null;
   }
 
   /**

@@ -11,6 +11,25 @@ class FoundersTest {
   @CsvSource(
       textBlock =
           """
+          # own history, voted, peer, may join
+          ,  false, b/data=y,     true
+          x, false, b/data=x,     true
+          x, false, b/data=y,     false
+          x, false, b,            false
+          x, true,  b/data=y,     true
+          x, false, b/new/data=y, true
+          """)
+  void aNodeWithDataJoinsOnlyTheirDescendants(
+      String history, boolean voted, String other, boolean expected) {
+    Peer peer = Nodes.one(other);
+    var own = history == null ? null : new Heartbeat.Data(0, List.of(history));
+    assertThat(Founding.mayJoin(own, voted, peer.status(), peer.heartbeat())).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
           # this node, the others, situation, verdict
           a/new,        b/new c/new,            ,          READY
           b/new,        a/new c/new,            ,          LEFT_TO_ANOTHER_NODE

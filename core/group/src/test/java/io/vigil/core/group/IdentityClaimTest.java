@@ -41,7 +41,7 @@ class IdentityClaimTest {
             new IdentityClaim.Judge("a", "same", false, Nodes.address("a"), Nodes.address("a")),
             Nodes.VIEW,
             Map.of(Nodes.address("b"), new IdentityClaim.Seen(before, "b", before.position())),
-            () -> Nodes.all(replying).stream().map(Peer::contact).toList(),
+            Nodes.all(replying).stream().map(Peer::contact).toList(),
             bug -> false);
     assertThat(claim.verdict()).isEqualTo(expected);
   }

@@ -60,7 +60,8 @@ final class Nodes {
     long askedMs = words.contains("stale") ? 0 : NOW_MS;
     Status status = status(words);
     return new Peer(
-        new Contact(address, status, askedMs, NOW_MS, false, true, false, "", null),
+        new Contact(
+            address, status, askedMs, NOW_MS, false, !words.contains("unlinked"), false, "", null),
         Heartbeat.of(status),
         0,
         1);
@@ -76,7 +77,10 @@ final class Nodes {
             + (words.contains("leads") ? Status.LEADING : "")
             + (words.contains("unfit") ? Status.UNFIT : "")
             + (words.contains("abdicated") ? Status.ABDICATED : "");
-    LogPosition position = new LogPosition(5, Long.parseLong(value(words, "offset", "9")));
+    LogPosition position =
+        new LogPosition(
+            Long.parseLong(value(words, "epoch", "5")),
+            Long.parseLong(value(words, "offset", "9")));
     String data = value(words, "data", null);
     var heartbeat =
         new Heartbeat(

@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Handshakes;
@@ -22,6 +23,29 @@ import io.vigil.core.spec.Obstacle;
  * decides which replicas may synchronize from it.
  */
 public final class GroupMember {
+  /** Whether a replica with protected data of another lineage may replace them with this node's. */
+  enum Kinship {
+    /** It may have copied a founder whose attempt failed, and with it nothing but an id. */
+    EMPTY_FOUNDER,
+    /** A group that has restarted empty has lost its lineage, but not its view. */
+    MEMBER,
+    /** The ACCEPT-LOSS after a restore leaves only this node in the view. */
+    MEMBER_BEFORE_RESTORE,
+    STRANGER;
+
+    static Kinship of(Position theirs, Status voter, View view, boolean leads, boolean restored) {
+      Invariant.check(theirs.has(Position.PROTECTED), "a replica is refused for unprotected data");
+      if (theirs.has(Position.EMPTY) && leads) {
+        return EMPTY_FOUNDER;
+      }
+      if (voter != null && view.hasMember(voter.id())) {
+        return MEMBER;
+      }
+      boolean sameGroup = voter != null && view.isActive() && view.group().equals(voter.group());
+      return restored && sameGroup ? MEMBER_BEFORE_RESTORE : STRANGER;
+    }
+  }
+
   private final Replication node;
 
   GroupMember(Replication node) {
@@ -119,8 +143,7 @@ public final class GroupMember {
     Position theirs =
         replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
     Status voter = voterStatus(replica);
-    boolean member = voter != null && isOfSameView(voter);
-    if (isStranger(theirs) && !isEmptyFounder(theirs) && !member) {
+    if (hasOtherLineage(theirs) && kinship(theirs, voter) == Kinship.STRANGER) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }
     Handshakes handshakes = node.consensus().handshakes();
@@ -168,26 +191,13 @@ public final class GroupMember {
     }
   }
 
-  /** A node may have copied a founder whose attempt failed, and with it nothing but an id. */
-  private boolean isEmptyFounder(Position theirs) {
-    return theirs.has(Position.EMPTY)
-        && node.entry.hasGroup()
-        && node.consensus().leadership() != null;
+  private Kinship kinship(Position theirs, Status voter) {
+    boolean leads = node.entry.hasGroup() && node.consensus().leadership() != null;
+    boolean restored = !node.lineage.restore().equals(RestoreId.NONE);
+    return Kinship.of(theirs, voter, node.consensus().view(), leads, restored);
   }
 
-  /**
-   * A group that has restarted empty, or from a restored file, has lost its lineage but not its
-   * view. The ACCEPT-LOSS after a restore leaves only this node in that view.
-   */
-  private boolean isOfSameView(Status voter) {
-    View view = node.consensus().view();
-    return view.hasMember(voter.id())
-        || (!node.lineage.restore().equals(RestoreId.NONE)
-            && view.isActive()
-            && view.group().equals(voter.group()));
-  }
-
-  private boolean isStranger(Position theirs) {
+  private boolean hasOtherLineage(Position theirs) {
     String id = theirs.replicationId();
     return theirs.has(Position.PROTECTED)
         && !theirs.has(Position.VERIFIED)

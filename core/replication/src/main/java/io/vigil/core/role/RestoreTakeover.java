@@ -1,6 +1,8 @@
 package io.vigil.core.role;
 
+import io.vigil.core.base.Invariant;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.replica.Lineage;
 
@@ -11,6 +13,22 @@ import io.vigil.core.replication.replica.Lineage;
  * a primary that the Sentinels then point the other one at.
  */
 final class RestoreTakeover {
+  enum Verdict {
+    COPY,
+    COPY_IN_STRONG_GROUP,
+    TAKE_OVER;
+
+    /** {@code primary} is null for one that tells no position, such as Redis. */
+    static Verdict of(RestoreId own, Position primary, boolean strong, long wallMs) {
+      boolean managed = primary != null && primary.has(Position.MANAGED);
+      if (!managed || !own.supersedes(primary.restore(), wallMs)) {
+        return COPY;
+      }
+      Invariant.check(!own.equals(RestoreId.NONE), "a node that has restored nothing takes over");
+      return strong ? COPY_IN_STRONG_GROUP : TAKE_OVER;
+    }
+  }
+
   private final Replication node;
 
   /** The restore was made on this node, and no primary has shown yet that it has those data. */
@@ -46,20 +64,16 @@ final class RestoreTakeover {
   boolean refuses(SyncOffer offer) {
     Lineage lineage = node.lineage;
     Position primary = offer == null ? null : offer.start();
-    boolean superseded =
-        pending
-            && primary != null
-            && primary.has(Position.MANAGED)
-            && !node.replica.holdsOtherData()
-            && lineage.restore().supersedes(primary.restore(), node.env.clock().wallMs());
-    if (superseded && (offer.voter() != null || node.consensus().takesPart())) {
+    RestoreId own = pending && !node.replica.holdsOtherData() ? lineage.restore() : RestoreId.NONE;
+    boolean strong = offer != null && (offer.voter() != null || node.consensus().takesPart());
+    Verdict verdict = Verdict.of(own, primary, strong, node.env.clock().wallMs());
+    if (verdict == Verdict.COPY_IN_STRONG_GROUP) {
       node.log()
           .warning(
               "The primary's data replace the restored backup. To restore a strongly consistent"
                   + " group, stop its other nodes and run CONSISTENCY ACCEPT-LOSS.");
-      superseded = false;
     }
-    if (!superseded) {
+    if (verdict != Verdict.TAKE_OVER) {
       cancel();
       return false;
     }
