@@ -32,11 +32,8 @@ public final class ProxyMain {
       System.out.print(ProxyOptions.USAGE);
       return;
     }
-    try {
-      ProcessList.hide(typed, option -> option.endsWith("-pass"), true);
-    } catch (IOException e) {
-      System.err.println(e.getMessage());
-    }
+    ProcessList.hide(typed, option -> option.endsWith("-pass"), true)
+        .ifPresent(System.err::println);
     try {
       System.exit(new ProxyMain().run(ProxyOptions.parse(arguments)));
     } catch (ConfigError | CliExit | IOException e) {

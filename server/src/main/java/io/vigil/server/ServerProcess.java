@@ -72,7 +72,7 @@ final class ServerProcess {
     Failure.watchAllThreads(log);
     try {
       // Before the configuration is read, which may wait for the standard input.
-      hideSecrets();
+      ProcessList.hide(typed, this::isSecretOption, true).ifPresent(System.err::println);
       configuration.load(commandLine, log);
       if (sentinel && !sentinelFileIsUsable()) {
         return 1;
@@ -96,14 +96,6 @@ final class ServerProcess {
       log.warning(e.getMessage());
     }
     return 1;
-  }
-
-  private void hideSecrets() {
-    try {
-      ProcessList.hide(typed, this::isSecretOption, true);
-    } catch (IOException e) {
-      System.err.println(e.getMessage());
-    }
   }
 
   /** ACL rules and Sentinel's lines may hold passwords, and a command's new name serves as one. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -27,16 +28,16 @@ public final class ProcessList {
    * @param arguments those of {@code main}
    * @param isSecret is given an option with its dashes, and without a value in the same argument
    * @param severalValues whether an option's values reach to the next that begins with {@code --}
-   * @throws IOException with a warning for the user, if secrets stay visible
+   * @return a warning for the user, if secrets stay visible
    */
-  public static void hide(String[] arguments, Predicate<String> isSecret, boolean severalValues)
-      throws IOException {
+  public static Optional<String> hide(
+      String[] arguments, Predicate<String> isSecret, boolean severalValues) {
     boolean hasSecret = false;
     for (String argument : arguments) { // A stream would be the only one in a start of vigil-cli.
       hasSecret |= isSecret.test(name(argument));
     }
     if (!hasSecret) {
-      return;
+      return Optional.empty();
     }
     try {
       List<String> all = new ArrayList<>();
@@ -48,11 +49,12 @@ public final class ProcessList {
       own.clear();
       own.addAll(shown);
       overwrite(String.join("\0", all).getBytes(StandardCharsets.ISO_8859_1));
+      return Optional.empty();
     } catch (IOException e) {
       String reason =
           e instanceof NoSuchFileException ? "this system has no /proc" : e.getMessage();
-      throw new IOException(
-          "A password given as an option stays visible in the process list: " + reason, e);
+      return Optional.of(
+          "A password given as an option stays visible in the process list: " + reason);
     }
   }
 

@@ -72,7 +72,7 @@ public final class BackupTool implements AutoCloseable {
   }
 
   public List<Interval> ranges() throws IOException {
-    try (Store store = Stores.open(archive.toString())) {
+    try (Store store = Stores.open(archive.toString(), Map.of())) {
       return Archive.open(store).catalog().ranges();
     }
   }

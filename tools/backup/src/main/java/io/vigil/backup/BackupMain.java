@@ -19,11 +19,8 @@ public final class BackupMain {
   private BackupMain() {}
 
   public static void main(String[] args) {
-    try {
-      ProcessList.hide(args, Set.of("-a", "--pass", "-u")::contains, false);
-    } catch (IOException e) {
-      System.err.println("Warning: " + e.getMessage());
-    }
+    ProcessList.hide(args, Set.of("-a", "--pass", "-u")::contains, false)
+        .ifPresent(text -> System.err.println("Warning: " + text));
     CompletableFuture<Void> stop = new CompletableFuture<>();
     if (args.length > 0 && args[0].equals("run")) {
       Signals.onTermination(() -> stop.complete(null));

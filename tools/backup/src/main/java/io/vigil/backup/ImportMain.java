@@ -63,12 +63,9 @@ public final class ImportMain {
   private ImportMain() {}
 
   public static void main(String[] args) {
-    try {
-      if (Stream.of(args).anyMatch(each -> each.contains("@"))) {
-        ProcessList.hide(args, Set.of("--from", "--to")::contains, true);
-      }
-    } catch (IOException e) {
-      System.err.println("Warning: " + e.getMessage());
+    if (Stream.of(args).anyMatch(each -> each.contains("@"))) {
+      ProcessList.hide(args, Set.of("--from", "--to")::contains, true)
+          .ifPresent(text -> System.err.println("Warning: " + text));
     }
     Context context =
         new Context(

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -71,13 +72,12 @@ public final class CliMain {
   public static void main(String[] args) {
     PrintStream err =
         new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-    try {
-      ProcessList.hide(args, Set.of("-a", "--pass", "-u", "--cluster-from-pass")::contains, false);
-    } catch (IOException e) {
-      // Scripts pass this option to keep the error stream empty.
-      if (!List.of(args).contains("--no-auth-warning")) {
-        err.println("Warning: " + e.getMessage());
-      }
+    Optional<String> warning =
+        ProcessList.hide(
+            args, Set.of("-a", "--pass", "-u", "--cluster-from-pass")::contains, false);
+    // Scripts pass this option to keep the error stream empty.
+    if (warning.isPresent() && !List.of(args).contains("--no-auth-warning")) {
+      err.println("Warning: " + warning.get());
     }
     boolean outputIsTerminal = Environment.isOutputTerminal() || System.getenv("FAKETTY") != null;
     CliMain main =

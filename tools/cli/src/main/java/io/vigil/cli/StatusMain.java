@@ -57,11 +57,8 @@ public final class StatusMain {
   private StatusMain() {}
 
   public static void main(String[] args) {
-    try {
-      ProcessList.hide(args, Set.of("-a", "--pass", "-u")::contains, false);
-    } catch (IOException e) {
-      System.err.println("Warning: " + e.getMessage());
-    }
+    ProcessList.hide(args, Set.of("-a", "--pass", "-u")::contains, false)
+        .ifPresent(text -> System.err.println("Warning: " + text));
     System.exit(
         run(SystemText.argumentBytes(args), System.getenv(), System.in, System.out, System.err));
   }

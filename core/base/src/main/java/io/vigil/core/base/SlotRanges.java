@@ -64,4 +64,10 @@ public final class SlotRanges {
         });
     return words;
   }
+
+  public static BitSet minus(BitSet slots, BitSet others) {
+    BitSet rest = (BitSet) slots.clone();
+    rest.andNot(others);
+    return rest;
+  }
 }

@@ -22,7 +22,9 @@ public interface Log {
   }
 
   /** True when a line of {@code level} would be written: ask before building a costly message. */
-  boolean isEnabled(Level level);
+  default boolean isEnabled(Level level) {
+    return true;
+  }
 
   void log(Level level, String message);
 

@@ -119,9 +119,7 @@ final class Admission {
       throw new CommandError(
           "ERR it is a copy of the shard " + listed.name() + ", or that has only just stopped");
     }
-    node.env
-        .log()
-        .notice("The shard " + listed.name() + " calls from " + Joining.text(nodes) + ".");
+    node.logger.notice("The shard " + listed.name() + " calls from " + Joining.text(nodes) + ".");
     replace(listed, new Shard(listed.id(), nodes, listed.leaving()));
   }
 
@@ -158,7 +156,7 @@ final class Admission {
 
   /** Call once this group owns every slot and is the only one in the map. */
   void becomeAlone() {
-    node.env.log().notice("The first group is alone again, and runs every command.");
+    node.logger.notice("The first group is alone again, and runs every command.");
     node.replication.consensus().changeSlots("");
     ShardMap map = node.map();
     node.entries.note(ALONE_SINCE, Long.toString(map.version()));
@@ -290,7 +288,7 @@ final class Admission {
     }
     List<Shard> shards = new ArrayList<>(node.map().shards());
     shards.add(shard);
-    node.env.log().notice("The group " + shard.name() + " joins as a shard.");
+    node.logger.notice("The group " + shard.name() + " joins as a shard.");
     publish(node.map().with(shards));
   }
 
@@ -330,7 +328,7 @@ final class Admission {
   }
 
   void drop(Shard shard) {
-    node.env.log().notice("The shard " + shard.name() + " has been removed.");
+    node.logger.notice("The shard " + shard.name() + " has been removed.");
     publish(
         node.map().with(node.map().shards().stream().filter(each -> !each.equals(shard)).toList()));
   }
@@ -364,7 +362,7 @@ final class Admission {
   }
 
   void noteLoss(Address address) {
-    node.env.log().warning("Keys of the shard at " + address + " are lost.");
+    node.logger.warning("Keys of the shard at " + address + " are lost.");
     node.entries.note(LAST_LOSS, Long.toString(node.env.clock().wallMs() / 1000));
   }
 }

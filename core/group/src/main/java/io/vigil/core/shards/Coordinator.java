@@ -145,7 +145,7 @@ final class Coordinator {
     if (behind.isEmpty()) {
       each.reply.complete(ReplyWriter::ok);
     } else if (node.nowMs() >= each.untilMs) {
-      String names = behind.stream().map(link -> nameOf(link.id)).collect(Collectors.joining("; "));
+      String names = behind.stream().map(ShardLink::name).collect(Collectors.joining("; "));
       each.reply.complete(
           out ->
               out.error(

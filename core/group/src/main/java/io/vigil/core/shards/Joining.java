@@ -130,7 +130,7 @@ final class Joining implements RespLink.Events {
   private void waitFor(String what) {
     if (!what.equals(problem)) {
       problem = what;
-      node.env.log().warning("This group is not a working shard. It waits for " + what + ".");
+      node.logger.warning("This group is not a working shard. It waits for " + what + ".");
     }
   }
 

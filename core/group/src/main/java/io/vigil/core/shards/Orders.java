@@ -148,8 +148,7 @@ final class Orders {
       case "MOVE/5" -> {
         KnownShard target = node.directory.find(words[3]);
         BitSet slots = slots(words[4]);
-        BitSet foreign = (BitSet) slots.clone();
-        foreign.andNot(node.own.ledger().owned());
+        BitSet foreign = SlotRanges.minus(slots, node.own.ledger().owned());
         if (isOurs
             && isIdle()
             && foreign.isEmpty()
@@ -228,11 +227,9 @@ final class Orders {
       return;
     }
     if (copiedDigest != null && !copiedDigest.equals(node.state().digest())) {
-      node.env
-          .log()
-          .warning(
-              "Users or settings were changed in this shard's files, and the first group's replace"
-                  + " them. Make the change there.");
+      node.logger.warning(
+          "Users or settings were changed in this shard's files, and the first group's replace"
+              + " them. Make the change there.");
     }
     adopt(values);
     copiedDigest = node.state().digest();

@@ -33,7 +33,7 @@ record OutsideReplicas(Shards node) {
     }
     for (Replica replica : node.replication.primary.links()) {
       if (expectsAllKeys(replica) && !replica.session().isClosing()) {
-        node.env.log().warning("Disconnecting replica " + replica.name() + ": " + REASON + ".");
+        node.logger.warning("Disconnecting replica " + replica.name() + ": " + REASON + ".");
         replica.session().close("it would get only one shard");
       }
     }

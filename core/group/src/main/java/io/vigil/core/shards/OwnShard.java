@@ -156,11 +156,9 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
       try {
         ledger = SlotLedger.parse(text);
       } catch (IllegalArgumentException damaged) {
-        node.env
-            .log()
-            .warning(
-                "The slots stored with the data are damaged, so the first group will assign them: "
-                    + damaged.getMessage());
+        node.logger.warning(
+            "The slots stored with the data are damaged, so the first group will assign them: "
+                + damaged.getMessage());
         ledger = SlotLedger.parse("");
       }
     }

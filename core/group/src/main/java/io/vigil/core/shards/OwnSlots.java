@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.SlotRanges;
 import io.vigil.core.router.LocalSlots;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -33,8 +34,7 @@ public final class OwnSlots implements LocalSlots {
         && nowSpread == spread) {
       return;
     }
-    BitSet lost = (BitSet) owned.clone();
-    lost.andNot(nowOwned);
+    BitSet lost = SlotRanges.minus(owned, nowOwned);
     owned = nowOwned;
     held = nowHeld;
     first = nowFirst;

@@ -1,6 +1,7 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.base.Invariant;
+import io.vigil.core.base.SlotRanges;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -224,9 +225,7 @@ final class Planner {
   // ---- slots
 
   private BitSet movable(Holder shard) {
-    BitSet slots = (BitSet) shard.slots.clone();
-    slots.andNot(excluded);
-    return slots;
+    return SlotRanges.minus(shard.slots, excluded);
   }
 
   private IntStream largestFirst(BitSet slots) {

@@ -218,7 +218,7 @@ final class Planning {
     // A shard that lacks a node may misjudge its limit.
     ShardLink unfit = links().stream().filter(link -> !link.report.fit()).findFirst().orElse(null);
     if (unfit != null) {
-      obstacle = offline(coordinator.nameOf(unfit.id));
+      obstacle = offline(unfit.name());
       return;
     }
     plan = planner.byBytes();

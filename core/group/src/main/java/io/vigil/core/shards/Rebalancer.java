@@ -58,7 +58,7 @@ final class Rebalancer {
     List<ShardLink> all = List.copyOf(coordinator.links.values());
     for (ShardLink link : all) {
       if (!link.problem.isEmpty()) {
-        waitingFor = "the shard " + name(link) + ": " + link.problem;
+        waitingFor = "the shard " + link.name() + ": " + link.problem;
         return;
       }
     }
@@ -103,7 +103,7 @@ final class Rebalancer {
       String failure = move.source.report.failure();
       waitingFor =
           "another attempt to move slots from "
-              + name(move.source)
+              + move.source.name()
               + (failure.isEmpty() ? "" : " (see last_failure in SHARDS STATUS)");
       planning.failed(move.slots, move.source.report.failedSlot(), failure);
     }
@@ -174,13 +174,13 @@ final class Rebalancer {
     ShardLink source = coordinator.links.get(plan.source());
     ShardLink target = coordinator.links.get(plan.target());
     if (!source.report.fit() || !target.report.fit()) {
-      waitingFor = Planning.offline(name(source.report.fit() ? target : source));
+      waitingFor = Planning.offline((source.report.fit() ? target : source).name());
       planning.discard();
       return;
     }
     if (source.report.outdated()) {
       waitingFor =
-          "an upgrade of the shard " + name(source) + ": release 0.4.0 can lose writes in a move";
+          "an upgrade of the shard " + source.name() + ": release 0.4.0 can lose writes in a move";
       return;
     }
     ShardHost.Load load = target.report.load();
@@ -222,9 +222,5 @@ final class Rebalancer {
               + -spareBytes
               + " bytes for its keys. Add memory or a shard first");
     }
-  }
-
-  private String name(ShardLink link) {
-    return coordinator.nameOf(link.id);
   }
 }

@@ -40,7 +40,7 @@ record Reconciler(Shards node, Coordinator coordinator) {
     List<String> names =
         all.stream()
             .filter(link -> link.report.ledger().owned().intersects(twice))
-            .map(this::name)
+            .map(ShardLink::name)
             .toList();
     return "the operator: the shards "
         + String.join(" and ", names)
@@ -57,8 +57,7 @@ record Reconciler(Shards node, Coordinator coordinator) {
     if (link.isAwaiting() || !link.problem.isEmpty()) {
       throw new CommandError("TRYAGAIN That shard has yet to reply");
     }
-    BitSet kept = (BitSet) link.report.ledger().owned().clone();
-    kept.andNot(conflict);
+    BitSet kept = SlotRanges.minus(link.report.ledger().owned(), conflict);
     link.order("GRANT", Long.toString(link.report.version()), kept);
     return true;
   }
@@ -84,8 +83,7 @@ record Reconciler(Shards node, Coordinator coordinator) {
       free.or(ledger.owned());
     } else if (doubted.size() > 1) {
       // The ledger may have lost an import whose keys are on disk.
-      BitSet claimed = (BitSet) next.stored().clone();
-      claimed.andNot(ledger.moving(false));
+      BitSet claimed = SlotRanges.minus(next.stored(), ledger.moving(false));
       claimed.or(ledger.moving(true));
       others.forEach(each -> claimed.andNot(each.ledger().owned()));
       claimed.or(ledger.owned());
@@ -108,16 +106,14 @@ record Reconciler(Shards node, Coordinator coordinator) {
   private void order(ShardLink next, BitSet free) {
     SlotLedger ledger = next.report.ledger();
     if (!free.equals(ledger.owned())) {
-      node.env
-          .log()
-          .warning(
-              "After a loss of data, the shard "
-                  + name(next)
-                  + " owns the slots ["
-                  + SlotRanges.text(free)
-                  + "] instead of ["
-                  + SlotRanges.text(ledger.owned())
-                  + "].");
+      node.logger.warning(
+          "After a loss of data, the shard "
+              + next.name()
+              + " owns the slots ["
+              + SlotRanges.text(free)
+              + "] instead of ["
+              + SlotRanges.text(ledger.owned())
+              + "].");
     }
     if (!givenUp(next.report.stored(), ledger, free).isEmpty()) {
       coordinator.admission.noteLoss(next.report.nodes().getFirst());
@@ -130,15 +126,10 @@ record Reconciler(Shards node, Coordinator coordinator) {
    * has served alone has an empty ledger.
    */
   static BitSet givenUp(BitSet stored, SlotLedger ledger, BitSet granted) {
-    BitSet slots = (BitSet) stored.clone();
-    slots.andNot(granted);
+    BitSet slots = SlotRanges.minus(stored, granted);
     if (!ledger.owned().isEmpty()) {
       slots.and(ledger.owned());
     }
     return slots;
-  }
-
-  private String name(ShardLink link) {
-    return coordinator.nameOf(link.id);
   }
 }

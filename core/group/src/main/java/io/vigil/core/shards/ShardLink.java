@@ -61,6 +61,10 @@ final class ShardLink implements RespLink.Events {
     return id.equals(node.own.groupId());
   }
 
+  String name() {
+    return coordinator.nameOf(id);
+  }
+
   boolean isAwaiting() {
     return awaiting;
   }

@@ -64,8 +64,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
       runHere(
           site,
           false,
-          outcome ->
-              node.env.log().notice("Going back to the site " + site + ": " + outcome.text()));
+          outcome -> node.logger.notice("Going back to the site " + site + ": " + outcome.text()));
     }
   }
 
@@ -152,7 +151,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
         && sites.switches() == 0
         && !sites.wanted().equals(site)) {
       String step = "This new shard first switches to the site " + site;
-      runHere(site, false, outcome -> node.env.log().notice(step + ": " + outcome.text()));
+      runHere(site, false, outcome -> node.logger.notice(step + ": " + outcome.text()));
       throw new CommandError("ERR " + step);
     }
   }

@@ -10,6 +10,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.ReplicatedLog;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.Member;
@@ -50,6 +51,7 @@ public final class Shards {
   static final String MAP = "map";
 
   final Env env;
+  final Log logger;
   final Settings settings;
   final Replication replication;
   final ReplicatedLog log;
@@ -111,6 +113,7 @@ public final class Shards {
   public Shards(Settings settings, Parts parts) {
     this.settings = settings;
     env = parts.env;
+    logger = env.log();
     replication = parts.replication;
     log = parts.log;
     group = parts.group;

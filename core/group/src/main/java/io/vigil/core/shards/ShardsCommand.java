@@ -199,9 +199,9 @@ record ShardsCommand(Shards node) {
             + (move == null
                 ? ""
                 : "from="
-                    + coordinator.nameOf(move.source().id)
+                    + move.source().name()
                     + ",to="
-                    + coordinator.nameOf(move.target().id)
+                    + move.target().name()
                     + ",ranges="
                     + ranges(move.slots())),
         "paused:" + (Rebalancer.isPaused(node) ? 1 : 0),

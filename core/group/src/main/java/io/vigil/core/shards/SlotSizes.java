@@ -1,6 +1,7 @@
 package io.vigil.core.shards;
 
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.SlotWalk;
@@ -70,8 +71,7 @@ public final class SlotSizes {
   /** Starts a walk if one is due. {@code nowOwned} must not change afterwards. */
   public void refresh(BitSet nowOwned) {
     long nowMs = env.clock().monotonicMs();
-    BitSet arrived = (BitSet) nowOwned.clone();
-    arrived.andNot(owned);
+    BitSet arrived = SlotRanges.minus(nowOwned, owned);
     boolean changed = !walked.equals(version());
     boolean stale = changed && nowMs - refreshedMs > STALE_MS;
     owned = nowOwned;

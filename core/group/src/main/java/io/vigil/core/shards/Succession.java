@@ -148,7 +148,7 @@ final class Succession {
     }
     String awaited = waitingFor();
     if (!awaited.isEmpty() && !awaited.equals(node.entries.note(Standing.WAITING))) {
-      node.env.log().warning("This first group does not serve. It waits for " + awaited + ".");
+      node.logger.warning("This first group does not serve. It waits for " + awaited + ".");
     }
     node.entries.note(Standing.WAITING, awaited.isEmpty() ? null : awaited);
   }

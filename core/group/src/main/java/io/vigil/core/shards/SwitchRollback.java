@@ -58,14 +58,8 @@ final class SwitchRollback {
 
   private void order(ShardState shard, String site) {
     String name = coordinator.nameOf(shard.id());
-    node.env
-        .log()
-        .warning(
-            "A switch of sites has stopped halfway. The shard "
-                + name
-                + " goes back to "
-                + site
-                + ".");
+    node.logger.warning(
+        "A switch of sites has stopped halfway. The shard " + name + " goes back to " + site + ".");
     coordinator.links.get(shard.id()).order("RETURN", shard.sites().switches() + " " + site);
   }
 }

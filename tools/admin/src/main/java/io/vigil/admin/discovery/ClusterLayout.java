@@ -1,6 +1,7 @@
 package io.vigil.admin.discovery;
 
 import io.vigil.admin.client.Address;
+import io.vigil.core.base.SlotRanges;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -112,8 +113,7 @@ final class ClusterLayout implements Layout {
     BitSet taken = new BitSet();
     for (Claim claim : claims) {
       NodeLine line = claim.line;
-      BitSet slots = (BitSet) line.slots().clone();
-      slots.andNot(taken);
+      BitSet slots = SlotRanges.minus(line.slots(), taken);
       taken.or(slots);
       boolean required = !slots.isEmpty() || !line.open().isEmpty() || partners.contains(line.id());
       boolean deposed = slots.isEmpty() && !line.slots().isEmpty();

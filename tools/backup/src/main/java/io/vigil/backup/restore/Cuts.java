@@ -1,5 +1,7 @@
 package io.vigil.backup.restore;
 
+import static io.vigil.core.base.SlotRanges.minus;
+
 import io.vigil.backup.archive.Catalog;
 import io.vigil.backup.archive.Checkpoint;
 import io.vigil.core.base.ByteString;
@@ -189,11 +191,5 @@ final class Cuts {
         shard.checkpoints.stream()
             .filter(c -> c.offset() < shard.cut || (c.offset() == shard.cut && c.ms() <= atMs))
             .count();
-  }
-
-  private static BitSet minus(BitSet slots, BitSet others) {
-    BitSet rest = (BitSet) slots.clone();
-    rest.andNot(others);
-    return rest;
   }
 }

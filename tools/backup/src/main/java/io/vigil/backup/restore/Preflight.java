@@ -8,6 +8,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Units;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
@@ -65,8 +66,7 @@ final class Preflight {
 
   /** An unused key that a primary serves; null if all of its slots are moving. */
   static byte[] probeKey(Primary primary) {
-    BitSet stable = (BitSet) primary.slots().clone();
-    stable.andNot(primary.open());
+    BitSet stable = SlotRanges.minus(primary.slots(), primary.open());
     return stable.isEmpty() ? null : bytes(Transfer.unusedKey(stable::get));
   }
 

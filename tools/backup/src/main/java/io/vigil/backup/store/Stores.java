@@ -17,11 +17,6 @@ public final class Stores {
 
   private Stores() {}
 
-  /** Opens a destination with the settings in the process's environment. */
-  public static Store open(String destination) throws IOException {
-    return open(destination, System.getenv());
-  }
-
   public static Store open(String destination, Map<String, String> environment) throws IOException {
     return open(destination, environment, System.err::println);
   }

@@ -21,18 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class JoinMain {
   private static final long RETRY_MS = 500;
 
-  private static final Log LOG =
-      new Log() {
-        @Override
-        public boolean isEnabled(Level level) {
-          return true;
-        }
-
-        @Override
-        public void log(Level level, String message) {
-          System.err.println("vigil join: " + message);
-        }
-      };
+  private static final Log LOG = (level, message) -> System.err.println("vigil join: " + message);
 
   private interface Attempt<T> {
     T run() throws IOException;

@@ -21,10 +21,6 @@ final class GroupLayout {
   private final int standby;
   private final boolean sharded;
 
-  GroupLayout(Path directory, int firstPort, int primaries, int replicas, int sentinelCount) {
-    this(directory, firstPort, primaries, replicas, 0, sentinelCount, false);
-  }
-
   /**
    * Counts the ports from the first node's on.
    *

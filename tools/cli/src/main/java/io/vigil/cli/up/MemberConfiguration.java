@@ -21,16 +21,7 @@ import java.util.stream.Stream;
  * for the member to report, so that a mistake in one file does not stop the group.
  */
 record MemberConfiguration(Settings settings, ConfigLoader loader) {
-  private static final Log SILENT =
-      new Log() {
-        @Override
-        public boolean isEnabled(Level level) {
-          return false;
-        }
-
-        @Override
-        public void log(Level level, String message) {}
-      };
+  private static final Log SILENT = (level, message) -> {};
 
   static MemberConfiguration read(Member member) throws IOException {
     Host host = new SystemHost(System::exit);

@@ -36,11 +36,8 @@ public final class UpMain {
       out.print(UpOptions.USAGE);
       return;
     }
-    try {
-      ProcessList.hide(arguments, "--password"::equals, false);
-    } catch (IOException e) {
-      err.println("vigil up: " + e.getMessage());
-    }
+    ProcessList.hide(arguments, "--password"::equals, false)
+        .ifPresent(text -> err.println("vigil up: " + text));
     UpOptions options;
     try {
       options = UpOptions.parse(arguments);

@@ -14,7 +14,7 @@ class FailoverStepsTest {
 
   private FailoverSteps steps(int primaries) {
     return new FailoverSteps(
-        new GroupLayout(Path.of(""), 7000, primaries, 2, 0),
+        new GroupLayout(Path.of(""), 7000, primaries, 2, 0, 0, false),
         (node, text) -> lines.add(node + " " + text));
   }
 

@@ -392,7 +392,7 @@ class GroupFolderTest {
         .hasMessageContaining("the last node would listen on 65536");
     assertThatThrownBy(() -> open("--port", "55531", "--cluster", "3"))
         .hasMessageContaining("the last cluster bus would listen on 65536");
-    assertThat(new GroupLayout(Path.of("up"), 65_533, 1, 2, 0).nodes()).hasSize(3);
+    assertThat(new GroupLayout(Path.of("up"), 65_533, 1, 2, 0, 0, false).nodes()).hasSize(3);
   }
 
   @ParameterizedTest

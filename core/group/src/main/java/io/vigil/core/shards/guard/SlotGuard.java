@@ -9,6 +9,7 @@ import static io.vigil.core.shards.guard.Placement.WHOLE;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.SlotRanges;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.BlockedCommands;
@@ -169,8 +170,7 @@ public final class SlotGuard {
       boolean runs = isAlone() || in.session().isClusterClient();
       return !runs ? turnAway(in) : slots.held().isEmpty() ? null : await(in);
     }
-    BitSet foreign = (BitSet) part.clone();
-    foreign.andNot(slots.owned());
+    BitSet foreign = SlotRanges.minus(part, slots.owned());
     // A flush empties the whole database, the slots that are about to arrive included.
     boolean flushes = in.spec().has(CommandFlag.WRITE) && !requests.flushesOnlyPart();
     if (flushes ? !part.equals(slots.owned()) : !foreign.isEmpty()) {
