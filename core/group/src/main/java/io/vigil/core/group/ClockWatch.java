@@ -83,11 +83,9 @@ final class ClockWatch {
     return new Origin(wallMs - peer.contact().heardMs() - 1, wallMs - peer.contact().askedMs() + 1);
   }
 
-  /** Why an election should wait, or null. TTLs set by a clock that is behind would end early. */
-  String objection() {
-    return tied && group.nowMs() - tiedSinceMs < TIE_BREAK_MS
-        ? "the clocks of the nodes that reply disagree, and another node may show which is right"
-        : null;
+  /** True if an election should wait. TTLs set by a clock that is behind would end early. */
+  boolean awaitsTieBreak() {
+    return tied && group.nowMs() - tiedSinceMs < TIE_BREAK_MS;
   }
 
   /** How far the clocks of this node and of those that reply are ahead of the group's time. */

@@ -1,10 +1,12 @@
 package io.vigil.core.group;
 
+import io.vigil.core.consensus.Objection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** What keeps a node from forming or joining a group; {@code details} fill the kind's text. */
-record FoundingVerdict(Kind kind, List<Object> details) {
+record FoundingVerdict(Kind kind, List<Object> details) implements Objection {
   enum Kind {
     READY(""),
     APART("%s"),
@@ -56,8 +58,12 @@ record FoundingVerdict(Kind kind, List<Object> details) {
     return kind == Kind.READY;
   }
 
-  /** Null if it {@link #isReady}. */
-  String objection() {
-    return isReady() ? null : String.format(Locale.ROOT, kind.text, details.toArray());
+  Optional<Objection> objection() {
+    return isReady() ? Optional.empty() : Optional.of(this);
+  }
+
+  @Override
+  public String text() {
+    return String.format(Locale.ROOT, kind.text, details.toArray());
   }
 }

@@ -5,6 +5,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Manager;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
@@ -14,6 +15,7 @@ import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Refusal;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Runs a group's parts on each step of {@link Consensus}, and answers its questions. */
@@ -127,11 +129,10 @@ final class GroupManager implements Manager {
           : "synchronizing with " + group.primary() + syncHint();
     }
     Founders founders = group.founding.founders();
-    String reason = (group.self() == null ? founders.verdict() : founders.conflict()).objection();
-    reason = reason == null ? group.nomination.objection() : reason;
-    return reason == null
-        ? group.nomination.preVote().abstention(consensus.isVoter()).text
-        : reason;
+    FoundingVerdict setUp = group.self() == null ? founders.verdict() : founders.conflict();
+    Optional<String> reason =
+        setUp.objection().or(group.nomination::objection).map(Objection::text);
+    return reason.orElseGet(() -> group.nomination.preVote().abstention(consensus.isVoter()).text);
   }
 
   private String syncHint() {
@@ -225,7 +226,7 @@ final class GroupManager implements Manager {
 
   @Override
   public boolean askedBy(Status peer, Session session) {
-    boolean admitted = objectionTo(peer) == null;
+    boolean admitted = objectionTo(peer).isEmpty();
     boolean accepted = admitted && accepts(peer);
     session.markGroupPeer();
     if (admitted) {
@@ -246,10 +247,12 @@ final class GroupManager implements Manager {
   }
 
   @Override
-  public String objectionTo(Status peer) {
-    String objection = group.identities.objectionTo(peer);
-    objection = objection == null ? group.sites.objectionTo(siteOf(peer)) : objection;
-    return objection == null ? group.sharding.objectionTo(peer) : objection;
+  public Optional<Objection> objectionTo(Status peer) {
+    return group
+        .identities
+        .objectionTo(peer)
+        .or(() -> group.sites.objectionTo(siteOf(peer)))
+        .or(() -> group.sharding.objectionTo(peer));
   }
 
   @Override
@@ -286,14 +289,14 @@ final class GroupManager implements Manager {
   }
 
   @Override
-  public String objectionToStanding() {
+  public Optional<Objection> objectionToStanding() {
     return group.nomination.isContested()
-        ? "another node is requesting votes"
+        ? Optional.of(() -> "another node is requesting votes")
         : group.nomination.objection();
   }
 
   @Override
-  public String objectionToForming(boolean requested) {
+  public Optional<Objection> objectionToForming(boolean requested) {
     return group.founding.founders().verdict().objection();
   }
 

@@ -1,7 +1,9 @@
 package io.vigil.core.group;
 
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
+import java.util.Optional;
 
 /**
  * Keeps nodes out of a shard that would serve every slot. A view has slots only once the group is
@@ -49,22 +51,24 @@ public final class GroupSharding {
 
   /** Why this node must not run with its data, or null. */
   public String objectionToData() {
-    return objectionTo(line());
+    return objectionTo(line()).map(Objection::text).orElse(null);
   }
 
-  String objectionTo(Status peer) {
+  Optional<Objection> objectionTo(Status peer) {
     Heartbeat said = group.consensus().view().slots().isEmpty() ? null : Heartbeat.of(peer);
-    return said == null ? null : objectionTo(said.shards());
+    return said == null ? Optional.empty() : objectionTo(said.shards());
   }
 
-  private String objectionTo(String line) {
+  private Optional<Objection> objectionTo(String line) {
     String slots = group.consensus().view().slots();
     int dot = slots.indexOf('.');
     return dot < 0 || slots.startsWith(line + ".")
-        ? null
-        : "The group is a shard, so its nodes need release 0.4.0 or later, vigil-shards, and"
-            + " vigil-shards-database "
-            + slots.substring(0, dot)
-            + ".";
+        ? Optional.empty()
+        : Optional.of(
+            () ->
+                "The group is a shard, so its nodes need release 0.4.0 or later, vigil-shards, and"
+                    + " vigil-shards-database "
+                    + slots.substring(0, dot)
+                    + ".");
   }
 }

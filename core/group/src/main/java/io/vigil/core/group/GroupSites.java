@@ -2,6 +2,7 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
@@ -12,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -248,18 +250,17 @@ public final class GroupSites {
 
   /** Why this node must not run with its data, or null. */
   public String objectionToData() {
-    return objectionTo(own());
+    return objectionTo(own()).map(Objection::text).orElse(null);
   }
 
-  /** Why a node with this {@code vigil-group-site} must stay out, or null. */
-  String objectionTo(String site) {
-    return !stored().exist() || stored().has(site)
-        ? null
-        : "The group has two sites, so its nodes need vigil-group-site "
-            + active()
-            + " or "
-            + standby()
-            + ".";
+  /** Why a node with this {@code vigil-group-site} must stay out. */
+  Optional<Objection> objectionTo(String site) {
+    if (!stored().exist() || stored().has(site)) {
+      return Optional.empty();
+    }
+    String names = active() + " or " + standby();
+    return Optional.of(
+        () -> "The group has two sites, so its nodes need vigil-group-site " + names + ".");
   }
 
   /** For a node that has no view yet, and so cannot tell why the primary refuses it. */

@@ -2,6 +2,7 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.group.IdentityClaim.Seen;
 import io.vigil.core.group.Introduction.Holder;
@@ -9,6 +10,7 @@ import io.vigil.core.group.Introduction.Reminder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Remembers who has replied from where, and acts on each peer's {@link IdentityClaim}. */
 final class Identities {
@@ -39,14 +41,14 @@ final class Identities {
         .encode();
   }
 
-  /** Why the sender of this request must neither get a vote nor replicate; null if it may. */
-  String objectionTo(Status sender) {
+  /** Why the sender of this request must neither get a vote nor replicate. */
+  Optional<Objection> objectionTo(Status sender) {
     IdentityClaim claim = isOtherProcess(sender) ? claimOf(sender) : null;
     String objection = claim == null ? null : objection(claim);
     if (objection != null && sender.isRelatedTo(group.controls().status())) {
       noteRefusal(sender, claim.holder(), objection);
     }
-    return objection;
+    return objection == null ? Optional.empty() : Optional.of(() -> objection);
   }
 
   /** A restart looks like a second holder until the link to the former process has failed. */

@@ -1,6 +1,10 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Status;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides when this node stands for election. It first needs a pre-vote: fresh replies from a
@@ -41,39 +45,35 @@ final class Nomination {
   }
 
   PreVote preVote() {
+    List<String> recoverers = group.controls().recoverers();
     return new PreVote(
         group.consensus().view(),
         group.controls().status(),
         group.priority(),
         group.roster.peers().stream().filter(Peer::isMember).toList(),
-        group.controls().recoverers(),
+        recoverers,
+        recoverers.isEmpty() ? group.controls().recoveryObstacle() : null,
+        group.clocks.awaitsTieBreak(),
         group.watch.lostMs(),
         group.controls().votedMs());
   }
 
-  /** Why this node may not request votes; null if it may. */
-  String objection() {
+  /** Why this node may not request votes. */
+  Optional<Objection> objection() {
     if (group.watch.withholdsVote()) {
-      return group.primary() == null
-          ? "looking for the group's primary"
-          : "the primary is " + group.primary();
+      Address primary = group.primary();
+      return Optional.of(
+          () -> primary == null ? "looking for the group's primary" : "the primary is " + primary);
     }
     return objection(preVote());
   }
 
-  private String objection(PreVote vote) {
-    String obstacle = vote.recoverers().isEmpty() ? group.controls().recoveryObstacle() : null;
-    if (obstacle != null) {
-      return obstacle;
-    }
-    return switch (vote.result(group.env.plantedBug())) {
-      case PASSED -> group.clocks.objection();
-      case AWAITS_RECOVERERS -> "waiting for the other nodes to recover the group";
+  private Optional<Objection> objection(PreVote vote) {
+    PreVote.Result result = vote.result(group.env.plantedBug());
+    return switch (result) {
+      case PASSED -> Optional.empty();
       case NO_VIEW -> group.founding.founders().verdict().objection();
-      case STANDBY_CUT_OFF ->
-          "this standby reaches no majority of the active site, " + group.sites.active();
-      case OTHERS_HEAR_PRIMARY -> "other voters still hear a primary that this node cannot reach";
-      case NO_MAJORITY -> vote.view().describeMissing(vote::canVote);
+      default -> Optional.of(() -> vote.describe(result));
     };
   }
 
@@ -87,7 +87,7 @@ final class Nomination {
     Status own = group.controls().status();
     reportElection(own);
     PreVote vote = preVote();
-    boolean passes = objection(vote) == null;
+    boolean passes = objection(vote).isEmpty();
     if (group.controls().isElecting()
         || vote.abstention(group.consensus().isVoter()) != PreVote.Abstention.NONE
         || isContested()

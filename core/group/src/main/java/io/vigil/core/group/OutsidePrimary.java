@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.role.GroupEntry;
 
 /**
@@ -74,6 +75,8 @@ final class OutsidePrimary implements GroupEntry {
 
   @Override
   public String objectionToPromotion() {
-    return followsOutsider() ? group.founding.founders().readiness().objection() : null;
+    return followsOutsider()
+        ? group.founding.founders().readiness().objection().map(Objection::text).orElse(null)
+        : null;
   }
 }

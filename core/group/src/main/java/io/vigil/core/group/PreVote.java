@@ -25,10 +25,14 @@ record PreVote(
     int priority,
     List<Peer> members,
     List<String> recoverers,
+    String recoveryObstacle,
+    boolean clocksDisagree,
     long lostMs,
     long votedMs) {
   enum Result {
     PASSED,
+    CLOCKS_DISAGREE,
+    RECOVERY_BLOCKED,
     AWAITS_RECOVERERS,
     NO_VIEW,
     STANDBY_CUT_OFF,
@@ -81,22 +85,38 @@ record PreVote(
   Result result(PlantedBug bug) {
     Invariant.check(
         recoverers.isEmpty() || recoverers.contains(own.id()), "an outsider leads a recovery");
+    Result passed = clocksDisagree ? Result.CLOCKS_DISAGREE : Result.PASSED;
     if (!recoverers.isEmpty()) {
-      return recoverers.stream().allMatch(this::hearsNoPrimary)
-          ? Result.PASSED
-          : Result.AWAITS_RECOVERERS;
+      return recoverers.stream().allMatch(this::hearsNoPrimary) ? passed : Result.AWAITS_RECOVERERS;
+    }
+    if (recoveryObstacle != null) {
+      return Result.RECOVERY_BLOCKED;
     }
     if (!view.isActive()) {
       return Result.NO_VIEW;
     }
     if (view.hasMajority(id -> canVote(id) && hearsNoPrimary(id))
         || bug == PlantedBug.PRE_VOTE_SKIPPED) {
-      return Result.PASSED;
+      return passed;
     }
     if (view.hasMajority(this::canVote)) {
       return Result.OTHERS_HEAR_PRIMARY;
     }
     return view.isStandby(own.id()) ? Result.STANDBY_CUT_OFF : Result.NO_MAJORITY;
+  }
+
+  String describe(Result result) {
+    return switch (result) {
+      case PASSED, NO_VIEW -> "";
+      case CLOCKS_DISAGREE ->
+          "the clocks of the nodes that reply disagree, and another node may show which is right";
+      case RECOVERY_BLOCKED -> recoveryObstacle;
+      case AWAITS_RECOVERERS -> "waiting for the other nodes to recover the group";
+      case STANDBY_CUT_OFF ->
+          "this standby reaches no majority of the active site, " + view.sites().active();
+      case OTHERS_HEAR_PRIMARY -> "other voters still hear a primary that this node cannot reach";
+      case NO_MAJORITY -> view.describeMissing(this::canVote);
+    };
   }
 
   Abstention abstention(boolean isVoter) {

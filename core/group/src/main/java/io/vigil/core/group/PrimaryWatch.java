@@ -88,13 +88,7 @@ final class PrimaryWatch {
       found(group.self(), group.consensus().view().epoch(), group.consensus().isServing());
       return;
     }
-    Status own = group.controls().status();
-    Peer best = null;
-    for (Peer peer : group.roster.peers()) {
-      if (peer.isReachable() && leads(peer, own) && isBetter(peer, best)) {
-        best = peer;
-      }
-    }
+    Peer best = choose(group.roster.peers(), group.controls().status().promised(), leader, epoch);
     if (best != null) {
       leader = best;
       found(Roster.addressOf(best), epochOf(best), best.status().has(Status.SERVING));
@@ -120,12 +114,18 @@ final class PrimaryWatch {
         || (epochOf(peer) == epochOf(best) && !best.isMember());
   }
 
-  /** A broken link to the primary is redialed before it means anything. */
-  private boolean leads(Peer peer, Status own) {
-    return peer.status().has(Status.LEADING)
-        && epochOf(peer) >= own.promised()
-        && (peer.isMember()
-            || (isLeader(peer) && leader.id().equals(peer.id()) && epochOf(peer) == epoch));
+  /** The primary to follow, or null. A broken link to the last one is redialed before it counts. */
+  static Peer choose(List<Peer> peers, long promised, Peer last, long lastEpoch) {
+    Peer best = null;
+    for (Peer peer : peers) {
+      if (peer.isReachable() && peer.status().has(Status.LEADING) && epochOf(peer) >= promised) {
+        boolean same =
+            last != null && last.address().equals(peer.address()) && last.id().equals(peer.id());
+        boolean counts = peer.isMember() || (same && epochOf(peer) == lastEpoch);
+        best = counts && isBetter(peer, best) ? peer : best;
+      }
+    }
+    return best;
   }
 
   private boolean hasLookedEverywhere() {

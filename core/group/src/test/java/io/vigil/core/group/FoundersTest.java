@@ -71,8 +71,6 @@ class FoundersTest {
                 bug -> false)
             .verdict();
     assertThat(verdict.kind()).isEqualTo(expected);
-    verdict
-        .details()
-        .forEach(detail -> assertThat(verdict.objection()).contains(detail.toString()));
+    verdict.details().forEach(detail -> assertThat(verdict.text()).contains(detail.toString()));
   }
 }

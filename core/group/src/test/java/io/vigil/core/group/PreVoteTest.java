@@ -26,6 +26,10 @@ class PreVoteTest {
           a/amnesic, b/amnesic,         a b,   PASSED
           a/amnesic, b/amnesic c/stale, a b c, AWAITS_RECOVERERS
           a/new,     b/new,             ,      NO_VIEW
+          a/tied,    b,                 ,      CLOCKS_DISAGREE
+          a/tied,    b/amnesic,         a b,   CLOCKS_DISAGREE
+          a/tied,    b/withholds,       ,      OTHERS_HEAR_PRIMARY
+          a/blocked, b,                 ,      RECOVERY_BLOCKED
           """)
   void aMajorityMustHaveLostThePrimaryToo(
       String own, String members, String recoverers, PreVote.Result expected) {
@@ -73,6 +77,14 @@ class PreVoteTest {
     View view = own.status().has(Status.ACTIVE) ? Nodes.view("abc", "east", 0, 5) : View.NONE;
     List<String> ids = Nodes.all(recoverers).stream().map(Peer::id).toList();
     return new PreVote(
-        view, own.status(), own.heartbeat().priority(), Nodes.all(members), ids, Nodes.NOW_MS, 0);
+        view,
+        own.status(),
+        own.heartbeat().priority(),
+        Nodes.all(members),
+        ids,
+        node.contains("blocked") ? "why" : null,
+        node.contains("tied"),
+        Nodes.NOW_MS,
+        0);
   }
 }

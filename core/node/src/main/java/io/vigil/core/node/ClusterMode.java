@@ -6,6 +6,7 @@ import io.vigil.core.cluster.commands.ClusterCommands;
 import io.vigil.core.command.data.server.DebugCommands;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.link.Backoff;
 import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.persist.store.DataSet;
@@ -38,7 +39,7 @@ final class ClusterMode extends NodeMode {
         "vigil-consistency",
         () ->
             settings.vigilConsistency.is("strong")
-                ? cluster.shardManager().objectionToForming(true)
+                ? cluster.shardManager().objectionToForming(true).map(Objection::text).orElse(null)
                 : null);
     node.replication.service.bindCluster(
         cluster::isOk,

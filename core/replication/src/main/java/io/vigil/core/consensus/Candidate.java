@@ -345,7 +345,7 @@ final class Candidate implements State {
   }
 
   private boolean passesPreVote() {
-    String objection = node.manager.objectionToStanding();
+    String objection = node.manager.objectionToStanding().map(Objection::text).orElse(null);
     return !hinderedIf(objection != null, objection);
   }
 

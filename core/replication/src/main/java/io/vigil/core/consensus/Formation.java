@@ -69,7 +69,7 @@ final class Formation {
         wasPromoted,
         switchedOnLive || node.manager.knowsAllPeers(),
         !switchedOnLive && node.manager.remembersGroup(),
-        node.manager.objectionToForming(switchedOnLive),
+        node.manager.objectionToForming(switchedOnLive).orElse(null),
         node.nowMs() - soughtMs < SOUGHT_MS,
         node.log.isInDoubt());
   }
@@ -84,7 +84,7 @@ final class Formation {
       boolean wasPromoted,
       boolean knowsPeers,
       boolean managerRemembers,
-      String managerObjection,
+      Objection managerObjection,
       boolean sought,
       boolean inDoubt) {
     /** Whether a group may form after {@code waitedMs}. */
@@ -121,7 +121,7 @@ final class Formation {
     return switch (verdict) {
       case FORM -> "";
       case GROUP_LOST -> LOST;
-      case MANAGER_OBJECTS -> seen.managerObjection;
+      case MANAGER_OBJECTS -> seen.managerObjection.text();
       case SOUGHT ->
           "an existing group expects a member at this address; point the Sentinels at its primary";
       case REPLICA_MAY_BE_AHEAD -> "a replica may have newer data";

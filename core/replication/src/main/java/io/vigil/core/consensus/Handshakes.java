@@ -5,6 +5,7 @@ import io.vigil.core.replication.Standby;
 import io.vigil.core.spec.Identity;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Strong mode's part in replication links: who may copy whom, and what a voter acknowledges. */
@@ -54,9 +55,9 @@ public final class Handshakes {
 
   /** Why the replica may not synchronize from this node, or null if it may. */
   public String admit(Status replica, ReplicaLink link, Identity user) {
-    String stranger = node.manager.objectionTo(replica);
-    if (stranger != null) {
-      return stranger;
+    Optional<Objection> stranger = node.manager.objectionTo(replica);
+    if (stranger.isPresent()) {
+      return stranger.get().text();
     }
     Status own = node.status();
     SyncVerdict verdict = SyncVerdict.of(replica, own);

@@ -7,6 +7,7 @@ import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Refusal;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -55,11 +56,11 @@ public interface Manager {
   }
 
   /**
-   * Why this primary may not form a new group yet, or null if it may.
+   * Why this primary may not form a new group yet.
    *
    * @param requested whether the operator has switched the running node to strong mode
    */
-  String objectionToForming(boolean requested);
+  Optional<Objection> objectionToForming(boolean requested);
 
   /** True if it knows of a group that this node may have forgotten. */
   default boolean remembersGroup() {
@@ -108,9 +109,9 @@ public interface Manager {
     return false;
   }
 
-  /** The pre-vote: why a node that has nominated itself must not request votes now, or null. */
-  default String objectionToStanding() {
-    return null;
+  /** The pre-vote: why a node that has nominated itself must not request votes now. */
+  default Optional<Objection> objectionToStanding() {
+    return Optional.empty();
   }
 
   /** How often each peer is asked for its status; 0 if only when an election needs it. */
@@ -146,9 +147,9 @@ public interface Manager {
     return true;
   }
 
-  /** Why that node must not replicate from this one; null if it may. */
-  default String objectionTo(Status replica) {
-    return null;
+  /** Why that node must not replicate from this one. */
+  default Optional<Objection> objectionTo(Status replica) {
+    return Optional.empty();
   }
 
   /** True if this node must not contact the voters that its view names. */

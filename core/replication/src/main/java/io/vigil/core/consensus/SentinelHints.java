@@ -6,6 +6,7 @@ import io.vigil.core.env.Clock;
 import io.vigil.core.spec.Refusal;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -111,10 +112,10 @@ public final class SentinelHints implements Manager {
   }
 
   @Override
-  public String objectionToForming(boolean requested) {
+  public Optional<Objection> objectionToForming(boolean requested) {
     return requested || namesThisNode()
-        ? null
-        : "waiting for a majority of Vigil Sentinels to form the group";
+        ? Optional.empty()
+        : Optional.of(() -> "waiting for a majority of Vigil Sentinels to form the group");
   }
 
   @Override

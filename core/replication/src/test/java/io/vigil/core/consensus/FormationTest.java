@@ -40,7 +40,7 @@ class FormationTest {
             situation.equals("promoted"),
             live,
             situation.equals("remembered"),
-            situation.equals("objection") ? "not yet" : null,
+            situation.equals("objection") ? () -> "not yet" : null,
             situation.equals("sought"),
             situation.equals("in doubt"));
     assertThat(node.verdict(waitedMs)).isEqualTo(expected);

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -513,8 +514,8 @@ final class Trace {
     }
 
     @Override
-    public String objectionToForming(boolean requested) {
-      return objectionToForming;
+    public Optional<Objection> objectionToForming(boolean requested) {
+      return Optional.ofNullable(objectionToForming).map(text -> () -> text);
     }
 
     @Override

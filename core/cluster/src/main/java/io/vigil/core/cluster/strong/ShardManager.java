@@ -12,11 +12,13 @@ import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Manager;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.ReplicatedLog;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Refusal;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -137,12 +139,14 @@ public final class ShardManager implements Manager {
   }
 
   @Override
-  public String objectionToForming(boolean requested) {
+  public Optional<Objection> objectionToForming(boolean requested) {
     boolean open =
         !shard.isActive()
             && (!migrations.handoffs().stream().allMatch(LedgerHandoff.class::isInstance)
                 || IntStream.range(0, KeySlot.COUNT).anyMatch(map::isInTransit));
-    return open ? "a slot migration is under way; finish it first" : null;
+    return open
+        ? Optional.of(() -> "a slot migration is under way; finish it first")
+        : Optional.empty();
   }
 
   @Override
