@@ -42,10 +42,6 @@ public final class ByteString implements Comparable<ByteString> {
     return bytes.length;
   }
 
-  public byte byteAt(int index) {
-    return bytes[index];
-  }
-
   /** The bytes themselves, not a copy: they must not be changed. */
   public byte[] array() {
     return bytes;

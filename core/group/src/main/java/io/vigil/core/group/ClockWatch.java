@@ -37,7 +37,7 @@ final class ClockWatch {
   }
 
   void step() {
-    View view = group.consensus().view();
+    View view = group.view();
     Map<String, Origin> votes = new LinkedHashMap<>();
     votes.put(group.controls().id(), clock.ownOrigin());
     for (Peer peer : peers()) {
@@ -102,18 +102,16 @@ final class ClockWatch {
 
   private void report(Address node, long offsetMs) {
     if (Math.abs(offsetMs) > WARN_ABOVE_MS && wrong.add(node)) {
-      group
-          .log()
-          .warning(
-              String.format(
-                  Locale.ROOT,
-                  "The clock of %s is %.1f s %s the group's time, which TTLs follow. Check its time"
-                      + " synchronization.",
-                  node,
-                  Math.abs(offsetMs) / 1000.0,
-                  offsetMs > 0 ? "ahead of" : "behind"));
+      group.log.warning(
+          String.format(
+              Locale.ROOT,
+              "The clock of %s is %.1f s %s the group's time, which TTLs follow. Check its time"
+                  + " synchronization.",
+              node,
+              Math.abs(offsetMs) / 1000.0,
+              offsetMs > 0 ? "ahead of" : "behind"));
     } else if (Math.abs(offsetMs) < WARN_ABOVE_MS / 2 && wrong.remove(node)) {
-      group.log().notice("The clock of " + node + " agrees with the group's time again.");
+      group.log.notice("The clock of " + node + " agrees with the group's time again.");
     }
   }
 }

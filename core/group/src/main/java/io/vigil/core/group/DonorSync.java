@@ -91,7 +91,7 @@ final class DonorSync {
   /** True while this node replicates from a donor, and so must not be attached to the primary. */
   boolean step() {
     boolean missing = group.consensus().leadership() != null && group.roster.any(this::isAbsent);
-    boolean copying = missing && group.roster.any(peer -> peer.isMember() && isAbsent(peer));
+    boolean copying = missing && group.roster.anyMember(this::isAbsent);
     group.replication.primary.absentMembers().update(missing, copying);
     ReplicaSide replica = group.replication.replica;
     if (copiesOtherSite(replica)) {
@@ -110,9 +110,9 @@ final class DonorSync {
         goal = linked ? donor.heartbeat().offset() : Long.MAX_VALUE;
         return true;
       }
-      group.log().notice("Caught up with " + address + ": continuing from the primary.");
+      group.log.notice("Caught up with " + address + ": continuing from the primary.");
     } else if (address != null) {
-      group.log().notice("The copy from " + address + " ends: it or the primary is unfit.");
+      group.log.notice("The copy from " + address + " ends: it or the primary is unfit.");
     }
     goal = Long.MAX_VALUE;
     if (address != null) {

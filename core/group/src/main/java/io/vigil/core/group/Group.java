@@ -26,6 +26,7 @@ public final class Group {
   final Settings settings;
   final Replication replication;
   final Env env;
+  final Log log;
   final String runId;
   final BooleanSupplier hasData;
   final LongSupplier fsyncMs;
@@ -65,6 +66,7 @@ public final class Group {
       BooleanSupplier hasData,
       LongSupplier fsyncMs) {
     this.env = services.env();
+    this.log = env.log();
     this.runId = services.runId();
     this.hasData = hasData;
     this.fsyncMs = fsyncMs;
@@ -282,10 +284,6 @@ public final class Group {
 
   long nowMs() {
     return env.clock().monotonicMs();
-  }
-
-  Log log() {
-    return env.log();
   }
 
   void report(GroupEvent.Kind kind, Address node, String detail) {

@@ -70,7 +70,7 @@ public final class GroupHealth {
   }
 
   private List<Voter> voters() {
-    View view = group.consensus().view();
+    View view = group.view();
     List<Voter> voters = new ArrayList<>();
     if (group.isLoading() || !view.isActive() || group.provenance.isApart()) {
       for (Member each : group.members()) {
@@ -124,7 +124,7 @@ public final class GroupHealth {
       return status.has(Status.SERVING) ? Voter.State.SERVING : Voter.State.LEADING;
     }
     boolean whole = status.has(Status.COMPLETE) && status.has(Status.ACTIVE) && !status.isAmnesic();
-    return whole && status.position().epoch() >= group.consensus().view().loss().epoch()
+    return whole && status.position().epoch() >= group.view().loss().epoch()
         ? Voter.State.FOLLOWING
         : Voter.State.RECOVERING;
   }
@@ -153,10 +153,10 @@ public final class GroupHealth {
     wellMs = defect == null || (!wasSpare && !sick) ? nowMs : wellMs;
     if (sick && defect.kind() != logged && nowMs - wellMs >= LOG_AFTER_MS) {
       logged = defect.kind();
-      group.log().warning("The group cannot rely on this node: " + defect.text() + ".");
+      group.log.warning("The group cannot rely on this node: " + defect.text() + ".");
     } else if (defect == null && logged != null) {
       logged = null;
-      group.log().notice("The group can rely on this node again.");
+      group.log.notice("The group can rely on this node again.");
     }
     boolean failsClients = vitals.has(Vitals.STUCK) && unfitToLead && !defect.kind().isSlowness();
     boolean unready =

@@ -81,17 +81,13 @@ final class GroupManager implements Manager {
     } else if (wakeMs < dueMs || dueMs <= nowMs) {
       Timer.cancelIfSet(timer);
       dueMs = wakeMs;
-      timer =
-          group
-              .env
-              .timers()
-              .schedule(
-                  wakeMs - nowMs,
-                  () -> {
-                    dueMs = Math.min(dueMs, group.nowMs());
-                    group.consensus().stepSoon();
-                  });
+      timer = group.env.timers().schedule(wakeMs - nowMs, this::wake);
     }
+  }
+
+  private void wake() {
+    dueMs = Math.min(dueMs, group.nowMs());
+    group.consensus().stepSoon();
   }
 
   @Override
@@ -171,14 +167,14 @@ final class GroupManager implements Manager {
     if (!line.equals(logged) || nowMs - loggedMs >= LOG_AGAIN_MS) {
       logged = line;
       loggedMs = nowMs;
-      group.log().warning(line);
+      group.log.warning(line);
     }
   }
 
   // ---- heartbeats
 
   Heartbeat heartbeat() {
-    boolean inGroup = group.consensus().view().isActive();
+    boolean inGroup = group.view().isActive();
     return new Heartbeat(
         group.runId,
         group.priority(),
@@ -230,7 +226,7 @@ final class GroupManager implements Manager {
     boolean accepted = admitted && accepts(peer);
     session.markGroupPeer();
     if (admitted) {
-      group.callers.heard(peer, group.controls().id(), group.consensus().view(), group.nowMs());
+      group.callers.heard(peer, group.controls().id(), group.view(), group.nowMs());
       group.roster.askedBy(peer);
       group.founding.askedBy(peer);
     }

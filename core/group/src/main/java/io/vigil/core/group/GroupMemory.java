@@ -68,7 +68,7 @@ public final class GroupMemory {
   }
 
   private boolean counts(Peer peer, boolean withJoining) {
-    View view = group.consensus().view();
+    View view = group.view();
     boolean joins = withJoining && peer.isMember() && !view.isRemoved(peer.id());
     return peer.heartbeat() != null && (joins || view.hasMember(peer.id()));
   }
@@ -80,7 +80,7 @@ public final class GroupMemory {
     return !voting.isEmpty()
         && !site.isEmpty()
         && !site.equals(voting)
-        && !group.consensus().view().contains(id);
+        && !group.view().contains(id);
   }
 
   private MemoryLimits activeLimits() {
@@ -108,10 +108,9 @@ public final class GroupMemory {
   boolean isTooSmall(String id) {
     return id.equals(group.controls().id())
         ? isTooSmall(id, group.sites.own(), own.get())
-        : group.roster.any(
+        : group.roster.anyMember(
             peer ->
-                peer.isMember()
-                    && peer.id().equals(id)
+                peer.id().equals(id)
                     && isTooSmall(id, peer.heartbeat().site(), peer.heartbeat().limits()));
   }
 

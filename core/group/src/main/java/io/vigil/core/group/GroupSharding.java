@@ -29,7 +29,7 @@ public final class GroupSharding {
 
   /** True if every member runs with the same directives for shards. */
   public boolean isUnanimous() {
-    View view = group.consensus().view();
+    View view = group.view();
     long others =
         group.roster.peers().stream()
             .filter(peer -> view.hasMember(peer.id()) && !peer.id().equals(group.controls().id()))
@@ -55,12 +55,12 @@ public final class GroupSharding {
   }
 
   Optional<Objection> objectionTo(Status peer) {
-    Heartbeat said = group.consensus().view().slots().isEmpty() ? null : Heartbeat.of(peer);
+    Heartbeat said = group.view().slots().isEmpty() ? null : Heartbeat.of(peer);
     return said == null ? Optional.empty() : objectionTo(said.shards());
   }
 
   private Optional<Objection> objectionTo(String line) {
-    String slots = group.consensus().view().slots();
+    String slots = group.view().slots();
     int dot = slots.indexOf('.');
     return dot < 0 || slots.startsWith(line + ".")
         ? Optional.empty()

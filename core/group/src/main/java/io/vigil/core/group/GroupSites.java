@@ -36,7 +36,7 @@ public final class GroupSites {
 
   GroupSites(Group group) {
     this.group = group;
-    this.file = new LagFile(group);
+    this.file = new LagFile(group.env, group.settings);
     this.unknownMs = group.nowMs();
   }
 
@@ -57,7 +57,7 @@ public final class GroupSites {
 
   /** The site to which the votes are moving, or empty. */
   public String switchingTo() {
-    return view().isSwitching() ? stored().wanted() : "";
+    return group.view().isSwitching() ? stored().wanted() : "";
   }
 
   /** Empty if it is unknown. */
@@ -117,8 +117,7 @@ public final class GroupSites {
 
   /** True if that member is this node, or answers its heartbeats. */
   boolean replies(String id) {
-    return id.equals(group.controls().id())
-        || group.roster.any(peer -> peer.isMember() && peer.id().equals(id));
+    return id.equals(group.controls().id()) || group.roster.anyMember(peer -> peer.id().equals(id));
   }
 
   long lagMs(String id) {
@@ -147,7 +146,7 @@ public final class GroupSites {
     return stored().exist()
         && peer.heartbeat() != null
         && !peer.heartbeat().site().equals(own())
-        && !view().isSwitching();
+        && !group.view().isSwitching();
   }
 
   /** Runs on each step of the group. */
@@ -159,7 +158,7 @@ public final class GroupSites {
     warnOfThirdName();
     warnOfRefusal();
     if (group.consensus().isServing()) {
-      timeline.add(new LogPosition(view().epoch(), group.offset()), group.nowMs());
+      timeline.add(new LogPosition(group.view().epoch(), group.offset()), group.nowMs());
     }
     for (Peer peer : group.roster.peers()) {
       if (peer.isMember()
@@ -171,12 +170,12 @@ public final class GroupSites {
     String state =
         !stored().exist()
             ? ""
-            : view().isSwitching()
+            : group.view().isSwitching()
                 ? "Switching to the site " + stored().wanted() + "."
                 : "The site " + active() + " is active, and " + standby() + " is the standby.";
     if (!state.equals(logged)) {
       logged = state;
-      group.log().notice(state.isEmpty() ? "The group no longer has a standby site." : state);
+      group.log.notice(state.isEmpty() ? "The group no longer has a standby site." : state);
     }
   }
 
@@ -189,12 +188,10 @@ public final class GroupSites {
     names.remove("");
     warned = names.size() > 2;
     if (warned) {
-      group
-          .log()
-          .warning(
-              "This group has no standby site, because vigil-group-site has more than two names: "
-                  + names
-                  + ". Correct them, or remove the line if all sites should vote.");
+      group.log.warning(
+          "This group has no standby site, because vigil-group-site has more than two names: "
+              + names
+              + ". Correct them, or remove the line if all sites should vote.");
     }
   }
 
@@ -206,19 +203,17 @@ public final class GroupSites {
         && group.consensus().isServing()
         && stored().hasMajority(standby(), this::refusesLogin)) {
       nextRefusalWarningMs = group.nowMs() + WARN_EVERY_MS;
-      group
-          .log()
-          .warning(
-              "The site "
-                  + standby()
-                  + " refuses this node's login. If it was promoted and has removed this site,"
-                  + " both serve, and neither can stop the other. Stop the site whose writes you"
-                  + " give up.");
+      group.log.warning(
+          "The site "
+              + standby()
+              + " refuses this node's login. If it was promoted and has removed this site,"
+              + " both serve, and neither can stop the other. Stop the site whose writes you"
+              + " give up.");
     }
   }
 
   private boolean refusesLogin(String id) {
-    Address address = view().addressOf(id);
+    Address address = group.view().addressOf(id);
     return group.roster.any(
         peer -> peer.address().equals(address) && peer.contact().failedWith("WRONGPASS"));
   }
@@ -232,7 +227,7 @@ public final class GroupSites {
   }
 
   private void keepAcrossRestarts() {
-    LagFile.Content saved = restored ? null : file.read();
+    LagFile.Content saved = restored ? null : file.read(group.view().group());
     restored = true;
     if (saved != null) {
       timeline.add(saved.own().position(), saved.own().atMs());
@@ -243,7 +238,8 @@ public final class GroupSites {
       LogTimeline.Sample sample =
           own.has(Status.COMPLETE) ? timeline.latestWithin(own.position()) : null;
       if (sample != null) {
-        file.save(new LagFile.Content(sample, group.nowMs() - standbyLagMs()));
+        file.save(
+            group.view().group(), new LagFile.Content(sample, group.nowMs() - standbyLagMs()));
       }
     }
   }
@@ -266,7 +262,9 @@ public final class GroupSites {
   /** For a node that has no view yet, and so cannot tell why the primary refuses it. */
   String hint() {
     List<String> others = sitesOfPeers();
-    return view().isActive() || others.contains(own()) || (!own().isEmpty() && others.size() < 2)
+    return group.view().isActive()
+            || others.contains(own())
+            || (!own().isEmpty() && others.size() < 2)
         ? ""
         : ". Check vigil-group-site, which on the other nodes is " + String.join(" or ", others);
   }
@@ -285,7 +283,8 @@ public final class GroupSites {
     List<Member> members = group.members();
     List<Member> standbys =
         members.stream()
-            .filter(each -> siteOf(each).equals(standby()) && !view().isRemoved(each.voterId()))
+            .filter(
+                each -> siteOf(each).equals(standby()) && !group.view().isRemoved(each.voterId()))
             .toList();
     out.field("vigil_group_standby_lag_seconds", seconds(standbyLagMs()));
     out.field("vigil_group_standbys", standbys.size());
@@ -313,10 +312,6 @@ public final class GroupSites {
   }
 
   Sites stored() {
-    return view().sites();
-  }
-
-  private View view() {
-    return group.consensus().view();
+    return group.view().sites();
   }
 }

@@ -57,7 +57,7 @@ final class Identities {
     boolean certain = holder == null || holder.isProven();
     if (certain && (before == null || !before.logged) && !group.provenance.isCopy()) {
       String node = sender.nodeId().isEmpty() ? "a node" : "the node " + sender.nodeId();
-      group.log().warning(printable("Refused " + node + ": " + objection + "."));
+      group.log.warning(printable("Refused " + node + ": " + objection + "."));
     }
     refused.put(
         runId(sender),
@@ -156,7 +156,7 @@ final class Identities {
         runId(peer),
         first == null ? Long.MAX_VALUE : first.sinceMs,
         judge,
-        group.consensus().view(),
+        group.view(),
         seen,
         disputed ? group.controls().contacts() : List.of(),
         group.env::hasBug);

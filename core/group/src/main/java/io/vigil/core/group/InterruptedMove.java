@@ -75,14 +75,12 @@ final class InterruptedMove implements RespLink.Events {
         reply instanceof Reply.Failure error
             ? "Run REPLICAOF NO ONE there, which this node may not (" + error.text() + "). Then"
             : "That server is the primary again. Once it has its replicas,";
-    group
-        .log()
-        .warning(
-            "The FAILOVER of "
-                + source
-                + " to this node was interrupted before the group had formed. "
-                + remedy
-                + " repeat the FAILOVER.");
+    group.log.warning(
+        "The FAILOVER of "
+            + source
+            + " to this node was interrupted before the group had formed. "
+            + remedy
+            + " repeat the FAILOVER.");
     close();
   }
 

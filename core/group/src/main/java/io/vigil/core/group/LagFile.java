@@ -1,6 +1,8 @@
 package io.vigil.core.group;
 
+import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.env.Env;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,20 +22,22 @@ final class LagFile {
    */
   record Content(LogTimeline.Sample own, long standbyMs) {}
 
-  private final Group group;
+  private final Env env;
+  private final Settings settings;
   private long dueMs = Long.MIN_VALUE;
   private boolean failing;
 
-  LagFile(Group group) {
-    this.group = group;
+  LagFile(Env env, Settings settings) {
+    this.env = env;
+    this.settings = settings;
   }
 
   /** Null unless there is one for this group. */
-  Content read() {
+  Content read(String group) {
     try {
       String[] fields =
-          group.env.disk().exists(path())
-              ? group.env.disk().readText(path()).strip().split(" ", -1)
+          env.disk().exists(path())
+              ? env.disk().readText(path()).strip().split(" ", -1)
               : new String[0];
       long[] numbers =
           Arrays.stream(fields)
@@ -41,60 +45,55 @@ final class LagFile {
               .mapToLong(Position::number)
               .filter(each -> each >= 0)
               .toArray();
-      if (numbers.length != NUMBERS || !fields[0].equals(group.consensus().view().group())) {
+      if (numbers.length != NUMBERS || !fields[0].equals(group)) {
         return null;
       }
       return new Content(
           new LogTimeline.Sample(new LogPosition(numbers[0], numbers[1]), monotonicMs(numbers[2])),
           monotonicMs(numbers[3]));
     } catch (IOException e) {
-      group.log().warning("Cannot read " + path() + ": " + e.getMessage());
+      env.log().warning("Cannot read " + path() + ": " + e.getMessage());
       return null;
     }
   }
 
   boolean isDue() {
-    return group.nowMs() >= dueMs;
+    return env.clock().monotonicMs() >= dueMs;
   }
 
-  void save(Content content) {
+  void save(String group, Content content) {
     dueMs = Long.MAX_VALUE;
     LogPosition position = content.own.position();
     String path = path();
     String line =
         String.join(
             " ",
-            group.consensus().view().group(),
+            group,
             position.epoch() + " " + position.offset(),
             (content.own.atMs() + originMs()) + " " + (content.standbyMs + originMs()) + "\n");
-    group
-        .env
-        .offload()
+    env.offload()
         .run(
             LANE,
             () ->
-                group
-                    .env
-                    .disk()
-                    .replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1)),
+                env.disk().replace(path, path + ".tmp", line.getBytes(StandardCharsets.ISO_8859_1)),
             failure -> {
               if (failure != null && !failing) {
-                group.log().warning("Cannot save " + path + ": " + failure.getMessage());
+                env.log().warning("Cannot save " + path + ": " + failure.getMessage());
               }
               failing = failure != null;
-              dueMs = group.nowMs() + SAVE_EVERY_MS;
+              dueMs = env.clock().monotonicMs() + SAVE_EVERY_MS;
             });
   }
 
   private long monotonicMs(long wallMs) {
-    return Math.min(group.nowMs(), wallMs - originMs());
+    return Math.min(env.clock().monotonicMs(), wallMs - originMs());
   }
 
   private long originMs() {
-    return group.env.clock().wallMs() - group.nowMs();
+    return env.clock().wallMs() - env.clock().monotonicMs();
   }
 
   private String path() {
-    return group.settings.dbFilename.get() + ".lag";
+    return settings.dbFilename.get() + ".lag";
   }
 }

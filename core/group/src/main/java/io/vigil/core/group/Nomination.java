@@ -47,7 +47,7 @@ final class Nomination {
   PreVote preVote() {
     List<String> recoverers = group.controls().recoverers();
     return new PreVote(
-        group.consensus().view(),
+        group.view(),
         group.controls().status(),
         group.priority(),
         group.roster.peers().stream().filter(Peer::isMember).toList(),
@@ -114,10 +114,9 @@ final class Nomination {
    */
   private boolean anyFellSilent(Status own) {
     long sinceMs = dueMs - group.manager.heartbeatMs();
-    return group.roster.any(
+    return group.roster.anyMember(
         peer ->
-            peer.isMember()
-                && peer.contact().askedMs() < sinceMs
+            peer.contact().askedMs() < sinceMs
                 && !group.sites.isRemote(peer)
                 && (own.has(Status.UNFIT) || !peer.status().has(Status.UNFIT)));
   }
@@ -168,16 +167,15 @@ final class Nomination {
   /** In a switch of sites any node of the wanted one will do, and heartbeats get there first. */
   private boolean awaitsSuccessor() {
     return group.watch.hasSteppedDown()
-        && !group.roster.any(peer -> peer.isMember() && peer.status().has(Status.ABDICATED))
-        && !(group.consensus().view().isSwitching()
-            && group.sites.stored().wants(group.controls().id()));
+        && !group.roster.anyMember(peer -> peer.status().has(Status.ABDICATED))
+        && !(group.view().isSwitching() && group.sites.stored().wants(group.controls().id()));
   }
 
   /** What a distant successor needs beyond its turn. */
   private long handOverMs() {
     long roundTripMs =
         group.roster.peers().stream()
-            .filter(peer -> peer.isMember() && group.consensus().view().contains(peer.id()))
+            .filter(peer -> peer.isMember() && group.view().contains(peer.id()))
             .mapToLong(peer -> peer.contact().heardMs() - peer.contact().askedMs())
             .max()
             .orElse(0);

@@ -50,7 +50,7 @@ final class OutsidePrimary implements GroupEntry {
       awaitsPromotion = false;
       group.settings.replicaOf.keepOutOfFile(true);
       if (named == null) {
-        group.log().notice("Ignoring replicaof, because this node is in a group. Remove the line.");
+        group.log.notice("Ignoring replicaof, because this node is in a group. Remove the line.");
       }
     } else if (!source.equals(named)) {
       named = source;

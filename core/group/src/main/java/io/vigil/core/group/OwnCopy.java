@@ -71,7 +71,7 @@ public final class OwnCopy {
 
   /** Offsets compare only within an epoch. */
   private boolean reachGoal() {
-    boolean reached = group.consensus().view().epoch() == goalEpoch && group.offset() >= goalOffset;
+    boolean reached = group.view().epoch() == goalEpoch && group.offset() >= goalOffset;
     if (reached) {
       currentAtMs = Math.max(currentAtMs, goalMs);
     }

@@ -109,7 +109,7 @@ final class OwnVitals {
     }
     timeline.add(new LogPosition(timelineEpoch, group.offset()), group.nowMs());
     Map<String, Long> lagsMs = new LinkedHashMap<>();
-    for (View.Voter voter : group.consensus().view().voters()) {
+    for (View.Voter voter : group.view().voters()) {
       if (leadership.hasCaughtUp(voter.id())) {
         lagsMs.put(Vitals.keyOf(voter.id()), ageMs(leadership.acknowledgedOffset(voter.id())));
       }

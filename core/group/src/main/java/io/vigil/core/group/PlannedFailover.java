@@ -70,7 +70,7 @@ public final class PlannedFailover {
   }
 
   private boolean isRemoved(Member member) {
-    return group.consensus().view().isRemoved(member.voterId());
+    return group.view().isRemoved(member.voterId());
   }
 
   private Successor successor(String voterId) {
@@ -84,11 +84,8 @@ public final class PlannedFailover {
   /** A sick node leads only if no other can. */
   private int priorityOf(Member member) {
     boolean unfit =
-        group.roster.any(
-            peer ->
-                peer.isMember()
-                    && peer.id().equals(member.voterId())
-                    && peer.status().has(Status.UNFIT));
+        group.roster.anyMember(
+            peer -> peer.id().equals(member.voterId()) && peer.status().has(Status.UNFIT));
     return !mayLead(member) ? 0 : unfit ? Integer.MAX_VALUE : member.priority();
   }
 
@@ -195,7 +192,7 @@ public final class PlannedFailover {
       return;
     }
     sampleOffset(nowMs);
-    View view = group.consensus().view();
+    View view = group.view();
     if (!isRemoved(self) && !isWanted(self.voterId()) && seenSwitches != view.sites().switches()) {
       seenSwitches = view.sites().switches();
       attempts.clear();
@@ -234,12 +231,7 @@ public final class PlannedFailover {
   private void sendClientsOn() {
     Address primary = group.primary();
     if (primary != null) {
-      boolean spread =
-          !group.roster.any(
-              peer ->
-                  peer.isMember()
-                      && peer.isReachable()
-                      && !primary.equals(peer.heartbeat().primary()));
+      boolean spread = !group.roster.anyMember(peer -> !primary.equals(peer.heartbeat().primary()));
       handOver.releaseClientsWithin(spread ? 0 : SPREAD_MS);
     }
   }
@@ -285,20 +277,18 @@ public final class PlannedFailover {
       return;
     }
     attempts.failed(nowMs); // If it succeeds, this node has nothing to hand over.
-    group.log().notice("This primary hands over to " + successor + ": " + reason + ".");
+    group.log.notice("This primary hands over to " + successor + ": " + reason + ".");
     String error = begin(successor, timeoutMs);
     if (error != null) {
-      group.log().warning("The hand-over has not begun: " + error);
+      group.log.warning("The hand-over has not begun: " + error);
     }
   }
 
   private void logRemoval(boolean removed) {
     if (removed && !loggedRemoval) {
-      group
-          .log()
-          .warning(
-              "This node has been removed from its group, and only replicates from now on. Stop"
-                  + " it. To add it again, start it with an empty directory.");
+      group.log.warning(
+          "This node has been removed from its group, and only replicates from now on. Stop"
+              + " it. To add it again, start it with an empty directory.");
     }
     loggedRemoval = removed;
   }

@@ -85,7 +85,7 @@ final class PrimaryWatch {
   void observe() {
     if (group.consensus().leadership() != null) {
       leader = null;
-      found(group.self(), group.consensus().view().epoch(), group.consensus().isServing());
+      found(group.self(), group.view().epoch(), group.consensus().isServing());
       return;
     }
     Peer best = choose(group.roster.peers(), group.controls().status().promised(), leader, epoch);
@@ -163,12 +163,12 @@ final class PrimaryWatch {
 
   /** A replica learns of it from the stream, which may be after the primary has begun to serve. */
   private void reportLoss() {
-    long lossEpoch = group.consensus().view().loss().epoch();
+    long lossEpoch = group.view().loss().epoch();
     if (lossEpoch == epoch && lossEpoch > reportedLoss && !group.consensus().isAmnesic()) {
       reportedLoss = lossEpoch;
       String detail =
           "a majority was lost or lost its state, and the group went on from the best copy left";
-      group.log().warning("Writes from before epoch " + epoch + " may be lost: " + detail + ".");
+      group.log.warning("Writes from before epoch " + epoch + " may be lost: " + detail + ".");
       group.report(GroupEvent.Kind.DATA_LOST, primary, detail);
     }
   }
@@ -189,7 +189,7 @@ final class PrimaryWatch {
         steppedDown ? "its epoch has ended" : restarted ? "it has restarted" : Roster.cause(last);
     Address address = primary;
     if (leader != null) {
-      group.log().notice("The primary " + address + " is lost: " + cause + ".");
+      group.log.notice("The primary " + address + " is lost: " + cause + ".");
     }
     leader = null;
     primary = null;
@@ -215,7 +215,7 @@ final class PrimaryWatch {
         || group.env.hasBug(PlantedBug.PRIMARY_NEVER_STEPS_DOWN)) {
       return;
     }
-    View view = group.consensus().view();
+    View view = group.view();
     List<String> heard = view.ids(this::isHeard);
     if (Tenure.hearing(view, heard) == Tenure.NO_MAJORITY) {
       group.controls().stepDown(view.describeMissing(heard::contains));

@@ -37,12 +37,12 @@ final class Provenance {
   }
 
   boolean isCopy() {
-    return original != null && copiedGroup.equals(view().group());
+    return original != null && copiedGroup.equals(group.view().group());
   }
 
   boolean isDisplaced() {
-    if (!view().equals(judged)) {
-      judged = view();
+    if (!group.view().equals(judged)) {
+      judged = group.view();
       displaced =
           isDisplaced(judged, listed())
               && !group.env.hasBug(PlantedBug.DISPLACED_NODE_DIALS_VOTERS);
@@ -60,7 +60,9 @@ final class Provenance {
 
   /** The listed addresses that this node may dial. */
   List<Address> seeds() {
-    return isCopy() ? listed().stream().filter(each -> !isStored(view(), each)).toList() : listed();
+    return isCopy()
+        ? listed().stream().filter(each -> !isStored(group.view(), each)).toList()
+        : listed();
   }
 
   private static boolean isStored(View view, Address address) {
@@ -70,7 +72,7 @@ final class Provenance {
 
   /** What sets this node apart, with the remedy; null if nothing does. */
   String problem() {
-    if (view().isRemoved(group.controls().id())) {
+    if (group.view().isRemoved(group.controls().id())) {
       return "this node has been removed from its group and cannot reach it. Use another node";
     }
     if (isCopy()) {
@@ -87,7 +89,7 @@ final class Provenance {
 
   private String displacement() {
     return "the data come from the group at "
-        + view().members().stream().map(View.Voter::name).collect(Collectors.joining(" "))
+        + group.view().members().stream().map(View.Voter::name).collect(Collectors.joining(" "))
         + ", which this node does not contact because vigil-group names none of them. If the data"
         + " are a copy, run CONSISTENCY FORK to make them a new group. If the group has moved, it"
         + " resumes once most of its nodes run at the new addresses";
@@ -98,8 +100,8 @@ final class Provenance {
     if (!started) {
       started = true;
       readMark();
-      if (isDisplaced() && !isCopy() && !view().isRemoved(group.controls().id())) {
-        group.log().warning("All addresses have changed: " + displacement() + ".");
+      if (isDisplaced() && !isCopy() && !group.view().isRemoved(group.controls().id())) {
+        group.log.warning("All addresses have changed: " + displacement() + ".");
       }
     }
     if (original != null && !isCopy()) {
@@ -114,7 +116,7 @@ final class Provenance {
   /** Follows CONSISTENCY FORK on this node's primary, or on a copy with the same list. */
   void followFork() {
     for (Peer peer : group.roster.peers()) {
-      Fork fork = fork(view(), peer, group.founding.listDigest(), group.name());
+      Fork fork = fork(group.view(), peer, group.founding.listDigest(), group.name());
       boolean joins =
           switch (fork) {
             case NONE -> false;
@@ -122,7 +124,7 @@ final class Provenance {
             case SAME_LINE -> group.identities.wasPrimary(peer) || isApart();
           };
       if (joins && group.controls().mayChangeRole()) {
-        group.log().notice("Joining the new group that " + peer.address() + " has forked.");
+        group.log.notice("Joining the new group that " + peer.address() + " has forked.");
         group.controls().joinFork(peer.status());
         return;
       }
@@ -179,8 +181,8 @@ final class Provenance {
       return;
     }
     original = holder;
-    copiedGroup = view().group();
-    group.log().warning("The group has refused this node: " + problem() + ".");
+    copiedGroup = group.view().group();
+    group.log.warning("The group has refused this node: " + problem() + ".");
     byte[] line = (markPrefix() + holder + "\n").getBytes(StandardCharsets.ISO_8859_1);
     String path = path();
     group.env.offloadOrWarn(
@@ -198,12 +200,12 @@ final class Provenance {
       String line = group.env.disk().readText(path()).strip();
       if (line.startsWith(markPrefix())) {
         original = Address.parse(line.substring(markPrefix().length()));
-        copiedGroup = view().group();
+        copiedGroup = group.view().group();
       } else {
         deleteMark();
       }
     } catch (IOException e) {
-      group.log().warning("Cannot read " + path() + ": " + e.getMessage());
+      group.log.warning("Cannot read " + path() + ": " + e.getMessage());
     }
   }
 
@@ -214,15 +216,11 @@ final class Provenance {
   }
 
   private String markPrefix() {
-    return view().group() + " " + group.founding.listDigest() + " ";
+    return group.view().group() + " " + group.founding.listDigest() + " ";
   }
 
   private String path() {
     return group.settings.dbFilename.get() + ".copy";
-  }
-
-  private View view() {
-    return group.consensus().view();
   }
 
   private List<Address> listed() {

@@ -60,7 +60,7 @@ final class Roster {
 
   /** This node's entry of {@link #members}; null while {@link #self} is. */
   Member selfMember() {
-    return self == null ? null : member(self, group.consensus().view());
+    return self == null ? null : member(self, group.view());
   }
 
   List<Peer> peers() {
@@ -93,7 +93,7 @@ final class Roster {
    * maxclients}. That does not help a replica that cannot replicate from it.
    */
   void askedBy(Status sender) {
-    dialed |= sender.group().equals(group.consensus().view().group());
+    dialed |= sender.group().equals(group.view().group());
     boolean counts = !sender.has(Status.LEADING) || group.consensus().handshakes().isVoting();
     for (Peer peer : peers) {
       if (counts && peer.id().equals(sender.id()) && peer.status().tellsSameAs(sender)) {
@@ -143,6 +143,10 @@ final class Roster {
     group.provenance.followFork();
   }
 
+  boolean anyMember(Predicate<Peer> which) {
+    return any(peer -> peer.isMember() && which.test(peer));
+  }
+
   boolean any(Predicate<Peer> which) {
     for (Peer peer : peers) {
       if (which.test(peer)) {
@@ -157,7 +161,7 @@ final class Roster {
     if (known != null && !known.equals(self)) {
       self = known;
       selfName = known.toString();
-      group.log().notice("This node is " + self + " in the group " + group.name() + ".");
+      group.log.notice("This node is " + self + " in the group " + group.name() + ".");
       group.controls().renamed();
     }
   }
@@ -167,7 +171,7 @@ final class Roster {
    * whose file has taken the nodes' rights away refuses every caller, itself included.
    */
   private Address nameInView() {
-    Address named = group.consensus().view().addressOf(group.controls().id());
+    Address named = group.view().addressOf(group.controls().id());
     boolean refuses =
         any(peer -> peer.address().equals(named) && peer.contact().failedWith("NOPERM"));
     return (dialed || refuses) && !group.provenance.isApart() ? named : null;
@@ -180,10 +184,10 @@ final class Roster {
         continue;
       }
       if (!peer.isReachable() && down.add(peer.address())) {
-        group.log().notice("The node " + peer.address() + " is down: " + cause(peer) + ".");
+        group.log.notice("The node " + peer.address() + " is down: " + cause(peer) + ".");
         group.report(GroupEvent.Kind.MEMBER_DOWN, peer.address(), cause(peer));
       } else if (peer.isReachable() && down.remove(peer.address())) {
-        group.log().notice("The node " + peer.address() + " replies again.");
+        group.log.notice("The node " + peer.address() + " replies again.");
         group.report(GroupEvent.Kind.MEMBER_UP, peer.address(), "");
       }
     }
@@ -200,7 +204,7 @@ final class Roster {
 
   /** The members, or the listed nodes before there are any, and other nodes that take part. */
   List<Member> members() {
-    View view = group.consensus().view();
+    View view = group.view();
     Set<Address> addresses = new LinkedHashSet<>();
     if (view.isActive() && !group.provenance.isApart()) {
       view.members().forEach(voter -> addresses.add(Address.parse(voter.name())));

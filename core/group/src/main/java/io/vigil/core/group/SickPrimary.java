@@ -160,7 +160,7 @@ final class SickPrimary {
     if (reaction == Reaction.STEP_DOWN) {
       abdicatedMs = group.nowMs();
       verdict = PrimaryVerdict.FIT;
-      group.log().warning("This primary steps down: " + trouble.text + ".");
+      group.log.warning("This primary steps down: " + trouble.text + ".");
       group.replication.handOver.abandon("the other nodes elect a primary");
       group.controls().stepDown(trouble.text);
     } else {

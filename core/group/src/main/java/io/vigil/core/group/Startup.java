@@ -38,12 +38,10 @@ public final class Startup {
     mark = new LastHolderMark(group.env, group.settings);
     group.onPrimaryChange((before, now) -> mark.set(false));
     if (mark.isSet()) {
-      group
-          .log()
-          .notice(
-              "When this node stopped, another may have had the only copy of the data. This one"
-                  + " tells its supervisor that it has started only once another node replies. If"
-                  + " all are stopped, start the next without waiting for this one.");
+      group.log.notice(
+          "When this node stopped, another may have had the only copy of the data. This one"
+              + " tells its supervisor that it has started only once another node replies. If"
+              + " all are stopped, start the next without waiting for this one.");
     }
   }
 
@@ -102,7 +100,7 @@ public final class Startup {
   }
 
   private boolean unreachableMayServe() {
-    View view = group.consensus().view();
+    View view = group.view();
     if (!view.isActive()) {
       return !group.controls().rememberedGroup().isEmpty() || isMajoritySilent();
     }

@@ -86,7 +86,7 @@ final class SwitchDriver {
   }
 
   private void goBack(Sites sites, String reason) {
-    group.log().warning("The switch to " + sites.wanted() + " is given up. " + reason + ".");
+    group.log.warning("The switch to " + sites.wanted() + " is given up. " + reason + ".");
     group.controls().wantSite(sites.otherThan(sites.wanted()));
   }
 
@@ -116,8 +116,8 @@ final class SwitchDriver {
   }
 
   private boolean anyFollower(Predicate<Peer> which) {
-    long epoch = group.consensus().view().epoch();
-    return group.roster.any(
-        peer -> peer.isMember() && peer.status().position().epoch() == epoch && which.test(peer));
+    long epoch = group.view().epoch();
+    return group.roster.anyMember(
+        peer -> peer.status().position().epoch() == epoch && which.test(peer));
   }
 }

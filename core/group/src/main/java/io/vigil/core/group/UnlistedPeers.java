@@ -43,7 +43,7 @@ final class UnlistedPeers {
   }
 
   void step() {
-    View view = group.consensus().view();
+    View view = group.view();
     if (!view.group().equals(seen.group())) {
       replaced.clear();
       callers.clear();
