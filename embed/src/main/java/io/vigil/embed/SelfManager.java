@@ -121,7 +121,7 @@ final class SelfManager implements GroupManager {
       throw new VigilException("a planned failover needs a reachable primary and replica");
     }
     Waiting.all(primary.whenFollowedBy(others), deadline, "a replica that can take over");
-    String refusal = Waiting.answer(primary.ask(node -> node.group().handOver()));
+    String refusal = Waiting.answer(primary.ask(node -> node.group().plannedFailover().request()));
     if (refusal != null) {
       throw new VigilException("the failover of " + plan.name() + " was refused: " + refusal);
     }

@@ -7,7 +7,6 @@ import io.vigil.core.group.GroupClock.Origin;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -103,13 +102,9 @@ final class ClockWatch {
   private void report(Address node, long offsetMs) {
     if (Math.abs(offsetMs) > WARN_ABOVE_MS && wrong.add(node)) {
       group.log.warning(
-          String.format(
-              Locale.ROOT,
-              "The clock of %s is %.1f s %s the group's time, which TTLs follow. Check its time"
-                  + " synchronization.",
-              node,
-              Math.abs(offsetMs) / 1000.0,
-              offsetMs > 0 ? "ahead of" : "behind"));
+          "The clock of %s is %.1f s %s the group's time, which TTLs follow. Check its time"
+              + " synchronization.",
+          node, Math.abs(offsetMs) / 1000.0, offsetMs > 0 ? "ahead of" : "behind");
     } else if (Math.abs(offsetMs) < WARN_ABOVE_MS / 2 && wrong.remove(node)) {
       group.log.notice("The clock of " + node + " agrees with the group's time again.");
     }

@@ -198,11 +198,6 @@ public final class Group {
     return manager.waitingFor();
   }
 
-  /** On the primary, hands over to the best replica. Returns null, or else the error reply. */
-  public String handOver() {
-    return planned.request();
-  }
-
   /** For hand-overs that a replica asks for, and those of a primary that ends or is unfit. */
   public PlannedFailover plannedFailover() {
     return planned;

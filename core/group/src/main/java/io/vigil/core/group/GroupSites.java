@@ -204,11 +204,10 @@ public final class GroupSites {
         && stored().hasMajority(standby(), this::refusesLogin)) {
       nextRefusalWarningMs = group.nowMs() + WARN_EVERY_MS;
       group.log.warning(
-          "The site "
-              + standby()
-              + " refuses this node's login. If it was promoted and has removed this site,"
-              + " both serve, and neither can stop the other. Stop the site whose writes you"
-              + " give up.");
+          "The site %s refuses this node's login. If it was promoted and has removed this "
+              + "site, both serve, and neither can stop the other. Stop the site whose writes you"
+              + " give up.",
+          standby());
     }
   }
 

@@ -76,11 +76,9 @@ final class InterruptedMove implements RespLink.Events {
             ? "Run REPLICAOF NO ONE there, which this node may not (" + error.text() + "). Then"
             : "That server is the primary again. Once it has its replicas,";
     group.log.warning(
-        "The FAILOVER of "
-            + source
-            + " to this node was interrupted before the group had formed. "
-            + remedy
-            + " repeat the FAILOVER.");
+        "The FAILOVER of %s to this node was interrupted before the group had formed. %s "
+            + "repeat the FAILOVER.",
+        source, remedy);
     close();
   }
 

@@ -107,8 +107,8 @@ public final class PlannedFailover {
     return group.primary() == null || !possible ? NO_SUCCESSOR : null;
   }
 
-  /** See {@link Group#handOver}. */
-  String request() {
+  /** On the primary, hands over to the best replica. Returns null, or else the error reply. */
+  public String request() {
     String obstacle = obstacle();
     return obstacle == null ? begin(null, 0) : obstacle;
   }

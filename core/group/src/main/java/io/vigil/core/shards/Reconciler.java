@@ -107,13 +107,8 @@ record Reconciler(Shards node, Coordinator coordinator) {
     SlotLedger ledger = next.report.ledger();
     if (!free.equals(ledger.owned())) {
       node.logger.warning(
-          "After a loss of data, the shard "
-              + next.name()
-              + " owns the slots ["
-              + SlotRanges.text(free)
-              + "] instead of ["
-              + SlotRanges.text(ledger.owned())
-              + "].");
+          "After a loss of data, the shard %s owns the slots [%s] instead of [%s].",
+          next.name(), SlotRanges.text(free), SlotRanges.text(ledger.owned()));
     }
     if (!givenUp(next.report.stored(), ledger, free).isEmpty()) {
       coordinator.admission.noteLoss(next.report.nodes().getFirst());

@@ -60,7 +60,8 @@ final class ShardGenerations {
   void step() {
     boolean due = node.nowMs() - toldMs >= REPEAT_MS;
     if (due) {
-      close();
+      links.forEach(RespLink::close);
+      links.clear();
     }
     for (KnownShard shard : node.directory.shards()) {
       long epoch = epochOf(shard.id());
@@ -89,11 +90,6 @@ final class ShardGenerations {
       node.env.timers().schedule(0, () -> new Voters(node.replication).heardOfEpoch(epoch));
     }
     return true;
-  }
-
-  void close() {
-    links.forEach(RespLink::close);
-    links.clear();
   }
 
   /** Its outcome does not matter, because it is repeated for as long as that node leads. */

@@ -244,7 +244,7 @@ public final class SentinelFacade {
       throw CommandError.SYNTAX;
     }
     boolean leads = group.self() != null && group.self().equals(group.primary());
-    String error = leads ? group.handOver() : group.plannedFailover().obstacle();
+    String error = leads ? group.plannedFailover().request() : group.plannedFailover().obstacle();
     if (error != null) {
       throw new CommandError(error);
     }
