@@ -41,6 +41,11 @@ public interface NodeView {
     return !info().has("vigil_version") && info().text("redis_version").matches("[1-6]\\..*");
   }
 
+  /** Redis would wait for a tool's link to acknowledge, until its {@code shutdown-timeout}. */
+  default boolean isShuttingDown() {
+    return info().has("shutdown_in_milliseconds");
+  }
+
   default boolean isClustered() {
     return info().is("cluster_enabled", "1");
   }

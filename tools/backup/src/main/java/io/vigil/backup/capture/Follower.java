@@ -64,12 +64,7 @@ final class Follower {
   }
 
   private synchronized boolean mayAttach() {
-    return primary.sample() != null && !isShuttingDown(primary.sample());
-  }
-
-  /** Redis would wait for this link's acknowledgement until its {@code shutdown-timeout}. */
-  private static boolean isShuttingDown(Sample sample) {
-    return sample.info().has("shutdown_in_milliseconds");
+    return primary.sample() != null && !primary.sample().isShuttingDown();
   }
 
   private void attach(RedisConnection opened) throws IOException {
@@ -196,7 +191,7 @@ final class Follower {
     }
     return sample.offset() > track.offset()
         ? nowMs - track.progress().currentMs() > SILENT_MS && nowMs - track.arrivedMs() > SILENT_MS
-        : isShuttingDown(sample);
+        : sample.isShuttingDown();
   }
 
   private synchronized void disconnect() {

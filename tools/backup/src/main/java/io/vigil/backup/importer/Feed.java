@@ -81,7 +81,7 @@ final class Feed implements Closeable {
       connection = opened;
     }
     NodeView now = NodeView.of(checked(opened.call("INFO")));
-    if (!now.isPrimary() || isShuttingDown(now) || failure != null) {
+    if (!now.isPrimary() || now.isShuttingDown() || failure != null) {
       throw new IOException("it is no longer a primary");
     }
     SyncLink started = SyncLink.toAnyVersion(opened);
@@ -106,11 +106,6 @@ final class Feed implements Closeable {
       awaited = null;
     }
     return opened;
-  }
-
-  /** Redis would wait for this link's acknowledgement until its {@code shutdown-timeout}. */
-  private static boolean isShuttingDown(NodeView node) {
-    return node.info().has("shutdown_in_milliseconds");
   }
 
   private void receive(RedisConnection first) {
@@ -145,7 +140,7 @@ final class Feed implements Closeable {
   /** Takes the result of a poll. */
   synchronized void observe(Primary primary) {
     Sample sample = primary.sample();
-    if (!primary.address().equals(address) || isShuttingDown(sample)) {
+    if (!primary.address().equals(address) || sample.isShuttingDown()) {
       address = primary.address();
       disconnect();
     } else if (link != null) {

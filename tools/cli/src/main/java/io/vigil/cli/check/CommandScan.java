@@ -1,5 +1,6 @@
 package io.vigil.cli.check;
 
+import io.vigil.core.base.Numbers;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -170,12 +171,7 @@ final class CommandScan implements Closeable {
     if (!isLineEnd(text.substring(end))) {
       return -1;
     }
-    long number;
-    try {
-      number = end == 1 ? 0 : Long.parseLong(text.substring(1, end));
-    } catch (NumberFormatException e) {
-      number = Long.MIN_VALUE;
-    }
+    long number = end == 1 ? 0 : Numbers.longOr(text.substring(1, end), Long.MIN_VALUE);
     if (number < 0) {
       fail(
           "Expected to read string of "

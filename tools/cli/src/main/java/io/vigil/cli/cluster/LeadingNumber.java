@@ -1,9 +1,13 @@
 package io.vigil.cli.cluster;
 
 import io.vigil.core.base.Numbers;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Numbers as redis-cli reads them: what is one at the start counts, anything else is 0. */
 final class LeadingNumber {
+  private static final Pattern DECIMAL = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)");
+
   private LeadingNumber() {}
 
   static int of(String text) {
@@ -11,22 +15,7 @@ final class LeadingNumber {
   }
 
   static float decimal(String text) {
-    int end = endOfDigits(text, text.startsWith("-") || text.startsWith("+") ? 1 : 0);
-    if (end < text.length() && text.charAt(end) == '.') {
-      end = endOfDigits(text, end + 1);
-    }
-    try {
-      return (float) Double.parseDouble(text.substring(0, end));
-    } catch (NumberFormatException e) {
-      return 0;
-    }
-  }
-
-  private static int endOfDigits(String text, int start) {
-    int end = start;
-    while (end < text.length() && text.charAt(end) >= '0' && text.charAt(end) <= '9') {
-      end++;
-    }
-    return end;
+    Matcher number = DECIMAL.matcher(text);
+    return number.lookingAt() ? (float) Double.parseDouble(number.group()) : 0;
   }
 }
