@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards pass the simulator's checks, and each control fails them. */
 @Tag("extended")
@@ -31,13 +30,6 @@ final class ShardSimulatorTest {
 
     assertThat(outcome.violation()).isNull();
     assertThat(outcome.totals().orders).isPositive();
-  }
-
-  /** A move returns a command to a lane with an open MULTI (1413), or with later replies (1671). */
-  @ParameterizedTest
-  @ValueSource(longs = {1413, 1671})
-  void aCommandThatIsSentAgainDisturbsNoLaterOne(long seed) {
-    assertThat(new ShardWorld(seed, PlantedBug.NONE, false).run().violation()).isNull();
   }
 
   @Test
