@@ -16,25 +16,12 @@ import java.io.PrintStream;
 import java.util.Map;
 
 /** {@code --cluster}: gives the manager of clusters what the other options say. */
-final class ClusterMode {
-  private final CliOptions options;
-  private final Map<String, String> environment;
-  private final InputStream in;
-  private final OutputStream out;
-  private final PrintStream err;
-
-  ClusterMode(
-      CliOptions options,
-      Map<String, String> environment,
-      InputStream in,
-      OutputStream out,
-      PrintStream err) {
-    this.options = options;
-    this.environment = environment;
-    this.in = in;
-    this.out = out;
-    this.err = err;
-  }
+record ClusterMode(
+    CliOptions options,
+    Map<String, String> environment,
+    InputStream in,
+    OutputStream out,
+    PrintStream err) {
 
   int run(boolean inputIsTerminal) throws IOException {
     ClusterOptions cluster = options.cluster;

@@ -8,17 +8,9 @@ import java.net.ProtocolException;
  * Calls for the modes that watch a server: when the connection has gone they wait for a new one,
  * and say so, however long it takes.
  */
-final class LastingCalls {
+record LastingCalls(CliSession session, Timing timing) {
   private static final String CLEAR_LINE = "\r\u001b[0K";
   private static final long PAUSE_MS = 1000;
-
-  private final CliSession session;
-  private final Timing timing;
-
-  LastingCalls(CliSession session, Timing timing) {
-    this.session = session;
-    this.timing = timing;
-  }
 
   /**
    * Sends a command of one word and waits for its reply.

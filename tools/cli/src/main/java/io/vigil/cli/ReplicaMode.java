@@ -22,18 +22,8 @@ import java.util.List;
  *                  commands, without end
  * </pre>
  */
-final class ReplicaMode {
-  private final CliOptions options;
-  private final RedisConnection connection;
-  private final OutputStream out;
-  private final PrintStream err;
-
-  ReplicaMode(CliOptions options, RedisConnection connection, OutputStream out, PrintStream err) {
-    this.options = options;
-    this.connection = connection;
-    this.out = out;
-    this.err = err;
-  }
+record ReplicaMode(
+    CliOptions options, RedisConnection connection, OutputStream out, PrintStream err) {
 
   /** Writes the data into the file asked for. */
   int writeFile() throws IOException {

@@ -6,16 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /** {@code --scan}: every key of the database, one a line, by SCAN. */
-final class ScanMode {
-  private final CliOptions options;
-  private final RedisConnection connection;
-  private final OutputStream out;
-
-  ScanMode(CliOptions options, RedisConnection connection, OutputStream out) {
-    this.options = options;
-    this.connection = connection;
-    this.out = out;
-  }
+record ScanMode(CliOptions options, RedisConnection connection, OutputStream out) {
 
   int run() throws IOException {
     KeyPages pages = new KeyPages(options, connection);

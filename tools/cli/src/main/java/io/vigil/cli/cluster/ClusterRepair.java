@@ -10,25 +10,13 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /** {@code fix}: repairs what the check finds. */
-final class ClusterRepair implements ClusterCheck.Repair {
-  private final ClusterOptions options;
-  private final Report report;
-  private final Questions questions;
-  private final SlotMover mover;
-  private final SlotOwner slotOwner;
-
-  ClusterRepair(
-      ClusterOptions options,
-      Report report,
-      Questions questions,
-      SlotMover mover,
-      SlotOwner slotOwner) {
-    this.options = options;
-    this.report = report;
-    this.questions = questions;
-    this.mover = mover;
-    this.slotOwner = slotOwner;
-  }
+record ClusterRepair(
+    ClusterOptions options,
+    Report report,
+    Questions questions,
+    SlotMover mover,
+    SlotOwner slotOwner)
+    implements ClusterCheck.Repair {
 
   /** Part of a repair, which a node may refuse. */
   private interface Step {

@@ -6,14 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /** Asks the user, a line for each answer. */
-final class Questions {
-  private final InputStream in;
-  private final Report report;
-
-  Questions(InputStream in, Report report) {
-    this.in = in;
-    this.report = report;
-  }
+record Questions(InputStream in, Report report) {
 
   /** Whether the user types yes. */
   boolean confirm(String question) throws IOException {

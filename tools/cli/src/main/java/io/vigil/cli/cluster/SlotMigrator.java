@@ -16,20 +16,10 @@ import java.util.function.LongConsumer;
  * Has a node move slots to another one by itself, keys and all: CLUSTER MIGRATESLOTS, which Vigil
  * and Valkey 9 know. It goes on when this program is stopped.
  */
-final class SlotMigrator {
+record SlotMigrator(Links links, Report report, LongConsumer pause) {
   private static final int LOOK_MS = 100;
   private static final int LOOKS_PER_DOT = 10;
   private static final Set<String> ENDS = Set.of("success", "failed", "cancelled");
-
-  private final Links links;
-  private final Report report;
-  private final LongConsumer pause;
-
-  SlotMigrator(Links links, Report report, LongConsumer pause) {
-    this.links = links;
-    this.report = report;
-    this.pause = pause;
-  }
 
   /** True for a node in strong mode, which refuses key-by-key migration. */
   boolean isRequiredBy(Node node) throws Refusal {

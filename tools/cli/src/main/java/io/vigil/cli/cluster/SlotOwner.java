@@ -5,15 +5,9 @@ import java.io.IOException;
 import java.util.List;
 
 /** Settles at single nodes whose a slot is, where the cluster cannot by itself. */
-final class SlotOwner {
+record SlotOwner(Links links) {
   /** Where the reply to ADDSLOTS stands in that of the transaction. */
   private static final int ADDED = 1;
-
-  private final Links links;
-
-  SlotOwner(Links links) {
-    this.links = links;
-  }
 
   /** Has a node take a slot, with a claim newer than all others. */
   void take(Node node, int slot, boolean closes) throws IOException {

@@ -5,14 +5,8 @@ import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 
 /** Prints what happens: one line each, with its time. */
-final class Announcer {
+record Announcer(PrintStream out) {
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
-
-  private final PrintStream out;
-
-  Announcer(PrintStream out) {
-    this.out = out;
-  }
 
   /** Prints an event of a member. */
   void say(Member member, String text) {
