@@ -52,7 +52,7 @@ final class Nomination {
         group.priority(),
         group.roster.peers().stream().filter(Peer::isMember).toList(),
         recoverers,
-        recoverers.isEmpty() ? group.controls().recoveryObstacle() : null,
+        recoverers.isEmpty() ? group.controls().recoveryObstacle().orElse(null) : null,
         group.clocks.awaitsTieBreak(),
         group.watch.lostMs(),
         group.controls().votedMs());

@@ -5,6 +5,7 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
@@ -25,7 +26,7 @@ record PreVote(
     int priority,
     List<Peer> members,
     List<String> recoverers,
-    String recoveryObstacle,
+    Objection recoveryObstacle,
     boolean clocksDisagree,
     long lostMs,
     long votedMs) {
@@ -110,7 +111,7 @@ record PreVote(
       case PASSED, NO_VIEW -> "";
       case CLOCKS_DISAGREE ->
           "the clocks of the nodes that reply disagree, and another node may show which is right";
-      case RECOVERY_BLOCKED -> recoveryObstacle;
+      case RECOVERY_BLOCKED -> recoveryObstacle.text();
       case AWAITS_RECOVERERS -> "waiting for the other nodes to recover the group";
       case STANDBY_CUT_OFF ->
           "this standby reaches no majority of the active site, " + view.sites().active();

@@ -8,6 +8,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.LogPosition;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.SitePromotion;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.View;
@@ -191,7 +192,7 @@ public final class SiteSwitch {
     if (!site.equals(sites.own())) {
       return "ERR Send FORCE to a node of the site " + site;
     }
-    return node.consensus().promotion.error();
+    return node.consensus().promotion.objection().map(Objection::text).orElse(null);
   }
 
   /** For heartbeats: the number of the planned switch that this node asks for, or 0. */

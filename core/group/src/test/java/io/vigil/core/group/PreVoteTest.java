@@ -82,7 +82,7 @@ class PreVoteTest {
         own.heartbeat().priority(),
         Nodes.all(members),
         ids,
-        node.contains("blocked") ? "why" : null,
+        node.contains("blocked") ? () -> "why" : null,
         node.contains("tied"),
         Nodes.NOW_MS,
         0);

@@ -16,7 +16,8 @@ record AbsentNodes(
     List<Status> replying,
     List<Address> silent,
     List<Address> lately,
-    long waitedMs) {
+    long waitedMs)
+    implements Objection {
   /** Long enough for a machine to reboot. */
   static final long WAIT_MS = 120_000;
 
@@ -60,6 +61,7 @@ record AbsentNodes(
     return waitedMs < WAIT_MS ? silent : lately;
   }
 
+  @Override
   public String text() {
     if (awaitsOtherSite()) {
       return "a majority has lost its state, and the other site may have a better copy. The group"

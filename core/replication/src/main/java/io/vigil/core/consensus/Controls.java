@@ -6,6 +6,7 @@ import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.session.Session;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a group's {@link Manager} may see and do of {@link Consensus}, beyond its public methods.
@@ -84,21 +85,24 @@ public final class Controls {
     return node.recovery.plan() instanceof Plan plan ? plan.participants() : List.of();
   }
 
-  /** Why no node is elected although a majority may reply; null if that is not the case. */
-  public String recoveryObstacle() {
+  /** Why no node is elected although a majority may reply. */
+  public Optional<Objection> recoveryObstacle() {
     if (node.recovery.isWaiting()) {
-      return node.recovery.absent().text();
+      return Optional.of(node.recovery.absent());
     }
     if (node.forced.overruleView()) {
-      return node.forced.explanation();
+      String explanation = node.forced.explanation();
+      return Optional.of(() -> explanation);
     }
     boolean damaged = node.log.isDamaged() || node.peers.any(peer -> peer.has(Status.DAMAGED));
     return damaged
             && node.view().hasMajority(node::replies)
             && !node.view().hasMajority(node::canVote)
-        ? "files that were set aside as damaged may hold writes that no running node has. Repair"
-            + " them, or restore a backup"
-        : null;
+        ? Optional.of(
+            () ->
+                "files that were set aside as damaged may hold writes that no running node has."
+                    + " Repair them, or restore a backup")
+        : Optional.empty();
   }
 
   /** True if all nodes reply, and remember a group of which none has a view any more. */

@@ -53,23 +53,22 @@ public final class Handshakes {
     return node.status().encode();
   }
 
-  /** Why the replica may not synchronize from this node, or null if it may. */
-  public String admit(Status replica, ReplicaLink link, Identity user) {
+  /** Why the replica may not synchronize from this node. */
+  public Optional<Objection> admit(Status replica, ReplicaLink link, Identity user) {
     Optional<Objection> stranger = node.manager.objectionTo(replica);
     if (stranger.isPresent()) {
-      return stranger.get().text();
+      return stranger;
     }
     Status own = node.status();
     SyncVerdict verdict = SyncVerdict.of(replica, own);
     if (verdict == SyncVerdict.ALLOWED) {
       refused.remove(link.address());
       Leadership leadership = node.leadership();
-      return leadership == null
-          ? null
-          : leadership.attach(
-              new AttachedReplica(replica, link, node.nowMs(), node.manager.siteOf(replica)));
-    }
-    if (replica.isRelatedTo(own)) {
+      if (leadership != null) {
+        String site = node.manager.siteOf(replica);
+        verdict = leadership.attach(new AttachedReplica(replica, link, node.nowMs(), site));
+      }
+    } else if (replica.isRelatedTo(own)) {
       refused.add(link.address());
       if (refused.size() > MAX_REFUSED) {
         refused.removeFirst();
@@ -80,7 +79,7 @@ public final class Handshakes {
         node.heardFrom(replica);
       }
     }
-    return verdict.objection;
+    return verdict == SyncVerdict.ALLOWED ? Optional.empty() : Optional.of(verdict);
   }
 
   /** Tells whether that peer is in another site, unless both it and this node have a vote. */

@@ -272,8 +272,7 @@ public final class Leadership {
 
   // ---- followers
 
-  /** Returns why the replica cannot be a follower, or null. */
-  String attach(AttachedReplica follower) {
+  SyncVerdict attach(AttachedReplica follower) {
     String id = follower.status().id();
     AttachedReplica before = followers.get(id);
     boolean taken =
@@ -282,8 +281,7 @@ public final class Leadership {
             && !before.voter().equals(follower.voter())
             && node.nowMs() - before.link().lastHeardMs() < MAX_ACKNOWLEDGEMENT_GAP_MS;
     if (taken || id.equals(node.voter.id())) {
-      return "another node has the same voter id; delete the .voter file in a copied data"
-          + " directory";
+      return SyncVerdict.ID_TAKEN;
     }
     if (before != null) {
       before.link().close("the replica has reconnected");
@@ -298,7 +296,7 @@ public final class Leadership {
     if (isResignedPredecessor(follower.status())) {
       leaseEndsMs = electedMs;
     }
-    return null;
+    return SyncVerdict.ALLOWED;
   }
 
   /**

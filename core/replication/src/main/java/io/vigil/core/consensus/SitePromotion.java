@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * CONSISTENCY SWITCH FORCE: an election among the members of this node's site, which starts a new
@@ -69,13 +70,15 @@ public final class SitePromotion {
   }
 
   public boolean isPossible() {
-    return planner(node.recovery.others()).obstacle() == PromotionPlanner.Obstacle.NONE;
+    return objection().isEmpty();
   }
 
-  /** The error reply; null if the promotion is possible. */
-  public String error() {
+  /** Its text is an error reply. */
+  public Optional<Objection> objection() {
     PromotionPlanner planner = planner(node.recovery.others());
-    return planner.obstacle() == PromotionPlanner.Obstacle.NONE ? null : planner.error();
+    return planner.obstacle() == PromotionPlanner.Obstacle.NONE
+        ? Optional.empty()
+        : Optional.of(planner::error);
   }
 
   PromotionPlanner planner(List<Status> others) {

@@ -3,17 +3,23 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.Invariant;
 
 /** Whether a node may replicate from another, and so give up its data. Both ends ask. */
-public enum SyncVerdict {
+public enum SyncVerdict implements Objection {
   ALLOWED(""),
   VOTED_LATER("the replica has voted in a later epoch"),
   SOURCE_INCOMPLETE("the primary's data are incomplete"),
   OTHER_GROUP("the primary holds no data of the replica's strongly consistent group"),
-  REPLICA_AHEAD("the replica has newer data");
+  REPLICA_AHEAD("the replica has newer data"),
+  ID_TAKEN("another node has the same voter id; delete the .voter file in a copied data directory");
 
-  public final String objection;
+  private final String text;
 
-  SyncVerdict(String objection) {
-    this.objection = objection;
+  SyncVerdict(String text) {
+    this.text = text;
+  }
+
+  @Override
+  public String text() {
+    return text;
   }
 
   /** {@code source} is null for a node that knows nothing of strong mode. */

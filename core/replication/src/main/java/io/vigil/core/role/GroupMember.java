@@ -4,6 +4,7 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Handshakes;
+import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.persist.load.DataLoader.Origin;
@@ -17,6 +18,7 @@ import io.vigil.core.replication.replica.Lineage;
 import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.Obstacle;
+import java.util.Optional;
 
 /**
  * A data node's part in the safety of its group: it restores the stored position at start and
@@ -150,13 +152,11 @@ public final class GroupMember {
     if (voter != null) {
       replica.remoteWhile(handshakes.remoteness(voter), handshakes.standby(voter));
       node.primary.requireRoom(replica);
-    }
-    String objection =
-        voter == null
-            ? null
-            : handshakes.admit(voter, new ConsensusLog.Link(replica), replica.session().identity());
-    if (objection != null) {
-      throw new CommandError("NOMASTERLINK Strong consistency: " + objection);
+      Optional<Objection> objection =
+          handshakes.admit(voter, new ConsensusLog.Link(replica), replica.session().identity());
+      if (objection.isPresent()) {
+        throw new CommandError("NOMASTERLINK Strong consistency: " + objection.get().text());
+      }
     }
     if (voter == null && node.consensus().holdsNoGroupData()) {
       throw new CommandError("NOMASTERLINK Can't SYNC before this node has been elected");

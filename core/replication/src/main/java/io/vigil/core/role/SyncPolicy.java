@@ -78,7 +78,7 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
     SyncVerdict verdict = consensus().handshakes().accept(source, fullSync, extendsOwn);
     if (verdict != SyncVerdict.ALLOWED) {
       node.log()
-          .warning("Synchronization refused under strong consistency: " + verdict.objection + ".");
+          .warning("Synchronization refused under strong consistency: " + verdict.text() + ".");
     }
     node.service.offeredOffset = source == null ? 0 : source.position().offset();
     node.service.acknowledgedOffset = 0;

@@ -137,7 +137,7 @@ final class Trace {
   String handshake(Status source) {
     node.handshakes().claim();
     SyncVerdict verdict = node.handshakes().accept(source, false, true);
-    String objection = verdict == SyncVerdict.ALLOWED ? null : verdict.objection;
+    String objection = verdict == SyncVerdict.ALLOWED ? null : verdict.text();
     log.linked = objection == null;
     return objection;
   }
@@ -145,7 +145,7 @@ final class Trace {
   /** A replica synchronizes from the node. */
   FakeReplica attach(Status status) {
     FakeReplica replica = new FakeReplica(status.id().substring(0, 1));
-    assertThat(node.handshakes().admit(status, replica, Identity.ANYTHING)).isNull();
+    assertThat(node.handshakes().admit(status, replica, Identity.ANYTHING)).isEmpty();
     return replica;
   }
 
