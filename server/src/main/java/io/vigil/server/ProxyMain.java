@@ -11,6 +11,7 @@ import io.vigil.core.service.Doors;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedProxy;
 import io.vigil.transport.ProcessList;
+import io.vigil.transport.SerialHeap;
 import io.vigil.transport.SystemHost;
 import io.vigil.transport.SystemText;
 import io.vigil.transport.Transport;
@@ -46,6 +47,7 @@ public final class ProxyMain {
   private int run(ProxyOptions options) throws ConfigError, IOException {
     EpollProvider.prepare();
     Failure.watchAllThreads(log);
+    SerialHeap.keepSmall();
     configuration.load(CommandLine.parse(options.directives().toArray(String[]::new)), log);
     Settings settings = configuration.settings;
     if (!DescriptorLimit.adjust(log, settings, host.openFilesLimit())) {

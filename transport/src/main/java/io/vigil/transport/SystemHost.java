@@ -35,9 +35,6 @@ public final class SystemHost implements Host {
   /** Set by the launcher where a collection that is asked for runs beside the program. */
   private static final String COLLECTS_BESIDE = "vigil.heap.collectsBeside";
 
-  /** In MiB. Set by the launcher for a proxy whose heap grows on demand. */
-  private static final String USUAL_HEAP = "vigil.heap.usual";
-
   private final IntConsumer exit;
   private long stalledMicros;
   private final HeapWatch heap =
@@ -115,7 +112,7 @@ public final class SystemHost implements Host {
 
   @Override
   public long usualDataLimitBytes() {
-    Long mib = Long.getLong(USUAL_HEAP);
+    Long mib = SerialHeap.USUAL_MIB;
     return mib == null
         ? dataLimitBytes()
         : Math.min(dataLimitBytes(), dataLimitBytes(mib << 20, false));

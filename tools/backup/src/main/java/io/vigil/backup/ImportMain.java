@@ -9,6 +9,7 @@ import io.vigil.admin.tool.Environment;
 import io.vigil.admin.tool.Options;
 import io.vigil.backup.importer.Importer;
 import io.vigil.transport.ProcessList;
+import io.vigil.transport.SerialHeap;
 import io.vigil.transport.SystemText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,7 @@ public final class ImportMain {
   private ImportMain() {}
 
   public static void main(String[] args) {
+    SerialHeap.keepSmall();
     if (Stream.of(args).anyMatch(each -> each.contains("@"))) {
       ProcessList.hide(args, Set.of("--from", "--to")::contains, true)
           .ifPresent(text -> System.err.println("Warning: " + text));
