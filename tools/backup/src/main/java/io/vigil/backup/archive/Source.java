@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 /**
  * The deployment that data come from. It is stored unencrypted, so it must hold no secret.
  *
- * @param name of a self-managed group; otherwise empty
+ * @param name of a self-managed group; otherwise empty. The names of further shards follow, each on
+ *     its own line, because releases up to 0.5.0 recorded the name of any one shard
  * @param addresses how its nodes were reached
  * @param ids replication ids and group ids, which only nodes with related data share
  * @param processes by replication id, the run id of its primary
@@ -44,8 +45,13 @@ public record Source(
 
   /** Also true after it has lost its data, if it has kept its name and an address. */
   public boolean isSameDeployment(Source other) {
-    boolean renamed = !name.isEmpty() && !other.name.isEmpty() && !name.equals(other.name);
+    boolean renamed =
+        !name.isEmpty() && !other.name.isEmpty() && Collections.disjoint(names(), other.names());
     return sharesDataWith(other) || (!renamed && (hasAddressOf(other) || other.hasAddressOf(this)));
+  }
+
+  private List<String> names() {
+    return name.strip().lines().toList();
   }
 
   /** One of the {@link #ids}: that group has been promoted by force, and has reached that epoch. */
@@ -122,7 +128,8 @@ public record Source(
   @Override
   public String toString() {
     int shown = Math.min(addresses.size(), SHOWN_ADDRESSES);
-    return (name.isEmpty() ? "" : "the group " + name + " at ")
+    String first = name.lines().findFirst().orElse("");
+    return (first.isEmpty() ? "" : "the group " + first + " at ")
         + String.join(", ", addresses.subList(0, shown))
         + (shown < addresses.size() ? " and " + (addresses.size() - shown) + " more" : "");
   }

@@ -46,6 +46,7 @@ public final class Sources {
   /** Null if no primary answers. */
   public Source of(List<Primary> primaries) {
     String name = "";
+    Set<String> otherNames = new TreeSet<>();
     Set<String> addresses = new TreeSet<>(List.of(text(connector.seed())));
     Set<String> named = new TreeSet<>();
     Set<String> ids = new TreeSet<>();
@@ -54,7 +55,9 @@ public final class Sources {
       Sample sample = primary.sample();
       addresses.add(text(primary.address()));
       if (sample != null) {
-        if (!sample.info().is("vigil_shard_is_first", "0")) {
+        if (sample.info().is("vigil_shard_is_first", "0")) {
+          otherNames.add("\n" + sample.info().text("vigil_group_name"));
+        } else {
           name = sample.info().text("vigil_group_name");
           primary.members().forEach(each -> named.add(text(each.address())));
         }
@@ -70,6 +73,7 @@ public final class Sources {
       }
     }
     ids.removeIf(id -> id.chars().allMatch(each -> each == '0'));
+    name += String.join("", otherNames);
     // Only the first few are shown beside the name.
     List<String> ordered = Stream.concat(named.stream(), addresses.stream()).distinct().toList();
     return processes.isEmpty() ? null : new Source(name, ordered, List.copyOf(ids), processes);

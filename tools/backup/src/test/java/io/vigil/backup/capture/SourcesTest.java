@@ -6,12 +6,16 @@ import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
+import io.vigil.backup.archive.Source;
 import io.vigil.core.observe.InfoFields;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SourcesTest {
   @Test
@@ -22,6 +26,27 @@ class SourcesTest {
     assertThat(sources.of(List.of(first, second)))
         .hasToString("the group orders at m:1, m:2, m:3 and 3 more");
     assertThat(sources.of(List.of(second))).hasToString("b:1, b:2, b:3");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # the one name that release 0.5.0 recorded, an address, same deployment
+          orders-2, m:1, true
+          orders,   m:1, true
+          carts,    m:1, false
+          orders-2, z:1, false
+          """)
+  void shardsThatLostAllDataContinueAnArchiveNamedAfterAnyOfThem(
+      String name, String address, boolean same) throws IOException {
+    Source archived = new Source(name, List.of(address), List.of("old"), Map.of("old", "run"));
+    Primary first = shard("orders", "m", 1);
+    Source now =
+        new Sources(new Connector(List.of(first.address()), () -> null))
+            .of(List.of(first, shard("orders-2", "b", 0)));
+    assertThat(archived.isSameDeployment(now)).isEqualTo(same);
+    assertThat(now.isSameDeployment(archived)).isEqualTo(same);
   }
 
   private static Primary shard(String name, String host, int isFirst) {
