@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.NumericAddress;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,8 +72,7 @@ final class Addresses {
         // In brackets the JDK parses the text and never asks the resolver.
         return InetAddress.getByName(host.startsWith("[") ? host : "[" + host + "]");
       }
-      byte[] octets = dottedQuad(host);
-      return octets == null ? null : InetAddress.getByAddress(octets);
+      return NumericAddress.isValid(host) ? InetAddress.getByAddress(dottedQuad(host)) : null;
     } catch (UnknownHostException notLiteral) {
       return null;
     }
@@ -80,17 +80,9 @@ final class Addresses {
 
   private static byte[] dottedQuad(String host) {
     String[] parts = host.split("\\.", -1);
-    if (parts.length != 4) {
-      return null;
-    }
     byte[] octets = new byte[4];
     for (int i = 0; i < octets.length; i++) {
-      String part = parts[i];
-      boolean digits = !part.isEmpty() && part.chars().allMatch(c -> c >= '0' && c <= '9');
-      if (!digits || part.length() > 3 || Integer.parseInt(part) > 255) {
-        return null;
-      }
-      octets[i] = (byte) Integer.parseInt(part);
+      octets[i] = (byte) Integer.parseInt(parts[i]);
     }
     return octets;
   }
