@@ -80,12 +80,18 @@ final class DonorSync {
   private boolean isFit(Peer peer) {
     return peer.isMember()
         && !peer.id().equals(group.controls().id())
-        && !peer.status().has(Status.LEADING)
-        && peer.status().has(Status.COMPLETE)
-        && peer.status().position().epoch() == group.watch.epoch()
-        && group.primary() != null
-        && group.primary().equals(peer.heartbeat().primary())
+        && mayDonate(
+            peer.status(), peer.heartbeat().primary(), group.primary(), group.watch.epoch())
         && !group.controls().isElecting();
+  }
+
+  /** Only a complete copy of the present primary's log may replace this node's data. */
+  static boolean mayDonate(Status donor, Address followed, Address primary, long epoch) {
+    return !donor.has(Status.LEADING)
+        && donor.has(Status.COMPLETE)
+        && donor.position().epoch() == epoch
+        && primary != null
+        && primary.equals(followed);
   }
 
   /** True while this node replicates from a donor, and so must not be attached to the primary. */

@@ -29,6 +29,13 @@ enum HandOverMotive {
     return failback ? FAILBACK : NONE;
   }
 
+  /** The role stays in the wanted site. {@code id} is this node's if it serves, otherwise null. */
+  static boolean mayLead(Member heir, View view, String id) {
+    boolean leavesSite =
+        id != null && view.sites().wants(id) && !view.sites().wants(heir.voterId());
+    return heir.isVoter() && heir.priority() > 0 && !view.isRemoved(heir.voterId()) && !leavesSite;
+  }
+
   private static boolean isLastOfItsSite(View view, String id) {
     Sites sites = view.sites();
     return view.isSwitching()

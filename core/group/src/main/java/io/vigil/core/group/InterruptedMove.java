@@ -6,7 +6,8 @@ import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
-import java.util.stream.Stream;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * A node that restarts between an outside primary's FAILOVER and the forming of its group is that
@@ -64,9 +65,15 @@ final class InterruptedMove implements RespLink.Events {
 
   private boolean followsThisNode(InfoFields info) {
     Settings settings = group.replication.settings;
-    return Stream.of(link.localHost(), settings.replicaAnnounceIp.orNull(), group.self().host())
-            .anyMatch(host -> info.is("master_host", host))
-        && info.number("master_port") == settings.announcedPort()
+    List<String> hosts =
+        Arrays.asList(link.localHost(), settings.replicaAnnounceIp.orNull(), group.self().host());
+    return hasHandedOver(info, hosts, settings.announcedPort());
+  }
+
+  /** True if the server with that INFO has finished a FAILOVER to one of these hosts. */
+  static boolean hasHandedOver(InfoFields info, List<String> hosts, int port) {
+    return hosts.stream().anyMatch(host -> info.is("master_host", host))
+        && info.number("master_port") == port
         && info.is("master_failover_state", "no-failover");
   }
 

@@ -56,17 +56,8 @@ public final class PlannedFailover {
   }
 
   private boolean mayLead(Member member) {
-    return member.isVoter()
-        && member.priority() > 0
-        && !isRemoved(member)
-        && (isWanted(member.voterId())
-            || !isWanted(group.controls().id())
-            || !group.consensus().isServing());
-  }
-
-  /** False for a node of the site that has no votes or is losing them. */
-  private boolean isWanted(String id) {
-    return group.sites.stored().wants(id);
+    String servingId = group.consensus().isServing() ? group.controls().id() : null;
+    return HandOverMotive.mayLead(member, group.view(), servingId);
   }
 
   private boolean isRemoved(Member member) {
@@ -193,7 +184,9 @@ public final class PlannedFailover {
     }
     sampleOffset(nowMs);
     View view = group.view();
-    if (!isRemoved(self) && !isWanted(self.voterId()) && seenSwitches != view.sites().switches()) {
+    if (!isRemoved(self)
+        && !view.sites().wants(self.voterId())
+        && seenSwitches != view.sites().switches()) {
       seenSwitches = view.sites().switches();
       attempts.clear();
     }

@@ -57,6 +57,29 @@ final class Admission {
     }
   }
 
+  /** Whether a new group may become a shard. */
+  enum Entry {
+    BLOCKED,
+    OTHER_DATABASE,
+    HAS_KEYS,
+    FULL,
+    SPREADS,
+    JOINS;
+
+    static Entry of(Caller caller, ShardMap map, boolean blocked) {
+      if (blocked) {
+        return BLOCKED;
+      }
+      if (caller.database != map.database()) {
+        return OTHER_DATABASE;
+      }
+      if (!caller.isEmpty) {
+        return HAS_KEYS;
+      }
+      return map.shards().size() == ShardMap.MAX_SHARDS ? FULL : map.spread() ? JOINS : SPREADS;
+    }
+  }
+
   /** By id. */
   final Map<String, Refused> refused = new LinkedHashMap<>();
 
@@ -237,20 +260,17 @@ final class Admission {
       }
     }
     requireCompleteMap();
-    if (succession.isBlocked()) {
-      return "it waits for " + succession.waitingFor();
-    }
-    if (caller.database != map.database()) {
-      return "its vigil-shards-database differs from the first group's";
-    }
-    if (!caller.isEmpty) {
-      return "a new shard must be empty, and it has keys. To use them, restart its nodes without"
-          + " vigil-shards. To discard them, stop its nodes and delete their files";
-    }
-    if (node.map().shards().size() == ShardMap.MAX_SHARDS) {
-      return "there are " + ShardMap.MAX_SHARDS + " shards, which is the limit";
-    }
-    return map.spread() ? null : objectionToSpreading();
+    String awaited = succession.waitingFor();
+    return switch (Entry.of(caller, node.map(), !awaited.isEmpty())) {
+      case BLOCKED -> "it waits for " + awaited;
+      case OTHER_DATABASE -> "its vigil-shards-database differs from the first group's";
+      case HAS_KEYS ->
+          "a new shard must be empty, and it has keys. To use them, restart its nodes without"
+              + " vigil-shards. To discard them, stop its nodes and delete their files";
+      case FULL -> "there are " + ShardMap.MAX_SHARDS + " shards, which is the limit";
+      case SPREADS -> objectionToSpreading();
+      case JOINS -> null;
+    };
   }
 
   private String objectionToSpreading() {

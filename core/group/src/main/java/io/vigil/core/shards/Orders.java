@@ -141,33 +141,24 @@ final class Orders {
 
   /** Also for the first group's orders to itself. One that no longer fits changes nothing. */
   void obey(String[] words) {
-    boolean isOurs = node.map() != null && node.map().first().id().equals(words[1]);
+    OrderGuard guard = guard();
     switch (words[0] + "/" + words.length) {
       case "POLL/4" -> {}
       case "COPY/4" -> copy(valuesAfter(words[3]));
       case "MOVE/5" -> {
         KnownShard target = node.directory.find(words[3]);
         BitSet slots = slots(words[4]);
-        BitSet foreign = SlotRanges.minus(slots, node.own.ledger().owned());
-        if (isOurs
-            && isIdle()
-            && foreign.isEmpty()
-            && !slots.isEmpty()
-            && target != null
-            && target.primary() != null) {
+        if (guard.mayGive(words[1], slots, target != null && target.primary() != null)) {
           node.own.give(slots, target);
         }
       }
       case "GRANT/5" -> {
-        if (isOurs
-            && node.own.moves.isIdle()
-            && waiting == null
-            && number(words[3]) == viewVersion()) {
+        if (guard.takesGrantFrom(words[1]) && guard.isStillAt(number(words[3]))) {
           grant(slots(words[4]));
         }
       }
       case "RETURN/5" -> {
-        if (isOurs) {
+        if (guard.obeys(words[1])) {
           node.siteSwitch.goBack(number(words[3]), words[4]);
         }
       }
@@ -199,16 +190,21 @@ final class Orders {
     if (waiting != null && !saving && node.own.isFree()) {
       Grant saved = waiting;
       waiting = null;
-      if (saved.version == viewVersion() && node.own.moves.isIdle()) {
+      if (guard().isStillAt(saved.version)) {
         node.own.settle(saved.slots);
       }
     }
   }
 
-  private boolean isIdle() {
-    return node.own.isSettled()
-        && node.own.moves.isIdle()
-        && node.own.ledger().transfers().isEmpty();
+  private OrderGuard guard() {
+    OwnShard own = node.own;
+    return new OrderGuard(
+        node.map(),
+        own.ledger(),
+        viewVersion(),
+        own.isSettled(),
+        !own.moves.isIdle(),
+        waiting != null);
   }
 
   private SortedMap<String, String> valuesAfter(String changes) {
@@ -266,11 +262,7 @@ final class Orders {
     MoveFacts facts = MoveFacts.parse(words.get(words.size() - 2), words.getLast());
     ShardMap map = node.map();
     String source = words.get(2);
-    if (map == null
-        || map.find(source) == null
-        || map.find(node.own.groupId()).leaving()
-        || !isIdle()
-        || slots.intersects(node.own.ledger().owned())) {
+    if (!guard().mayTake(source, node.own.groupId(), slots)) {
       throw new CommandError("ERR This shard cannot take these slots now");
     }
     node.siteSwitch.requireSitesOf(facts);

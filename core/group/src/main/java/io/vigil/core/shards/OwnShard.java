@@ -20,8 +20,10 @@ import io.vigil.core.link.Credentials;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.router.KnownShard;
+import io.vigil.core.router.ShardMap;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -108,7 +110,10 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
       return;
     }
     transfers.committed(moves);
-    endTransfersWithLostShards();
+    for (SlotLedger.Transfer transfer : ledger().transfers()) {
+      endIfLost(ledger(), transfer, node.map(), moves.isRunning(transfer.name()))
+          .ifPresent(this::record);
+    }
     if (!ledger().equals(swept)) {
       swept = ledger();
       unserved.andNot(swept.owned());
@@ -126,14 +131,11 @@ final class OwnShard implements LedgerKeeper, MigrationSite {
   }
 
   /** A move begins only once both shards have a map with the other. */
-  private void endTransfersWithLostShards() {
-    for (SlotLedger.Transfer transfer : ledger().transfers()) {
-      if (node.map() != null
-          && node.map().find(transfer.group()) == null
-          && !moves.isRunning(transfer.name())) {
-        record(ledger().withOwned(transfer.slots(), transfer.incoming()).without(transfer));
-      }
-    }
+  static Optional<SlotLedger> endIfLost(
+      SlotLedger ledger, SlotLedger.Transfer transfer, ShardMap map, boolean running) {
+    return map == null || map.find(transfer.group()) != null || running
+        ? Optional.empty()
+        : Optional.of(ledger.withOwned(transfer.slots(), transfer.incoming()).without(transfer));
   }
 
   void deposed() {

@@ -78,16 +78,8 @@ final class Rebalancer {
   }
 
   private boolean isSnapshot(List<ShardLink> all) {
-    // An outgoing transfer may wait for a target that is not settled.
     return coordinator.state == node.state()
-        && all.stream()
-            .allMatch(
-                link ->
-                    !link.isAwaiting()
-                        && link.askedAt > coordinator.changedAt
-                        && link.report.move().isEmpty()
-                        && !(link.report.settled() && !link.report.ledger().moving(true).isEmpty())
-                        && link.has(coordinator.state));
+        && all.stream().allMatch(link -> link.answer().isFinalAfter(coordinator.changedAt));
   }
 
   private void endMove(List<ShardLink> all) {

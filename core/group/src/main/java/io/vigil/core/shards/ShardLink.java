@@ -65,6 +65,17 @@ final class ShardLink implements RespLink.Events {
     return coordinator.nameOf(id);
   }
 
+  /** Slots are moved or granted only while the answers of all shards are final. */
+  record Answer(ShardReport report, long askedAt, boolean awaiting, boolean hasState) {
+    boolean isFinalAfter(long changedAt) {
+      return !awaiting && askedAt > changedAt && hasState && !report.mayChangeSlots();
+    }
+  }
+
+  Answer answer() {
+    return new Answer(report, askedAt, awaiting, has(coordinator.state));
+  }
+
   boolean isAwaiting() {
     return awaiting;
   }

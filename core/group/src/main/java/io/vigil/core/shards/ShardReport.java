@@ -56,6 +56,11 @@ record ShardReport(
     return !move.isEmpty() || (settled && !ledger.transfers().isEmpty());
   }
 
+  /** An outgoing transfer does not count: it may wait for a target that is not settled. */
+  boolean mayChangeSlots() {
+    return !move.isEmpty() || (settled && !ledger.moving(true).isEmpty());
+  }
+
   int slots() {
     return ledger.owned().cardinality();
   }

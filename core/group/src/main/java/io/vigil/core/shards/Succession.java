@@ -33,6 +33,14 @@ final class Succession {
     TAKES_OVER
   }
 
+  /** What accepting the loss of the earlier first group does. */
+  enum Takeover {
+    AWAITS_STATE,
+    AWAITS_CALLS,
+    REPLACES,
+    STARTS_OVER
+  }
+
   /** Orphans are an earlier first group's shards, and the state is their users and functions. */
   record Snapshot(
       boolean orphansCall,
@@ -55,6 +63,15 @@ final class Succession {
         return Verdict.AWAITS_OPERATOR;
       }
       return listening ? Verdict.AWAITS_LATER_MAP : Verdict.TAKES_OVER;
+    }
+
+    Takeover takeover(long nowMs, long servingSinceMs) {
+      if (orphansCall) {
+        return hasState ? Takeover.REPLACES : Takeover.AWAITS_STATE;
+      }
+      return nowMs - Admission.FORGET_MS < servingSinceMs
+          ? Takeover.AWAITS_CALLS
+          : Takeover.STARTS_OVER;
     }
   }
 
@@ -81,9 +98,15 @@ final class Succession {
   boolean isListening() {
     View view = node.replication.consensus().view();
     return node.nowMs() - LISTEN_MS < servingSinceMs
-        && (view.loss().epoch() == view.epoch()
-            || (node.map() == null
-                && (node.host.isEmpty() || node.entries.note(Shards.MAP) != null)));
+        && mayLackMap(
+            view.loss().epoch() == view.epoch(),
+            node.map() != null,
+            node.host.isEmpty(),
+            node.entries.note(Shards.MAP) != null);
+  }
+
+  static boolean mayLackMap(boolean lostWrites, boolean ownMap, boolean empty, boolean anyMap) {
+    return lostWrites || (!ownMap && (empty || anyMap));
   }
 
   /** True if it must not start over with all slots. */
@@ -187,18 +210,20 @@ final class Succession {
    * @return its map with this group in its place; null if no shard replies
    */
   ShardMap takeOver(Shard self) {
-    ShardMap map = null;
-    if (inherited != null) {
-      if (inheritedState == null) {
-        throw new CommandError("TRYAGAIN No shard has sent its users and functions yet");
-      }
-      node.orders.adopt(inheritedState);
-      List<Shard> shards = new ArrayList<>(inherited.shards());
-      shards.set(0, self);
-      map = inherited.with(shards);
-    } else if (node.nowMs() - Admission.FORGET_MS < servingSinceMs) {
-      throw new CommandError("TRYAGAIN The other shards have had no time to reply");
-    }
+    ShardMap map =
+        switch (snapshot().takeover(node.nowMs(), servingSinceMs)) {
+          case AWAITS_STATE ->
+              throw new CommandError("TRYAGAIN No shard has sent its users and functions yet");
+          case AWAITS_CALLS ->
+              throw new CommandError("TRYAGAIN The other shards have had no time to reply");
+          case STARTS_OVER -> null;
+          case REPLACES -> {
+            node.orders.adopt(inheritedState);
+            List<Shard> shards = new ArrayList<>(inherited.shards());
+            shards.set(0, self);
+            yield inherited.with(shards);
+          }
+        };
     inherited = null;
     inheritedState = null;
     node.entries.note(ORPHANS, null);

@@ -58,4 +58,26 @@ class HandOverMotiveTest {
     }
     assertThat(String.join(" ", due)).isEqualTo(expected);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # node (c is removed), voter, priority, sites, a serves, may lead
+          b, true,  1, east,      true,  true
+          b, false, 1, east,      true,  false
+          b, true,  0, east,      true,  false
+          c, true,  1, east,      true,  false
+          x, true,  1, east,      true,  false
+          x, true,  1, east,      false, true
+          x, true,  1, east>west, true,  true
+          b, true,  1, east>west, true,  true
+          """)
+  void theRoleGoesToAVoterAndStaysInTheWantedSite(
+      String id, boolean voter, int priority, String sites, boolean serving, boolean expected) {
+    var heir =
+        new Member(Nodes.address(id), id, id, false, voter, false, true, 0, 0, priority, 0, true);
+    View view = Nodes.view("abcx", sites, 1, 5, "c");
+    assertThat(HandOverMotive.mayLead(heir, view, serving ? "a" : null)).isEqualTo(expected);
+  }
 }

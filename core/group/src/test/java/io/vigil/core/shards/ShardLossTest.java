@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Address;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.router.Shard;
+import io.vigil.core.router.ShardMap;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,51 @@ class ShardLossTest {
           """)
   void theOperatorGivesUpOnlyASilentShard(boolean works, long silentMs, Admission.Loss expected) {
     assertThat(Admission.Loss.of(works, silentMs)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # direction, the map lists, its move runs, slots once it has ended
+          in,  own,   false, 0-19
+          out, own,   false, 0-9
+          in,  own,   true,
+          in,  other, false,
+          in,  ,      false,
+          """)
+  void aTransferWithALostShardCountsAsDone(
+      String direction, String listed, boolean running, String owned) {
+    SlotLedger ledger = SlotLedger.parse("0,9/m:" + direction + ":other:a:10,19");
+    ShardMap map = listed == null ? null : ShardMap.parse("1;0;1;" + listed + "/0/a:1");
+    assertThat(OwnShard.endIfLost(ledger, ledger.transfers().getFirst(), map, running))
+        .isEqualTo(
+            Optional.ofNullable(owned).map(range -> new SlotLedger("", slots(range), List.of())));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # direction of a transfer, other fact, final
+          out, none,      true
+          in,  none,      false
+          in,  unsettled, true
+          out, moving,    false
+          out, early,     false
+          out, awaiting,  false
+          out, behind,    false
+          """)
+  void onlyLedgersThatCannotChangeAreCompared(String direction, String fact, boolean expected) {
+    SlotLedger ledger = SlotLedger.parse("0,9/m:" + direction + ":other:a:10,19");
+    boolean settled = !fact.equals("unsettled");
+    String move = fact.equals("moving") ? "1" : "";
+    var report =
+        new ShardReport(
+            "", List.of(), 1, ledger, settled, true, "", "", move, "", null, null, null, -1, null,
+            false, 0, null);
+    var answer = new ShardLink.Answer(report, 5, fact.equals("awaiting"), !fact.equals("behind"));
+    assertThat(answer.isFinalAfter(fact.equals("early") ? 5 : 4)).isEqualTo(expected);
   }
 
   private static List<Address> addresses(String hosts) {

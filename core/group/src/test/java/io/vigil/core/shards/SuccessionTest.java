@@ -54,4 +54,36 @@ class SuccessionTest {
     ShardMap own = version == null ? null : new ShardMap(version, 0, spread, List.of());
     assertThat(Admission.hasLost(copy, own, aloneSince)).isEqualTo(lost);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # orphans call, has their state, ms served, takeover
+          true,  true,  0,    REPLACES
+          true,  false, 9000, AWAITS_STATE
+          false, false, 2999, AWAITS_CALLS
+          false, true,  3000, STARTS_OVER
+          """)
+  void acceptingTheLossKeepsTheShardsThatReply(
+      boolean call, boolean state, long servedMs, Succession.Takeover expected) {
+    var seen = new Succession.Snapshot(call, true, state, List.of(), false, false);
+    assertThat(seen.takeover(servedMs, 0)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # lost writes, own map, empty, any map, listens
+          true,  true,  false, true,  true
+          false, true,  true,  true,  false
+          false, false, true,  false, true
+          false, false, false, true,  true
+          false, false, false, false, false
+          """)
+  void aGroupThatIsRolledBackEmptyOrACopyListensFirst(
+      boolean lost, boolean ownMap, boolean empty, boolean anyMap, boolean expected) {
+    assertThat(Succession.mayLackMap(lost, ownMap, empty, anyMap)).isEqualTo(expected);
+  }
 }
