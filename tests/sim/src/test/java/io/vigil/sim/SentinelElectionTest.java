@@ -78,6 +78,23 @@ class SentinelElectionTest {
   }
 
   @Test
+  void sentinelsThatStartBeforeThePrimaryReplaceItPromptly() {
+    String config = "sentinel monitor g 10.0.3.1 6379 1\nsentinel down-after-milliseconds g 1000\n";
+    List<SimMachine> sentinels =
+        IntStream.rangeClosed(1, 3)
+            .mapToObj(i -> scenario.sentinel("10.0.1." + i, config))
+            .toList();
+    scenario.run(10_000);
+    assertThat(count(sentinels, "-failover-abort-no-good-slave")).isEqualTo(3);
+
+    SimMachine primary = scenario.server("10.0.3.1", "repl-diskless-sync-delay 0");
+    scenario.server("10.0.3.2", "replicaof 10.0.3.1 6379");
+    scenario.run(20_000);
+    primary.kill();
+    scenario.await("a failover", 10_000, () -> count(sentinels, "+switch-master") == 3);
+  }
+
+  @Test
   void anElectionThatTimedOutIsRepeatedSoon() {
     SentinelGroup group =
         SentinelGroup.start(scenario, 2, "", "sentinel failover-timeout mymaster 180000");

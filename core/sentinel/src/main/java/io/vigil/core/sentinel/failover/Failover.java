@@ -302,13 +302,15 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   private boolean waitsForOthers(long nowMs, Deadline deadline) {
-    long dueMs = retryMs != 0 ? retryMs : lastAttemptMs + primary.options().failoverTimeoutMs() * 2;
+    // With no replica known, an early retry in the same outage could only fail again.
+    boolean retries = retryMs != 0 && (vainElections == 0 || !primary.replicas().isEmpty());
+    long dueMs = retries ? retryMs : lastAttemptMs + primary.options().failoverTimeoutMs() * 2;
     dueMs = mode.policy().nextAttemptMs(dueMs, Math.max(lastAttemptMs, lastVoteMs) + allowanceMs());
     if (nowMs >= dueMs) {
       return false;
     }
     deadline.at(dueMs);
-    if (retryMs == 0 && delayLoggedForMs != lastAttemptMs) {
+    if (!retries && delayLoggedForMs != lastAttemptMs) {
       delayLoggedForMs = lastAttemptMs;
       sentinel
           .log()
@@ -598,12 +600,10 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
    * Sentinel: it stands again after a pause that grows to what the rule is.
    */
   private void lookAgainForReplica(long nowMs) {
-    if (!primary.replicas().isEmpty()) {
-      vainElections++;
-      long longestMs = primary.options().failoverTimeoutMs() * 2;
-      long pauseMs = 1_000L << Math.min(vainElections - 1, 20);
-      retryMs = nowMs + Math.min(pauseMs, longestMs);
-    }
+    vainElections++;
+    long longestMs = primary.options().failoverTimeoutMs() * 2;
+    long pauseMs = 1_000L << Math.min(vainElections - 1, 20);
+    retryMs = nowMs + Math.min(pauseMs, longestMs);
   }
 
   private void promotionRefused(long orderedIn) {
