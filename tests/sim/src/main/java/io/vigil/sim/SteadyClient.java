@@ -47,7 +47,6 @@ final class SteadyClient {
   private long answeredMs;
   private boolean timedOut;
   private boolean open = true;
-  private boolean wasRefused;
 
   SteadyClient(SteadyWorkload workload, String name, SimMachine endpoint) {
     this.workload = workload;
@@ -63,10 +62,6 @@ final class SteadyClient {
 
   boolean isOpen() {
     return open;
-  }
-
-  boolean wasRefused() {
-    return wasRefused;
   }
 
   int pending() {
@@ -150,7 +145,6 @@ final class SteadyClient {
     }
     if (refusal != null) {
       checkRefusal(sent, refusal);
-      wasRefused = true;
     } else if (sent.request != null || sent.command.increments()) {
       servedMs = sent.atMs;
       workload.served(process, servedMs);

@@ -10,12 +10,7 @@ public final class Version {
 
   private Version() {}
 
-  /** {@link #REDIS} as one number, a byte for each part: 0x070204 for 7.2.4. */
-  public static int redisNumber() {
-    return number(REDIS);
-  }
-
-  /** Any version in the form of {@link #redisNumber}. */
+  /** A version as one number, a byte for each part: 0x070204 for 7.2.4. */
   public static int number(String version) {
     int number = 0;
     for (String part : version.split("\\.")) {

@@ -14,6 +14,6 @@ class VersionTest {
   @Test
   void redisVersionIsThreeNumbers() {
     assertThat(Version.REDIS).matches("\\d+\\.\\d+\\.\\d+");
-    assertThat(Version.redisNumber()).isEqualTo(0x0007_0204);
+    assertThat(Version.number(Version.REDIS)).isEqualTo(0x0007_0204);
   }
 }

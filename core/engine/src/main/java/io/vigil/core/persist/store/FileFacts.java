@@ -42,11 +42,7 @@ public final class FileFacts {
           log.notice("RDB age %d seconds", Math.max(0, nowMs / 1000 - Numbers.longOr(value, 0)));
       case "used-mem" -> {
         usedBytes = Numbers.longOr(value, 0);
-        log.notice(
-            String.format(
-                java.util.Locale.ROOT,
-                "RDB memory usage when created %.2f Mb",
-                Numbers.longOr(value, 0) / (1024.0 * 1024)));
+        log.notice("RDB memory usage when created %.2f Mb", usedBytes / (1024.0 * 1024));
       }
       case "aof-base" -> {
         if (Numbers.longOr(value, 0) != 0) {
