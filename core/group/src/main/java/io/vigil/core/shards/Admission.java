@@ -260,9 +260,8 @@ final class Admission {
       }
     }
     requireCompleteMap();
-    String awaited = succession.waitingFor();
-    return switch (Entry.of(caller, node.map(), !awaited.isEmpty())) {
-      case BLOCKED -> "it waits for " + awaited;
+    return switch (Entry.of(caller, node.map(), succession.isBlocked())) {
+      case BLOCKED -> "it waits for " + succession.waitingFor();
       case OTHER_DATABASE -> "its vigil-shards-database differs from the first group's";
       case HAS_KEYS ->
           "a new shard must be empty, and it has keys. To use them, restart its nodes without"
