@@ -278,6 +278,15 @@ public final class Member implements NodeView, AutoCloseable {
     return isReplica() ? "replica" : "primary";
   }
 
+  /**
+   * The role for people to read. A group's node that follows nobody calls itself a master, even if
+   * it is empty and was never elected.
+   */
+  public String shownRole() {
+    boolean waits = isKnown() && !info.is("vigil_group_waiting_for", "");
+    return waits && !isReplica() && !isPrimary() ? "waiting" : role();
+  }
+
   public String version() {
     for (String product : List.of("Vigil", "Valkey", "Redis")) {
       String version = info.text(product.toLowerCase(Locale.ROOT) + "_version");

@@ -5,8 +5,9 @@ import java.util.Locale;
 /** The kinds of finding, each with its remedy. Their codes are part of the JSON output. */
 enum Check {
   UNREACHABLE(
-      "Start the node, or correct replica-announce-ip/-port, sentinel announce-ip/-port or"
-          + " cluster-announce-*. Check bind, firewalls and the TLS options."),
+      "Start the node, or kill and restart it if it is frozen. Check bind, firewalls and the TLS"
+          + " options. If the address is wrong, correct vigil-group, replica-announce-*, sentinel"
+          + " announce-* or cluster-announce-*."),
   UNCHECKED(
       "Run the doctor with credentials that allow this. For Sentinels with their own password, set"
           + " VIGIL_SENTINEL_AUTH."),
@@ -32,7 +33,9 @@ enum Check {
   SEEN_AS_DOWN(
       "Check the network between these nodes, the announced address (and bus port), and the"
           + " Sentinels' auth-user and auth-pass."),
-  NO_PRIMARY("Restart the primary, or fix the other findings so that a failover can finish."),
+  NO_PRIMARY(
+      "Restart the primary, or fix the other findings so that a failover can finish. If most"
+          + " voters of a group have lost their disks, follow docs/group-recovery.md."),
   MASTERAUTH(
       "Set masterauth and masteruser on every data node, the primary included, to an account that"
           + " all of them accept. Then run CONFIG REWRITE."),
@@ -74,12 +77,12 @@ enum Check {
       "Spread them over three zones. In a cluster, CLUSTER FAILOVER on a replica moves the primary"
           + " to its zone."),
   NO_VOTER_MAJORITY(
-      "Run at least three data nodes with vigil-consistency strong or vigil-group. Restore dead"
-          + " voters, or replace them."),
+      "Repair or replace the voters that are down or sick. If there are fewer than three, add"
+          + " more."),
   VOTER_NOT_DURABLE("Set appendonly yes, appendfsync always and no-appendfsync-on-rewrite no."),
   WRITES_LOST(
-      "Restart one node at a time, and wait until it is ready. Restore a backup if you need the"
-          + " writes; vigil-group-durability always keeps them."),
+      "Look for the writes in a backup or on the old nodes; see docs/group-recovery.md. This"
+          + " finding ends by itself after an hour."),
   GROUP_WAITING("Start the missing nodes, with the same vigil-group and password. See its log."),
   GROUP_LINK_DOWN(
       "Check that it resolves and reaches that address, and that both have the same password and"

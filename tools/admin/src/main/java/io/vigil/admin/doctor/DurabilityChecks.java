@@ -111,7 +111,7 @@ record DurabilityChecks(Group group, Report report) {
       report.critical(
           Check.NO_VOTER_MAJORITY,
           group,
-          "Without the primary, "
+          "If the primary fails, "
               + left
               + " of "
               + voters

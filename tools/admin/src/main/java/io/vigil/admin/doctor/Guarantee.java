@@ -78,6 +78,12 @@ final class Guarantee {
         : "until the partition ends (split brain)";
   }
 
+  /** A group's node acknowledges nothing while its AOF fails, so that costs no write. */
+  private static boolean reliesOnLastSave(Member node) {
+    return node.info.is("aof_enabled", "0")
+        || (DurabilityChecks.cannotPersist(node) && !node.isSelfManaged());
+  }
+
   /** The weakest node decides, since it may be the one that returns as the primary. */
   private static String powerLoss(List<Member> nodes) {
     if (!nodes.stream().allMatch(each -> each.config.has("save"))) {
@@ -86,9 +92,7 @@ final class Guarantee {
     String loss;
     if (nodes.stream().anyMatch(DurabilityChecks::hasNoPersistence)) {
       loss = "can lose everything";
-    } else if (nodes.stream()
-        .anyMatch(
-            each -> each.info.is("aof_enabled", "0") || DurabilityChecks.cannotPersist(each))) {
+    } else if (nodes.stream().anyMatch(Guarantee::reliesOnLastSave)) {
       loss = "can lose the writes since the last successful save";
     } else if (nodes.stream()
         .anyMatch(

@@ -130,7 +130,7 @@ public final class Report {
         each ->
             lines.add(
                 String.format(
-                    "%-12s %-22s %-14s %s", each.role(), each, each.version(), each.zone())));
+                    "%-12s %-22s %-14s %s", each.shownRole(), each, each.version(), each.zone())));
     for (Finding finding : worstFirst()) {
       lines.add("");
       lines.add(

@@ -28,7 +28,7 @@ record StatusRow(Discovery found, Member member, Group group) {
     String limit = shown(memoryLimitBytes(), bytes -> " / " + size(bytes), "");
     return List.of(
         member.toString(),
-        member.role(),
+        member.shownRole(),
         vote == null ? "-" : vote ? "yes" : "no",
         member.zone().isEmpty() ? "-" : member.zone(),
         member.version().isEmpty() ? "-" : member.version(),

@@ -1,0 +1,69 @@
+package io.vigil.admin.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Member;
+import io.vigil.core.observe.InfoFields;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GroupOutageTest {
+  private static final String IN_GROUP = "vigil_group_name:orders\nvigil_consistency:strong";
+
+  private static Member node(String... fields) {
+    Member node = new Member(Address.of("a", 1));
+    node.info = InfoFields.parse("run_id:1\n" + String.join("\n", fields));
+    node.config = InfoFields.parse("save:60 1\nappendfsync:always");
+    return node;
+  }
+
+  private static Group groupOf(Member primary) {
+    return new Group("orders", primary, List.of(), List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "role:master, no-quorum, waiting, primary",
+    "role:master, serving, primary, primary",
+    "master_host:b, no-quorum, replica, replica"
+  })
+  void anUnelectedNodeIsNotShownAsThePrimary(String role, String state, String shown, String json) {
+    Report report = new Report(false);
+    report.examined(
+        node(
+            IN_GROUP,
+            role,
+            "vigil_consensus_state:" + state,
+            "vigil_group_waiting_for:the other nodes"));
+    assertThat(report.text()).startsWith(shown);
+    assertThat(report.json()).contains('"' + json + '"');
+  }
+
+  @Test
+  void aFullDiskWeakensTheGuaranteeOnlyOutsideAGroup() {
+    String full = "aof_enabled:1\naof_last_write_status:err";
+    assertThat(Guarantee.of(groupOf(node(IN_GROUP, full)))).endsWith("loses nothing more.");
+    assertThat(Guarantee.of(groupOf(node(full)))).endsWith("since the last successful save.");
+  }
+
+  @Test
+  void aMissingSpareDoesNotReadAsAMissingPrimary() {
+    Report report = new Report(false);
+    new DurabilityChecks(groupOf(node(IN_GROUP, "vigil_voters:3")), report).run();
+    assertThat(report.text()).contains("If the primary fails, 0 of 3 voters remain");
+  }
+
+  @Test
+  void aRecentLossLeadsToTheRecoveryPageAndAdvisesNoRestart() {
+    Report report = new Report(false);
+    Member primary =
+        node(IN_GROUP, "vigil_group_last_loss_timestamp_seconds:1", "server_time_usec:2000000");
+    new DurabilityChecks(groupOf(primary), report).run();
+    assertThat(report.text())
+        .contains("writes-lost", "docs/group-recovery.md")
+        .doesNotContain("Restart");
+  }
+}
