@@ -183,6 +183,7 @@ async function shards(page) {
   await see(page, "#shards tr", /leaving3 of 3 up\d+ → 0/);
   await capture(page, "shards-moving");
   for (let i = 3; i < 6; i++) ok(first + i, "config", "set", "rdb-key-save-delay", "0");
+  page.setDefaultTimeout(120_000); // The running snapshot keeps its delay, which alone takes 15 s.
   await see(page, "#shards tr", "16384 (100%)");
 }
 
