@@ -83,7 +83,9 @@ enum Check {
   WRITES_LOST(
       "Look for the writes in a backup or on the old nodes; see docs/group-recovery.md. This"
           + " finding ends by itself after an hour."),
-  GROUP_WAITING("Start the missing nodes, with the same vigil-group and password. See its log."),
+  GROUP_WAITING(
+      "Start any missing nodes, with the same vigil-group and password. If their data are lost,"
+          + " see docs/group-recovery.md."),
   GROUP_LINK_DOWN(
       "Check that it resolves and reaches that address, and that both have the same password and"
           + " TLS settings."),
