@@ -59,7 +59,7 @@ class ForwardingMemoryTest implements GroupFixture {
     List<RawClient> readers =
         Stream.generate(() -> new RawClient(scenario, entry)).limit(40).toList();
     for (RawClient reader : readers) {
-      reader.connection.pauseReading();
+      reader.stopReading();
       reader.write("GET large\r\n".repeat(200));
     }
     scenario.run(500);
