@@ -17,8 +17,8 @@ import java.util.Locale;
 
 /** Turns a client's commands into requests, and keeps what one command means for the next. */
 final class Intake {
-  /** A command is copied to the queue, to its lane, and by that lane's session. */
-  private static final int COPIES = 3;
+  /** A command is copied to the queue and to its lane. The lane's session reserves for itself. */
+  private static final int COPIES = 2;
 
   private static final int MAX_BYPASS_DELAY = 255;
 
