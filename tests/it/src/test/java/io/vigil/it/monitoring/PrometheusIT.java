@@ -62,7 +62,7 @@ class PrometheusIT {
 
   @Test
   void everyQueryFindsDataAfterAFailover() throws IOException {
-    int first = Ports.block(6);
+    int first = Ports.block(7);
     int web = first + 4;
     int backupMetrics = first + 5;
     GroupProcesses group = new GroupProcesses(folder, 2);
@@ -90,9 +90,7 @@ class PrometheusIT {
                 "1",
                 "--consistency",
                 "strong");
-        DataNode _ =
-            DataNode.ours(
-                folder, "--cluster-enabled", "yes", "--vigil-http-port", "" + targets.getLast());
+        DataNode _ = clusterNodeWithTls(targets.getLast(), first + 6);
         BackupTool backup = new BackupTool(folder)) {
       group.with("--vigil-group-site", "east").start(member);
       group.with("--vigil-group-site", "west").start(group.otherThan(member));
@@ -115,6 +113,15 @@ class PrometheusIT {
         prometheus.destroyForcibly().onExit().join();
       }
     }
+  }
+
+  private DataNode clusterNodeWithTls(int httpPort, int tlsPort) throws IOException {
+    String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
+    Tool.run(folder, (Object[]) (request + " -subj /CN=a -keyout k -out c").split(" ")).expect(0);
+    String options =
+        "--cluster-enabled yes --vigil-http-port %d --tls-port %d --tls-auth-clients no"
+            + " --tls-cert-file %3$s/c --tls-key-file %3$s/k";
+    return DataNode.ours(folder, options.formatted(httpPort, tlsPort, folder).split(" "));
   }
 
   private static void checkQueries(int web) throws IOException {
