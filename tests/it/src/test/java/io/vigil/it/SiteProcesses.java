@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  */
 public final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable {
   public static final String TLS_FILES =
-      " --tls-ca-cert-file ../cert --tls-cert-file ../cert --tls-key-file ../key";
+      " --tls-ca-cert-file ../sites.crt --tls-cert-file ../sites.crt --tls-key-file ../sites.key";
   private static final InetAddress EAST = InetAddress.ofLiteral("127.0.0.2");
   private static final InetAddress WEST = InetAddress.ofLiteral("127.0.0.3");
 
@@ -42,7 +42,7 @@ public final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable
     this(folder, standbys, false);
   }
 
-  /** With {@code tls}, the listed addresses need the files {@code cert} and {@code key}. */
+  /** With {@code tls}, the listed addresses need the files sites.crt and sites.key. */
   public SiteProcesses(Path folder, int standbys, boolean tls) throws IOException {
     this.folder = folder;
     int first = Ports.block(2 * (3 + standbys) + 1);
@@ -61,10 +61,7 @@ public final class SiteProcesses implements FaultDrill.Deployment, AutoCloseable
   }
 
   public static void createCertificate(Path folder) throws IOException {
-    String request =
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=sites"
-            + " -addext subjectAltName=IP:127.0.0.2,IP:127.0.0.3 -keyout key -out cert";
-    Tool.run(folder, (Object[]) request.split(" ", -1)).expect(0);
+    Certificates.selfSigned(folder, "sites", EAST.getHostAddress(), WEST.getHostAddress());
   }
 
   /** The TLS port, if there is one. */

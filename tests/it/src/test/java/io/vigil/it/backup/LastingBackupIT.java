@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.it.Await;
 import io.vigil.it.BackupTool;
+import io.vigil.it.Certificates;
 import io.vigil.it.Client;
 import io.vigil.it.DataNode;
 import io.vigil.it.GroupProcesses;
@@ -53,13 +54,11 @@ class LastingBackupIT {
 
   @Test
   void itFollowsNewCertificatesAndPasswords() throws IOException {
-    String issue =
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout k -out c"
-            + " -subj /CN=";
-    shell(issue + "old; echo old > password");
+    Certificates.selfSigned(folder, "old");
+    shell("echo old > password");
     int port = Ports.block(1);
-    Path certificate = folder.resolve("c");
-    Path key = folder.resolve("k");
+    Path certificate = folder.resolve("old.crt");
+    Path key = folder.resolve("old.key");
     try (DataNode node =
             DataNode.ours(
                 folder,
@@ -77,7 +76,8 @@ class LastingBackupIT {
       client.call("AUTH", "old");
       tool.environment.put("REDISCLI_AUTH_FILE", folder.resolve("password").toString());
       tool.start(port, "--tls", "--cacert", certificate, "--cert", certificate, "--key", key);
-      shell(issue + "new");
+      Certificates.selfSigned(folder, "new");
+      shell("cp new.crt old.crt; cp new.key old.key");
       assertThat(
               client.call("CONFIG", "SET", "requirepass", "new", "tls-cert-file", "" + certificate))
           .isEqualTo("OK");

@@ -5,6 +5,7 @@ import static io.vigil.it.GroupProcesses.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.it.Await;
+import io.vigil.it.Certificates;
 import io.vigil.it.Client;
 import io.vigil.it.DescriptorRoom;
 import io.vigil.it.GroupProcesses;
@@ -46,11 +47,11 @@ class ProxyIT {
   @Tag("peer")
   @Tag("slow")
   void tlsFilesAreAllThatATlsGroupNeeds() throws IOException {
-    String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
-    Tool.run(folder, (Object[]) (request + " -subj /CN=a -keyout k -out c").split(" ")).expect(0);
+    Certificates.selfSigned(folder, "a");
     int port = Ports.block(2);
     String common =
-        " 127.0.0.1:%d --tls-ca-cert-file c --tls-cert-file c --tls-key-file k".formatted(port + 1);
+        " 127.0.0.1:%d --tls-ca-cert-file a.crt --tls-cert-file a.crt --tls-key-file a.key"
+            .formatted(port + 1);
     try (ServerProcess node =
             vigil("server --port 0 --tls-port " + (port + 1) + " --vigil-group" + common);
         ServerProcess proxy = vigil("proxy --port " + port + " --group" + common)) {
@@ -63,20 +64,20 @@ class ProxyIT {
   @Test
   @Tag("extended")
   void theCaIsEnoughAndIsReloaded() throws IOException {
-    String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
-    Tool.run(folder, (Object[]) (request + " -subj /CN=other -keyout k -out ca").split(" "))
-        .expect(0);
-    Tool.run(folder, (Object[]) (request + " -subj /CN=a -keyout k -out c").split(" ")).expect(0);
+    Certificates.selfSigned(folder, "ca");
+    Certificates.selfSigned(folder, "a");
     int port = Ports.block(2);
     String address = "127.0.0.1:" + (port + 1);
-    String tls = " --tls-ca-cert-file c --tls-cert-file c --tls-key-file k --tls-auth-clients no";
+    String tls =
+        " --tls-ca-cert-file a.crt --tls-cert-file a.crt --tls-key-file a.key --tls-auth-clients"
+            + " no";
     try (ServerProcess node =
             vigil("server --port 0 --tls-port " + (port + 1) + " --vigil-group " + address + tls);
         ServerProcess proxy =
-            vigil("proxy --port " + port + " --tls-ca-cert-file ca --group " + address)) {
+            vigil("proxy --port " + port + " --tls-ca-cert-file ca.crt --group " + address)) {
       node.awaitReady();
       proxy.awaitOutput("self-signed certificate: CN=a");
-      Files.write(folder.resolve("ca"), Files.readAllBytes(folder.resolve("c")));
+      Files.write(folder.resolve("ca.crt"), Files.readAllBytes(folder.resolve("a.crt")));
       proxy.awaitOutput("Forwarding to the primary");
       assertThat(Resp.text(port, "SET", "a", "1")).isEqualTo("OK");
     }

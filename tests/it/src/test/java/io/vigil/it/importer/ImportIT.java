@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.vigil.it.Await;
+import io.vigil.it.Certificates;
 import io.vigil.it.Client;
 import io.vigil.it.DataNode;
 import io.vigil.it.GroupProcesses;
@@ -14,7 +15,6 @@ import io.vigil.it.Programs;
 import io.vigil.it.Resp;
 import io.vigil.it.SampleData;
 import io.vigil.it.ServerProcess;
-import io.vigil.it.Tool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -520,10 +520,7 @@ class ImportIT {
     Map<String, String> tls = new TreeMap<>();
     for (String side : List.of("from", "to")) {
       String files = folder.resolve(side).toString();
-      String request =
-          "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=node"
-              + " -addext subjectAltName=IP:127.0.0.1 -keyout @.key -out @.crt";
-      Tool.run(folder, (Object[]) request.replace("@", files).split(" ")).expect(0);
+      Certificates.selfSigned(folder, side, "127.0.0.1");
       options.addAll(
           List.of(
               "--#-cacert @.crt --#-cert @.crt --#-key @.key"

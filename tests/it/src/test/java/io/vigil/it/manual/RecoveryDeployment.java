@@ -143,9 +143,9 @@ final class RecoveryDeployment implements AutoCloseable {
     List<Object> options =
         new ArrayList<>(List.of("-h", node.host().getHostAddress(), "-a", PASSWORD));
     if (tls) {
-      Path cert = folder.resolve("cert");
+      Path cert = folder.resolve("sites.crt");
       options.addAll(
-          List.of("--tls", "--cacert", cert, "--cert", cert, "--key", folder.resolve("key")));
+          List.of("--tls", "--cacert", cert, "--cert", cert, "--key", folder.resolve("sites.key")));
     }
     return Stream.concat(options.stream(), Stream.of(more)).toArray();
   }

@@ -5,6 +5,7 @@ import static io.vigil.it.Diagnosis.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.embed.VigilGroup;
+import io.vigil.it.Certificates;
 import io.vigil.it.DataNode;
 import io.vigil.it.Ports;
 import io.vigil.it.Programs;
@@ -129,9 +130,10 @@ class DoctorProcessesIT {
 
   @Test
   void certificates() throws IOException {
-    openssl("req -new -newkey rsa:2048 -nodes -keyout key -out csr -subj /CN=node");
+    Certificates.openssl(
+        folder, "req -new -newkey rsa:2048 -nodes -keyout key -out csr -subj /CN=node");
     for (int days : new int[] {365, 5, -1}) {
-      openssl("x509 -req -in csr -key key -days " + days + " -out crt" + days);
+      Certificates.openssl(folder, "x509 -req -in csr -key key -days " + days + " -out crt" + days);
     }
     int port = Ports.block(1);
     try (DataNode node =
@@ -155,10 +157,6 @@ class DoctorProcessesIT {
       assertThat(doctor(port, "--tls", "--cacert", "crt-1").expect(2))
           .contains("CRITICAL certificate-expiry");
     }
-  }
-
-  private void openssl(String arguments) throws IOException {
-    Tool.run(folder, (Object[]) ("openssl " + arguments).split(" ", -1)).expect(0);
   }
 
   @Test

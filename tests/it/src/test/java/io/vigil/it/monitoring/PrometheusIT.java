@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.it.Await;
 import io.vigil.it.BackupTool;
+import io.vigil.it.Certificates;
 import io.vigil.it.DataNode;
 import io.vigil.it.Diagnosis;
 import io.vigil.it.GroupProcesses;
@@ -116,11 +117,10 @@ class PrometheusIT {
   }
 
   private DataNode clusterNodeWithTls(int httpPort, int tlsPort) throws IOException {
-    String request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
-    Tool.run(folder, (Object[]) (request + " -subj /CN=a -keyout k -out c").split(" ")).expect(0);
+    Certificates.selfSigned(folder, "a");
     String options =
         "--cluster-enabled yes --vigil-http-port %d --tls-port %d --tls-auth-clients no"
-            + " --tls-cert-file %3$s/c --tls-key-file %3$s/k";
+            + " --tls-cert-file %3$s/a.crt --tls-key-file %3$s/a.key";
     return DataNode.ours(folder, options.formatted(httpPort, tlsPort, folder).split(" "));
   }
 

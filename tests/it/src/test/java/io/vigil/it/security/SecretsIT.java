@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.vigil.it.Await;
+import io.vigil.it.Certificates;
 import io.vigil.it.DataNode;
 import io.vigil.it.GroupProcesses;
 import io.vigil.it.Ports;
@@ -167,14 +168,9 @@ class SecretsIT {
 
   /** Writes a key and its certificate into one file. */
   private String certify(String name) throws Exception {
-    String file = folder.resolve(name + ".crt").toString();
-    String request = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=%s -keyout - -out -";
-    Process openssl =
-        new ProcessBuilder(request.formatted(name).split(" "))
-            .redirectOutput(Path.of(file).toFile())
-            .start();
-    assertThat(openssl.waitFor()).isZero();
-    return file;
+    String request = "req -x509 -newkey ed25519 -nodes -subj /CN=@ -keyout @.crt -out @.crt";
+    Certificates.openssl(folder, request.replace("@", name));
+    return folder.resolve(name + ".crt").toString();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.env.TlsOptions;
 import io.vigil.it.Await;
+import io.vigil.it.Certificates;
 import io.vigil.it.DataNode;
 import io.vigil.it.Ports;
 import io.vigil.it.Programs;
@@ -19,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -76,16 +76,7 @@ class TlsIT {
   }
 
   private void openssl(String words) throws Exception {
-    List<String> command = new ArrayList<>(List.of("openssl"));
-    command.addAll(Arrays.asList(words.split(" ")));
-    Process process =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("openssl.log").toFile())
-            .start();
-    assertThat(process.waitFor(PATIENCE)).isTrue();
-    assertThat(process.exitValue()).as(words).isZero();
+    Certificates.openssl(directory, words);
   }
 
   private String file(String name) {

@@ -2,6 +2,7 @@ package io.vigil.it.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.it.Certificates;
 import io.vigil.it.Ports;
 import io.vigil.it.Programs;
 import io.vigil.it.ServerProcess;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("peer")
 class RemediesIT {
-  private static final String TLS = " --port 0 --tls-cert-file cert.pem --tls-key-file key.pem";
+  private static final String TLS = " --port 0 --tls-cert-file a.crt --tls-key-file a.key";
 
   @TempDir Path folder;
 
@@ -27,14 +28,9 @@ class RemediesIT {
     return Tool.run(folder, (Object[]) command.split(" ", -1));
   }
 
-  private void createCertificate() throws IOException {
-    run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=a -keyout key.pem -out cert.pem")
-        .expect(0);
-  }
-
   @Test
   void aMissingTlsFileIsNamed() throws IOException {
-    createCertificate();
+    Certificates.selfSigned(folder, "a");
     String server = Programs.server() + TLS + " --tls-auth-clients no --tls-port " + Ports.block(1);
     for (String file : List.of("cert-file", "key-file", "ca-cert-file", "ca-cert-dir")) {
       assertThat(run(server + " --tls-" + file + " absent").expect(1)).contains("absent: No such");
@@ -56,9 +52,9 @@ class RemediesIT {
 
   @Test
   void aClientWithoutTlsIsToldSo() throws IOException {
-    createCertificate();
+    Certificates.selfSigned(folder, "a");
     int port = Ports.block(1);
-    String options = "--tls-ca-cert-file cert.pem --tls-port " + port + TLS;
+    String options = "--tls-ca-cert-file a.crt --tls-port " + port + TLS;
     try (ServerProcess server = ServerProcess.start(folder, options.split(" ", -1))) {
       server.awaitReady();
       String hint = "127.0.0.1:" + port + " requires TLS. Add --tls";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.observe.InfoFields;
 import io.vigil.it.Await;
+import io.vigil.it.Certificates;
 import io.vigil.it.GroupProcesses;
 import io.vigil.it.Ports;
 import io.vigil.it.PreviousRelease;
@@ -26,14 +27,11 @@ class ShardLinksIT {
   @Test
   @Tag("peer")
   void everyPortAndLinkUsesTls() throws IOException {
-    String request =
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2"
-            + " -keyout key.pem -out cert.pem -subj /CN=node -addext subjectAltName=IP:127.0.0.1";
-    Tool.run(folder, (Object[]) request.split(" ")).expect(0);
+    Certificates.selfSigned(folder, "node", "127.0.0.1");
     String[] files = {
-      "--tls-cert-file", file("cert.pem"),
-      "--tls-key-file", file("key.pem"),
-      "--tls-ca-cert-file", file("cert.pem")
+      "--tls-cert-file", file("node.crt"),
+      "--tls-key-file", file("node.key"),
+      "--tls-ca-cert-file", file("node.crt")
     };
     int proxyPort = Ports.block(1);
     try (GroupProcesses first = new GroupProcesses(folder, 1);
@@ -110,7 +108,7 @@ class ShardLinksIT {
   }
 
   private String cli(int port, String words) throws IOException {
-    String options = "redis-cli --tls --cacert cert.pem --cert cert.pem --key key.pem";
+    String options = "redis-cli --tls --cacert node.crt --cert node.crt --key node.key";
     List<Object> command = new ArrayList<>(List.of(options.split(" ")));
     command.addAll(List.of("--no-auth-warning", "-a", GroupProcesses.PASSWORD, "-p", port));
     command.addAll(List.of(words.split(" ")));

@@ -91,7 +91,7 @@ class SitesIT {
       assertThat(sites.ask(proxy, "ACL SETUSER backup on >own ~* &* +@all")).isEqualTo("OK");
       sites.changePassword(proxy, "changed");
       sites.awaitWhole();
-      Path cert = folder.resolve("cert");
+      Path cert = folder.resolve("sites.crt");
       backup.start(
           sites.listedPort(east),
           "-h",
@@ -106,7 +106,7 @@ class SitesIT {
           "--cert",
           cert,
           "--key",
-          folder.resolve("key"));
+          folder.resolve("sites.key"));
       countThroughSwitch(sites, proxy, "changed");
       long count = countThroughSwitch(sites, proxy, "changed");
       long planned = backup.awaitNow();
