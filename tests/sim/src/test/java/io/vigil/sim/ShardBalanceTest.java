@@ -110,6 +110,21 @@ class ShardBalanceTest {
   }
 
   @Test
+  void aShardThatHasRepliedIsNoLongerBlamed() {
+    start(1).require("SHARDS", "PAUSE");
+    groups.add().forEach(node -> node.slowCpu(50));
+
+    String status = groups.status();
+    for (int i = 0; i < 2_000 && !status.matches("(?s).*shard1:.*state=joining.*"); i++) {
+      scenario.run(10);
+      status = groups.status();
+    }
+
+    assertThat(status).contains("waiting_for:the shards to finish their moves");
+    groups.awaitStatus("moves are paused");
+  }
+
+  @Test
   void aPauseStopsAJoinAndOutlastsAFailover() {
     SimMachine first = start(1);
     fill(List.of("k"), 20);

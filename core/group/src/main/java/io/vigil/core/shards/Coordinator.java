@@ -163,7 +163,7 @@ final class Coordinator {
 
   /** Empty while nothing keeps the shards from getting their shares. */
   String waitingFor() {
-    return admission.waitingFor().isEmpty() ? rebalancer.waitingFor : admission.waitingFor();
+    return admission.waitingFor().isEmpty() ? rebalancer.waitingFor() : admission.waitingFor();
   }
 
   void close() {

@@ -20,8 +20,14 @@ final class Rebalancer {
   /** A full cache evicts for at most this part of its limit at once. */
   private static final int CACHE_STEP = 8;
 
-  /** Empty unless something holds the next step up. The console shows it, so it names no key. */
-  String waitingFor = "";
+  /** Why the ledgers cannot be relied on, from a fault until they have settled; otherwise empty. */
+  private String unsettled = "";
+
+  /** What held up the next move when they last could; otherwise empty. */
+  private String waitingFor = "";
+
+  /** That of the latest snapshot, or null. */
+  private String conflict;
 
   /** The move that was last ordered, until it has ended; otherwise null. */
   Move move;
@@ -47,9 +53,15 @@ final class Rebalancer {
     return node.entries.note(PAUSED) != null;
   }
 
+  /** Empty unless something holds the next step up. The console shows it, so it names no key. */
+  String waitingFor() {
+    return unsettled.isEmpty() ? waitingFor : unsettled;
+  }
+
   /** The operator's resumption also forgets earlier failures. */
   void pause(boolean paused) {
     node.entries.note(PAUSED, paused ? "1" : null);
+    waitingFor = "";
     planning = new Planning(node, coordinator);
     move = null;
   }
@@ -58,18 +70,23 @@ final class Rebalancer {
     List<ShardLink> all = List.copyOf(coordinator.links.values());
     for (ShardLink link : all) {
       if (!link.problem.isEmpty()) {
-        waitingFor = "the shard " + link.name() + ": " + link.problem;
+        unsettled = "the shard " + link.name() + ": " + link.problem;
         return;
       }
+    }
+    if (!unsettled.isEmpty()) {
+      unsettled =
+          conflict != null ? conflict : "the shards to finish their moves and confirm their slots";
     }
     if (!isSnapshot(all)) {
       return;
     }
-    String conflict = coordinator.reconciler.findConflict(all);
+    conflict = coordinator.reconciler.findConflict(all);
     if (conflict != null) {
-      waitingFor = conflict;
+      unsettled = conflict;
     } else if (!coordinator.reconciler.settle(all)
         && all.stream().noneMatch(link -> link.report.isBusy())) {
+      unsettled = "";
       endMove(all);
       if (!shrink(map) && !updateShares(map, all)) {
         balance(map);
