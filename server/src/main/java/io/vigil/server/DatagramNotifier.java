@@ -3,11 +3,10 @@ package io.vigil.server;
 import java.io.IOException;
 
 /**
- * Notifies systemd where the JVM can: Unix datagram sockets need the foreign function API.
- *
- * @param waits whether a full socket blocks the sender, as in syslog(3), or is an error
+ * Sends to systemd or syslog where the JVM can: Unix datagram sockets need the foreign function
+ * API. A full socket is an error and never blocks the sender.
  */
-record DatagramNotifier(boolean waits) implements Supervision.Notifier {
+record DatagramNotifier() implements Supervision.Notifier {
   @Override
   public void send(String socketPath, String message) throws IOException {
     if (Runtime.version().feature() < 25) {
@@ -16,8 +15,8 @@ record DatagramNotifier(boolean waits) implements Supervision.Notifier {
     try {
       Class.forName("io.vigil.server.NativeNotifier")
           .asSubclass(Supervision.Notifier.class)
-          .getDeclaredConstructor(boolean.class)
-          .newInstance(waits)
+          .getDeclaredConstructor()
+          .newInstance()
           .send(socketPath, message);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException("The build lacks its Java 25 classes", e);

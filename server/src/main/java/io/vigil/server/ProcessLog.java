@@ -1,6 +1,7 @@
 package io.vigil.server;
 
 import io.vigil.core.env.Log;
+import io.vigil.core.env.Timers;
 import io.vigil.core.observe.FailoverTimeline;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -29,6 +30,8 @@ final class ProcessLog implements Log {
   private static final List<String> WORDS =
       List.of("debug", "verbose", "notice", "warning", "nothing");
 
+  private static final long SYSLOG_RETRY_MS = 1_000;
+
   private final long pid = ProcessHandle.current().pid();
 
   /** Known to the clock already; the rules behind a ZoneId would cost the start a tenth. */
@@ -43,7 +46,7 @@ final class ProcessLog implements Log {
   private LogFormat format = LogFormat.LEGACY;
   private String timestampFormat = "legacy";
   private Syslog syslog;
-  private boolean syslogFailing;
+  private long droppedLines;
   private String file = "";
   private long cachedSecond = Long.MIN_VALUE;
   private String cachedTime;
@@ -148,12 +151,32 @@ final class ProcessLog implements Log {
     }
     try {
       syslog.send(level, message);
-      syslogFailing = false;
     } catch (IOException e) {
-      if (!syslogFailing) {
+      if (droppedLines++ == 0) {
         writeRecord(Level.WARNING, "Logging to syslog failed: " + e.getMessage());
       }
-      syslogFailing = true;
+    }
+  }
+
+  /** From now on, reports the lines that syslog has missed as soon as it reads again. */
+  synchronized void watchSyslog(Timers timers) {
+    if (syslog != null) {
+      reportDroppedLines();
+      timers.schedule(SYSLOG_RETRY_MS, () -> watchSyslog(timers));
+    }
+  }
+
+  synchronized void reportDroppedLines() {
+    if (droppedLines == 0) {
+      return;
+    }
+    String message = "Logging to syslog works again. Lines dropped: " + droppedLines;
+    try {
+      syslog.send(Level.WARNING, message);
+      droppedLines = 0;
+      writeRecord(Level.WARNING, message);
+    } catch (IOException ignored) {
+      // The failure has been logged, and the count is kept for the next attempt.
     }
   }
 

@@ -60,6 +60,7 @@ public final class ProxyMain {
     Env env = transport.env();
     Served served = new ServedProxy(env, settings, options.nodes());
     log.role(served::role);
+    log.watchSyslog(env.timers());
     List<String> nodes = options.nodes().stream().map(Address::joined).toList();
     log.notice("Vigil " + Version.VIGIL + " starts as a proxy for " + String.join(" ", nodes));
     Doors doors = new Doors(configuration.registry, env, served);

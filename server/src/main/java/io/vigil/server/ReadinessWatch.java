@@ -34,6 +34,7 @@ final class ReadinessWatch {
 
   /** Runs in the core, now and periodically. */
   void run() {
+    supervision.sendPendingStop();
     boolean started = served.hasStarted();
     String problem = served.health().problem();
     if (shutdown.postponedFor() != null) {

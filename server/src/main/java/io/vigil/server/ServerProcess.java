@@ -78,8 +78,7 @@ final class ServerProcess {
         return 1;
       }
       supervision =
-          Supervision.begin(
-              settings.supervised.get(), System::getenv, log, new DatagramNotifier(false));
+          Supervision.begin(settings.supervised.get(), System::getenv, log, new DatagramNotifier());
       boolean background = settings.daemonize.get() && !supervision.isSupervised();
       if (background && !Daemon.isDaemon()) {
         return Daemon.start(
@@ -178,6 +177,7 @@ final class ServerProcess {
           .scheduleFor(env.timers(), () -> served.role() == 'S');
       TrainingGroup.startIfAsked(log, SystemHost.resolve(host, "."), allowsIoUring);
     }
+    log.watchSyslog(env.timers());
     served.start(shutdown, this::ready);
     new ReadinessWatch(env, served, shutdown, supervision).run();
     transport.run();

@@ -69,9 +69,7 @@ final class StartConfiguration {
       }
       log.syslog(
           new Syslog(
-              new DatagramNotifier(true),
-              settings.syslogIdent.get(),
-              settings.syslogFacility.get()));
+              new DatagramNotifier(), settings.syslogIdent.get(), settings.syslogFacility.get()));
     }
     warnOfUnwritableDirectory(log);
   }

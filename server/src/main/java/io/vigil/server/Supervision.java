@@ -23,6 +23,7 @@ final class Supervision {
   private final Notifier notifier;
   private final String socket;
   private boolean stopping;
+  private boolean stopSent;
   private boolean ready;
   private boolean failing;
   private String status = "";
@@ -95,12 +96,19 @@ final class Supervision {
     }
   }
 
-  /** The end has begun, by a signal or command; only the first call counts. */
+  /** The end has begun, by a signal or command. */
   void stopping() {
     if (!stopping) {
       stopping = true;
       extendsAgainMs = Long.MIN_VALUE;
-      tell("STOPPING=1\n");
+    }
+    sendPendingStop();
+  }
+
+  /** Announces an end that has begun, unless that message has already got through. */
+  void sendPendingStop() {
+    if (stopping && !stopSent) {
+      stopSent = tell("STOPPING=1\n");
     }
   }
 

@@ -16,7 +16,7 @@ import java.util.Arrays;
  * Loaded only for systemd supervision and syslog.
  */
 @SuppressWarnings("restricted") // Native functions are the point of it.
-record NativeNotifier(boolean waits) implements Supervision.Notifier {
+record NativeNotifier() implements Supervision.Notifier {
   // Linux, all architectures of ours.
   private static final int AF_UNIX = 1;
   private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
@@ -65,7 +65,7 @@ record NativeNotifier(boolean waits) implements Supervision.Notifier {
                     ValueLayout.JAVA_INT,
                     ValueLayout.ADDRESS,
                     ValueLayout.JAVA_INT));
-    int flags = MSG_NOSIGNAL | (waits ? 0 : MSG_DONTWAIT);
+    int flags = MSG_NOSIGNAL | MSG_DONTWAIT;
     long sent =
         (long)
             sendTo.invoke(

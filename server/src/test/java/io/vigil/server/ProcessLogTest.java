@@ -80,6 +80,33 @@ class ProcessLogTest {
   }
 
   @Test
+  void linesThatSyslogMissedAreCountedAndReportedOnce() throws IOException {
+    Path file = folder.resolve("log");
+    List<String> unread = new ArrayList<>();
+    Supervision.Notifier socket =
+        (_, message) -> {
+          if (unread.size() == 2) {
+            throw new IOException("full");
+          }
+          unread.add(message);
+        };
+    ProcessLog log = new ProcessLog();
+    log.file(file.toString());
+    log.syslog(new Syslog(socket, "cache", "user"));
+    for (int i = 0; i < 5; i++) {
+      log.notice("line " + i);
+      log.reportDroppedLines();
+    }
+
+    unread.clear();
+    log.reportDroppedLines();
+    log.reportDroppedLines();
+
+    assertThat(unread).singleElement().asString().endsWith("Lines dropped: 3");
+    assertThat(lines(file)).hasSize(7).last().asString().endsWith("Lines dropped: 3");
+  }
+
+  @Test
   void syslogGetsEachMessageAndItsFailureIsLoggedOnce() throws IOException {
     Path file = folder.resolve("log");
     List<String> sent = new ArrayList<>();

@@ -98,7 +98,7 @@ class SupervisionTest {
               Map.of("NOTIFY_SOCKET", "@" + name)::get,
               log,
               (path, message) -> {
-                new DatagramNotifier(false).send(path, message);
+                new DatagramNotifier().send(path, message);
                 sent.add(message);
               });
       logged.clear();
@@ -113,6 +113,14 @@ class SupervisionTest {
       systemd.ready();
       assertThat(sent).endsWith("READY=1\n");
       assertThat(logged).hasSize(1);
+
+      systemd.stopping();
+      assertThat(sent).endsWith("READY=1\n");
+      for (int i = 0; i < 2; i++) {
+        assertThat((int) read.invoke(socket, arena.allocate(1), 1L)).isOne();
+        systemd.sendPendingStop();
+      }
+      assertThat(sent).endsWith("READY=1\n", "STOPPING=1\n");
     } finally {
       libc("close", JAVA_INT).invoke(socket);
     }
