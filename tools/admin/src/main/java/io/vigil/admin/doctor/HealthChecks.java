@@ -21,6 +21,9 @@ record HealthChecks(Group group, Report report) {
       Check check = checkFor(voter.text("state"));
       if (check != null) {
         String address = voter.text("addr");
+        if (check == Check.PERSISTENCE_FAILING) {
+          report.withdraw(check, address); // The node's own INFO may have shown the same disk.
+        }
         report.add(critical, check, address, "It " + voter.text("cause") + ".");
       }
     }

@@ -82,6 +82,17 @@ public final class Report {
         .add(subject.toString());
   }
 
+  /** Removes what that check has found about the subject, in favour of a better finding. */
+  void withdraw(Check check, String subject) {
+    findings.forEach(
+        (finding, subjects) -> {
+          if (finding.check == check) {
+            subjects.remove(subject);
+          }
+        });
+    findings.values().removeIf(Set::isEmpty);
+  }
+
   void warning(Check check, Object subject, String message) {
     add(false, check, subject, message);
   }

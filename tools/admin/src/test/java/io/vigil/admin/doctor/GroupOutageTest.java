@@ -49,6 +49,24 @@ class GroupOutageTest {
     assertThat(Guarantee.of(groupOf(node(full)))).endsWith("since the last successful save.");
   }
 
+  @ParameterizedTest
+  @CsvSource({"a:1, '', 1, 1", "a:1, no spare, 1, 2", "b:1, '', 2, 1"})
+  void eachFullDiskIsReportedOnce(String sick, String obstacle, int disks, int exitCode) {
+    Report report = new Report(false);
+    Group group =
+        groupOf(
+            node(
+                "aof_last_write_status:err",
+                "vigil_group_failover_obstacle:" + obstacle,
+                "vigil_group_health0:addr=" + sick + ",state=disk-failing,cause=cannot write"));
+    new DurabilityChecks(group, report).run();
+    new HealthChecks(group, report).run();
+    assertThat(report.messages((check, critical) -> check == Check.PERSISTENCE_FAILING))
+        .hasSize(disks)
+        .contains(sick + ": It cannot write.");
+    assertThat(report.exitCode()).isEqualTo(exitCode);
+  }
+
   @Test
   void aMissingSpareDoesNotReadAsAMissingPrimary() {
     Report report = new Report(false);
