@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 public final class StatusMain {
   private static final String USAGE =
       """
-      Usage: vigil status [-h HOST] [-p PORT] [OPTION...]
+      Usage: vigil status [-h HOST,...] [-p PORT] [OPTION...]
 
       Shows the members of a group, a Sentinel deployment or a cluster, and whether it can
       lose a node now. Name any node, Sentinel or proxy; the default is 127.0.0.1:6379.

@@ -18,8 +18,9 @@ import java.util.Map;
 public record Deployment(
     Access access, Map<Address, List<Address>> replicas, Map<Address, String> unknown) {
 
-  /** Finds the data nodes of the deployment that the node or Sentinel at {@code seed} is in. */
-  public static Deployment discover(Address seed, Access access) throws IOException {
+  /** Finds the data nodes of the deployment that the node or Sentinel at {@code given} is in. */
+  public static Deployment discover(Address given, Access access) throws IOException {
+    Address seed = Discovery.chooseSeed(given, access);
     Deployment result = new Deployment(access, new LinkedHashMap<>(), new LinkedHashMap<>());
     try (Discovery found = new Discovery(access)) {
       found.explore(seed);

@@ -43,6 +43,22 @@ public final class Discovery implements AutoCloseable {
     this.access = access;
   }
 
+  /** Of a list such as {@code -h a,b,c}, the first host that replies, or else the first. */
+  public static Address chooseSeed(Address given, Access access) throws IOException {
+    if (!(given instanceof Address.Tcp tcp) || !tcp.host().contains(",")) {
+      return given;
+    }
+    List<Address> listed = Connector.addresses(given);
+    for (Address address : listed) {
+      Member member = new Member(address).read(access, false);
+      member.close();
+      if (member.isReachable()) {
+        return address;
+      }
+    }
+    return listed.getFirst();
+  }
+
   public void explore(Address seed) throws IOException {
     Survey.from(
         seed,

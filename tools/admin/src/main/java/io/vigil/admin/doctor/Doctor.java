@@ -27,9 +27,10 @@ public final class Doctor {
   }
 
   /**
-   * Examines the deployment that the server, Sentinel or cluster node at {@code seed} belongs to.
+   * Examines the deployment that the server, Sentinel or cluster node at {@code given} belongs to.
    */
-  public static Report examine(Address seed, Access access) throws IOException {
+  public static Report examine(Address given, Access access) throws IOException {
+    Address seed = Discovery.chooseSeed(given, access);
     try (Discovery found = new Discovery(access)) {
       found.explore(seed);
       Doctor doctor = new Doctor(found, access.insider());
@@ -50,7 +51,8 @@ public final class Doctor {
   }
 
   /** As {@link #examine}, for an overview of the members. */
-  public static Status status(Address seed, Access access) throws IOException {
+  public static Status status(Address given, Access access) throws IOException {
+    Address seed = Discovery.chooseSeed(given, access);
     try (Discovery found = new Discovery(access)) {
       found.explore(seed);
       Doctor doctor = new Doctor(found, null);
