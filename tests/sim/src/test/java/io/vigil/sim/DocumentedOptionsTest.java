@@ -32,8 +32,8 @@ class DocumentedOptionsTest {
     return found;
   }
 
-  private static String block(String page, String start) throws IOException {
-    return find(page, "```text\n(" + start + "[^`]+)```").getFirst();
+  static String block(String page, String start) throws IOException {
+    return find(page, "```text\n( *" + start + "[^`]+)```").getFirst().stripIndent();
   }
 
   static Stream<String> options() throws IOException {
@@ -54,8 +54,14 @@ class DocumentedOptionsTest {
             scenario,
             3,
             block("security.md", "user replica") + option,
-            block("security.md", "sentinel auth-user"));
+            block("security.md", "sentinel auth-user") + block("security.md", "user peer"));
     failOver(group::primary, group.servers());
+    assertThat(group.sentinels())
+        .allSatisfy(
+            each -> {
+              assertThat(each.call("CLIENT", "LIST")).contains("user=peer");
+              assertThat(each.call("ACL", "LOG")).isEqualTo("[]");
+            });
   }
 
   @ParameterizedTest

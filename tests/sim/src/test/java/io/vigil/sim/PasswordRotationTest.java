@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -188,19 +189,44 @@ class PasswordRotationTest {
     assertThat(proxy.call("AUTH", OLD)).startsWith("WRONGPASS");
   }
 
-  @Test
-  void aClusterStillFailsOver() {
-    ClusterDeployment cluster = new ClusterDeployment(scenario, 1);
+  /** Runs the block of docs/security.md that starts so. */
+  private void follow(String start, String password, List<SimMachine> machines) throws IOException {
+    String block =
+        DocumentedOptionsTest.block("security.md", start).replace("OLD", OLD).replace("NEW", NEW);
+    machines.forEach(machine -> block.lines().forEach(line -> run(password, machine, line)));
+  }
+
+  /** The primaries come first in {@link #nodes}, as shared state requires. */
+  private void rotateOutsideAGroup(String option, List<SimMachine> sentinels) throws IOException {
+    boolean shared = option.contains("shared-state");
+    follow(
+        "ACL SETUSER default >",
+        OLD,
+        nodes.stream().filter(node -> !shared || node.isPrimary()).toList());
+    follow("ACL SETUSER default >", OLD, sentinels);
+    follow("CONFIG SET masterauth", OLD, nodes);
+    follow("SENTINEL SET", OLD, sentinels);
+    assertValid(OLD, NEW);
+    follow("CONFIG SET requirepass", NEW, nodes);
+    follow("ACL SETUSER default <", NEW, sentinels);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "vigil-shared-state yes", "vigil-consistency strong\nappendonly yes"})
+  void aClusterStillFailsOver(String option) throws IOException {
+    ClusterDeployment cluster = new ClusterDeployment(scenario, 2, option);
     nodes = cluster.nodes();
-    nodes.forEach(node -> node.require("CONFIG", "SET", "masterauth", OLD, "requirepass", OLD));
-    for (String step :
-        List.of("ACL SETUSER default >", "CONFIG SET masterauth ", "CONFIG SET requirepass ")) {
-      nodes.forEach(node -> run(OLD, node, step + NEW));
+    scenario.run(3_000);
+    List<SimClient> operators = nodes.stream().map(SimMachine::connect).toList();
+    for (String directive : List.of("masterauth", "requirepass")) {
+      for (SimClient operator : operators) {
+        assertThat(operator.call("CONFIG", "SET", directive, OLD)).isEqualTo("OK");
+        scenario.run(200);
+      }
     }
-    nodes.forEach(node -> run(NEW, node, "CONFIG REWRITE"));
-    SimMachine replica = cluster.replicas().getFirst();
+    rotateOutsideAGroup(option, List.of());
     SimMachine former = cluster.primary().kill();
-    scenario.await("a failover", 30_000, replica::isPrimary);
+    scenario.await("a failover", 30_000, () -> cluster.primary() != null);
     former.start();
     scenario.await("its return", 30_000, () -> former.node().replication().replica.isConnected());
     assertValid(NEW);
@@ -234,32 +260,22 @@ class PasswordRotationTest {
         .noneMatch(each -> each.node().services().access().user("app").accepts("app-1"));
   }
 
-  @Test
-  void aSentinelDeploymentStillFailsOver() {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "vigil-shared-state yes", "vigil-consistency strong\nappendonly yes"})
+  void aSentinelDeploymentStillFailsOver(String option) throws IOException {
     SentinelGroup group =
         new SentinelGroup(
             scenario,
             3,
             SentinelGroup.Addressing.IP,
-            "requirepass " + OLD + "\nmasterauth " + OLD,
+            option + "\nrequirepass " + OLD + "\nmasterauth " + OLD,
             "requirepass " + OLD + "\nsentinel auth-pass mymaster " + OLD);
     nodes = group.servers();
     scenario.run(5_000);
     SimMachine primary = group.primary();
 
-    for (List<SimMachine> kind : List.of(nodes, group.sentinels())) {
-      kind.forEach(node -> run(OLD, node, "ACL SETUSER default >" + NEW));
-    }
-    nodes.forEach(node -> run(OLD, node, "CONFIG SET masterauth " + NEW));
+    rotateOutsideAGroup(option, group.sentinels());
     for (SimMachine sentinel : group.sentinels()) {
-      run(OLD, sentinel, "SENTINEL SET mymaster auth-pass " + NEW);
-      run(OLD, sentinel, "SENTINEL CONFIG SET sentinel-pass " + NEW);
-    }
-    nodes.forEach(node -> run(NEW, node, "CONFIG SET requirepass " + NEW));
-    nodes.forEach(node -> run(NEW, node, "CONFIG REWRITE"));
-    for (SimMachine sentinel : group.sentinels()) {
-      run(NEW, sentinel, "ACL SETUSER default <" + OLD);
-      run(NEW, sentinel, "SENTINEL FLUSHCONFIG");
       restart(sentinel, sentinel.config());
       assertThat(sentinel.call("AUTH", OLD)).startsWith("WRONGPASS");
     }

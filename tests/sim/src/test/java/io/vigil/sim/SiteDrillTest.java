@@ -427,7 +427,16 @@ class SiteDrillTest {
     forceWest();
     primary.require("MSET", "a", "3", "b", "4");
     assertThat(primary.call("CONSISTENCY", "SWITCH", EAST)).contains("SWITCH east FORCE");
-    assertThat(primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE")).startsWith("OK");
+    String reply = primary.call("CONSISTENCY", "SWITCH", EAST, "FORCE");
+    assertThat(reply).startsWith("OK");
+    assertThat(List.of(sites, second))
+        .allSatisfy(
+            shard -> {
+              long epoch = Long.parseLong(shard.in(EAST).getFirst().info("vigil_epoch"));
+              assertThat(reply).contains("east stays active, in epoch " + epoch);
+              assertThat(Long.parseLong(shard.in(WEST).getFirst().info("vigil_epoch")))
+                  .isLessThan(epoch);
+            });
     sites.repair();
     assertThat(activeSites(second)).containsOnly(EAST);
     scenario.run(1_000);

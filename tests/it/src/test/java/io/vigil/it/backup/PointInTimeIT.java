@@ -16,6 +16,7 @@ import io.vigil.it.Resp;
 import io.vigil.it.TestCluster;
 import io.vigil.it.TestCluster.Maker;
 import io.vigil.it.TestGroup;
+import io.vigil.it.manual.ToolExamples;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,6 +108,7 @@ class PointInTimeIT {
   void aRedis7Cluster() throws IOException {
     Maker stock = Maker.STOCK;
     try (TestCluster cluster = TestCluster.start(folder, 3, stock, stock, stock, stock)) {
+      followManual(cluster);
       reshardAndFailOver(cluster, null, 0);
     }
   }
@@ -123,8 +125,14 @@ class PointInTimeIT {
   void aValkeyCluster() throws IOException {
     Maker valkey = Maker.VALKEY_9;
     try (TestCluster cluster = TestCluster.start(folder, 3, valkey, valkey, valkey, valkey)) {
+      followManual(cluster);
       reshardAndFailOver(cluster, "CLUSTER MIGRATESLOTS SLOTSRANGE 14000 16383 NODE ", 2);
     }
+  }
+
+  private void followManual(TestCluster cluster) throws IOException {
+    List<Integer> primaries = cluster.nodes().stream().limit(3).map(DataNode::port).toList();
+    new ToolExamples(folder, primaries.getFirst(), primaries).backUpAndRestore();
   }
 
   /** {@code atomic} moves slots to the first node, whose id completes it, and may be null. */

@@ -3,10 +3,12 @@ package io.vigil.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.embed.VigilCluster;
+import io.vigil.embed.VigilServer;
 import io.vigil.it.Await;
 import io.vigil.it.DataNode;
 import io.vigil.it.Programs;
 import io.vigil.it.Resp;
+import io.vigil.it.manual.ToolExamples;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,9 +48,11 @@ class StrongToolsIT {
   }
 
   @Test
-  void reshardMigratesAtomically() throws Exception {
+  @Tag("peer")
+  void reshardMigratesAtomicallyAndABackupRestores() throws Exception {
     try (VigilCluster cluster =
         VigilCluster.builder().replicas(2).nodeTimeoutMs(20_000).strongConsistency().start()) {
+      List<Integer> primaries = cluster.primaries().stream().map(VigilServer::port).toList();
       int source = cluster.primaryOf("").port();
       int target = cluster.primaryOf("a").port();
       Resp.ask(source, "SET", "", "in slot 0");
@@ -61,6 +65,8 @@ class StrongToolsIT {
 
       assertThat(reshard.waitFor()).as(output).isZero();
       assertThat(Resp.text(target, "GET", "")).isEqualTo("in slot 0");
+
+      new ToolExamples(folder, source, primaries).backUpAndRestore();
     }
   }
 }

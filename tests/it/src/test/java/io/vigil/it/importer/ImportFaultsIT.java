@@ -14,6 +14,7 @@ import io.vigil.it.ShardProcesses;
 import io.vigil.it.TestCluster;
 import io.vigil.it.TestGroup;
 import io.vigil.it.Tool;
+import io.vigil.it.manual.ToolExamples;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -123,11 +124,19 @@ class ImportFaultsIT {
   void shardsTakeAClusterWhoseSlotMoves() throws IOException {
     TestCluster.Maker stock = TestCluster.Maker.STOCK;
     try (TestCluster cluster = TestCluster.start(folder, 3, stock, stock, stock);
-        ShardProcesses shards = new ShardProcesses(folder, "--requirepass", "");
-        ImportLoad load = new ImportLoad(cluster.nodes())) {
+        ShardProcesses shards = new ShardProcesses(folder, "--requirepass", "")) {
       shards.start();
       GroupProcesses second = shards.add();
       shards.awaitBalanced(2);
+      List<Integer> ports = cluster.nodes().stream().map(DataNode::port).toList();
+      new ToolExamples(folder, ports.getFirst(), ports).importInto(shards.entry, ports);
+      importWhileASlotMoves(cluster, shards, second);
+    }
+  }
+
+  private void importWhileASlotMoves(
+      TestCluster cluster, ShardProcesses shards, GroupProcesses second) throws IOException {
+    try (ImportLoad load = new ImportLoad(cluster.nodes())) {
       for (DataNode node : cluster.nodes()) {
         node.call(
             "FUNCTION",
@@ -176,8 +185,7 @@ class ImportFaultsIT {
   void aKilledProcessASentinelFailoverAndAFrozenTarget() throws IOException {
     try (DataNode primary = DataNode.stock(folder);
         DataNode replica = DataNode.stock(folder, "--replicaof", "127.0.0.1", "" + primary.port());
-        GroupProcesses group = new GroupProcesses(folder).withoutPassword();
-        ImportLoad load = new ImportLoad(List.of(primary, replica))) {
+        GroupProcesses group = new GroupProcesses(folder).withoutPassword()) {
       int entry = group.neverElectLast();
       group.start();
       replica.awaitLink();
@@ -186,33 +194,43 @@ class ImportFaultsIT {
               folder,
               "sentinel monitor old 127.0.0.1 " + primary.port() + " 1",
               "sentinel down-after-milliseconds old " + TestGroup.DOWN_AFTER_MS)) {
-        List<String> command =
-            List.of(
-                Programs.root().resolve("vigil").toString(),
-                "import",
-                "--from",
-                ImportTool.uri(sentinel.port()),
-                "--to",
-                ImportTool.uri(entry));
-        try (ServerProcess first = ServerProcess.run(folder, List.of(), command)) {
-          first.awaitOutput("Type cutover").process().destroyForcibly();
-        }
-        try (ServerProcess second = ServerProcess.run(folder, List.of(), command)) {
-          second
-              .awaitOutput("Starting over: the target has an unfinished import")
-              .awaitOutput("Type cutover");
-          primary.kill();
-          ServerProcess frozen = group.process(group.awaitWhole());
-          frozen.signal("STOP");
-          sentinel.awaitOutput("+switch-master");
-          second.input().write("cutover\n".getBytes(UTF_8));
-          second.input().flush();
-          assertThat(second.awaitExit()).as(second.output()).isZero();
-          assertThat(second.output()).contains(primary.port() + " is down and was not closed");
-          System.out.println(second.output());
-          frozen.signal("CONT");
-          group.awaitWhole();
-        }
+        new ToolExamples(folder, sentinel.port(), List.of(primary.port()))
+            .importInto(entry, List.of(primary.port(), replica.port()));
+        importThroughFailures(primary, replica, sentinel, group, entry);
+      }
+    }
+  }
+
+  private void importThroughFailures(
+      DataNode primary, DataNode replica, SentinelProcess sentinel, GroupProcesses group, int entry)
+      throws IOException {
+    try (ImportLoad load = new ImportLoad(List.of(primary, replica))) {
+      List<String> command =
+          List.of(
+              Programs.root().resolve("vigil").toString(),
+              "import",
+              "--from",
+              ImportTool.uri(sentinel.port()),
+              "--to",
+              ImportTool.uri(entry));
+      try (ServerProcess first = ServerProcess.run(folder, List.of(), command)) {
+        first.awaitOutput("Type cutover").process().destroyForcibly();
+      }
+      try (ServerProcess second = ServerProcess.run(folder, List.of(), command)) {
+        second
+            .awaitOutput("Starting over: the target has an unfinished import")
+            .awaitOutput("Type cutover");
+        primary.kill();
+        ServerProcess frozen = group.process(group.awaitWhole());
+        frozen.signal("STOP");
+        sentinel.awaitOutput("+switch-master");
+        second.input().write("cutover\n".getBytes(UTF_8));
+        second.input().flush();
+        assertThat(second.awaitExit()).as(second.output()).isZero();
+        assertThat(second.output()).contains(primary.port() + " is down and was not closed");
+        System.out.println(second.output());
+        frozen.signal("CONT");
+        group.awaitWhole();
       }
       load.stop();
       ImportLoad.assertSameData(List.of(replica), entry);

@@ -5,7 +5,9 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/backup.md on a group. {@link ShardTasksIT} repeats the main task on shards. */
+/**
+ * Follows docs/backup.md on a group. {@link ToolExamples} repeats its commands in the other modes.
+ */
 @Tag("slow")
 @Tag("peer")
 class BackupTasksIT extends OperatorTasks {

@@ -33,8 +33,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
-/** Gives a user exactly the rules in the manual's tables, and has it do its job in each mode. */
+/**
+ * Gives a user exactly the rules in the manual's tables, and has it do its job in each mode. The
+ * same deployments then run the examples of the backup page.
+ */
 @Tag("slow")
+@Tag("peer")
 class DocumentedRightsIT {
   private static final Pattern ROW = Pattern.compile("(?m)^\\| ([^|]+) \\| `(.+)` \\|$");
   private static final int PATIENT_MS = 20_000;
@@ -48,6 +52,9 @@ class DocumentedRightsIT {
 
   /** The primary of the key {@code k}. */
   private int port;
+
+  /** The node or Sentinel that the backup tool is given. */
+  private int entry;
 
   @BeforeEach
   void readTables() throws IOException {
@@ -78,11 +85,18 @@ class DocumentedRightsIT {
     try (VigilServer server = VigilServer.start()) {
       servers = List.of(server);
       port = server.port();
+      entry = port;
       assertLimit("", "SET k v", "REPLICAOF NO ONE");
       assertLimit(row("Add this to allow only reviewed functions"), "FCALL f 0", "EVAL x 0");
       assertLimit(row("Add this to allow only its own channels"), "PUBLISH app:a x", "PUBLISH b x");
       assertLimit(row("Add this to allow only databases 0 and 2"), "SELECT 2", "SELECT 1");
+      followBackupPage(servers);
     }
+  }
+
+  private void followBackupPage(List<VigilServer> primaries) throws IOException {
+    new ToolExamples(folder, entry, primaries.stream().map(VigilServer::port).toList())
+        .backUpAndRestore();
   }
 
   private void assertLimit(String added, String allowed, String denied) throws IOException {
@@ -97,15 +111,32 @@ class DocumentedRightsIT {
         VigilGroup.builder().sentinels(3).downAfterMs(PATIENT_MS).set("databases", "20").start()) {
       servers = group.servers();
       port = group.primary().port();
+      entry = group.sentinels().getFirst().port();
       grant(group.sentinels(), row("On Sentinels"));
       try (Jedis jedis = new Jedis("127.0.0.1", port, Await.PATIENCE_MS)) {
         jedis.select(19);
         jedis.set("high", "v");
       }
-      assertAll(
-          () -> examine(""), () -> backUpAndRestore(row("Back up more than 16 databases"), ""));
+      examine("");
+      grant(group.sentinels(), row("Back up or restore, on Sentinels"));
+      backUpAndRestore(row("Back up more than 16 databases"), "");
       assertThat(Resp.info(port, "db19")).startsWith("keys=1");
+
+      followBackupPage(List.of(group.primary()));
+
+      turnOnStrongMode();
+      grant(group.sentinels(), row("On Sentinels"));
+      examine("");
+      followBackupPage(List.of(group.primary()));
     }
+  }
+
+  private void turnOnStrongMode() throws IOException {
+    String lines = Page.read("docs/guarantees.md#strong-mode").blocks().getFirst().lines();
+    for (VigilServer server : servers) {
+      ok(server.port(), "CONFIG SET " + lines.strip().replace('\n', ' '));
+    }
+    Await.until("three voters", Await.PATIENCE, () -> Resp.info(port, "vigil_voters").equals("3"));
   }
 
   @ParameterizedTest
@@ -115,6 +146,7 @@ class DocumentedRightsIT {
     try (VigilGroup group = (sharded ? builder.shards(2) : builder).start()) {
       servers = List.of(group.primary());
       port = group.primaryOf("k").port();
+      entry = port;
       if (!sharded) {
         ok(port, "FT.CREATE books SCHEMA title TEXT");
       }
@@ -131,20 +163,24 @@ class DocumentedRightsIT {
                   tool, restore + row(EVERYTHING) + row("Restore with " + kind), "--with", kind);
             }
           });
-      if (!sharded) {
+      if (sharded) {
+        followBackupPage(servers);
+      } else {
         assertThat(Resp.ask(port, "FT._LIST").elements()).hasSize(1);
       }
     }
   }
 
   @Test
-  void toolsInACluster() {
+  void toolsInACluster() throws IOException {
     try (VigilCluster cluster = VigilCluster.builder().nodeTimeoutMs(PATIENT_MS).start()) {
       servers = cluster.servers();
       port = cluster.primaryOf("k").port();
+      entry = port;
       assertAll(
           () -> examine(""),
           () -> backUpAndRestore(row("Back up a cluster"), row("Restore into a cluster")));
+      followBackupPage(cluster.primaries());
     }
   }
 
@@ -165,7 +201,9 @@ class DocumentedRightsIT {
 
   private BackupTool backUpAndRestore(String toBackUp, String toRestore) throws IOException {
     ok(port, "SET k saved");
-    ok(port, "ACL SETUSER other on");
+    for (VigilServer server : servers) {
+      ok(server.port(), "ACL SETUSER other on");
+    }
     Resp.ask(port, "FUNCTION", "LOAD", LIBRARY);
     Resp.ask(port, "SCRIPT", "LOAD", "return 1");
     Resp.ask(
@@ -177,7 +215,7 @@ class DocumentedRightsIT {
     grant(servers, row("Back up") + toBackUp);
     try (BackupTool tool = new BackupTool(folder)) {
       tool.environment.put("REDISCLI_AUTH", "secret");
-      tool.start(port, "--user", "u").stop();
+      tool.start(entry, "--user", "u").stop();
       restore(tool, toRestore, "--keys", "k");
       restore(tool, toRestore + row(EVERYTHING));
       restore(tool, toRestore + row("Restore values above 512 KiB in parts"), "--keys", "*k*");
@@ -189,7 +227,7 @@ class DocumentedRightsIT {
   private void restore(BackupTool tool, String added, String... options) throws IOException {
     ok(port, "SET k changed");
     grant(servers, row("Restore") + added);
-    Stream<Object> common = Stream.of("--at", "latest", "-p", port, "--user", "u", "--yes");
+    Stream<Object> common = Stream.of("--at", "latest", "-p", entry, "--user", "u", "--yes");
     String output =
         tool.call("restore", Stream.concat(common, Stream.of(options)).toArray()).expect(0);
     assertThat(output).doesNotContain("NOPERM");

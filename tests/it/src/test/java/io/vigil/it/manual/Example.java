@@ -50,6 +50,15 @@ record Example(String command, String output) {
         .toList();
   }
 
+  /** Replaces what a page shows with the real values, in the map's order. */
+  static String replace(String shown, Map<String, String> realValues) {
+    String real = shown;
+    for (Map.Entry<String, String> value : realValues.entrySet()) {
+      real = real.replace(value.getKey(), value.getValue());
+    }
+    return real;
+  }
+
   boolean isQuery() {
     return QUERY.matcher(command).find();
   }

@@ -42,7 +42,7 @@ class MigrationTasksIT extends OperatorTasks {
   }
 
   private void abortAndRepeatWithFewestRights() throws IOException {
-    String rights = terminal.steps("docs/import-reference.md#what-it-needs").text();
+    String rights = Page.read("docs/import-reference.md#what-it-needs").blocks().getFirst().lines();
     terminal.run("echo 'acl setuser importer on >OLD_PASSWORD " + rights + "' | " + OLD);
     String command =
         "vigil import --from redis://importer@old1:6379 --to redis://db1:6379 --cutover-when now";

@@ -220,11 +220,7 @@ final class Terminal implements AutoCloseable {
     }
 
     private String withRealValues(String shown) {
-      String real = shown;
-      for (Map.Entry<String, String> value : realValues.entrySet()) {
-        real = real.replace(value.getKey(), value.getValue());
-      }
-      return real;
+      return Example.replace(shown, realValues);
     }
   }
 }

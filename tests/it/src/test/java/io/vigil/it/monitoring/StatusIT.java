@@ -18,11 +18,13 @@ import io.vigil.it.Resp;
 import io.vigil.it.ServerProcess;
 import io.vigil.it.TestGroup;
 import io.vigil.it.Tool;
+import io.vigil.it.manual.ToolExamples;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.json.JSONObject;
@@ -140,10 +142,22 @@ class StatusIT {
 
   @Test
   @Tag("slow")
-  void shardsSwitchSitesTogether() throws IOException {
+  @Tag("peer")
+  void shardsSwitchSitesTogether(@TempDir Path folder) throws IOException {
     try (VigilGroup group =
         VigilGroup.builder().shards(2).standby(3).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
       int port = group.site("west").getLast().port();
+      new ToolExamples(folder, port, List.of(port)).backUpAndRestore();
+      Await.until(
+          "a fit standby",
+          Await.PATIENCE,
+          () ->
+              status(port, "")
+                  .output()
+                  .endsWith("Can switch sites now: yes\nCan lose a node now: yes\n"));
+      for (VigilServer primary : group.primaries()) {
+        assertThat(Resp.info(primary.port(), "vigil_group_standby_lag_seconds")).matches("[\\d.]+");
+      }
       Diagnosis.ok(port, "MSET a 1 b 2");
       Diagnosis.ok(port, "CONSISTENCY SWITCH west");
       assertThat(group.primaries()).isSubsetOf(group.site("west"));
@@ -154,12 +168,15 @@ class StatusIT {
 
       group.site("west").forEach(VigilServer::kill);
       int east = group.site("east").getFirst().port();
+      awaitFinding(east, "CRITICAL active-site-down");
       Await.until(
           "a forced switch",
           Await.PATIENCE,
           () -> Resp.text(east, "CONSISTENCY", "SWITCH", "east", "FORCE").startsWith("OK"));
       assertThat(Resp.text(east, "GET", "a") + Resp.text(east, "GET", "b")).isEqualTo("12");
-      assertThat(await(0, east, "")).contains("with 0 of 3 nodes online");
+      assertThat(await(0, east, ""))
+          .contains("with 0 of 3 nodes online")
+          .containsPattern("Can switch sites now: no\n  shard \\S+: No majority of the site west");
     }
   }
 
