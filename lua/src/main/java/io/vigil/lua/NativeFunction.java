@@ -32,4 +32,9 @@ public final class NativeFunction extends LuaFunction {
     this.body = body;
     this.held = held;
   }
+
+  /** The name under which it was registered, for diagnosis. */
+  public String name() {
+    return name;
+  }
 }
