@@ -22,7 +22,7 @@ services:
     init: true
     restart: unless-stopped
     healthcheck:
-      disable: true
+      test: [CMD, "true"] # with a disabled check, `up --wait` can fail
     ports:
       - 127.0.0.1:7001-7006:7001-7006
   node-1:

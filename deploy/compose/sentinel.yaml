@@ -23,7 +23,7 @@ services:
     init: true
     restart: unless-stopped
     healthcheck:
-      disable: true
+      test: [CMD, "true"] # with a disabled check, `up --wait` can fail
     ports:
       - 127.0.0.1:6380-6382:6380-6382
       - 127.0.0.1:26380-26382:26380-26382

@@ -26,7 +26,7 @@ services:
     init: true
     restart: unless-stopped
     healthcheck:
-      disable: true
+      test: [CMD, "true"] # with a disabled check, `up --wait` can fail
     ports:
       - 127.0.0.1:6380-6385:6380-6385
   server-1:

@@ -27,8 +27,12 @@ def is_test_source(path: str) -> bool:
     return "/src/test/java/" in path
 
 
+def is_install_source(path: str) -> bool:
+    return bool(re.fullmatch(r"packaging/tests/\w+\.py", path))
+
+
 def parse(path: str, content: bytes) -> File:
-    text = re.sub(r"(?m)^ *(/?\*|//).*", "", content.decode()) if is_test_source(path) else ""
+    text = re.sub(r"(?m)^ *(/?\*|//).*", "", content.decode()) if is_test_source(path) or is_install_source(path) else ""
     pages = re.findall(r'[\w-]*\.md\b|\bdocs/?(?=")', text)
     return File(hashlib.sha256(content).hexdigest(), frozenset(re.findall(r"\b[A-Z]\w+", text)), frozenset(pages))
 
@@ -49,6 +53,8 @@ def tree() -> dict[str, File]:
 
 def test_sources(job: Job, files: dict[str, File]) -> set[str]:
     """The job's classes, and those that they mention. Only the modules of core share test classes."""
+    if job.kind == "install":  # its module, and the helpers
+        return {path for path in files if is_install_source(path) and ("/test_" not in path or path.endswith(f"/test_{Path(job.name).name}.py"))}
     roots = tuple({source.partition("/")[0] if source.startswith("core/") else source.partition("/src/")[0] for source in job.sources})
     names = {path: Path(path).stem for path in files if is_test_source(path) and path.startswith(roots)}
     found, added = set(), set(job.sources) & names.keys()

@@ -137,6 +137,13 @@ class RunnerTest(unittest.TestCase):
         for path, (_, affected) in cases.items():
             self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected | {"arch"}, path)
 
+    def test_an_install_job_is_repeated_for_the_pages_that_it_reads(self):
+        readers = {"docs/own.md": "test_image", "docs/shared.md": "containers", "docs/other.md": "test_jar"}
+        texts = {f"packaging/tests/{module}.py": f'blocks("{page}#heading")' for page, module in readers.items()} | dict.fromkeys(readers, "")
+        files = {path: inputs.parse(path, text.encode()) for path, text in texts.items()}
+        (job,) = (job for job in plan.install_jobs() if job.name == "install/image")
+        self.assertEqual(readers.keys() & inputs.of(job, files), {"docs/own.md", "docs/shared.md"})
+
     def test_the_simulators_parts_have_each_class_once(self):
         parts = [path for job in jobs_of("all") if job.kind == "simulator" for path in job.sources]
         self.assertCountEqual(parts, map(str, Path("tests/sim/src/test").rglob("*Test.java")))

@@ -8,11 +8,18 @@ import os
 import shlex
 import shutil
 import signal
+import zlib
 from pathlib import Path
 
-from support import CACHE, CLONE, DEBIAN, TIMEOUT_SECONDS, artifact, eventually, run
+from support import CACHE, CLONE, DEBIAN, TIMEOUT_SECONDS, artifact, commands, eventually, run
 
 ENVIRONMENT = {"PATH": "/usr/local/bin:/usr/sbin:/usr/bin", "VIGIL_HEAP": "240"}
+DOCKER_BUILD, DOCKER_RUN = commands("docs/containers.md#container-image")
+
+
+def arguments_of(program: str, line: str) -> list[str]:
+    assert line.startswith(program + " "), f"expected {program}: {line}"
+    return shlex.split(line.removeprefix(program))
 
 
 class Container:
@@ -75,9 +82,9 @@ def image():
 
 
 def build_image():
-    """Builds the Dockerfile on the local Debian, if it changed. Returns the root and the image's configuration."""
+    """Runs the manual's build on the local Debian, if an input changed. Returns the image's root, configuration and name."""
     store = CACHE / "image"
-    built = store / "built.json"
+    built = store / f"built-{zlib.crc32(DOCKER_BUILD.encode())}.json"
     inputs = [artifact("*.tar.gz"), CLONE / "Dockerfile", *(CLONE / "packaging/image").iterdir()]
     if not built.exists() or any(path.stat().st_mtime > built.stat().st_mtime for path in inputs):
         if store.exists():
@@ -85,7 +92,7 @@ def build_image():
 
         def buildah(*arguments):
             return run(
-                "buildah", "--storage-driver=vfs", f"--root={store}/root", f"--runroot={store}/run", *arguments
+                "buildah", "--storage-driver=vfs", f"--root={store}/root", f"--runroot={store}/run", *arguments, cwd=CLONE
             ).strip()
 
         buildah("from", "--name=base", "scratch")
@@ -94,25 +101,18 @@ def build_image():
         # The Dockerfile would download it, but tests have no network.
         run("chroot", base, "sh", "-c", "dpkg -i /var/cache/apt/archives/libssl3_*.deb")
         buildah("commit", "--rm", "base", "localhost/base")
-        buildah(
-            "bud",
-            "--isolation=chroot",
-            "--format=docker",
-            "--pull-never",
-            "--build-arg=BASE=localhost/base",
-            "-t",
-            "vigil",
-            CLONE,
-        )
-        buildah("from", "--name=vigil", "--pull-never", "localhost/vigil")
-        config = json.loads(buildah("inspect", "--type=image", "localhost/vigil"))["Docker"]["config"]
-        built.write_text(json.dumps([buildah("mount", "vigil"), config]))
-    root, config = json.loads(built.read_text())
-    return Path(root), config
+        options = "--quiet --isolation=chroot --format=docker --pull-never --build-arg=BASE=localhost/base".split()
+        identity = buildah("bud", *options, *arguments_of("docker build", DOCKER_BUILD)).split()[-1]
+        (name,) = json.loads(buildah("images", "--json", identity))[0]["names"]
+        buildah("from", "--name=vigil", "--pull-never", name)
+        config = json.loads(buildah("inspect", "--type=image", name))["Docker"]["config"]
+        built.write_text(json.dumps([buildah("mount", "vigil"), config, name.removeprefix("localhost/")]))
+    root, config, name = json.loads(built.read_text())
+    return Path(root), config, name
 
 
 def from_image(mounts, env=None, user=None, network=None):
-    root, config = image()
+    root, config, _ = image()
     variables = dict(variable.split("=", 1) for variable in config["Env"]) | (env or {})
     return Container(root, user or config["User"] or "0:0", mounts, variables, config["WorkingDir"], network)
 

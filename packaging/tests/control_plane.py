@@ -1,13 +1,24 @@
 """A Kubernetes API server and its controllers on loopback. The test reports for the kubelet."""
 
+import http.client
 import json
 import os
 import re
-import subprocess
+import ssl
 import time
+from contextlib import closing
 from typing import Any
 
 from support import certificate, eventually, run
+
+SERVER = "127.0.0.1:6443"
+# Where the kinds outside the core API are listed.
+PATHS = {
+    "statefulsets": "apis/apps/v1/namespaces/default",
+    "jobs": "apis/batch/v1/namespaces/default",
+    "validatingadmissionpolicybindings": "apis/admissionregistration.k8s.io/v1",
+}
+NAMESPACE = "api/v1/namespaces/default"
 
 # Stands in for the Prometheus Operator's definition, without its schema.
 SERVICE_MONITOR = """
@@ -34,7 +45,7 @@ class ControlPlane:
             --service-account-issuer=https://localhost --service-account-key-file=tls.key
             --service-account-signing-key-file=tls.key --disable-admission-plugins=ServiceAccount"""
         test.spawn("apiserver", "kube-apiserver", *options.split(), cwd=scratch)
-        server = {"server": "https://127.0.0.1:6443", "certificate-authority": "apiserver.crt"}
+        server = {"server": f"https://{SERVER}", "certificate-authority": "apiserver.crt"}
         config = {
             "clusters": [{"name": "test", "cluster": server}],
             "users": [{"name": "test", "user": {"token": "test"}}],
@@ -43,10 +54,12 @@ class ControlPlane:
         }
         (scratch / "kubeconfig").write_text(json.dumps(config))
         self.env = os.environ | {"KUBECONFIG": str(scratch / "kubeconfig"), "HOME": str(scratch)}
-        label = ["kubectl", "label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted"]
-        eventually("the API server", lambda: subprocess.run(label, env=self.env, capture_output=True).returncode == 0)
-        run("kubectl", "apply", "-f-", input=SERVICE_MONITOR, env=self.env)
-        run("kubectl", "wait", "--for=condition=established", "crd", "--all", env=self.env)
+        eventually("the API server", lambda: self._get("readyz") and self._get(NAMESPACE))
+        self.kubectl("label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted")
+
+    def define_service_monitor(self) -> None:
+        self.kubectl("apply", "-f-", input=SERVICE_MONITOR)
+        self.kubectl("wait", "--for=condition=established", "crd", "--all")
 
     def start_controller(self):
         options = "--kubeconfig=kubeconfig --leader-elect=false --secure-port=0"
@@ -56,8 +69,18 @@ class ControlPlane:
     def kubectl(self, *arguments: str, **options: Any) -> str:
         return run("kubectl", *arguments, env=self.env, **options)
 
-    def objects(self, kind: str, *options: str) -> dict[str, Any]:
-        found = json.loads(self.kubectl("get", kind, "-ojson", *options))["items"]
+    def _get(self, path: str) -> bytes:
+        """Tests poll with this, and each start of kubectl would cost over 0.1 s of CPU."""
+        context = ssl.create_default_context(cafile=self.test.scratch / "apiserver.crt")
+        with closing(http.client.HTTPSConnection(SERVER, context=context, timeout=60)) as connection:
+            connection.request("GET", f"/{path}", headers={"Authorization": "Bearer test"})
+            response = connection.getresponse()
+            if response.status != 200:
+                raise OSError(f"{path}: {response.status} {response.read()!r}")
+            return response.read()
+
+    def objects(self, kind: str, selector: str = "") -> dict[str, Any]:
+        found = json.loads(self._get(f"{PATHS.get(kind, NAMESPACE)}/{kind}?labelSelector={selector}"))["items"]
         return {each["metadata"]["name"]: each for each in found}
 
     def pods(self):

@@ -65,7 +65,7 @@ class Hooks:
         eventually(what, step)
 
     def _reconcile(self) -> None:
-        pods = self.plane.objects("pods", "--selector=job-name")
+        pods = self.plane.objects("pods", selector="job-name")
         for name in pods.keys() - self.started:
             self.started.append(name)
             self.running[name] = self._start(name, pods[name]["spec"])

@@ -1,6 +1,7 @@
-"""Paths, processes and waiting, for all install tests."""
+"""Paths, pages, processes and waiting, for all install tests."""
 
 import os
+import re
 import shutil
 import subprocess
 import time
@@ -27,6 +28,23 @@ def releases():
 def artifact(pattern):
     (path,) = DIST.glob(pattern)
     return path
+
+
+def blocks(section: str) -> list[str]:
+    """The code blocks under one heading of the manual, which is given as PATH#ANCHOR."""
+    path, anchor = section.split("#")
+    found, current = [], ""
+    for code, heading in re.findall(r"(?ms)^```\w*\n(.*?)^```|^#+ (.*?)$", (CLONE / path).read_text()):
+        if heading:
+            current = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+        elif current == anchor:
+            found.append(code)
+    assert found, f"{section} has no code block"
+    return found
+
+
+def commands(section: str) -> list[str]:
+    return "".join(blocks(section)).splitlines()
 
 
 def run(*command, status=0, **options):

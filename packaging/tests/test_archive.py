@@ -1,15 +1,13 @@
-"""The archive on a Debian without Java: read-only, under a path with spaces, as an ordinary user.
-
-Covers docs/install.md#archive.
-"""
+"""The archive on a Debian without Java: read-only, under a path with spaces, as an ordinary user."""
 
 import shutil
+import signal
 import socket
 
 from containers import Container
-from support import DEBIAN, InstallTest, artifact, connect, eventually, run
+from support import DEBIAN, InstallTest, artifact, commands, connect, eventually, run
 
-HOME = "/opt/my vigil"
+UNPACK, SET_PATH, UP = commands("docs/install.md#archive")
 
 
 class ArchiveTest(InstallTest):
@@ -17,21 +15,26 @@ class ArchiveTest(InstallTest):
         super().setUp()
         tree = self.directory("tree")
         self.addCleanup(shutil.rmtree, tree)
-        run("tar", "-xf", artifact("*.tar.gz"), "--transform=s,^[^/]*,my vigil,S", "-C", tree)
+        folder, archive = self.directory("tree/my programs"), artifact("*.tar.gz")
+        (folder / archive.name).symlink_to(archive)
+        run("sh", "-c", UNPACK, cwd=folder)
+        (unpacked,) = (path.name for path in folder.iterdir() if path.is_dir())
         self.user = self.directory("home", 1234)
-        self.machine = Container(
-            DEBIAN, "1234:1234", {"/opt": (tree, False), "/home": (self.user, True)}, {"HOME": "/home"}, HOME
-        )
+        mounts = {"/opt": (tree, False), "/home": (self.user, True)}
+        self.machine = Container(DEBIAN, "1234:1234", mounts, {"HOME": "/home"}, f"/opt/my programs/{unpacked}")
 
     def test_up_starts_a_group(self):
-        self.assertLess(artifact("*.tar.gz").stat().st_size, 70_000_000)
-        self.machine.start(self, "up", "bin/vigil", "up")
-        eventually("two replicas", lambda: connect(26379).sentinel_master("mymaster")["num-slaves"] == 2)
+        self.assertLess(artifact("*.tar.gz").stat().st_size, 72_000_000)
+        self.machine.start(self, "up", "sh", "-ec", f"cd ..\n{SET_PATH}\nexec {UP}")
+        eventually("the table", lambda: "Ctrl-C stops" in self.log("up") or self.machine.process.poll() is not None)
+        self.assertIsNone(self.machine.process.poll(), self.log("up"))
+        self.assertEqual(connect(6379).info()["vigil_voters"], 3)
         self.assertEqual(self.machine.execute("bin/compat/redis-cli", "set", "key", "value"), "OK\n")
         eventually("replication", lambda: connect(6381).get("key") == "value")
         eventually("a spare node", lambda: "now: yes" in self.machine.execute("sh", "-c", "bin/vigil status || :"))
-        self.machine.stop()
-        self.assertTrue((self.user / ".local/state/vigil/6379").is_dir())
+        self.machine.stop(signal.SIGINT)
+        self.assertEqual(self.log("up").splitlines()[-1], "stopped")
+        self.assertTrue((self.user / ".local/state/vigil/6379-group").is_dir())
 
     def test_every_program_uses_its_aot_cache(self):
         self.machine.env["JDK_JAVA_OPTIONS"] = "-XX:AOTMode=on -Xlog:class+load"

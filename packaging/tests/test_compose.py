@@ -5,8 +5,8 @@ import signal
 from pathlib import Path
 
 import redis
-from containers import check_health, entrypoint, from_image
-from support import CLONE, InstallTest, await_shards, connect, eventually, run
+from containers import arguments_of, check_health, entrypoint, from_image, image
+from support import CLONE, InstallTest, await_shards, commands, connect, eventually, run
 from workload import Workload
 
 AUTH = {"password": "foobared", "socket_timeout": 5}
@@ -22,7 +22,10 @@ def await_replicas(*ports):
 
 class ComposeTest(InstallTest):
     def up(self, name, ports):
-        text = run("docker-compose", "-f", CLONE / f"deploy/compose/{name}.yaml", "config", "--format=json")
+        return self.up_with(["-f", f"deploy/compose/{name}.yaml"], ports)
+
+    def up_with(self, options, ports):
+        text = run("docker-compose", *options, "config", "--format=json", cwd=CLONE)
         self.services = json.loads(text)["services"]
         published = {int(port["published"]): port["target"] for port in self.services.pop("network")["ports"]}
         self.assertEqual(published, {port: port for port in ports})
@@ -31,6 +34,7 @@ class ComposeTest(InstallTest):
     def start(self, name):
         service = self.services[name]
         self.assertEqual(service["network_mode"], "service:network")
+        self.assertEqual(service["image"], image()[2])
         mounts = {}
         for volume in service["volumes"]:
             source = Path(volume["source"]) if volume["type"] == "bind" else self.directory(volume["source"], 999)
@@ -56,7 +60,19 @@ class ComposeTest(InstallTest):
 
     def test_a_client_follows_a_group_failover(self) -> None:
         ports = [6380, 6381, 6382]
-        containers = self.up("group", ports)
+        up, count, kill = commands("docs/containers.md#docker-compose")
+        *options, action, victim = arguments_of("docker compose", kill)
+        self.assertEqual((arguments_of("docker compose", up), action), ([*options, "up", "--wait"], "kill"))
+        containers = self.up_with(options, ports)
+        for port, container in zip(ports, containers.values(), strict=True):  # what --wait does
+            node(port)
+            check_health(container)
+        terminal = from_image({})
+        self.assertEqual(terminal.run("sh", "-c", count), "1\n")
+        containers[victim].stop(signal.SIGKILL)
+        self.assertEqual(terminal.run("sh", "-c", count), "2\n")
+        containers[victim] = self.start(victim)
+
         (primary,) = eventually(
             "three voters", lambda: [port for port in ports if node(port).info().get("vigil_voters_online") == 3]
         )

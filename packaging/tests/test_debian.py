@@ -1,13 +1,19 @@
-"""The package's life cycle beside Debian's redis-server. systemd checks the units, but does not run.
-
-Covers docs/install.md#debian-package.
-"""
+"""The package's life cycle beside Debian's redis-server. systemd checks the units, but does not run."""
 
 import shutil
 import socket
 
 from containers import Container
-from support import DEBIAN, DIST, TIMEOUT_SECONDS, InstallTest, artifact, connect, eventually, run
+from support import DEBIAN, DIST, InstallTest, artifact, blocks, connect, eventually, run
+
+
+def privileges(unit: dict[str, str]) -> list[str]:
+    bounding, ambient = (
+        ",".join(["-all", *unit.get(key, "").replace("CAP_", "+").lower().split()])
+        for key in ("CapabilityBoundingSet", "AmbientCapabilities")
+    )
+    user = f"--reuid={unit['User']} --regid={unit['Group']} --clear-groups --no-new-privs"
+    return f"setpriv --bounding-set={bounding} {user} --inh-caps={ambient} --ambient-caps={ambient}".split()
 
 
 class DebianTest(InstallTest):
@@ -17,19 +23,21 @@ class DebianTest(InstallTest):
         run("cp", "-a", DEBIAN, self.root)
         self.addCleanup(shutil.rmtree, self.root)
         self.admin = Container(
-            self.root, "0:0", {"/mnt": (DIST, False)}, {"DEBIAN_FRONTEND": "noninteractive"}, writable=True
+            self.root, "0:0", {"/mnt": (DIST, False)}, {"DEBIAN_FRONTEND": "noninteractive"}, "/mnt", writable=True
         )
-        self.admin.run(
-            *"apt-get -qq install --no-download --no-install-recommends systemd logrotate redis-server".split()
-        )
+        # Nobody is there to confirm, and only the required packages are in apt's cache.
+        (self.root / "etc/apt/apt.conf").write_text("APT::Get::Assume-Yes true;\nAPT::Install-Recommends false;\n")
+        (install,) = blocks("docs/install.md#debian-package")
+        self.admin.run("sh", "-ec", install.removeprefix("sudo "))
         self.package = "/mnt/" + artifact("*.deb").name
 
     def read_unit(self, name):
-        lines = (self.root / f"lib/systemd/system/{name}.service").read_text().splitlines()
+        files = [self.root / f"lib/systemd/system/{name}.service", *self.root.glob(f"etc/systemd/system/{name}.service.d/*")]
+        lines = [line for file in files for line in file.read_text().splitlines()]
         return dict(line.split("=", 1) for line in lines if "=" in line)
 
     def start_unit(self, name):
-        """Runs ExecStart with only the unit's own directories writable, and waits for READY=1."""
+        """Runs ExecStart with the unit's user, capabilities and writable directories, and waits for READY=1."""
         unit = self.read_unit(name)
         paths = [
             unit["ReadWritePaths"].lstrip("-"),
@@ -41,13 +49,13 @@ class DebianTest(InstallTest):
         # A Sentinel that notifies systemd needs a JVM flag that its cache was not trained with.
         if name == "vigil-server":
             env["JDK_JAVA_OPTIONS"] = "-XX:AOTMode=on"
-        service = Container(self.root, f"{unit['User']}:{unit['Group']}", mounts, env, unit["WorkingDirectory"])
+        service = Container(self.root, "0:0", mounts, env, unit["WorkingDirectory"])
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notifications:
             notifications.bind("\0vigil-test")
-            notifications.settimeout(TIMEOUT_SECONDS)
-            service.start(self, name, *unit["ExecStart"].split())
-            while notifications.recv(1024) != b"READY=1\n":
-                pass
+            notifications.setblocking(False)
+            service.start(self, name, *privileges(unit), *unit["ExecStart"].split())
+            eventually("READY=1", lambda: service.process.poll() is not None or notifications.recv(1024) == b"READY=1\n")
+        self.assertIsNone(service.process.poll(), self.log(name))
         return service
 
     def upgrade(self):
@@ -62,11 +70,9 @@ class DebianTest(InstallTest):
 
     def test_lintian_finds_nothing_but_the_overrides(self):
         run("lintian", "--allow-root", "--fail-on=error,warning", artifact("*.deb"))
-        self.admin.run("dpkg", "-i", self.package)
         self.assertIn("\\-\\-cluster", self.admin.run("zcat", "/usr/share/man/man1/vigil-cli.1.gz"))
 
     def test_the_sample_starts_a_group_node_that_waits_for_its_peers(self) -> None:
-        self.admin.run("dpkg", "-i", self.package)
         sample = self.root / "etc/vigil/vigil.conf"
         text = sample.read_text().replace("# vigil-group 1", "vigil-group 1").replace("192.0.2.", "127.0.0.")
         sample.write_text(text)
@@ -77,7 +83,6 @@ class DebianTest(InstallTest):
         self.assertNotIn("Ignoring", (self.root / "var/log/vigil/vigil.log").read_text())
 
     def test_the_backup_unit_archives_the_local_server(self):
-        self.admin.run("dpkg", "-i", self.package)
         self.start_unit("vigil-server")
         connect(6379).set("key", "archived")
         unit = self.read_unit("vigil-backup")
@@ -95,10 +100,12 @@ class DebianTest(InstallTest):
         self.assertEqual(service.stop(), 0)
 
     def test_data_and_configuration_survive_upgrade_and_removal(self):
-        self.admin.run("dpkg", "-i", self.package)
+        self.admin.run("apt-get", "-qq", "install", "systemd", "logrotate", "redis-server")
         self.assertIn("Valkey contributors", (self.root / "usr/share/doc/vigil/copyright").read_text())
         self.assertIn("valkey-check-aof", self.admin.run("/usr/lib/vigil/bin/compat/valkey-check-aof", "-v"))
         self.assertIn("jemalloc", self.admin.run("redis-server", "--version"))
+        (drop_in,) = blocks("docs/production.md#change-the-unit")
+        (self.directory("root/etc/systemd/system/vigil-server.service.d") / "override.conf").write_text(drop_in)
         units = [f"vigil-{name}.service" for name in ("server", "sentinel", "backup")]
         self.assertEqual(self.admin.run("systemd-analyze", "verify", *units), "")
         self.assertEqual((self.root / "etc/default/vigil-backup").stat().st_mode & 0o777, 0o600)
@@ -107,7 +114,8 @@ class DebianTest(InstallTest):
         server, sentinel = self.start_unit("vigil-server"), self.start_unit("vigil-sentinel")
         self.assertEqual(self.admin.run("vigil-cli", "set", "key", "value"), "OK\n")
         connect(6379).config_set("maxclients", 77)
-        connect(6379).config_rewrite()
+        connect(6379).config_set("port", 379)  # which the drop-in allows
+        connect(379).config_rewrite()
         self.admin.run("logrotate", "--force", "/etc/logrotate.d/vigil")
         self.assertEqual([sentinel.stop(), server.stop()], [0, 0])
         self.assertIn("Ready to accept", (self.root / "var/log/vigil/vigil.log.1").read_text())
@@ -118,8 +126,8 @@ class DebianTest(InstallTest):
         self.assertFalse((self.root / "usr/lib/vigil").exists())
         self.admin.run("dpkg", "-i", self.package)
         server = self.start_unit("vigil-server")
-        self.assertEqual(connect(6379).get("key"), "value")
-        self.assertEqual(connect(6379).config_get("maxclients"), {"maxclients": "77"})
+        self.assertEqual(connect(379).get("key"), "value")
+        self.assertEqual(connect(379).config_get("maxclients"), {"maxclients": "77"})
         self.assertIn("sentinel myid", (self.root / "etc/vigil/sentinel.conf").read_text())
         server.stop()
 

@@ -1,16 +1,14 @@
-"""The chart against a real API server, and its pods through failures under writes.
-
-Covers docs/containers.md#kubernetes.
-"""
+"""The chart against a real API server, and its pods through failures under writes."""
 
 import json
 import signal
 
 import redis
 import yaml
+from containers import image
 from control_plane import ControlPlane
 from pods import Pod, Release
-from support import CLONE, InstallTest, certificate, eventually, run
+from support import CLONE, InstallTest, certificate, commands, eventually, run
 from workload import Workload
 
 CHART = CLONE / "deploy/helm/vigil"
@@ -45,7 +43,10 @@ def render(*options, values=None):
 
 class ManifestTest(InstallTest):
     def test_install_and_upgrade(self):
-        env = ControlPlane(self).env
+        plane = ControlPlane(self)
+        plane.define_service_monitor()
+        self.install_as_in_the_manual(plane)
+        env = plane.env
         for name, values in (
             ("group", "mode=sentinel"),
             ("three", f"mode=group,group.readPort=6380,{TLS}"),
@@ -71,6 +72,16 @@ class ManifestTest(InstallTest):
 
         options = ["--set=mode=group,serviceMonitor.enabled=true", "-f-"]
         run("helm", "install", "extras", CHART, *options, input=json.dumps(EXTRAS), env=env)
+
+    def install_as_in_the_manual(self, plane: ControlPlane) -> None:
+        (install,) = commands("docs/containers.md#kubernetes")
+        run("sh", "-c", install, cwd=CLONE, env=plane.env)
+        (pods,) = (each["spec"] for each in plane.objects("statefulsets").values())
+        (container,) = pods["template"]["spec"]["containers"]
+        self.assertEqual((pods["replicas"], container["args"][0]), (3, "group"))
+        self.assertEqual(container["image"], "REGISTRY/" + image()[2])
+        self.assertEqual(plane.objects("services")["store-vigil"]["spec"]["ports"][0]["port"], 6379)
+        self.assertIn("password", plane.objects("secrets")["store-vigil"]["data"])
 
     def test_extras_reach_every_pod(self):
         items = render(values=EXTRAS)

@@ -1,9 +1,10 @@
 """The image follows the conventions of the official Redis image."""
 
+import argparse
 import signal
 
 import redis
-from containers import check_health, entrypoint, from_image, image
+from containers import DOCKER_RUN, arguments_of, check_health, entrypoint, from_image, image
 from support import InstallTest, certificate, connect
 
 
@@ -24,6 +25,21 @@ class ImageTest(InstallTest):
         self.assertEqual((self.data / "dump.rdb").stat().st_mode & 0o777, 0o600)
         self.assertIn("valkey-cli", self.start("valkey-server").execute("valkey-cli", "--version"))
         self.assertEqual(connect(6379).get("key"), "value")
+
+    def test_the_manuals_command_serves_its_port_and_writes_to_its_volume(self) -> None:
+        docker_run = argparse.ArgumentParser("docker run")
+        for name in "-p", "-v", "image":
+            docker_run.add_argument(name)
+        docker_run.add_argument("command", nargs=argparse.REMAINDER)
+        given = docker_run.parse_args(arguments_of("docker run", DOCKER_RUN))
+        self.assertEqual(given.image, image()[2])
+        (address, _, port), (volume, target) = given.p.split(":"), given.v.split(":")
+        self.assertEqual(address, "127.0.0.1", "the server has no password")
+        data = self.directory(volume, 999)
+        container = from_image({target: (data, True)}).start(self, "server", *entrypoint(*given.command))
+        connect(int(port)).set("key", "value")
+        check_health(container)
+        self.assertTrue((data / "appendonlydir").is_dir())
 
     def test_health_follows_any_port_and_password(self):
         container = self.start("--port", "7000", "--requirepass", "secret", "--vigil-http-port", "6000")

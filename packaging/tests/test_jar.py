@@ -1,7 +1,4 @@
-"""The runnable jar, with no JVM flags.
-
-Covers docs/install.md#runnable-jar.
-"""
+"""The runnable jar, with no JVM flags."""
 
 import os
 import pty
@@ -11,7 +8,7 @@ import zipfile
 from pathlib import Path
 
 import redis
-from support import CLONE, JAVA_21, JAVA_25, TIMEOUT_SECONDS, InstallTest, artifact, connect, eventually, run
+from support import CLONE, JAVA_21, JAVA_25, TIMEOUT_SECONDS, InstallTest, artifact, commands, connect, eventually, run
 
 HOT_SCRIPT = "local function f(x) return x + 1 end local n = 0 for i = 1, 100000 do n = f(n) end return n"
 
@@ -22,12 +19,17 @@ def vigil(java, *flags):
 
 class JarTest(InstallTest):
     def test_data_move_between_java_versions(self):
+        serve, check, reply = commands("docs/install.md#runnable-jar")
+        (self.scratch / artifact("*.jar").name).symlink_to(artifact("*.jar"))
         for starts, java in enumerate([JAVA_21, JAVA_25], 1):
-            server = self.spawn("server", *vigil(java), "server", cwd=self.scratch)
-            self.assertEqual(connect(6379).eval(HOT_SCRIPT, 0), 100000)
-            self.assertEqual(run(*vigil(java), "cli", "incr", "starts"), f"{starts}\n")
+            terminal = {"cwd": self.scratch, "env": os.environ | {"PATH": f"{java}/bin:{os.defpath}"}}
+            server = self.spawn("server", "sh", "-c", f"exec {serve}", **terminal)
+            client = connect(6380)
+            self.assertEqual(run("sh", "-c", check.removeprefix("$ "), **terminal), reply + "\n")
+            self.assertEqual(client.eval(HOT_SCRIPT, 0), 100000)
+            self.assertEqual(client.incr("starts"), starts)
             self.type_into_cli(java, f"set typed {starts}")
-            self.assertEqual(connect(6379).get("typed"), str(starts))
+            self.assertEqual(client.get("typed"), str(starts))
             server.terminate()
             self.assertEqual(server.wait(TIMEOUT_SECONDS), 0)
         self.assertNotRegex(self.log("server"), "(?m)^WARNING|Exception")
@@ -36,12 +38,11 @@ class JarTest(InstallTest):
         ours, theirs = pty.openpty()
         termios.tcsetwinsize(theirs, (24, 80))
         env = os.environ | {"HOME": str(self.scratch), "TERM": "xterm"}
-        cli = subprocess.Popen(
-            ["timeout", "--foreground", "120", *vigil(java), "cli"], stdin=theirs, stdout=theirs, stderr=theirs, env=env
-        )
+        command = ["timeout", "--foreground", "120", *vigil(java), "cli", "-p", "6380"]
+        cli = subprocess.Popen(command, stdin=theirs, stdout=theirs, stderr=theirs, env=env)
         os.close(theirs)
         screen = b""
-        for awaited, typed in (b"6379>", line), (b"OK", "quit"):
+        for awaited, typed in (b"6380>", line), (b"OK", "quit"):
             while awaited not in screen:
                 screen += os.read(ours, 4096)
             os.write(ours, typed.encode() + b"\r")
@@ -89,4 +90,4 @@ class JarTest(InstallTest):
     def test_the_server_module_uses_no_newer_api(self):
         """Maven cannot compile this one module with --release."""
         sources = (CLONE / "server/src/main/java").rglob("*.java")
-        run(JAVA_21 / "bin/javac", "-cp", artifact("*.jar"), "-d", self.scratch, *sources)
+        run(JAVA_21 / "bin/javac", "-J-XX:TieredStopAtLevel=1", "-cp", artifact("*.jar"), "-d", self.scratch, *sources)

@@ -1,18 +1,26 @@
-"""The Maven artifacts: complete, compatible with every release, and usable on Java 21.
+"""The Maven artifacts: complete, compatible with every release, and usable on Java 21."""
 
-Covers docs/install.md#maven and docs/embedding.md#add-the-dependency.
-"""
-
+import functools
 import os
 import shutil
 import zipfile
 
-from support import CLONE, JAVA_21, JAVA_25, InstallTest, artifact, releases, run
+from support import CACHE, CLONE, JAVA_21, JAVA_25, InstallTest, artifact, blocks, releases, run
 
 PUBLIC = ["lua", "embed", "junit"]
 RELEASED = ["core", "transport", *PUBLIC]
 MODULES = [*RELEASED, *(f"core-{pom.parent.name}" for pom in CLONE.glob("core/*/pom.xml") if pom.parent.name != "node")]
 MAVEN = [os.environ["MVN"], "-B", "-ntp"]
+PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0"
+# Maven never fetches a version twice, so an earlier build has to leave its cache.
+PURGE = [f"{PLUGIN}:purge-local-repository", "-DmanualInclude=io.vigil"]
+POM = """<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>app</groupId> <artifactId>app</artifactId> <version>1</version>
+  <repositories>{}</repositories>
+  <dependencies>{}</dependencies>
+</project>
+"""
 MODULAR_APP = """
 package app;
 
@@ -30,13 +38,15 @@ def jar(module, classifier=""):
     return artifact(f"maven/io/vigil/{module}/*/*[0-9]{classifier}.jar")
 
 
-class MavenTest(InstallTest):
-    def fetch(self, coordinates):
-        directory = self.directory(coordinates.split(":")[1])
-        goal = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy"
-        run(*MAVEN, goal, f"-Dartifact={coordinates}", f"-DoutputDirectory={directory}", cwd=directory)
-        return next(directory.glob("*.jar"))
+@functools.cache
+def fetch(coordinates):
+    directory = CACHE / "jars" / coordinates.replace(":", "-")
+    directory.mkdir(parents=True, exist_ok=True)
+    run(*MAVEN, f"{PLUGIN}:copy", f"-Dartifact={coordinates}", f"-DoutputDirectory={directory}", cwd=directory)
+    return next(directory.glob("*.jar"))
 
+
+class MavenTest(InstallTest):
     def test_every_module_has_sources_javadoc_and_java_21_classes(self):
         for module in MODULES:
             classes = zipfile.ZipFile(jar(module))
@@ -50,16 +60,17 @@ class MavenTest(InstallTest):
     def test_an_embedded_group_runs_on_the_module_path(self):
         (self.scratch / "module-info.java").write_text("module app { requires embed; requires core; }")
         (self.scratch / "App.java").write_text(MODULAR_APP)
-        path = ":".join(str(jar(module)) for module in MODULES if module != "junit")
+        (repository,), (dependency,) = blocks("docs/install.md#maven"), blocks("docs/embedding.md#add-the-dependency")
+        (self.scratch / "pom.xml").write_text(POM.format(repository.replace("file:///path/to", CLONE.as_uri()), dependency))
+        run(*MAVEN, *PURGE, f"{PLUGIN}:build-classpath", "-Dmdep.outputFile=path", cwd=self.scratch)
+        path = (self.scratch / "path").read_text()
         run(JAVA_21 / "bin/javac", "-p", path, "-d", "app", "module-info.java", "App.java", cwd=self.scratch)
         self.assertIn("started with Version", run(JAVA_21 / "bin/java", "-p", path + ":app", "-m", "app/app.App", cwd=self.scratch))
 
     def test_the_spring_boot_example_survives_a_failover_on_java_21(self):
         example = CLONE / "examples/spring-boot"
         env = os.environ | {"MAVEN_OPTS": "-XX:TieredStopAtLevel=1"}
-        # Maven never fetches a version twice, so an earlier build has to leave its cache.
-        purge = ["dependency:purge-local-repository", "-DmanualInclude=io.vigil"]
-        output = run(*MAVEN, *purge, "test", f"-Djvm={JAVA_21}/bin/java", cwd=example, env=env)
+        output = run(*MAVEN, *PURGE, "test", f"-Djvm={JAVA_21}/bin/java", cwd=example, env=env)
         self.assertIn("using Java 21", output)
         self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
 
@@ -84,7 +95,7 @@ class MavenTest(InstallTest):
             cwd=CLONE,
         )
         run("tar", "-xf", "old.tar", cwd=self.scratch)
-        junit = self.fetch("org.junit.jupiter:junit-jupiter-api:6.1.3")
+        junit = fetch("org.junit.jupiter:junit-jupiter-api:6.1.3")
         run(
             JAVA_25 / "bin/javac",
             "-J-XX:TieredStopAtLevel=1",
@@ -100,8 +111,9 @@ class MavenTest(InstallTest):
         japicmp = [
             *[
                 JAVA_25 / "bin/java",
+                "-XX:TieredStopAtLevel=1",
                 "-jar",
-                self.fetch("com.github.siom79.japicmp:japicmp:0.23.1:jar:jar-with-dependencies"),
+                fetch("com.github.siom79.japicmp:japicmp:0.23.1:jar:jar-with-dependencies"),
             ],
             *["--include", ";".join(f"io.vigil.{module}" for module in PUBLIC), "--ignore-missing-classes"],
             *["--only-incompatible", "--error-on-binary-incompatibility", "--error-on-source-incompatibility"],

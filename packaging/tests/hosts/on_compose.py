@@ -1,7 +1,4 @@
-"""The Compose files under a Docker engine, with clients on their published ports. Runs in the guest.
-
-Covers docs/containers.md#docker-compose.
-"""
+"""The Compose files under a Docker engine, with clients on their published ports. Runs in the guest."""
 
 import json
 import shutil
@@ -50,7 +47,7 @@ class ComposeTest(InstallTest):
         """Changes only the interval of the health checks, since each takes seconds of emulation."""
         self.files = ["--file", file]
         rarely = {"healthcheck": {"interval": "10m", "start_interval": "10m"}}
-        services = {name: rarely for name in self.compose("config", "--services").split() if name != "network"}
+        services = {name: rarely for name in self.compose("config", "--services").split()}
         (self.scratch / "override.json").write_text(json.dumps({"services": services}))
         self.files += ["--file", self.scratch / "override.json"]
         self.addCleanup(self.compose, "down", "--volumes", "--timeout=0")

@@ -1,7 +1,4 @@
-"""The image under a Docker engine, run as people run the official Redis image. Runs in the guest.
-
-Covers docs/containers.md#container-image.
-"""
+"""The image under a Docker engine, run as people run the official Redis image. Runs in the guest."""
 
 import json
 import shutil

@@ -1,7 +1,4 @@
-"""The Debian package under a running systemd. Runs in the guest.
-
-Covers docs/production.md#change-the-unit.
-"""
+"""The Debian package under a running systemd. Runs in the guest."""
 
 import os
 import re
@@ -12,7 +9,7 @@ from pathlib import Path
 
 import redis
 from cache import overfill, write
-from support import CLONE, InstallTest, artifact, certificate, connect, eventually, run
+from support import CLONE, InstallTest, artifact, blocks, certificate, connect, eventually, run
 
 SERVER, SENTINEL, BACKUP = UNITS = "vigil-server", "vigil-sentinel", "vigil-backup"
 ARCHIVE = "/var/lib/vigil-backup"
@@ -139,7 +136,7 @@ class UnitsTest(PackageTest):
         self.configure("port 379")
         systemctl("start", SERVER, status=1)
         systemctl("stop", SERVER)
-        drop_in = "[Service]\nCapabilityBoundingSet=CAP_NET_BIND_SERVICE\nAmbientCapabilities=CAP_NET_BIND_SERVICE\n"
+        (drop_in,) = blocks("docs/production.md#change-the-unit")
         run("systemctl", "edit", "--stdin", SERVER, input=drop_in)
         self.addCleanup(systemctl, "revert", SERVER)
         systemctl("reset-failed")
