@@ -317,6 +317,6 @@ class DrainTest(LifecycleTest):
         self.assertIn("have 12288 of 16384 slots", self.hooks.log())
         last = self.client(3).execute_command("CLUSTER", "MYID")
         rebalance = f"--cluster rebalance {self.release.pods[0].host}:6379 --cluster-weight {last}=0"
-        self.release.pods[0].container.execute("vigil-cli", *rebalance.split())
+        self.release.pods[0].container.execute("vigil-cli", *rebalance.split(), "--cluster-use-atomic-slot-migration")
         self.deploy(cluster + "3")
         self.assertEqual(self.sizes(), {"server": 3})
