@@ -14,13 +14,16 @@ from jobs import Job
 
 # Each matters only to the jobs whose command names it, and to the checks of the whole tree.
 OWN_FOLDERS = (".ci/", ".github/", "bench/", "dev/testing/", "packaging/tests/", "tests/conformance/", "tests/sim/model/")
-NOT_SIMULATED = ("bin/", "deploy/", "embed/", "junit/", "packaging/", "server/", "tests/it/", "tools/", "transport/")
+# These matter to the installations, and to tests that name them or follow a page, which may name them.
+SHIPPED = ("Dockerfile", "deploy/", "packaging/")
+ABOVE_CORE = (*SHIPPED, "bin/", "embed/", "junit/", "server/", "tests/it/", "tools/", "transport/")
 
 
 class File(NamedTuple):
     digest: str
     classes: frozenset[str] = frozenset()  # that a test mentions outside comments
     pages: frozenset[str] = frozenset()  # its string literals that look like paths of the manual
+    names_shipped: bool = False
 
 
 def is_test_source(path: str) -> bool:
@@ -34,7 +37,8 @@ def is_install_source(path: str) -> bool:
 def parse(path: str, content: bytes) -> File:
     text = re.sub(r"(?m)^ *(/?\*|//).*", "", content.decode()) if is_test_source(path) or is_install_source(path) else ""
     pages = re.findall(r'[\w-]*\.md\b|\bdocs/?(?=")', text)
-    return File(hashlib.sha256(content).hexdigest(), frozenset(re.findall(r"\b[A-Z]\w+", text)), frozenset(pages))
+    names_shipped = bool(re.search(r'\b(Dockerfile|deploy|packaging)[/"]', text))
+    return File(hashlib.sha256(content).hexdigest(), frozenset(re.findall(r"\b[A-Z]\w+", text)), frozenset(pages), names_shipped)
 
 
 @cache
@@ -69,6 +73,10 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
     sources = test_sources(job, files)
     pages = {page for path in sources for page in files[path].pages}
     unused = tuple(folder for folder in OWN_FOLDERS if not any(word.startswith(folder) for word in job.command))
+    if job.kind == "simulator" or job.folder.startswith("core/"):
+        unused += ABOVE_CORE
+    elif job.kind != "install" and not pages and not any(files[path].names_shipped for path in sources):
+        unused += SHIPPED
 
     def counts(path: str) -> bool:
         if job.kind == "architecture" or job.name == "test runner":
@@ -83,7 +91,7 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
             return path in sources
         if path.startswith("tests/sim/src/"):
             return job.kind == "simulator" or any("/consistency/" in source for source in sources)
-        return not path.startswith(unused + (NOT_SIMULATED if job.kind == "simulator" else ()))
+        return not path.startswith(unused)
 
     return sorted(filter(counts, files))
 

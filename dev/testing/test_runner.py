@@ -118,22 +118,24 @@ class RunnerTest(unittest.TestCase):
 
     def test_an_edit_repeats_only_the_jobs_that_it_can_affect(self):
         it = "tests/it/src/test/java/io/vigil/it/"
-        servers = {"it/TlsIT", "it/JdkTlsIT", "it/ReadmeIT", "unit/sort"}
+        servers = {"it/TlsIT", "it/JdkTlsIT", "it/ReadmeIT", "unit/sort", "install/jar"}
+        core = {"sim/A-G", "core/base"}
         cases = {
             "CHANGELOG.md": ("", set()),
             "README.md": ("", {"it/ReadmeIT"}),
             it + "manual/ReadmeIT.java": ('read("README.md")', {"it/ReadmeIT"}),
-            it + "security/JdkTlsIT.java": ("extends TlsIT", {"it/JdkTlsIT"}),
+            it + "security/JdkTlsIT.java": ('extends TlsIT "deploy/alerts.yml"', {"it/JdkTlsIT"}),
             it + "security/TlsIT.java": ("Await.until", {"it/TlsIT", "it/JdkTlsIT"}),
             it + "Await.java": ("", {"it/TlsIT", "it/JdkTlsIT"}),
+            "deploy/alerts.yml": ("", {"it/JdkTlsIT", "it/ReadmeIT", "install/jar"}),
             "tests/conformance/skip": ("", {"unit/sort"}),
             "tests/sim/src/main/java/World.java": ("", {"sim/A-G"}),
             "server/src/main/java/ServerMain.java": ("", servers),
-            "core/base/src/main/java/Glob.java": ("", servers | {"sim/A-G"}),
-            "a/new/folder": ("", servers | {"sim/A-G"}),
+            "core/base/src/main/java/Glob.java": ("", servers | core),
+            "a/new/folder": ("", servers | core),
         }
         files = {path: inputs.parse(path, text.encode()) for path, (text, _) in cases.items()}
-        jobs = [job for job in jobs_of("all") if job.name in servers | {"sim/A-G", "model", "arch"}]
+        jobs = [job for job in jobs_of("all") if job.name in servers | core | {"model", "arch"}]
         for path, (_, affected) in cases.items():
             self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected | {"arch"}, path)
 
