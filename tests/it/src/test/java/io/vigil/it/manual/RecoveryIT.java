@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("slow")
 @Tag("peer")
+@Tag("alone")
 class RecoveryIT {
   private static final int KEYS_PER_BATCH = 40;
 
