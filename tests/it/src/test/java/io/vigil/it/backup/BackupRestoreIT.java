@@ -254,6 +254,13 @@ class BackupRestoreIT {
         assertThat(node.call("GET", "key")).isEqualTo("1");
         node.kill();
         assertThat(node.startAgain().call("GET", "key")).isEqualTo("1");
+        try (DataNode replica =
+            DataNode.ours(folder, "--replicaof", "127.0.0.1", "" + node.port())) {
+          Await.until(
+              "the replica has the restored key",
+              Await.PATIENCE,
+              () -> "1".equals(replica.call("GET", "key")));
+        }
       }
     }
   }

@@ -107,9 +107,12 @@ class TlsIT {
     return false;
   }
 
+  private List<String> provider() {
+    return List.of("VIGIL_TLS_PROVIDER=" + (forcesJdk() ? "jdk" : "auto"));
+  }
+
   private DataNode startVigil(Path parent, String... options) throws IOException {
-    String choice = "VIGIL_TLS_PROVIDER=" + (forcesJdk() ? "jdk" : "auto");
-    DataNode node = DataNode.oursWith(List.of(choice), parent, options);
+    DataNode node = DataNode.oursWith(provider(), parent, options);
     vigilNodes.add(node);
     return node;
   }
@@ -506,6 +509,23 @@ class TlsIT {
         "the new certificate is served",
         PATIENCE,
         () -> cli(tlsPort, "--cacert", file("ec.crt"), "ping").equals("PONG"));
+  }
+
+  @Test
+  @Tag("slow")
+  void aSentinelLoadsAndReportsARenewedCertificate() throws Exception {
+    Files.writeString(directory.resolve("sentinel.conf"), "port 0\n");
+    List<String> command = new ArrayList<>(List.of(options(tlsPort, "ec")));
+    command.subList(0, 2).clear(); // A Sentinel has no --save.
+    command.addAll(0, List.of(ServerProcess.script("vigil-sentinel").toString(), "sentinel.conf"));
+    try (ServerProcess sentinel = ServerProcess.run(directory, provider(), command)) {
+      sentinel.awaitOutput("Sentinel ID is");
+      openssl("x509 -req -in ec.csr -CA ca.crt -CAkey ca.key -set_serial 2748 -out ec.crt");
+      Await.until(
+          "the new serial number is reported",
+          PATIENCE,
+          () -> cli(tlsPort, "info", "tls").contains("tls_server_cert_serial:0ABC"));
+    }
   }
 
   @Test
