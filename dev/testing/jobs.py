@@ -21,7 +21,7 @@ TIME_LIMIT_SECONDS = 30 * 60
 PR_SET_CHILD_SUBREAPER = 36
 
 # The share of a core that the scheduler reserves for a job.
-MANY_SERVERS = 1.5
+MANY_SERVERS = 2.0  # with less, a JVM among twenty misses the five seconds that the suites allow for a start
 COMPUTES = 1.0
 WAITS = 0.5
 ALONE = float("inf")

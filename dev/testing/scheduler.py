@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from jobs import COMPUTES, MANY_SERVERS, WAITS, Job
+from jobs import COMPUTES, Job
 
 QUIET_SECONDS = 30
 IDLE_WINDOW_SECONDS = 1
@@ -62,13 +62,10 @@ def may_start(job: Job, running: list[Job], cores: float, meter: IdleMeter) -> b
 
 
 def next_job(waiting: list[Job], running: list[Job], cores: float) -> Job:
-    """The first in line, unless another can use the time in which a large job waits: one that yields, or a small suite."""
+    """The first in line, unless one that yields can use the time in which a large job waits."""
     if cores > 1 and any(job.load > COMPUTES for job in running) and not any(job.yields for job in running):
         if filler := next((job for job in waiting if job.yields), None):
             return filler
-    running = [job for job in running if not job.yields]
-    if len(running) == 1 and running[0].may_retry and running[0].load == MANY_SERVERS and running[0].load + waiting[0].load > cores:
-        return next((job for job in waiting if job.may_retry and job.load == WAITS), waiting[0])
     return waiting[0]
 
 

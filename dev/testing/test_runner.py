@@ -60,12 +60,10 @@ class RunnerTest(unittest.TestCase):
             meter.found_spare_cpu.return_value = spare
             self.assertEqual(scheduler.may_start(job, [job] * running, 2, meter), expected)
 
-    def test_only_a_job_that_may_be_retried_goes_beside_a_suite(self):
-        suite = self.job("cluster", PASS, load=1.5, may_retry=True)
-        once, file = self.job("once", PASS), self.job("file", PASS, may_retry=True)
-        self.assertIs(scheduler.next_job([suite, once, file], [suite], 2), file)
-        self.assertIs(scheduler.next_job([suite, once, file], [file], 2), suite)
-        self.assertIs(scheduler.next_job([suite, once], [suite], 2), suite)
+    def test_a_suite_of_many_servers_gets_two_cores(self):
+        suite, file = self.job("cluster", PASS, load=plan.MANY_SERVERS), self.job("file", PASS)
+        self.assertFalse(scheduler.may_start(file, [suite], 2, Mock()))
+        self.assertTrue(scheduler.may_start(file, [suite], 4, Mock()))
 
     def test_cpu_time_is_counted_per_job(self):
         busy = self.job("busy", f"{sys.executable} -c 'import time\nwhile time.process_time() < 0.5: pass'; {PASS}")
