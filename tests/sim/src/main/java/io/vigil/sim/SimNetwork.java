@@ -558,6 +558,7 @@ final class SimNetwork {
     private SimConnection peer;
     private boolean open;
     private boolean closed;
+    private boolean aborted;
     private boolean closing;
     private String closingReason;
     private IoError error = IoError.OTHER;
@@ -730,7 +731,7 @@ final class SimNetwork {
 
     private void write() {
       flushPlanned = false;
-      if (!open || closed || outgoing == null) {
+      if (!open || closed || aborted || outgoing == null) {
         return;
       }
       boolean wrote = !output.isEmpty();
@@ -756,8 +757,14 @@ final class SimNetwork {
 
     @Override
     public void close(String reason) {
-      output.clear();
-      scheduler.after(0, () -> fail(reason));
+      // As in the real transport, the output stays buffered until the loop's next turn.
+      aborted = true;
+      scheduler.after(
+          0,
+          () -> {
+            output.clear();
+            fail(reason);
+          });
     }
 
     @Override

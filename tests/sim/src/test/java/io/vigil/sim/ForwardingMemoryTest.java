@@ -3,10 +3,14 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -70,5 +74,39 @@ class ForwardingMemoryTest implements GroupFixture {
     readers.forEach(reader -> reader.connection.close("done"));
     scenario.run(1_000);
     assertThat(primary.info("vigil_relayed_clients")).isEqualTo("1");
+  }
+
+  @Test
+  void anEvictedReaderWithUnsentCommandsLeavesThePrimary() {
+    // Many clients shrink the output window to its minimum.
+    for (int i = 0; i < 500; i++) {
+      new RawClient(scenario, replica).send("GET absent");
+    }
+    // One reply exceeds that window, but is too small to be discarded when its client closes.
+    String key = "k".repeat(200);
+    primary.require("SET", key, "x".repeat(10_000));
+    for (int i = 0; i < 12; i++) {
+      getWithoutReading(key, 1_000);
+    }
+    scenario.run(2_000);
+    getWithoutReading(key, 100);
+    scenario.run(1_000);
+    Sessions sessions = replica.node().sessions();
+    List<Session> clients = new ArrayList<>();
+    sessions.forEach(clients::add);
+    assertThat(clients.getLast().connection().written().pendingBytes()).isBetween(4_097L, 16_384L);
+    assertThat(primary.node().sessions().budget().isUnderPressure()).isTrue();
+    assertThat(primary.info("vigil_relayed_clients")).isEqualTo("513");
+
+    sessions.evictClient(clients.getLast());
+    scenario.run(3_000);
+    assertThat(primary.info("vigil_relayed_clients")).isEqualTo("512");
+    assertThat(primary.info("evicted_clients")).isEqualTo("0");
+  }
+
+  private void getWithoutReading(String key, int times) {
+    RawClient reader = new RawClient(scenario, replica);
+    reader.stopReading();
+    reader.write(("GET " + key + "\r\n").repeat(times));
   }
 }

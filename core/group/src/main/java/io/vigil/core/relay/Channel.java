@@ -496,8 +496,10 @@ public final class Channel implements Attachment {
    */
   private boolean grantOutput() {
     int window = relay.outputWindow();
+    // A closed client's replies are dropped here, so that the primary takes the rest of its input.
     boolean urgent =
-        outputLimit - incomplete.end() < window / 2 && flow.wantsOutput(hold == Hold.WINDOW);
+        outputLimit - incomplete.end() < window / 2
+            && (session.isClosing() || flow.wantsOutput(hold == Hold.WINDOW));
     if (urgent) {
       outputLimit = incomplete.end() + window;
     }
