@@ -100,18 +100,21 @@ def latency_row(level: str, sides: dict[str, list[Server]], args: argparse.Names
     subjects = {name: ("set", nodes[0].port) for name, nodes in sides.items()} | {"trip": ("get", sides["Valkey"][0].port)}
     [us] = medians(subjects, lambda subject: [load(*subject, KEYS, 1, args.seconds / 2).median_ms * 1e3], args.rounds)
     peer = f"Valkey {us['Valkey']:.0f} + round trip {us['trip']:.0f} ="
-    return Row(f"`{level}`: one client's SET", "median, µs", {"vigil": us["vigil"], peer: us["Valkey"] + us["trip"]}, "≤ 1", peer)
+    return Row(f"`{level}`: one client's SET", "median, µs", us | {peer: us["Valkey"] + us["trip"]}, "≤ 1", peer)
 
 
 def level_rows(level: str, args: argparse.Namespace) -> Iterator[Row]:
     with ExitStack() as cleanup:
         switch = Path(cleanup.enter_context(tempfile.TemporaryDirectory())) / "slow"
         preload = f"env LD_PRELOAD={compiled('slow_fsync', '-shared', '-fPIC')} SLOW_FSYNC_SWITCH={switch}"
-        vigil = args.builds[0]._replace(server=f"{preload} {args.builds[0].server}")
-        sides = {"vigil": start_group(cleanup, vigil, PORT, level), "Valkey": start_valkey(cleanup, args.builds[-1], PORT + 3, level)}
+        *builds, peer = args.builds
+        groups = {build.name: start_group(cleanup, build._replace(server=f"{preload} {build.server}"), PORT + 3 * index, level)
+                  for index, build in enumerate(builds, 1)}
+        sides = groups | {"Valkey": start_valkey(cleanup, peer, PORT, level)}
         for nodes in sides.values():
             load("fill", nodes[0].port, KEYS)
-        warm_up(sides["vigil"], [sides["vigil"][0].port], CACHE, args)
+        for nodes in groups.values():
+            warm_up(nodes, [nodes[0].port], CACHE, args)
 
         def measure(workload: Workload, name: str) -> tuple[float, float]:
             with ExitStack() as disk:
