@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The built programs back up to SeaweedFS and restore from it, through a faulty network. */
 @Tag("slow")
@@ -29,13 +31,23 @@ class S3BackupTest {
   private static final String DESTINATION = "s3://" + SeaweedFs.BUCKET + "/prod";
   private static final String LAUNCHER = Path.of("../../bin/launch").toAbsolutePath().toString();
 
+  /** Not ephemeral, since {@code vigil up} derives ports up to 20,000 higher from it. */
+  private static final int FIRST_PORT = 7600;
+
   @TempDir Path folder;
   private final List<Process> processes = new ArrayList<>();
   private Map<String, String> environment;
 
   @AfterEach
-  void stopProcesses() {
-    processes.forEach(process -> process.destroyForcibly().onExit().join());
+  void stopProcesses() throws InterruptedException {
+    for (Process process : processes) {
+      // SIGTERM lets vigil up stop its nodes.
+      process.destroy();
+      if (!process.waitFor(Duration.ofMinutes(1))) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly().waitFor();
+      }
+    }
   }
 
   @Test
@@ -73,27 +85,43 @@ class S3BackupTest {
   }
 
   /** Pastes the commands of docs/backup.md#s3-buckets. */
-  @Test
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--replicas 0 --sentinels 0",
+        "--replicas 1 --sentinels 1",
+        "--cluster 3 --replicas 0",
+        "--group",
+        "--group --standby 1",
+        "--group --shards 2"
+      })
   @Timeout(300)
-  void theManualsTrialStoresASnapshot() throws Exception {
+  void theManualsTrialStoresASnapshot(String mode) throws Exception {
     String page = Files.readString(Path.of("../../docs/backup.md"));
     int from = page.indexOf("export", page.indexOf("# S3 buckets"));
     Files.writeString(
         folder.resolve("keys"),
         "[default]\naws_access_key_id=from-file\naws_secret_access_key=key\n");
-    environment = Map.of();
-    int port = freePort();
-    Process server = start("server --repl-diskless-sync-delay 0 --port " + port);
-    await(server, () -> output(server).contains("Ready to accept"));
+    environment = Map.of("VIGIL_HEAP", "240");
+    Process nodes = start("up --dir nodes --port " + FIRST_PORT + " " + mode);
+    await(nodes, () -> output(nodes).contains("Ctrl-C stops them all"));
     try (MockBucket bucket = new MockBucket(null)) {
       String lines =
           page.substring(from, page.indexOf("```", from))
               .replaceAll("https://\\S+", "http://127.0.0.1:" + bucket.port())
               .replace("/etc/vigil/s3-credentials", "keys")
-              .replace("-h db1", "-p " + port);
-      Process shell = start(List.of("sh", "-ec", "vigil() { \"$0\" \"$@\"; }\n" + lines, LAUNCHER));
+              .replace("-h db1", "-p " + FIRST_PORT);
+      String script =
+          """
+          vigil() { "$0" "$@"; }
+          printf 'set %%s 1\\n' a b c | vigil cli -c -p %s
+          %s
+          vigil backup verify --from s3://backups/orders
+          """
+              .formatted(FIRST_PORT, lines);
+      Process shell = start(List.of("sh", "-ec", script, LAUNCHER));
       assertThat(shell.waitFor()).as(output(shell)).isZero();
-      assertThat(output(shell)).contains("\nrestorable ");
+      assertThat(output(shell)).contains("\nrestorable ", "Restored and checked 3 keys");
       assertThat(bucket.authorization).contains("from-file");
     }
   }
