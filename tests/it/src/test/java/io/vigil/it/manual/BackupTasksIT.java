@@ -1,6 +1,5 @@
 package io.vigil.it.manual;
 
-import io.vigil.it.manual.Terminal.Steps;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,8 +32,6 @@ class BackupTasksIT extends OperatorTasks {
             + " db1/var/lib");
     terminal.follow("docs/backup.md#recover-a-lost-site");
 
-    Steps file = terminal.steps("docs/backup.md#restore-a-file").next();
-    file.run("redis-cli -e -h db1 flushall").next();
-    file.run("cp copy.rdb db1/var/lib/vigil").configure("db1").rest();
+    flushAndRestoreFile();
   }
 }

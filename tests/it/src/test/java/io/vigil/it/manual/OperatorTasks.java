@@ -74,6 +74,12 @@ abstract class OperatorTasks {
     terminal.steps("docs/backup.md#undo-a-mistake").with("FLUSHALL", event).typing("yes").rest();
   }
 
+  void flushAndRestoreFile() throws IOException {
+    Terminal.Steps steps = terminal.steps("docs/backup.md#restore-a-file").next();
+    steps.run("redis-cli -e -h db1 flushall").next();
+    steps.run("cp copy.rdb db1/var/lib/vigil").configure("db1").rest();
+  }
+
   /** Restarts the first group, whose files are the ones that count. */
   void rotatePassword(String machines) throws IOException {
     Terminal.Steps steps = terminal.steps("docs/group-passwords.md#rotate-the-groups-password");

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 @Tag("peer")
 class RestoreFileIT extends OperatorTasks {
-  private static final String SECTION = "docs/backup.md#restore-a-file";
 
   @Test
   void oneServer() throws IOException {
@@ -25,7 +24,7 @@ class RestoreFileIT extends OperatorTasks {
   @Test
   void sentinelsFailOverDuringTheRestart() throws IOException {
     installServers("db1 db2", "");
-    startUnderSentinels("db2", 1);
+    startUnderSentinels("db2");
     restoreAcrossAFailover();
     terminal.await(
         "redis-cli -p 26379 sentinel get-master-addr-by-name orders | grep -x 198.18.1.1");
@@ -51,12 +50,10 @@ class RestoreFileIT extends OperatorTasks {
   void strongMode() throws IOException {
     installServers("db1 db2 db3", "");
     terminal.steps("docs/guarantees.md#strong-mode").configure("db1 db2 db3");
-    startUnderSentinels("db2 db3", 2);
+    startUnderSentinels("db2 db3");
     terminal.await("redis-cli -h db1 info replication | grep vigil_voters:3");
     fill("db1");
-    Terminal.Steps steps = terminal.steps(SECTION).next();
-    steps.run("redis-cli -e -h db1 flushall").next();
-    steps.run("cp copy.rdb db1/var/lib/vigil").configure("db1").rest();
+    flushAndRestoreFile();
   }
 
   private void installServers(String machines, String lines) throws IOException {
@@ -74,7 +71,8 @@ class RestoreFileIT extends OperatorTasks {
             .formatted(machines, lines));
   }
 
-  private void startUnderSentinels(String replicas, int count) throws IOException {
+  private void startUnderSentinels(String replicas) throws IOException {
+    int count = replicas.split(" ", -1).length;
     terminal.run(
         "configure %1$s <<< 'replicaof 198.18.1.1 6379'; start db1 %1$s".formatted(replicas));
     terminal.await("redis-cli -h db1 info replication | grep connected_slaves:" + count);
@@ -100,7 +98,7 @@ class RestoreFileIT extends OperatorTasks {
 
   /** Takes the two blocks that the page offers for these modes. The key is in db1's slots. */
   private void copyThenOverwrite() throws IOException {
-    List<Page.Block> blocks = Page.read(SECTION).blocks();
+    List<Page.Block> blocks = Page.read("docs/backup.md#restore-a-file").blocks();
     terminal.run("redis-cli -e -h db1 set b copied");
     terminal.run(blocks.getFirst().lines());
     terminal.run("cp copy.rdb db1/var/lib/vigil; redis-cli -e -h db1 set b wrong");
