@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -11,6 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("extended")
 final class GroupRestoreTest {
   private static final String KEY = "{b}key";
+  private static final String STRONG =
+      "appendonly yes\nappendfsync always\nvigil-consistency strong";
 
   private final Scenario scenario = new Scenario(1);
   private SentinelGroup group;
@@ -169,7 +172,7 @@ final class GroupRestoreTest {
   @ParameterizedTest
   @CsvSource({"false", "true"})
   void inStrongModeItLastsOnceTheLossIsAccepted(boolean clustered) {
-    form(clustered, "appendonly yes\nappendfsync always\nvigil-consistency strong");
+    form(clustered, STRONG);
     first.connect().send("SHUTDOWN");
     scenario.run(10_000);
     nodes.subList(1, 3).forEach(SimMachine::kill);
@@ -184,5 +187,73 @@ final class GroupRestoreTest {
     nodes.forEach(SimMachine::kill);
     nodes.forEach(SimMachine::start);
     assertAllHold("later");
+  }
+
+  /** Stops everything, and forces the first node before any Sentinel can name the group's id. */
+  private String acceptLossWithoutSentinels(boolean fromBackup) {
+    form(false, STRONG);
+    String id = first.info("vigil_group_id");
+    assertThat(id).hasSize(40);
+    group.sentinels().forEach(SimMachine::kill);
+    nodes.forEach(SimMachine::kill);
+    if (fromBackup) {
+      startWithBackup();
+    } else {
+      nodes.forEach(SimMachine::wipe);
+      first.start();
+    }
+    scenario.run(1_000);
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    first.require("SET", KEY, "forced");
+    return id;
+  }
+
+  private void assertAllHaveId(String id) {
+    assertAllHold("forced");
+    assertThat(nodes).allMatch(node -> node.info("vigil_group_id").equals(id));
+    first.kill();
+    scenario.await("a failover", 10_000, () -> group.primary() != null);
+    assertThat(group.primary().call("GET", KEY)).isEqualTo("forced");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true,false,false", "true,false,true", "true,true,false", "true,true,true",
+    "false,false,false", "false,false,true", "false,true,false", "false,true,true"
+  })
+  void sentinelsThatComeAfterAForcedElectionKnowTheirGroup(
+      boolean fromBackup, boolean restarts, boolean replicasFirst) {
+    String id = acceptLossWithoutSentinels(fromBackup);
+    if (restarts) {
+      scenario.run(620_000); // The restore is no longer recent.
+      first.require("SET", KEY, "forced");
+      first.kill().start();
+    }
+    List<SimMachine> replicas = nodes.subList(1, 3);
+    (replicasFirst ? replicas : group.sentinels()).forEach(SimMachine::start);
+    scenario.run(5_000);
+    (replicasFirst ? group.sentinels() : replicas).forEach(SimMachine::start);
+    assertAllHaveId(id);
+  }
+
+  @Test
+  void withoutSentinelsAFormerMemberNamesTheGroup() {
+    String id = acceptLossWithoutSentinels(true);
+    nodes.subList(1, 3).forEach(SimMachine::start);
+    scenario.run(5_000);
+    assertThat(nodes).allMatch(node -> node.info("vigil_group_id").equals(id));
+  }
+
+  @Test
+  void ifNobodyRemembersTheGroupItGetsANewId() {
+    String old = acceptLossWithoutSentinels(false);
+    for (SimMachine sentinel : group.sentinels()) {
+      sentinel.config(sentinel.config().replaceAll("(?m)^.*group-id.*\n", "")).start();
+    }
+    nodes.subList(1, 3).forEach(SimMachine::start);
+    group.awaitGroupId();
+    String id = first.info("vigil_group_id");
+    assertThat(id).hasSize(40).isNotEqualTo(old);
+    assertAllHaveId(id);
   }
 }

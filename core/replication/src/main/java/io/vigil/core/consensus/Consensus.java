@@ -743,7 +743,7 @@ public final class Consensus {
     if (laterState != null) {
       log.disown(); // After a partial sync, a replica could hold the marker without that state.
     }
-    log.beginEpoch(marker.epoch(), view.isActive() && tail != Tail.OWN);
+    log.beginEpoch(marker.epoch(), view.isActive() && tail != Tail.OWN, !marker.isFormed());
     log.seal(false);
     voter.recovered();
     promotion.cancel();

@@ -45,8 +45,9 @@ public interface ReplicatedLog {
    * Prepares this primary's stream for a new epoch. All replicas reconnect.
    *
    * @param newHistory whether another node, or an earlier run, wrote the end of the log
+   * @param founds whether the group forms with this epoch
    */
-  void beginEpoch(long epoch, boolean newHistory);
+  void beginEpoch(long epoch, boolean newHistory, boolean founds);
 
   /** Gives the data the identity of a new group, which this node is about to lead. */
   void fork();

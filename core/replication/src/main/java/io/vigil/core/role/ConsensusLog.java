@@ -118,7 +118,7 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
-  public void beginEpoch(long epoch, boolean newHistory) {
+  public void beginEpoch(long epoch, boolean newHistory, boolean founds) {
     ReplicationStream stream = node.stream;
     if (!stream.isActive() || !isIntact()) {
       stream.newHistory(node.env.entropy().nextId());
@@ -130,7 +130,8 @@ public final class ConsensusLog implements ReplicatedLog {
     node.primary.tail().promoted();
     node.restart.roleChanged();
     node.role.renewEpoch(epoch);
-    if (!node.lineage.isClustered()) {
+    // ACCEPT-LOSS can come before the Sentinels, which would reject a group with a new id.
+    if (!node.lineage.isClustered() && (founds || !node.lineage.awaitsGroupId())) {
       node.lineage.establish();
     }
   }

@@ -43,9 +43,12 @@ public final class GroupMember {
       if (voter != null && view.hasMember(voter.id())) {
         return MEMBER;
       }
-      boolean sameGroup = voter != null && view.isActive() && view.group().equals(voter.group());
-      return restored && sameGroup ? MEMBER_BEFORE_RESTORE : STRANGER;
+      return restored && sharesGroup(voter, view) ? MEMBER_BEFORE_RESTORE : STRANGER;
     }
+  }
+
+  private static boolean sharesGroup(Status voter, View view) {
+    return voter != null && view.isActive() && view.group().equals(voter.group());
   }
 
   private final Replication node;
@@ -156,6 +159,11 @@ public final class GroupMember {
           handshakes.admit(voter, new ConsensusLog.Link(replica), replica.session().identity());
       if (objection.isPresent()) {
         throw new CommandError("NOMASTERLINK Strong consistency: " + objection.get().text());
+      }
+      boolean knowsId =
+          theirs.has(Position.ESTABLISHED) && sharesGroup(voter, node.consensus().view());
+      if (knowsId && lineage.awaitsGroupId()) {
+        lineage.join(theirs.group());
       }
     }
     if (voter == null && node.consensus().holdsNoGroupData()) {

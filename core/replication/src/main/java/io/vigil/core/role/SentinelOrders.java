@@ -78,9 +78,9 @@ record SentinelOrders(Replication node) {
     if (!unknown) {
       node.lineage.join(group);
     } else if (!node.role.isReplica()
-        && !node.consensus().takesPart()
+        && (!node.consensus().takesPart() || node.consensus().isServing())
         && restart.uptimeMs() >= NEW_GROUP_AFTER_MS) {
-      // In strong mode the first election does this, which a primary that lost its disk never wins.
+      // In strong mode, a primary that has lost its disk serves only after ACCEPT-LOSS.
       node.lineage.establish();
     }
     if (downAfterMs >= 0) {

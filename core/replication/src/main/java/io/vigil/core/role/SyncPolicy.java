@@ -20,6 +20,11 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public boolean isStrongUnderSentinels() {
+    return consensus().takesPart() && !node.lineage.isClustered() && !node.entry.hasGroup();
+  }
+
+  @Override
   public boolean comparesLogs() {
     return node.safeguards().electsPrimary();
   }

@@ -301,7 +301,7 @@ final class Trace {
     }
 
     @Override
-    public void beginEpoch(long epoch, boolean newHistory) {
+    public void beginEpoch(long epoch, boolean newHistory, boolean founds) {
       lines.add("begin epoch " + epoch + (newHistory ? " with a new history" : ""));
     }
 

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
  *
  * <p>An empty node cannot tell a new group from a lost disk, so the group id that it draws is
  * provisional: a Sentinel or a replica may replace it. The id is established once it was loaded
- * from disk or a Sentinel confirmed it. Only nodes with different established ids are strangers.
+ * from disk, a Sentinel confirmed it or a strong group formed with it. Only nodes with different
+ * established ids are strangers.
  */
 public final class Lineage {
   /** A node stays managed for this long after its last Sentinel left. */
@@ -130,6 +131,11 @@ public final class Lineage {
     join(group);
   }
 
+  /** True if this node is in strong mode and lacks an id that its Sentinels may remember. */
+  public boolean awaitsGroupId() {
+    return !established && side.group.isStrongUnderSentinels();
+  }
+
   /** Lets a restored backup, wherever it was taken, become the data of this node's group. */
   public void makeProvisional() {
     established = false;
@@ -210,8 +216,10 @@ public final class Lineage {
   /** The position to store. An empty node's provisional id would make it a stranger next time. */
   public Position stored() {
     boolean holdsData = synced || !side.dataSet.isEmpty();
-    // A restored backup may be about to join the group whose data it replaces.
-    boolean named = established || (holdsData && !restore.isRecent(side.env.clock().wallMs()));
+    // Restored or forced data may be about to join the group whose data they replace.
+    boolean named =
+        established
+            || (holdsData && !restore.isRecent(side.env.clock().wallMs()) && !awaitsGroupId());
     Position position = position(named ? group : "");
     String view = side.group.view();
     return view.isEmpty() ? position : position.withView(view).with(Position.HAS_VIEW, true);

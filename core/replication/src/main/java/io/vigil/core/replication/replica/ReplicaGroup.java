@@ -8,6 +8,9 @@ public interface ReplicaGroup {
   /** True if the data nodes elect their primary themselves. */
   boolean isSelfManaged();
 
+  /** True in strong mode outside a cluster and a {@code vigil-group}. */
+  boolean isStrongUnderSentinels();
+
   /** True if logs are compared before a sync, so that the primary's data are always the later. */
   boolean comparesLogs();
 
