@@ -107,6 +107,10 @@ enum Check {
       "Keep clients away from this node's side, and stop its nodes or restore their link to the new"
           + " primary. If a site was promoted by mistake, first run CONSISTENCY SWITCH <site> FORCE"
           + " on the one that should stay."),
+  SEPARATE_GROUPS(
+      "Keep clients away from one side. If the sides cannot reach each other, restore their link."
+          + " Otherwise stop the nodes whose data should go, move their data directories away, and"
+          + " start them with empty ones."),
   NO_STANDBY(
       "Give every node a vigil-group-site, with exactly two names in all, and start both sites."
           + " Voters in three sites need no such line."),

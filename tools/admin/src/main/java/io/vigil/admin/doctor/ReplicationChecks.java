@@ -3,6 +3,7 @@ package io.vigil.admin.doctor;
 import io.vigil.admin.discovery.Discovery;
 import io.vigil.admin.discovery.Member;
 import io.vigil.admin.discovery.Watch;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 
 /** Whether a replica could take over, with all data and with capacity for it. */
 record ReplicationChecks(Discovery found, Group group, Report report) {
+  private static final String CONSENSUS_STATE = "vigil_consensus_state";
   private static final long MIB = 1 << 20;
   private static final long MIN_OUTAGE_MS = 10_000;
 
@@ -26,6 +28,7 @@ record ReplicationChecks(Discovery found, Group group, Report report) {
               + primary
               + (primary.isReachable() ? ", is a replica." : ", is unreachable."));
     }
+    group.replicas().stream().filter(this::leadsOtherVoters).forEach(this::secondPrimary);
     List<Member> candidates =
         group.replicas().stream().filter(each -> obstacle(each) == null).toList();
     if (candidates.isEmpty()) {
@@ -48,6 +51,25 @@ record ReplicationChecks(Discovery found, Group group, Report report) {
         memory(replica, candidates.contains(replica));
       }
     }
+  }
+
+  /** Two samples can straddle a failover, but then the primaries have voters in common. */
+  private boolean leadsOtherVoters(Member node) {
+    Member primary = group.primary();
+    return Stream.of(node, primary).allMatch(each -> each.info.is(CONSENSUS_STATE, "serving"))
+        && Collections.disjoint(voterIds(node), voterIds(primary))
+        && !primary.overrules(node);
+  }
+
+  private static List<String> voterIds(Member node) {
+    return node.info.numbered("vigil_voter").stream().map(each -> each.text("id")).toList();
+  }
+
+  private void secondPrimary(Member node) {
+    report.critical(
+        Check.SEPARATE_GROUPS,
+        node,
+        "It and " + group.primary() + " both accept writes, as the primaries of different voters.");
   }
 
   /** Why a replica cannot be promoted; null if nothing known prevents it. */

@@ -67,6 +67,18 @@ class GroupOutageTest {
     assertThat(report.exitCode()).isEqualTo(exitCode);
   }
 
+  @ParameterizedTest
+  @CsvSource({"serving, b, 1", "serving, a, 0", "no-quorum, b, 0"})
+  void aSecondPrimaryIsReportedUnlessItSharesVoters(String state, String voter, int findings) {
+    Report report = new Report(false);
+    Member primary = node("vigil_consensus_state:serving", "vigil_voters:1", "vigil_voter0:id=a");
+    Member other = node("vigil_consensus_state:" + state, "vigil_voter0:id=" + voter);
+    new ReplicationChecks(null, new Group("orders", primary, List.of(other), List.of()), report)
+        .run();
+    assertThat(report.messages((check, critical) -> critical && check == Check.SEPARATE_GROUPS))
+        .hasSize(findings);
+  }
+
   @Test
   void aMissingSpareDoesNotReadAsAMissingPrimary() {
     Report report = new Report(false);
