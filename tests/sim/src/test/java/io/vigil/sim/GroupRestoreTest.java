@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore reaches the whole group once, and lasts, in every mode. */
 @Tag("extended")
@@ -146,8 +147,8 @@ final class GroupRestoreTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false", "true"})
-  void theOtherNodesOfASelfManagedGroupSaveTheirDataAndRejoin(boolean foreignFile) {
+  @CsvSource({"false,false", "true,false", "false,true"})
+  void theOtherNodesOfASelfManagedGroupSaveTheirDataAndRejoin(boolean foreignFile, boolean wiped) {
     OneLineGroup own = OneLineGroup.start(scenario, 3);
     first = own.primary();
     SimMachine source = foreignFile ? scenario.server("10.0.9.1") : first;
@@ -158,6 +159,9 @@ final class GroupRestoreTest {
     first.require("SET", KEY, "mistake");
     scenario.run(500);
     own.nodes().forEach(SimMachine::kill);
+    if (wiped) {
+      first.wipe();
+    }
     startWithBackup();
     scenario.run(3_000);
     first.require("CONSISTENCY", "ACCEPT-LOSS");
@@ -187,6 +191,41 @@ final class GroupRestoreTest {
     nodes.forEach(SimMachine::kill);
     nodes.forEach(SimMachine::start);
     assertAllHold("later");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void inStrongModeTheOthersGiveWayToANodeThatHadLostItsDisk(int index) {
+    form(false, STRONG);
+    nodes.forEach(SimMachine::kill);
+    first = nodes.get(index).wipe();
+    startWithBackup();
+    scenario.run(3_000);
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    nodes.stream().filter(node -> node != first).forEach(SimMachine::start);
+    assertAllHold("backup");
+    assertThat(primary().info("vigil_voters")).isEqualTo("3");
+  }
+
+  @Test
+  void aBackupThatIsRestoredElsewhereDoesNotOverruleItsGroup() {
+    OneLineGroup production = OneLineGroup.start(scenario, 3);
+    production.primary().require("SAVE");
+    backup = production.primary().disk().contentOf("dump.rdb");
+    production.primary().require("SET", KEY, "production");
+    // The new machine has been given the name of a member that is down.
+    production.node(2).kill();
+    first = scenario.outsider();
+    scenario.network.name("node3.sim", first.id());
+    first.config("protected-mode no\nvigil-group node3.sim:6379 10.0.8.1:6379 10.0.8.2:6379\n");
+    scenario.partition(List.of(first), production.nodes(), 5_000);
+    startWithBackup();
+    scenario.run(3_000);
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    scenario.run(15_000);
+
+    assertThat(first.log()).anyMatch(line -> line.contains("remembers no group"));
+    assertThat(production.node(0).call("GET", KEY)).isEqualTo("production");
   }
 
   /** Stops everything, and forces the first node before any Sentinel can name the group's id. */

@@ -15,7 +15,7 @@ record FoundingVerdict(Kind kind, List<Object> details) implements Objection {
     SAME_ID("%s has the same voter id as this node. Empty the copied data directory"),
     OTHER_GROUP(
         "%s belongs to another group than this node. Correct vigil-group, or empty the"
-            + " data directory of the node that should join"),
+            + " data directory of each node whose data should go"),
     UNRELATED_TO_GROUP(
         "this node has data that are unrelated to those of the group at %s. Move them away and"
             + " restart it with an empty data directory"),

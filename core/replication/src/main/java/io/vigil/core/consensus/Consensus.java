@@ -134,6 +134,11 @@ public final class Consensus {
     return isMember();
   }
 
+  /** The data are a backup, which was taken with this view. */
+  public void restoredFrom(String backupView) {
+    formation.restoredFrom(parseOrNone(backupView));
+  }
+
   /** True if this node took part in strong mode in its last run. */
   public boolean hasVoterFile() {
     return env.disk().exists(storage.voterFile());
@@ -771,7 +776,7 @@ public final class Consensus {
   /** Makes this node the only voter of its group or, if it {@code forks}, of a new one. */
   void acceptLoss(boolean forks) {
     long epoch = forks ? forced.distantEpoch() : forced.forcedEpoch();
-    String group = voter.group().isEmpty() ? env.entropy().nextId() : voter.group();
+    String group = voter.group().isEmpty() && !forks ? formation.forcedGroup() : voter.group();
     env.log()
         .warning(
             forks

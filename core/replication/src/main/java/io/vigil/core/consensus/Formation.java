@@ -1,6 +1,8 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,9 @@ final class Formation {
 
   private long soughtMs = Long.MIN_VALUE / 2;
 
+  /** That of the backup which this run has restored. It may be any group's. */
+  private View backupView = View.NONE;
+
   Formation(Consensus node) {
     this.node = node;
   }
@@ -57,6 +62,29 @@ final class Formation {
   /** A member of a formed group has asked for this node's status. */
   void sought() {
     soughtMs = node.nowMs();
+  }
+
+  void restoredFrom(View view) {
+    backupView = view;
+  }
+
+  /**
+   * The group that ACCEPT-LOSS continues on a node that remembers none. Only that group's nodes
+   * give way to the forced epoch, so it must be the backup's if its voters are this node's peers.
+   */
+  String forcedGroup() {
+    List<Address> known = new ArrayList<>(node.manager.peers());
+    known.add(node.manager.ownAddress());
+    if (backupView.hasMajorityAt(known)) {
+      return backupView.group();
+    }
+    node.env
+        .log()
+        .warning(
+            "This node remembers no group, so it starts a new one. Nodes that still have the data"
+                + " of an earlier group will not join it, and can elect a second primary. Start"
+                + " them only with empty data directories.");
+    return node.env.entropy().nextId();
   }
 
   Snapshot snapshot() {

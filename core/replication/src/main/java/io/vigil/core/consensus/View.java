@@ -163,6 +163,10 @@ public record View(
     return count(byId) >= majority();
   }
 
+  boolean hasMajorityAt(List<Address> addresses) {
+    return hasMajority(id -> addressOf(id) != null && addresses.contains(addressOf(id)));
+  }
+
   /** Names the voters that are not {@code present}, for an error message. */
   public String describeMissing(Predicate<String> present) {
     if (!isActive()) {

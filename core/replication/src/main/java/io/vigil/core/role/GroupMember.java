@@ -101,6 +101,7 @@ public final class GroupMember {
     node.lineage.loaded(stored);
     if (restored) {
       node.lineage.makeProvisional();
+      node.consensus().restoredFrom(stored.view());
       node.repair.finish();
     }
     node.repair.finishIfSynced();

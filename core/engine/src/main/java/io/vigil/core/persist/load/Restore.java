@@ -136,7 +136,8 @@ final class Restore {
             // A replica may resume from the backup. For a group it begins a new history.
             Position position =
                 speaksForGroup || stored == null ? own : stored.withRestore(RestoreId.NONE);
-            save(id, () -> done.accept(position, Origin.BACKUP));
+            String view = stored == null ? "" : stored.view();
+            save(id, () -> done.accept(position.withView(view), Origin.BACKUP));
           }
         });
   }
