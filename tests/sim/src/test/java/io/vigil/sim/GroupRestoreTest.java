@@ -7,7 +7,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore reaches the whole group once, and lasts, in every mode. */
 @Tag("extended")
@@ -194,17 +193,39 @@ final class GroupRestoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1})
-  void inStrongModeTheOthersGiveWayToANodeThatHadLostItsDisk(int index) {
+  @CsvSource({"0,0", "1,0", "0,2000", "1,2000"})
+  void inStrongModeTheOthersGiveWayToANodeThatHadLostItsDisk(int index, long sentinelsAwayMs) {
+    restoreOnAnEmptyDisk(index, sentinelsAwayMs);
+    SimClient operator = first.connect().send("CONSISTENCY", "ACCEPT-LOSS");
+    scenario.run(6_000);
+    assertThat(SimClient.text(operator.read())).isEqualTo("OK");
+    first.require("SET", KEY, "forced");
+    nodes.stream().filter(node -> node != first).forEach(SimMachine::start);
+    assertAllHold("forced");
+    assertThat(primary().info("vigil_voters")).isEqualTo("3");
+  }
+
+  @Test
+  void acceptLossWaitsForTheSentinelsOnlyBrieflyAndOnlyForAClientThatStays() {
+    restoreOnAnEmptyDisk(0, 60_000);
+    SimClient leaving = first.connect().send("CONSISTENCY", "ACCEPT-LOSS");
+    scenario.run(100);
+    leaving.close();
+    SimClient staying = first.connect().send("CONSISTENCY", "ACCEPT-LOSS");
+    scenario.run(6_000);
+
+    assertThat(SimClient.text(staying.read())).isEqualTo("OK");
+    assertThat(first.call("GET", KEY)).isEqualTo("backup");
+    assertThat(first.log()).filteredOn(line -> line.contains("remembers no group")).hasSize(1);
+  }
+
+  private void restoreOnAnEmptyDisk(int index, long sentinelsAwayMs) {
     form(false, STRONG);
     nodes.forEach(SimMachine::kill);
     first = nodes.get(index).wipe();
+    group.sentinels().forEach(each -> each.pause(sentinelsAwayMs));
     startWithBackup();
-    scenario.run(3_000);
-    first.require("CONSISTENCY", "ACCEPT-LOSS");
-    nodes.stream().filter(node -> node != first).forEach(SimMachine::start);
-    assertAllHold("backup");
-    assertThat(primary().info("vigil_voters")).isEqualTo("3");
+    scenario.await("the restore", 1_000, () -> "0".equals(first.info("loading")));
   }
 
   @Test

@@ -5,8 +5,10 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -74,12 +76,40 @@ public final class ConsistencyCommand {
   }
 
   private void acceptLoss(Invocation in) {
-    if (!node.takesPart()) {
-      throw new CommandError("ERR This node is not set to vigil-consistency strong");
-    }
-    if (node.manager.mayOverruleOtherSite()) {
+    if (node.takesPart() && node.manager.mayOverruleOtherSite()) {
       node.manager.switchSite(in, node.manager.site(), true);
       return;
+    }
+    requireLoss();
+    if (node.formation.awaitsPeers() && in.mayBlock()) {
+      acceptLossLater(in.defer());
+      return;
+    }
+    in.reply().ok(); // First, because a promotion disconnects the clients.
+    force();
+  }
+
+  private void acceptLossLater(Deferred later) {
+    if (!later.isAwaited()) {
+      return;
+    }
+    if (node.formation.awaitsPeers() || node.log.isBusy()) {
+      node.env.timers().schedule(Consensus.TICK_MS, () -> acceptLossLater(later));
+      return;
+    }
+    try {
+      requireLoss();
+    } catch (CommandError e) {
+      later.complete(reply -> reply.error(e.text()));
+      return;
+    }
+    later.complete(ReplyWriter::ok);
+    force();
+  }
+
+  private void requireLoss() {
+    if (!node.takesPart()) {
+      throw new CommandError("ERR This node is not set to vigil-consistency strong");
     }
     if (node.isServing()) {
       throw new CommandError("ERR This primary has a majority, so there is no loss to accept");
@@ -90,7 +120,9 @@ public final class ConsistencyCommand {
     if (node.manager.nominatesItself()) {
       requireBestSurvivor();
     }
-    in.reply().ok(); // First, because a promotion disconnects the clients.
+  }
+
+  private void force() {
     node.manager.takeOver();
     node.acceptLoss(node.manager.isApart());
   }

@@ -23,6 +23,9 @@ final class Formation {
   /** A primary asks for a missing voter several times a second. */
   private static final long SOUGHT_MS = 5_000;
 
+  /** Running Sentinels reconnect every second, and then name a node's peers at once. */
+  private static final long SENTINELS_MS = 5_000;
+
   enum Verdict {
     FORM,
     GROUP_LOST,
@@ -46,6 +49,8 @@ final class Formation {
   /** That of the backup which this run has restored. It may be any group's. */
   private View backupView = View.NONE;
 
+  private long restoredMs;
+
   Formation(Consensus node) {
     this.node = node;
   }
@@ -66,6 +71,16 @@ final class Formation {
 
   void restoredFrom(View view) {
     backupView = view;
+    restoredMs = node.nowMs();
+  }
+
+  /** True while {@link #forcedGroup} would decide without peers that are about to be named. */
+  boolean awaitsPeers() {
+    return backupView.isActive()
+        && node.voter.group().isEmpty()
+        && !node.manager.knowsAllPeers()
+        && node.manager.peers().isEmpty()
+        && node.nowMs() - restoredMs < SENTINELS_MS;
   }
 
   /**

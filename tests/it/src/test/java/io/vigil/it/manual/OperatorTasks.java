@@ -75,8 +75,15 @@ abstract class OperatorTasks {
   }
 
   void flushAndRestoreFile() throws IOException {
+    flushAndRestoreFile(false);
+  }
+
+  void flushAndRestoreFile(boolean losesDirectory) throws IOException {
     Terminal.Steps steps = terminal.steps("docs/backup.md#restore-a-file").next();
     steps.run("redis-cli -e -h db1 flushall").next();
+    if (losesDirectory) {
+      steps.run("rm -r db1/var/lib/vigil/*");
+    }
     steps.run("cp copy.rdb db1/var/lib/vigil").configure("db1").rest();
   }
 

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores a file outside a group. {@link BackupTasksIT} does it in one. */
 @Tag("slow")
@@ -46,14 +48,15 @@ class RestoreFileIT extends OperatorTasks {
     awaitRestored("db3");
   }
 
-  @Test
-  void strongMode() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void strongMode(boolean losesDirectory) throws IOException {
     installServers("db1 db2 db3", "");
     terminal.steps("docs/guarantees.md#strong-mode").configure("db1 db2 db3");
     startUnderSentinels("db2 db3");
     terminal.await("redis-cli -h db1 info replication | grep vigil_voters:3");
     fill("db1");
-    flushAndRestoreFile();
+    flushAndRestoreFile(losesDirectory);
   }
 
   private void installServers(String machines, String lines) throws IOException {

@@ -32,6 +32,11 @@ public final class Deferred implements Waiter {
     return session;
   }
 
+  /** False once the client has its reply or has left. */
+  public boolean isAwaited() {
+    return !forgotten;
+  }
+
   /** Writes the reply and lets the client go on; only once. */
   public void complete(Consumer<ReplyWriter> writer) {
     if (forgotten) {
