@@ -5,7 +5,7 @@ import signal
 
 import redis
 from containers import DOCKER_RUN, arguments_of, check_health, entrypoint, from_image, image
-from support import InstallTest, certificate, connect
+from support import InstallTest, certificate, connect, eventually
 
 
 class ImageTest(InstallTest):
@@ -62,7 +62,8 @@ class ImageTest(InstallTest):
         file.write_text("sentinel monitor mymaster 127.0.0.1 6379 1\n")
         mounts = {"/data": (self.directory("data"), True), "/etc/sentinel.conf": (file, True)}
         container = from_image(mounts).start(self, "sentinel", *entrypoint("valkey-sentinel", "/etc/sentinel.conf"))
-        self.assertIn("sentinel myid " + connect(26379).execute_command("SENTINEL", "MYID"), file.read_text())
+        line = "sentinel myid " + connect(26379).execute_command("SENTINEL", "MYID")
+        eventually("the id in the mounted file", lambda: line in file.read_text())  # saves run in the background
         check_health(container)
         self.assertIn("Valkey contributors", container.execute("sh", "-c", "cat /opt/vigil-*/NOTICE"))
 
