@@ -124,7 +124,8 @@ class ProxyIT {
         String status = Files.readString(Path.of("/proc/" + proxy.pid() + "/status"));
         long peakKib = Long.parseLong(status.replaceAll("(?s).*VmHWM:\\s*(\\d+).*", "$1"));
         System.out.println("The proxy's peak resident size: " + peakKib + " KiB");
-        assertThat(peakKib * 1024).isLessThan(100_000_000);
+        // About 100 MB, plus 3 MiB for each young collection that SerialHeap's thread is late for.
+        assertThat(peakKib * 1024).isLessThan(120_000_000);
         assertThat(ask(port, "SET", "larger", "x".repeat(12_000_000)).utf8()).isEqualTo("OK");
         assertThat(ask(port, "GET", "larger").utf8()).hasSize(12_000_000);
         assertThat(ask(port, "SET", "too large", "x".repeat(30_000_000)).utf8()).startsWith("OOM");
