@@ -35,7 +35,7 @@
     <dependency>
       <groupId>io.vigil</groupId>
       <artifactId>junit</artifactId>
-      <version>0.6.0</version>
+      <version>0.7.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
