@@ -43,6 +43,7 @@ final class SimMachine {
   private SimDisk disk = new SimDisk();
   private SimProcess process;
   private Served served;
+  private int port;
   private boolean lostPower;
   private ShutdownSequence shutdown;
 
@@ -56,6 +57,7 @@ final class SimMachine {
     this.id = id;
     this.sentinel = sentinel;
     this.rng = scenario.rng("disk of " + id);
+    port = sentinel ? SENTINEL_PORT : SERVER_PORT;
     config("port " + port() + "\nprotected-mode no\n" + config + "\n");
   }
 
@@ -71,6 +73,7 @@ final class SimMachine {
     ConfigLoader loader = new ConfigLoader(registry, disk, env.host(), env.log(), sentinel);
     try {
       loader.load(CONFIG_FILE, null, "");
+      port = sentinel ? port : registry.settings().port.getInt();
       StartedFrom from = new StartedFrom(registry, loader, CONFIG_FILE, "vigil", null);
       served = serve(env, from);
       listen(env, port(), served.acceptor());
@@ -271,7 +274,7 @@ final class SimMachine {
   }
 
   int port() {
-    return sentinel ? SENTINEL_PORT : SERVER_PORT;
+    return port;
   }
 
   /** The process that runs here, or ran last. */
@@ -295,6 +298,10 @@ final class SimMachine {
   /** What systemd and Docker are told. */
   boolean hasStarted() {
     return isAlive() && served.hasStarted();
+  }
+
+  String startProblem() {
+    return served.startProblem();
   }
 
   boolean isPaused() {

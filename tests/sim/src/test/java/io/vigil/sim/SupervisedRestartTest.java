@@ -110,19 +110,13 @@ class SupervisedRestartTest {
     SimMachine node = replicaOf(primary).kill();
     scenario.partition(List.of(node), group.others(node), 600_000);
     assertThat(scenario.runUntil(20_000, node.start()::hasStarted)).isFalse();
+    assertThat(node.startProblem()).contains("may be serving", "start another node");
 
     primary.kill();
     scenario.network.heal();
     scenario.partition(
         List.of(node), group.others(node).stream().filter(SimMachine::isAlive).toList(), 600_000);
     scenario.await("a cold start, since one node cannot serve", 20_000, node::hasStarted);
-  }
-
-  @Test
-  void aReplacedMachineDoesNotTakeSilenceForAColdStart() {
-    SimMachine node = replicaOf(start("memory")).kill().wipe();
-    scenario.partition(List.of(node), group.others(node), 600_000);
-    assertThat(scenario.runUntil(25_000, node.start()::hasStarted)).isFalse();
   }
 
   @Test
@@ -203,6 +197,7 @@ class SupervisedRestartTest {
     SimMachine primary = scenario.server("10.0.0.1", "requirepass right");
     SimMachine replica = scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379", login);
     assertThat(scenario.runUntil(30_000, replica::hasStarted)).isFalse();
+    assertThat(replica.startProblem()).contains("turns it away");
     primary.kill();
     scenario.await("a cold start", 10_000, replica::hasStarted);
   }

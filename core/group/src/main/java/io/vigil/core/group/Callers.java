@@ -16,7 +16,7 @@ final class Callers {
   private long primaryMs = NEVER;
   private View seen = View.NONE;
 
-  /** The last request of each voter or standby, by its id. */
+  /** The last request of each voter or standby, by its id, the oldest first. */
   private final Map<String, Status> requests = new LinkedHashMap<>();
 
   void heard(Status caller, String ownId, View view, long nowMs) {
@@ -24,6 +24,7 @@ final class Callers {
       lastMs = nowMs;
       primaryMs = caller.has(Status.LEADING) ? lastMs : primaryMs;
       if (view.hasMember(caller.id())) {
+        requests.remove(caller.id());
         requests.put(caller.id(), caller);
       }
       if (!view.equals(seen)) {
@@ -33,12 +34,14 @@ final class Callers {
     }
   }
 
-  /** True if a node had the data when it last called, and did not say that it was shutting down. */
-  boolean anyMayHoldData() {
-    return requests.values().stream()
-        .filter(each -> each.has(Status.COMPLETE))
-        .map(Heartbeat::of)
-        .anyMatch(said -> said == null || !said.shuttingDown());
+  /** True if the last caller that had the data did not say that it was shutting down. */
+  boolean lastHolderMayRun() {
+    Status last =
+        requests.values().stream()
+            .filter(each -> each.has(Status.COMPLETE))
+            .reduce(null, (earlier, later) -> later);
+    Heartbeat said = last == null ? null : Heartbeat.of(last);
+    return last != null && (said == null || !said.shuttingDown());
   }
 
   boolean any() {

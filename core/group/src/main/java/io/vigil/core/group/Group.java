@@ -40,6 +40,8 @@ public final class Group {
   final ClockWatch clocks;
   final Identities identities = new Identities(this);
   final Provenance provenance = new Provenance(this);
+  final FormerAddresses formerAddresses = new FormerAddresses(this);
+  final LastShutdown lastShutdown;
   final Founding founding;
   final PlannedFailover planned;
   final OutsidePrimary outside;
@@ -73,6 +75,7 @@ public final class Group {
     this.settings = settings;
     this.replication = replication;
     this.clocks = new ClockWatch(this, clock);
+    this.lastShutdown = new LastShutdown(this);
     this.founding = new Founding(this);
     this.planned = new PlannedFailover(this);
     this.outside = new OutsidePrimary(this);
@@ -100,8 +103,9 @@ public final class Group {
   }
 
   /** For one shutdown. */
-  public LastCopy lastCopy(Startup startup) {
-    return new LastCopy(env, settings, replication, roster, callers, hasData, startup);
+  public LastCopy lastCopy() {
+    lastShutdown.record();
+    return new LastCopy(env, settings, replication, roster, callers, hasData, lastShutdown);
   }
 
   public OwnCopy copy() {

@@ -54,6 +54,7 @@ final class GroupManager implements Manager {
     }
     group.watch.observe();
     group.unlisted.step();
+    group.formerAddresses.step();
     group.outside.step();
     group.copy.step();
     group.sites.step();
@@ -123,6 +124,9 @@ final class GroupManager implements Manager {
       return consensus.handshakes().isVoting()
           ? ""
           : "synchronizing with " + group.primary() + syncHint();
+    }
+    if (group.formerAddresses.objection() != null) {
+      return group.formerAddresses.objection().text();
     }
     Founders founders = group.founding.founders();
     FoundingVerdict setUp = group.self() == null ? founders.verdict() : founders.conflict();

@@ -10,6 +10,7 @@ import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.role.GroupMember;
 import io.vigil.core.role.Replication;
 import io.vigil.core.spec.Obstacle;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,15 @@ import java.util.function.BooleanSupplier;
 public final class LastCopy {
   private static final String REASON = "other nodes have yet to confirm that they have the data";
 
+  private static final String REPLACED =
+      "this node has the only copy of the data, and the other machines may have been replaced by"
+          + " ones that cannot reach it. It waits for them for "
+          + ShutdownVerdict.REPLACEMENT_MS / 60_000
+          + " minutes";
+
+  /** Less than a new machine that reaches nobody keeps its supervisor waiting. */
+  private static final long ROLLOUT_STEP_MS = 12_000;
+
   /** A copy that keeps starting over makes no progress. */
   private static final int MAX_LINKS_PER_PEER = 4;
 
@@ -33,7 +43,7 @@ public final class LastCopy {
   private final Roster roster;
   private final Callers callers;
   private final BooleanSupplier hasData;
-  private final Startup startup;
+  private final LastShutdown lastShutdown;
 
   /** The last acknowledged offset of each link that has carried a copy, by session id. */
   private final Map<Long, Long> links = new LinkedHashMap<>();
@@ -53,7 +63,7 @@ public final class LastCopy {
       Roster roster,
       Callers callers,
       BooleanSupplier hasData,
-      Startup startup) {
+      LastShutdown lastShutdown) {
     this.env = env;
     this.replication = replication;
     this.settings = settings;
@@ -61,11 +71,12 @@ public final class LastCopy {
     this.roster = roster;
     this.callers = callers;
     this.hasData = hasData;
-    this.startup = startup;
+    this.lastShutdown = lastShutdown;
   }
 
   /** Why this node must not end yet; null if it may. */
   public String objection() {
+    lastShutdown.record();
     if (gaveUp || !holdsData() || env.hasBug(PlantedBug.LAST_COPY_ENDS)) {
       return null;
     }
@@ -78,11 +89,14 @@ public final class LastCopy {
     ShutdownVerdict verdict = ShutdownVerdict.of(snapshot(nowMs));
     switch (verdict) {
       case NEEDED -> progressMs = nowMs;
-      case END_LEAVING_ONE_COPY -> startup.leavesOneCopy(beganMs);
+      case END_LEAVING_ONE_COPY -> lastShutdown.leavesOneCopy(beganMs);
       case END_WITH_THE_DATA -> {
-        startup.endsAlone();
+        lastShutdown.endsAlone(beganMs);
         gaveUp = true;
         env.log().warning("No other node is known to have the data, which end with this one.");
+      }
+      case MAY_BE_REPLACED -> {
+        return REPLACED;
       }
       case END, MAY_BE_NEEDED -> {}
     }
@@ -103,8 +117,28 @@ public final class LastCopy {
         lacking.size(),
         sendsCopy(lacking),
         roster.any(this::runs),
+        othersMayBeReplaced(),
         nowMs - progressMs,
         timeoutMs());
+  }
+
+  /**
+   * True if the others have left at the pace of a rollout, and the last one's machine is gone.
+   * Nodes that all vanish at once and unannounced are behind a partition, and keep their data.
+   */
+  private boolean othersMayBeReplaced() {
+    List<Peer> left =
+        roster.peers().stream()
+            .filter(peer -> isOther(peer) && !peer.id().isEmpty())
+            .sorted(Comparator.comparingLong(peer -> peer.contact().heardMs()))
+            .toList();
+    if (left.isEmpty() || Presence.of(left.getLast()) != Presence.UNREACHABLE) {
+      return false;
+    }
+    long lastMs = left.getLast().contact().heardMs();
+    return beganMs - lastMs >= ROLLOUT_STEP_MS
+        && (!callers.lastHolderMayRun()
+            || lastMs - left.getFirst().contact().heardMs() >= ROLLOUT_STEP_MS);
   }
 
   private boolean isUnsaved() {
@@ -130,9 +164,12 @@ public final class LastCopy {
    */
   private long timeoutMs() {
     boolean interrupted = sentFullSync && roster.any(peer -> !peer.contact().isGone());
-    return interrupted
-        ? settings.replTimeoutSeconds.get() * 1000
-        : settings.shutdownTimeoutSeconds.get() * 1000 * 4 / 5;
+    return interrupted ? settings.replTimeoutSeconds.get() * 1000 : aloneMs(settings);
+  }
+
+  /** How long the last holder stays when the whole group is stopped. */
+  static long aloneMs(Settings settings) {
+    return settings.shutdownTimeoutSeconds.get() * 1000 * 4 / 5;
   }
 
   /** A removed node is about to be stopped, so it neither needs the data nor keeps them. */

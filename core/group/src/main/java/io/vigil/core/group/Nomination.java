@@ -45,14 +45,15 @@ final class Nomination {
   }
 
   PreVote preVote() {
-    List<String> recoverers = group.controls().recoverers();
+    Objection moved = group.formerAddresses.objection();
+    List<String> recoverers = moved == null ? group.controls().recoverers() : List.of();
     return new PreVote(
         group.view(),
         group.controls().status(),
         group.priority(),
         group.roster.peers().stream().filter(Peer::isMember).toList(),
         recoverers,
-        recoverers.isEmpty() ? group.controls().recoveryObstacle().orElse(null) : null,
+        recoverers.isEmpty() ? group.controls().recoveryObstacle().orElse(moved) : null,
         group.clocks.awaitsTieBreak(),
         group.watch.lostMs(),
         group.controls().votedMs());

@@ -34,6 +34,11 @@ record Peer(Contact contact, Heartbeat heartbeat, long silentMs, long leftMs) {
     return replies() && !contact.isStranger();
   }
 
+  /** True if its last reply announced a shutdown. */
+  boolean isShuttingDown() {
+    return heartbeat != null && heartbeat.shuttingDown();
+  }
+
   boolean isAlive() {
     return !contact.isGone() && leftMs > 0;
   }

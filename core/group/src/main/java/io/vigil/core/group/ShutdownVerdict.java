@@ -13,7 +13,15 @@ enum ShutdownVerdict {
   /** Other nodes need the data, so the wait has no time limit. */
   NEEDED,
   /** A node that needs the data may still connect. */
-  MAY_BE_NEEDED;
+  MAY_BE_NEEDED,
+  /** New machines may run where this node cannot see them, and need the data. */
+  MAY_BE_REPLACED;
+
+  /**
+   * Time for an operator to notice the outage. It has a limit, because machines that are switched
+   * off one by one look the same. systemd gives a power-off as long.
+   */
+  static final long REPLACEMENT_MS = 1_800_000;
 
   /** Another node with the data may be ending too, so a node without them gets time to attach. */
   private static final long ATTACH_MS = 1_500;
@@ -26,6 +34,7 @@ enum ShutdownVerdict {
    * @param lacking the other members that reply and have not
    * @param sendsCopy whether a copy from this node advances
    * @param othersRun whether any other node runs, even one that cannot rejoin
+   * @param othersMayBeReplaced whether the other machines have vanished as in a rollout
    * @param idleMs since this node was last needed
    * @param timeoutMs how long the last holder waits
    */
@@ -35,6 +44,7 @@ enum ShutdownVerdict {
       int lacking,
       boolean sendsCopy,
       boolean othersRun,
+      boolean othersMayBeReplaced,
       long idleMs,
       long timeoutMs) {}
 
@@ -56,6 +66,9 @@ enum ShutdownVerdict {
     if (node.othersRun) {
       return NEEDED;
     }
+    if (node.othersMayBeReplaced && node.idleMs < REPLACEMENT_MS) {
+      return MAY_BE_REPLACED;
+    }
     return node.idleMs < node.timeoutMs ? MAY_BE_NEEDED : END_WITH_THE_DATA;
   }
 
@@ -73,6 +86,6 @@ enum ShutdownVerdict {
   }
 
   boolean waits() {
-    return this == NEEDED || this == MAY_BE_NEEDED;
+    return this == NEEDED || this == MAY_BE_NEEDED || this == MAY_BE_REPLACED;
   }
 }

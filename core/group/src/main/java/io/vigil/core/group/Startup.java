@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.IoError;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Recognizes a cold start, in which a supervisor that starts one node at a time has to go on,
@@ -14,6 +15,10 @@ public final class Startup {
   /** What shows a cold start, and how long it must hold. */
   enum Evidence {
     NONE(Long.MAX_VALUE),
+    /** The missing nodes look stopped, but one may have the only copy behind a firewall. */
+    HOLDER_MAY_RUN(Long.MAX_VALUE),
+    /** The unreachable nodes are enough to serve. */
+    MAJORITY_MAY_RUN(Long.MAX_VALUE),
     /** The missing nodes refuse connections. The wait is enough for an election among the rest. */
     STOPPED(2_000),
     /**
@@ -29,40 +34,12 @@ public final class Startup {
   }
 
   private final Group group;
-  private final LastHolderMark mark;
+  private Evidence evidence = Evidence.NONE;
   private long progressMs;
 
   public Startup(Group group) {
     this.group = group;
     progressMs = group.nowMs();
-    mark = new LastHolderMark(group.env, group.settings);
-    group.onPrimaryChange((before, now) -> mark.set(false));
-    if (mark.isSet()) {
-      group.log.notice(
-          "When this node stopped, another may have had the only copy of the data. This one"
-              + " tells its supervisor that it has started only once another node replies. If"
-              + " all are stopped, start the next without waiting for this one.");
-    }
-  }
-
-  /**
-   * Records that a shutdown, which began at that time, leaves one node with the data. If another
-   * node had only just stopped by then, no supervisor has waited for its return, so this is not a
-   * rolling restart.
-   */
-  void leavesOneCopy(long beganMs) {
-    long justNowMs = beganMs - Evidence.STOPPED.waitMs / 2;
-    if (group.settings.isMemoryOnly()
-        && !group.roster.any(peer -> !peer.isMember() && peer.contact().heardMs() > justNowMs)) {
-      mark.set(true);
-    }
-  }
-
-  /** Records a shutdown without contact, if a firewall may be hiding nodes that have the data. */
-  void endsAlone() {
-    if (group.settings.isMemoryOnly() && group.callers.anyMayHoldData()) {
-      mark.set(true);
-    }
   }
 
   /** True if only the start of other nodes can make this one ready. Call it periodically. */
@@ -72,57 +49,82 @@ public final class Startup {
             || group.primary() != null
             || group.consensus().isCatchingUp()
             || group.replication.service.isCatchingUp();
-    Evidence evidence =
-        progresses
+    evidence =
+        progresses || group.formerAddresses.objection() != null
             ? Evidence.NONE
             : evidence(
                 group.roster.peers().stream().map(Presence::of).toList(),
                 unreachableMayServe(),
-                mark.isSet());
-    if (evidence == Evidence.NONE) {
+                group.lastShutdown.leftOneCopy());
+    if (evidence.waitMs == Long.MAX_VALUE) {
       progressMs = group.nowMs();
     }
     return group.nowMs() - Math.max(progressMs, group.callers.primaryMs()) >= evidence.waitMs;
   }
 
+  /** What the node waited for at the last {@link #awaitsOthers}; empty if it has a primary. */
+  public String waitingFor() {
+    String advice = ". If the group is stopped, start another node without waiting for this one";
+    return switch (evidence) {
+      case HOLDER_MAY_RUN ->
+          "no other node replies, and one may have the only copy of the data" + advice;
+      case MAJORITY_MAY_RUN ->
+          "the group may be serving on nodes that this one cannot reach" + failures() + advice;
+      default ->
+          group.isLoading() || group.primary() != null
+              ? ""
+              : group.waitingFor() + (group.view().isActive() ? failures() : "");
+    };
+  }
+
+  private String failures() {
+    String failures =
+        group.roster.peers().stream()
+            .filter(peer -> !peer.replies() && !peer.contact().failure().isEmpty())
+            .map(peer -> peer.address() + ": " + peer.contact().failure())
+            .collect(Collectors.joining("; "));
+    return failures.isEmpty() ? "" : " (" + failures + ")";
+  }
+
   static Evidence evidence(
       List<Presence> others, boolean unreachableMayServe, boolean leftOneCopy) {
-    if (leftOneCopy && !others.contains(Presence.WITHOUT_PRIMARY)) {
-      return Evidence.NONE;
-    }
     if (others.contains(Presence.WITH_PRIMARY) || others.contains(Presence.UNUSABLE)) {
       return Evidence.NONE;
     }
+    if (leftOneCopy && !others.contains(Presence.WITHOUT_PRIMARY)) {
+      return Evidence.HOLDER_MAY_RUN;
+    }
     if (others.contains(Presence.UNREACHABLE)) {
-      return unreachableMayServe ? Evidence.NONE : Evidence.UNREACHABLE;
+      return unreachableMayServe ? Evidence.MAJORITY_MAY_RUN : Evidence.UNREACHABLE;
     }
     return others.contains(Presence.STOPPED) ? Evidence.STOPPED : Evidence.NONE;
   }
 
+  /**
+   * A node that has never been a member cannot tell a first start from the replacement of a
+   * machine. It goes on, and {@link LastCopy} guards the data.
+   */
   private boolean unreachableMayServe() {
+    if (group.lastShutdown.endedService()) {
+      return false;
+    }
     View view = group.view();
     if (!view.isActive()) {
-      return !group.controls().rememberedGroup().isEmpty() || isMajoritySilent();
+      return !group.controls().rememberedGroup().isEmpty();
     }
     return view.hasMajority(
-        id -> !id.equals(group.controls().id()) && isUnreachable(view.addressOf(id)));
+        id -> !id.equals(group.controls().id()) && mayRunUnseen(view.addressOf(id)));
   }
 
   /**
-   * A node without files may replace a machine in a group that serves. Names that do not resolve
-   * are left out, since a new group's containers get theirs only when they start.
+   * A container's name exists only while it runs. That is not proof enough at the level memory,
+   * since Docker would kill the last holder after its grace period.
    */
-  private boolean isMajoritySilent() {
-    long silent =
-        group.roster.peers().stream()
-            .filter(peer -> Presence.of(peer) == Presence.UNREACHABLE)
-            .filter(peer -> peer.contact().dialError() != IoError.UNKNOWN_HOST)
-            .count();
-    return 2 * silent > group.settings.vigilGroup.get().size();
-  }
-
-  private boolean isUnreachable(Address address) {
+  private boolean mayRunUnseen(Address address) {
     Peer peer = group.roster.at(address);
-    return peer == null || Presence.of(peer) == Presence.UNREACHABLE;
+    return peer == null
+        || (Presence.of(peer) == Presence.UNREACHABLE
+            && (group.settings.isMemoryOnly()
+                || peer.contact().dialError() != IoError.UNKNOWN_HOST));
   }
 }

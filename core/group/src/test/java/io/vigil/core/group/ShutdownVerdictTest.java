@@ -23,6 +23,9 @@ class ShutdownVerdictTest {
           memory, 0, 0, run,     99000, NEEDED
           memory, 0, 0, stopped, 7999,  MAY_BE_NEEDED
           memory, 0, 0, stopped, 8000,  END_WITH_THE_DATA
+          memory, 0, 0, gone,    8000,  MAY_BE_REPLACED
+          memory, 0, 0, gone,  1800000, END_WITH_THE_DATA
+          disk,   0, 0, gone,    0,     END
           """)
   void aHolderEndsOnlyWhenNobodyNeedsItsData(
       String data, int holders, int lacking, String others, long idleMs, ShutdownVerdict expected) {
@@ -32,7 +35,8 @@ class ShutdownVerdictTest {
             holders,
             lacking,
             others.equals("copy"),
-            !others.equals("stopped"),
+            others.matches("run|copy"),
+            others.equals("gone"),
             idleMs,
             8_000);
     assertThat(ShutdownVerdict.of(node)).isEqualTo(expected);

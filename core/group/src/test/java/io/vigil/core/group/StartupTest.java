@@ -12,7 +12,7 @@ class StartupTest {
     "STOPPED, STOPPED, false, STOPPED",
     "STOPPED, WITHOUT_PRIMARY, false, STOPPED",
     "STOPPED, UNREACHABLE, false, UNREACHABLE",
-    "UNREACHABLE, UNREACHABLE, true, NONE",
+    "UNREACHABLE, UNREACHABLE, true, MAJORITY_MAY_RUN",
     "STOPPED, UNUSABLE, false, NONE",
     "STOPPED, WITH_PRIMARY, false, NONE",
     "WITHOUT_PRIMARY, WITHOUT_PRIMARY, false, NONE"
@@ -23,7 +23,7 @@ class StartupTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"STOPPED, NONE", "UNREACHABLE, NONE", "WITHOUT_PRIMARY, STOPPED"})
+  @CsvSource({"STOPPED, HOLDER_MAY_RUN", "UNREACHABLE, HOLDER_MAY_RUN", "WITHOUT_PRIMARY, STOPPED"})
   void aNodeThatLeftOneCopyNeedsAReply(Presence other, Startup.Evidence expected) {
     assertThat(Startup.evidence(List.of(Presence.STOPPED, other), false, true)).isEqualTo(expected);
   }

@@ -176,7 +176,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public Supplier<String> guard() {
-    return group.lastCopy(startup)::objection;
+    return group.lastCopy()::objection;
   }
 
   @Override
@@ -187,6 +187,11 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   @Override
   public boolean awaitsOthers(long sinceLoadMs) {
     return startup.awaitsOthers();
+  }
+
+  @Override
+  public String startWaitsFor() {
+    return startup.waitingFor();
   }
 
   @Override

@@ -127,6 +127,15 @@ public abstract class NodeMode implements Mode {
         && !(connects && sinceLoadMs < handshakeMs);
   }
 
+  /** Why the node has not started, if there is more to say than its health does; else empty. */
+  public String startWaitsFor() {
+    return node.replication.replica.isTurnedAway()
+        ? "its primary, "
+            + node.replication.role.primary()
+            + ", runs but turns it away. The log has the cause"
+        : "";
+  }
+
   @Override
   public String mode() {
     return "standalone";

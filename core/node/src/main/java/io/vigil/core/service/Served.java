@@ -27,6 +27,11 @@ public interface Served {
     return true;
   }
 
+  /** Why {@link #hasStarted} has just been false. */
+  default String startProblem() {
+    return health().problem();
+  }
+
   /** True while it loads or receives data, however long that takes. */
   default boolean isCatchingUp() {
     return false;

@@ -114,6 +114,12 @@ public final class ServedNode implements Served {
   }
 
   @Override
+  public String startProblem() {
+    String awaited = node.mode().startWaitsFor();
+    return awaited.isEmpty() ? health().problem() : awaited;
+  }
+
+  @Override
   public boolean isCatchingUp() {
     return node.replication().service.isCatchingUp();
   }

@@ -1,0 +1,114 @@
+package io.vigil.core.group;
+
+import io.vigil.core.propagation.Position;
+import java.util.stream.LongStream;
+
+/**
+ * What this node left behind when it last shut down, until it has a primary again. A firewall makes
+ * running nodes look like stopped ones, so a starting node cannot see that for itself.
+ */
+final class LastShutdown {
+  private static final String GROUP_STOPPED = "group";
+  private static final String NODE_STOPPED = "node";
+
+  /** No supervisor has waited for the return of a node that stopped so recently. */
+  private static final long JUST_NOW_MS = 1_000;
+
+  private static final long MAX_ROLLOUT_STEP_MS = 600_000;
+
+  private final Group group;
+  private final ShutdownMark stopped;
+
+  /** Has the Unix time until which a start counts as part of a rollout; empty from 0.6.0. */
+  private final ShutdownMark lastHolder;
+
+  private final long startMs;
+  private boolean holderRecorded;
+
+  LastShutdown(Group group) {
+    this.group = group;
+    stopped = new ShutdownMark(group.env, group.settings, ".stopped");
+    lastHolder = new ShutdownMark(group.env, group.settings, ".last-holder");
+    startMs = group.env.clock().wallMs();
+    group.onPrimaryChange(
+        (before, now) -> {
+          stopped.set(null);
+          lastHolder.set(null);
+          holderRecorded = false;
+        });
+  }
+
+  /** At the level memory: false after a crash, and in the clone of a running node. */
+  boolean isKnown() {
+    return stopped.text() != null || lastHolder.text() != null;
+  }
+
+  /** True if too few nodes were left to serve. */
+  boolean endedService() {
+    return GROUP_STOPPED.equals(stopped.text());
+  }
+
+  /** True if another node may have had the only copy, and a rollout would restart it next. */
+  boolean leftOneCopy() {
+    String untilMs = lastHolder.text();
+    return untilMs != null && (untilMs.isEmpty() || startMs < Position.number(untilMs));
+  }
+
+  /** Call it when a shutdown begins, and again while it goes on. */
+  void record() {
+    if (leftOneCopy()) {
+      recordHolder(0); // A rollout that is tried again must stop here again.
+    }
+    if (group.isLoading()
+        || !group.view().isActive()
+        || !group.callers.any()
+        || group.provenance.isApart()) {
+      return;
+    }
+    if (group.view().hasMajority(this::mayKeepRunning)) {
+      stopped.set(group.settings.isMemoryOnly() ? NODE_STOPPED : null);
+    } else {
+      stopped.set(GROUP_STOPPED);
+    }
+  }
+
+  private boolean mayKeepRunning(String id) {
+    return !id.equals(group.controls().id())
+        && !group.roster.any(
+            peer -> peer.id().equals(id) && (peer.contact().isGone() || peer.isShuttingDown()));
+  }
+
+  /** Records that a shutdown, which began at that time, leaves one node with the data. */
+  void leavesOneCopy(long beganMs) {
+    long stepMs = absencesMs(beganMs).min().orElse(JUST_NOW_MS);
+    if (stepMs >= JUST_NOW_MS && !group.roster.anyMember(Peer::isShuttingDown)) {
+      recordHolder(stepMs);
+    }
+  }
+
+  /** Records a shutdown without contact, if a firewall may be hiding nodes that have the data. */
+  void endsAlone(long beganMs) {
+    if (group.callers.lastHolderMayRun()) {
+      recordHolder(absencesMs(beganMs).max().orElse(0));
+    }
+  }
+
+  private LongStream absencesMs(long atMs) {
+    return group.roster.peers().stream()
+        .filter(peer -> !peer.isMember() && group.view().hasMember(peer.id()))
+        .mapToLong(peer -> atMs - peer.contact().heardMs());
+  }
+
+  /**
+   * A rollout starts this node again within the time that it spent on the previous one. A stop of
+   * the group takes longer, because the last holder delays its own exit.
+   */
+  private void recordHolder(long stepMs) {
+    if (group.settings.isMemoryOnly() && !holderRecorded) {
+      holderRecorded = true;
+      long withinMs =
+          Math.max(LastCopy.aloneMs(group.settings), Math.min(stepMs, MAX_ROLLOUT_STEP_MS));
+      lastHolder.set(Long.toString(group.env.clock().wallMs() + withinMs));
+    }
+  }
+}
