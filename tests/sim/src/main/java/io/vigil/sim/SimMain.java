@@ -36,6 +36,8 @@ import java.util.function.LongFunction;
  *
  * <p>{@code --restarts} restarts groups as a supervisor does ({@link RestartWorld}).
  *
+ * <p>{@code --operator} edits, rolls back, replaces and scales groups ({@link OperatorWorld}).
+ *
  * <p>{@code --copies} loses a majority while a copy survives ({@link BestCopyWorld}).
  *
  * <p>{@code --sites} switches between two sites, as planned and by force ({@link SiteWorld}).
@@ -57,6 +59,7 @@ public final class SimMain {
           "--sites",
           "--relaxed",
           "--restarts",
+          "--operator",
           "--sick",
           "--copies",
           "--search",
@@ -121,6 +124,8 @@ public final class SimMain {
       summary = relaxed(range[0], range[1], words);
     } else if (words.contains("--restarts")) {
       summary = restarts(range[0], range[1], words);
+    } else if (words.contains("--operator")) {
+      summary = operator(range[0], range[1], words);
     } else if (words.contains("--sick")) {
       summary = sick(range[0], range[1], words);
     } else if (words.contains("--copies")) {
@@ -251,6 +256,12 @@ public final class SimMain {
   /** Runs seeds of supervised restarts, small disks and garbage tails. */
   static Summary<RestartWorld.Counts> restarts(long first, long last, List<String> options) {
     return seeds("--restarts ", first, last, options, new RestartWorld.Counts(), RestartWorld::run);
+  }
+
+  /** Runs seeds of ordinary operations. */
+  static Summary<OperatorWorld.Counts> operator(long first, long last, List<String> options) {
+    return seeds(
+        "--operator ", first, last, options, new OperatorWorld.Counts(), OperatorWorld::run);
   }
 
   /** Runs seeds of groups with sick nodes. */
