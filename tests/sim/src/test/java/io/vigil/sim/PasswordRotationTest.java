@@ -233,7 +233,7 @@ class PasswordRotationTest {
   }
 
   @Test
-  void aFileCanUndoOneNodesEditButNotThatOfTwo() {
+  void oneFileUndoesItsOwnEditAndAMajorityThatOfAll() {
     SimMachine node = startGroup().node(0);
     String original = node.config();
     restart(node, original.replace(OLD, "typo"));
@@ -241,9 +241,11 @@ class PasswordRotationTest {
     restart(node, original);
     assertValid(OLD);
 
-    nodes.subList(0, 2).forEach(each -> restart(each, each.config().replace(OLD, NEW)));
+    nodes.forEach(each -> restart(each, each.config().replace(OLD, NEW)));
     restart(node, original);
     assertValid(NEW);
+    restart(nodes.getLast(), original);
+    assertValid(OLD);
   }
 
   @Test

@@ -263,7 +263,8 @@ public final class Node {
                 persistence.state(),
                 aof,
                 () -> scripting.functions().current().sources(),
-                functions));
+                functions,
+                () -> keyspace.size() == 0));
     data.share(state);
     return state;
   }

@@ -52,6 +52,7 @@ final class ReplconfCommand {
     request("HISTORY", Right.REPLICA, in -> ifBound(node.historyRequests, in));
     request("SHARD", Right.REPLICA, in -> ifBound(node.shardRequests, in));
     request("SHARED-CHECK", Right.REPLICA, in -> ifBound(node.sharedChecks, in));
+    request("SHARED-FILES", Right.REPLICA, in -> ifBound(node.sharedFiles, in));
     request("SHARED", Right.ADMIN, in -> ifBound(node.sharedEdits, in));
     request("GROUP", Right.SENTINEL, orders::group);
     request("LEASE", Right.SENTINEL, this::lease);

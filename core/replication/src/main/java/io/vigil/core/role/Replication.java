@@ -59,6 +59,7 @@ public final class Replication {
   BiConsumer<String, String> readReports = (policy, entries) -> {};
   Consumer<Invocation> sharedEdits;
   Consumer<Invocation> sharedChecks;
+  Consumer<Invocation> sharedFiles;
   private Runnable afterRelease;
   final Fence fence;
   final RestoreTakeover takeover = new RestoreTakeover(this);
@@ -187,9 +188,11 @@ public final class Replication {
   }
 
   /** Binds the handlers of REPLCONF SHARED and SHARED-CHECK, where nodes share state. */
-  public void sharedRequests(Consumer<Invocation> edits, Consumer<Invocation> checks) {
+  public void sharedRequests(
+      Consumer<Invocation> edits, Consumer<Invocation> checks, Consumer<Invocation> files) {
     sharedEdits = edits;
     sharedChecks = checks;
+    sharedFiles = files;
   }
 
   public boolean isLoading() {

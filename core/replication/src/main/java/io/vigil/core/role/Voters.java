@@ -22,6 +22,11 @@ public record Voters(Replication node) {
     return node.consensus().view().epoch();
   }
 
+  /** Changes whenever the members do, within an epoch. */
+  public long version() {
+    return node.consensus().view().version();
+  }
+
   /** See {@link Controls#heardOfEpoch}. */
   public void heardOfEpoch(long epoch) {
     Controls controls = new Controls(node.consensus());

@@ -8,6 +8,7 @@ import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import io.vigil.core.role.Voters;
 import io.vigil.core.session.Session;
+import io.vigil.core.shared.LastChange.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ final class EditNotices {
       self =
           new Address(host.isEmpty() ? "primary" : host, node.settings.announcedPort()).toString();
     }
-    around(edit, self, () -> state.accept(edit));
+    around(edit, self, () -> state.accept(edit, Source.FILE));
   }
 
   void around(SharedRecord edit, String origin, Runnable accept) {
@@ -81,8 +82,7 @@ final class EditNotices {
                         + " has changed "
                         + describe(Kind.FILE_EDIT.id(name))
                         + " on all nodes. If that was not intended, correct its file and restart"
-                        + " it. Once other files have the change too, use CONFIG SET or ACL"
-                        + " SETUSER.");
+                        + " it. Do the same on any other node whose file has the change.");
           }
         });
     seen = current;

@@ -31,12 +31,16 @@ final class Entries {
   /** Grows with every change. */
   long changes;
 
+  /** The same, leaving out scripts, which can come at a high rate. */
+  long configChanges;
+
   Entries(MemoryBudget budget) {
     this.budget = budget;
   }
 
   void apply(SharedRecord record) {
     changes++;
+    configChanges += Kind.SCRIPT.includes(record.name()) ? 0 : 1;
     if (record.name().equals(BEGIN.name())) {
       clear();
       replacing = true;
@@ -68,6 +72,7 @@ final class Entries {
 
   void clear() {
     changes++;
+    configChanges++;
     values.clear();
     charge(-heapBytes);
     complete = false;

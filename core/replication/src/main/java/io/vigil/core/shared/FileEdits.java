@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,6 +23,14 @@ final class FileEdits {
   /** Stands for {@code requirepass}, with its hash as the value. */
   static final String PASSWORD = "requirepass";
 
+  /** What the files said when this node last read or wrote them. */
+  final FileValues inFiles = new FileValues();
+
+  final HeldEdits held;
+
+  /** Grows when the files or the pending edits change. */
+  long version;
+
   private final NodeFile file;
   private final LiveState live;
   private final Settings settings;
@@ -34,10 +43,12 @@ final class FileEdits {
   /** True on a new machine that restores a backup under a password of its own. */
   private boolean restoring;
 
+  private boolean firstStart;
   private Predicate<String> outlastsRewrite = directive -> false;
 
   FileEdits(NodeFile file, LiveState live, Settings settings, Log log) {
     this.file = file;
+    this.held = new HeldEdits(file);
     this.live = live;
     this.settings = settings;
     this.log = log;
@@ -59,6 +70,7 @@ final class FileEdits {
   void find() {
     Map<String, String> values = values(live.users());
     boolean first = file.digests.isEmpty();
+    firstStart = first;
     restoring = first && restoresWithPassword();
     boolean newPassword =
         !settings.aclFile.isSet() && (first ? restoring : isEdited(PASSWORD, values.get(PASSWORD)));
@@ -79,6 +91,8 @@ final class FileEdits {
       pending.put(PASSWORD, new SharedRecord(PASSWORD, values.get(PASSWORD)));
       live.requirePassword(values.get(PASSWORD));
     }
+    noteLiveValues(name -> true);
+    pending.keySet().forEach(name -> held.removeIf(FileValues.namesIn(name)::contains));
     if (settings.vigilGroup.isSet()) {
       resumeUsers(NotedUsers.read(file));
     }
@@ -86,6 +100,46 @@ final class FileEdits {
       log.notice("Proposing edits of this node's files: " + String.join(", ", pending.keySet()));
     }
     file.save();
+  }
+
+  boolean isFirstStart() {
+    return firstStart;
+  }
+
+  /** The files now have the live values of these entries. */
+  private void noteLiveValues(Predicate<String> entries) {
+    Map<String, String> values = values(live.users());
+    Set<String> names = inFiles.names();
+    names.addAll(values.keySet());
+    names.remove(PASSWORD);
+    names.stream().filter(entries).forEach(name -> inFiles.put(name, values.get(name)));
+    // A rewritten file has both requirepass and a line for the default user. If they disagree,
+    // only the file's history tells which is meant, so it has no say.
+    String passwords = inFiles.get(PASSWORD);
+    if (!settings.aclFile.isSet()
+        && passwords != null
+        && !passwords.contains(values.get(PASSWORD))) {
+      inFiles.put(PASSWORD, null);
+    }
+    version++;
+  }
+
+  /** Forgets the held edits that are in effect now, and differences that are only in spelling. */
+  void compareWith(FileValues running, Predicate<String> isProvisional) {
+    for (String name : inFiles.names()) {
+      if (Kind.USER.includes(name)
+          && !holds(name)
+          && !inFiles.get(name).equals(running.get(name))) {
+        FileValues saved = FileValues.ofEntry(name, live.rulesAfterSaving(Kind.USER.id(name)));
+        if (inFiles.get(name).equals(saved.get(name))) {
+          inFiles.set(name, running.get(name));
+          version++;
+        }
+      }
+    }
+    held.removeIf(
+        name -> Objects.equals(inFiles.get(name), running.get(name)) && !isProvisional.test(name));
+    file.saveNotes();
   }
 
   private void resumeUsers(Map<String, String> noted) {
@@ -151,6 +205,11 @@ final class FileEdits {
     return List.copyOf(pending.values());
   }
 
+  /** The pending edits of one entry. */
+  List<SharedRecord> of(String entry) {
+    return all().stream().filter(edit -> entryOf(edit).equals(entry)).toList();
+  }
+
   /** The entry that an edit changes. */
   static String entryOf(SharedRecord edit) {
     return edit.name().equals(PASSWORD) ? LiveState.DEFAULT_USER : edit.name();
@@ -162,18 +221,25 @@ final class FileEdits {
         || (entry.equals(LiveState.DEFAULT_USER) && pending.containsKey(PASSWORD));
   }
 
+  /** These edits give way to the group's values, until a majority of the files has them. */
+  void hold(List<SharedRecord> edits) {
+    edits.forEach(edit -> held.add(edit.name()));
+    settle(edits);
+  }
+
   /** The group has taken these edits, or something newer. */
   void settle(List<SharedRecord> edits) {
     for (SharedRecord edit : edits) {
       if (pending.remove(edit.name()) != null) {
         remember(edit.name(), edit.value());
+        version++;
       }
     }
     file.save();
   }
 
   /**
-   * Drops the edits that would revive a password or cut a rotation short; true if there were any. A
+   * Holds the edits that would revive a password or cut a rotation short; true if there were any. A
    * file with a retired password is an old one, so it changes no other existing user either.
    */
   boolean dropOutdated(RetiredPasswords retired) {
@@ -185,7 +251,7 @@ final class FileEdits {
       log.warning(
           "The edited requirepass is one of several passwords of the default user. The others stay"
               + " valid until you run CONFIG SET requirepass.");
-      settle(dropped);
+      hold(dropped);
     }
     if (all().stream().anyMatch(retired::isRevivedBy)) {
       dropped =
@@ -196,7 +262,7 @@ final class FileEdits {
                       retired.isRevivedBy(edit) || retired.entries().apply(entryOf(edit)) != null)
               .toList();
       warnOfRetired("this node", dropped);
-      settle(dropped);
+      hold(dropped);
     }
     return !dropped.isEmpty();
   }
@@ -208,14 +274,14 @@ final class FileEdits {
             + " would bring back a retired password, a disabled user or access without a password."
             + " Ignoring its edits of "
             + String.join(", ", ignored.stream().map(SharedRecord::name).toList())
-            + ". Update the file. To go back on purpose, use CONFIG SET requirepass or ACL"
-            + " SETUSER.");
+            + ". What files have changed goes back once a majority of the files agrees. What a"
+            + " command has retired needs CONFIG SET requirepass or ACL SETUSER.");
   }
 
   /** A newer change of {@code entry} wins over its pending edits. */
   void supersede(String entry) {
     if (holds(entry)) {
-      settle(all().stream().filter(edit -> entryOf(edit).equals(entry)).toList());
+      settle(of(entry));
     }
   }
 
@@ -234,12 +300,17 @@ final class FileEdits {
     Map<String, String> values = values(live.usersAfterSaving());
     for (String name : names(values, written)) {
       remember(name, values.get(name));
-      String directive = Kind.SETTING.includes(name) ? Kind.SETTING.id(name) : name;
-      if (!Kind.USER.includes(name) && outlastsRewrite.test(directive)) {
+      if (isSetOutsideFile(name)) {
         file.digests.put(name, List.of(digest(values.get(name)), atStart.get(name)));
       }
     }
+    noteLiveValues(name -> written.test(name) && !isSetOutsideFile(name));
     file.save();
+  }
+
+  private boolean isSetOutsideFile(String name) {
+    return !Kind.USER.includes(name)
+        && outlastsRewrite.test(Kind.SETTING.includes(name) ? Kind.SETTING.id(name) : name);
   }
 
   /** ACL LOAD has replaced the live users. */
@@ -247,6 +318,7 @@ final class FileEdits {
     Map<String, String> users = live.users();
     pending.keySet().removeIf(Kind.USER::includes);
     names(users, Kind.USER::includes).forEach(name -> remember(name, users.get(name)));
+    noteLiveValues(Kind.USER::includes);
     file.save();
   }
 

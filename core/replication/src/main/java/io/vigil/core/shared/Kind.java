@@ -16,6 +16,8 @@ enum Kind {
   IMPORT("import:"),
   /** A user, or requirepass, that a node's file has changed lately: when, and which node. */
   FILE_EDIT("edited:"),
+  /** The {@link MergeBase}, and the {@link LastChange} of each user and setting. */
+  FILES("files:"),
   /** A user, and digests of the passwords that it has lost. */
   RETIRED("retired:"),
   /** A script's SHA1 digest and its source. */

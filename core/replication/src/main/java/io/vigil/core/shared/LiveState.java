@@ -52,6 +52,11 @@ final class LiveState {
     return users;
   }
 
+  /** One user of {@link #usersAfterSaving}; null if there is no such user. */
+  String rulesAfterSaving(String user) {
+    return access.user(user) == null ? null : access.portable().rulesAfterSaving(access.user(user));
+  }
+
   /** Null if there is no such user. */
   String rulesOf(String user) {
     return access.portable().rulesOf(user);

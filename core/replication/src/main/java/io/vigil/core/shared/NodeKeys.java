@@ -55,7 +55,7 @@ final class NodeKeys {
   private final Settings settings;
   private final Replication node;
   private final Clock clock;
-  private final String ownEntry;
+  final String ownEntry;
 
   /** Null outside a self-managed group. */
   private final GroupAuth group;
@@ -140,6 +140,11 @@ final class NodeKeys {
       }
     }
     return host;
+  }
+
+  /** The entry for the key that the session has presented, or the empty string. */
+  String presentedBy(Session session) {
+    return presented.getOrDefault(session, "");
   }
 
   boolean hasPresentedKey(Session session) {

@@ -265,6 +265,15 @@ final class NodeLogins {
 
   // ---- on the primary
 
+  /** True if a node replicates without being a member. */
+  boolean hasJoiningReplica() {
+    return logins.keySet().stream()
+        .anyMatch(
+            session ->
+                session.peer() instanceof Replica replica
+                    && !node.isMember(GroupMember.voterId(replica)));
+  }
+
   private void forget(Session session) {
     Login login = logins.remove(session);
     if (login != null && !node.role.isReplica()) {

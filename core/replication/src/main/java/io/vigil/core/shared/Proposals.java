@@ -12,11 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
- * What a node asks of its primary after a start, over a short-lived link.
+ * What a node asks of its primary after a start or a failover, over a short-lived link.
  *
  * <pre>
+ *   REPLCONF SHARED-FILES values           this is what my files say
  *   REPLCONF SHARED record                 take this edit of my files; replies with its offset
  *   REPLCONF SHARED-CHECK "offset digest"  publish everything again if my entries differ, as they
  *                                          do if this node ever ran without sharing
@@ -24,6 +26,7 @@ import java.util.Objects;
  */
 final class Proposals implements RespLink.Events {
   static final String EDIT = "SHARED";
+  static final String FILES = "SHARED-FILES";
   static final String CHECK = "SHARED-CHECK";
 
   private static final LinkPolicy POLICY = LinkPolicy.timeout(5_000);
@@ -43,6 +46,9 @@ final class Proposals implements RespLink.Events {
   /** The replication id and role for which {@link #taken} holds. */
   private String history = "";
 
+  /** The version of this node's files that the current primary knows. */
+  private long reported = -1;
+
   private boolean checked;
   private RespLink link;
   private long retryAtMs = Long.MIN_VALUE;
@@ -54,13 +60,23 @@ final class Proposals implements RespLink.Events {
     this.stream = stream;
   }
 
-  /** Call only while no script or load runs. */
-  void step() {
+  /** Drops what held only under the previous primary. */
+  void noticeFailover() {
     String current = stream.id() + node.role.isReplica();
     if (!history.equals(current)) {
       history = current;
       taken.clear(); // The failover may have discarded them.
+      reported = -1;
+      state.agreement.forgetReports();
       close();
+    }
+  }
+
+  /** Call only while no script or load runs. */
+  void step() {
+    noticeFailover();
+    if (node.role.isReplica() && !node.replica.isConnected()) {
+      reported = -1; // A primary can restart and keep its replication id.
     }
     settle();
     if (link != null && (link.isClosed() || link.isStale(POLICY) || !node.role.isReplica())) {
@@ -74,6 +90,11 @@ final class Proposals implements RespLink.Events {
           taken.put(edit, stream.offset());
         }
       }
+      if (mustReport()) {
+        reported = state.edits.version;
+        state.agreement.receive(state.agreement.self(), FileValues.parse(report()));
+      }
+      state.agreement.step();
     } else if (link == null && hasQuestions() && env.clock().monotonicMs() >= retryAtMs) {
       retryAtMs = env.clock().monotonicMs() + RETRY_MS;
       Address primary = node.role.primary();
@@ -88,7 +109,15 @@ final class Proposals implements RespLink.Events {
     boolean hasNewKey = state.auth != null && state.auth.keys.awaitsPublication();
     return node.role.isReplica()
         && node.replica.isConnected()
-        && (!checked || hasNewKey || !open().isEmpty());
+        && (!checked || hasNewKey || mustReport() || !open().isEmpty());
+  }
+
+  private boolean mustReport() {
+    return reported != state.edits.version && state.agreement.mayReport();
+  }
+
+  private String report() {
+    return state.edits.inFiles.encode(state.edits.held.requested(FileValues.of(state.entries)));
   }
 
   private List<SharedRecord> open() {
@@ -97,13 +126,31 @@ final class Proposals implements RespLink.Events {
         .toList();
   }
 
+  /** True if an edit of this value has yet to reach the entries. */
+  boolean isUnderWay(String name) {
+    return editsOf(name).anyMatch(edit -> !refused.containsKey(edit));
+  }
+
+  boolean isRefused(String name) {
+    return editsOf(name).anyMatch(refused::containsKey);
+  }
+
+  private Stream<SharedRecord> editsOf(String name) {
+    return state.edits.all().stream()
+        .filter(edit -> FileValues.namesIn(edit.name()).contains(name));
+  }
+
   private void settle() {
     List<SharedRecord> done =
         state.edits.all().stream()
             .filter(edit -> taken.containsKey(edit) ? isSafe(taken.get(edit)) : isOutdated(edit))
             .toList();
     if (!done.isEmpty()) {
-      state.edits.settle(done);
+      if (state.followsFirstGroup.getAsBoolean()) {
+        state.edits.hold(done); // The first group's values will replace them.
+      } else {
+        state.edits.settle(done);
+      }
       state.match();
     }
   }
@@ -124,6 +171,11 @@ final class Proposals implements RespLink.Events {
 
   @Override
   public void opened() {
+    // First, so that the primary never compares an edit with the files from before it.
+    if (mustReport()) {
+      long version = state.edits.version;
+      link.send(reply -> filesReplied(version, reply), "REPLCONF", FILES, report());
+    }
     for (SharedRecord edit : open()) {
       link.send(reply -> editReplied(edit, reply), "REPLCONF", EDIT, edit.text());
     }
@@ -136,6 +188,7 @@ final class Proposals implements RespLink.Events {
       taken.put(edit, offset.value());
     } else if (reply instanceof Reply.Failure error && isFinal(error)) {
       refused.put(edit, groupValue(edit));
+      state.edits.version++;
       env.log()
           .warning(
               "The primary refused the edit of '"
@@ -143,6 +196,13 @@ final class Proposals implements RespLink.Events {
                   + "', which holds only on this node until it is the primary or the group changes"
                   + " that value: "
                   + error.text());
+    }
+  }
+
+  /** A primary of 0.6.0 does not know the message. */
+  private void filesReplied(long version, Reply reply) {
+    if (!(reply instanceof Reply.Failure error) || isFinal(error)) {
+      reported = version;
     }
   }
 

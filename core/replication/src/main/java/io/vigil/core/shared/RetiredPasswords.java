@@ -2,6 +2,7 @@ package io.vigil.core.shared;
 
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.shared.LastChange.Source;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,20 +18,33 @@ import java.util.stream.Stream;
  *   retired:       those of deleted users
  * </pre>
  *
- * <p>One node's file may have a typing error. What it removes is therefore tentative, and a file
- * can restore it until a command or the next file sets that user.
+ * <p>A digest's suffix says what can restore the password, besides a command:
+ *
+ * <pre>
+ *   ?      any file: one node's file has removed it, perhaps by a typing error
+ *   ~      a majority of the files: files have removed it, and the user has been set again since
+ *   none   no file: a command has removed it, or 0.6.0 has not recorded the cause
+ * </pre>
  */
 record RetiredPasswords(UnaryOperator<String> entries) {
   private static final String DELETED = Kind.RETIRED.entry("");
   private static final String NO_PASSWORD = "nopass";
   private static final String TENTATIVE = "?";
+  private static final String BY_FILES = "~";
   private static final String DISABLED = "off";
   private static final int PER_USER = 32;
   private static final int OF_DELETED_USERS = 256;
   private static final int DIGEST_DIGITS = 16;
 
   /** The records that must accompany these changes, which the entries do not have yet. */
-  List<SharedRecord> after(List<SharedRecord> changes, boolean byFile) {
+  List<SharedRecord> after(List<SharedRecord> changes, Source source) {
+    boolean byFile = source != Source.COMMAND;
+    String suffix =
+        switch (source) {
+          case FILE -> TENTATIVE;
+          case MAJORITY -> BY_FILES;
+          case COMMAND, UNKNOWN -> "";
+        };
     Map<String, List<String>> lists = new TreeMap<>();
     for (SharedRecord change : changes) {
       if (!Kind.USER.includes(change.name())) {
@@ -40,18 +54,18 @@ record RetiredPasswords(UnaryOperator<String> entries) {
       List<String> deleted = lists.computeIfAbsent(DELETED, this::stored);
       List<String> valid = digests(change.name(), change.value());
       boolean wasMarked = own.remove(DISABLED);
-      own.replaceAll(each -> each.replace(TENTATIVE, ""));
-      own.removeAll(valid);
+      own.replaceAll(each -> each.replace(TENTATIVE, BY_FILES));
+      own.removeIf(each -> valid.contains(withoutSuffix(each)));
       deleted.removeAll(valid);
       current(change.name()).stream()
           .filter(each -> !valid.contains(each))
-          .forEach(each -> own.add(byFile ? each + TENTATIVE : each));
+          .forEach(each -> own.add(each + suffix));
       if (isDisabled(change.value())
           && (wasMarked || (!byFile && isEnabled(entries.apply(change.name()))))) {
         own.add(DISABLED);
       }
       if (change.value() == null && !byFile) {
-        deleted.addAll(own);
+        own.forEach(each -> deleted.add(withoutSuffix(each)));
         own.clear();
       }
     }
@@ -59,6 +73,10 @@ record RetiredPasswords(UnaryOperator<String> entries) {
         .filter(each -> !each.getValue().equals(stored(each.getKey())))
         .map(each -> recordOf(each.getKey(), each.getValue()))
         .toList();
+  }
+
+  private static String withoutSuffix(String digest) {
+    return digest.replace(BY_FILES, "");
   }
 
   private static SharedRecord recordOf(String name, List<String> digests) {
@@ -72,14 +90,28 @@ record RetiredPasswords(UnaryOperator<String> entries) {
    * access without one.
    */
   boolean isRevivedBy(SharedRecord edit) {
+    return revives(edit, true);
+  }
+
+  /** The same, for only what a command has retired, which not even a majority can bring back. */
+  boolean undoesCommand(SharedRecord edit) {
+    return revives(edit, false);
+  }
+
+  private boolean revives(SharedRecord edit, boolean retiredByFilesToo) {
     String user = FileEdits.entryOf(edit);
     if (!Kind.USER.includes(user)) {
       return false;
     }
     List<String> retired = stored(entryFor(user));
     retired.addAll(stored(DELETED));
+    boolean enables =
+        retired.contains(DISABLED) && isDisabled(entries.apply(user)) && isEnabled(edit.value());
+    if (retiredByFilesToo || enables) {
+      retired.replaceAll(RetiredPasswords::withoutSuffix);
+    }
     retired.removeAll(current(user)); // A primary of 0.5.0 does not keep the lists.
-    if (retired.contains(DISABLED) && isDisabled(entries.apply(user)) && isEnabled(edit.value())) {
+    if (enables) {
       retired.addAll(current(user));
     }
     return proposed(edit).stream().anyMatch(retired::contains);

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /** The shared state as shards see it: the first group's entries are copied to all others. */
 public final class ShardEntries {
@@ -23,6 +24,11 @@ public final class ShardEntries {
   /** True on a primary that may change the entries now. */
   public boolean mayPublish() {
     return state.entries.isComplete() && state.mayPublish();
+  }
+
+  /** While {@code follows} holds, this group takes the first group's values, not its files'. */
+  public void followsFirstGroup(BooleanSupplier follows) {
+    state.followsFirstGroup = follows;
   }
 
   /** False until this node has its group's entries. */
@@ -102,7 +108,9 @@ public final class ShardEntries {
     for (String name : names) {
       boolean isCopied = COPIED.stream().anyMatch(kind -> kind.includes(name));
       if (isCopied && !Objects.equals(own.get(name), values.get(name))) {
-        state.edits.supersede(name);
+        if (state.edits.holds(name)) {
+          state.edits.hold(state.edits.of(name));
+        }
         state.live.apply(name, values.get(name));
         records.add(new SharedRecord(name, values.get(name)));
       }

@@ -13,6 +13,7 @@ import io.vigil.core.link.Credentials;
 import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.role.Replication;
 import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.shared.LastChange.Source;
 import io.vigil.core.spec.CommandContext;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
@@ -292,13 +293,23 @@ final class SharedCommands {
     plain.run();
     List<SharedRecord> records = new ArrayList<>(difference(before, live.settings()));
     for (int i = 2; i < in.count(); i += 2) {
-      if (config.directive(in.text(i)) == config.settings().requirePass) {
+      Directive directive = config.directive(in.text(i));
+      if (directive == config.settings().requirePass) {
         // The directive may have had this value already, while the group's password moved on.
         live.requirePassword(live.requiredPassword());
         records.add(new SharedRecord(LiveState.DEFAULT_USER, live.rulesOf("default")));
+      } else if (directive != null && repeatsEdit(directive)) {
+        records.add(new SharedRecord(Kind.SETTING.entry(directive.name()), directive.text()));
       }
     }
     state.changed(records);
+  }
+
+  /** A command that repeats one file's value makes it outlast that file. */
+  private boolean repeatsEdit(Directive directive) {
+    String name = Kind.SETTING.entry(directive.name());
+    return directive.isGroupWide()
+        && LastChange.read(state.entries, name, directive.text()).isByFile();
   }
 
   private boolean setsGroupWideSearch(Arguments words) {
@@ -429,6 +440,39 @@ final class SharedCommands {
     in.reply().ok();
   }
 
+  /** Handles REPLCONF SHARED-FILES. */
+  void takeFiles(Invocation in) {
+    requirePublisher(in);
+    String member = state.agreement.memberOf(in.session());
+    if (member == null) {
+      throw new CommandError("TRYAGAIN Only a member that has logged in with its key may report");
+    }
+    FileValues report = FileValues.parse(in.text(2));
+    if (report == null) {
+      throw CommandError.SYNTAX;
+    }
+    state.proposals.noticeFailover();
+    state.agreement.receive(member, report);
+    in.reply().ok();
+  }
+
+  /** The error for an edit that would lock the nodes out, or null. */
+  String lockoutBy(SharedRecord edit) {
+    try {
+      if (Kind.USER.includes(edit.name())) {
+        String name = Kind.USER.id(edit.name());
+        keepNodesConnected(
+            name,
+            edit.value() == null ? null : services.access().portable().preview(name, edit.value()));
+      } else if (edit.name().equals(FileEdits.PASSWORD) && "".equals(edit.value())) {
+        keepPassword();
+      }
+      return null;
+    } catch (CommandError refusal) {
+      return refusal.text();
+    }
+  }
+
   /** Handles REPLCONF SHARED. */
   void takeEdit(Invocation in) {
     requirePublisher(in);
@@ -440,13 +484,9 @@ final class SharedCommands {
     if (services.table().findTop(Arguments.of(command), 0) == null) {
       throw new CommandError("NOPERM " + command + " is renamed or disabled");
     }
-    if (Kind.USER.includes(edit.name())) {
-      String name = Kind.USER.id(edit.name());
-      keepNodesConnected(
-          name,
-          edit.value() == null ? null : services.access().portable().preview(name, edit.value()));
-    } else if (edit.name().equals(FileEdits.PASSWORD) && "".equals(edit.value())) {
-      keepPassword();
+    String lockout = lockoutBy(edit);
+    if (lockout != null) {
+      throw new CommandError(lockout);
     }
     String origin = state.notices.nameOf(in.session());
     // A node that is behind, or runs 0.5.0, does not drop these itself. After an error it would
@@ -462,7 +502,7 @@ final class SharedCommands {
   }
 
   private void accept(Invocation in, SharedRecord edit) {
-    String error = state.accept(edit);
+    String error = state.accept(edit, Source.FILE);
     if (error != null) {
       throw new CommandError(error);
     }

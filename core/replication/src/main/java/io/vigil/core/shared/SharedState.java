@@ -17,11 +17,13 @@ import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import io.vigil.core.script.LoadedScripts;
+import io.vigil.core.shared.LastChange.Source;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Obstacle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -47,6 +49,12 @@ public final class SharedState implements SharedStore {
   final FileEdits edits;
   final EditNotices notices;
   final RetiredPasswords retired;
+  final FileAgreement agreement;
+  final Proposals proposals;
+  final SharedCommands commands;
+
+  /** True on a shard whose users and settings are copies of the first group's. */
+  BooleanSupplier followsFirstGroup = () -> false;
 
   /** Null outside a self-managed group. */
   final GroupAuth auth;
@@ -55,11 +63,10 @@ public final class SharedState implements SharedStore {
   final DurabilityLevel level;
 
   private final Services services;
-  private final ConfigRegistry config;
   private final Replication node;
   private final Data data;
   private final NodeFile file;
-  private final Proposals proposals;
+  private final FileDifferences differences;
   private final ImportRun importRun;
 
   /** True while the entries are older than what is in effect and in the state file. */
@@ -89,7 +96,8 @@ public final class SharedState implements SharedStore {
       SaveState saves,
       AppendOnlyFile aof,
       Supplier<List<byte[]>> libraries,
-      LibraryStore libraryStore) {}
+      LibraryStore libraryStore,
+      BooleanSupplier isEmpty) {}
 
   public SharedState(
       Services services,
@@ -98,7 +106,6 @@ public final class SharedState implements SharedStore {
       Replication node,
       Data data) {
     this.services = services;
-    this.config = config;
     this.node = node;
     this.data = data;
     entries = new Entries(services.sessions().budget());
@@ -116,6 +123,9 @@ public final class SharedState implements SharedStore {
     importRun = new ImportRun(this, node);
     notices = new EditNotices(this, services.env(), node);
     proposals = new Proposals(this, services.env(), node, data.stream);
+    agreement = new FileAgreement(this, node, services.log());
+    differences = new FileDifferences(this, services.log());
+    commands = new SharedCommands(this, services, config, node);
     services.sessions().onDeparture(keys::forget);
     data.loading.onEnd(
         () -> {
@@ -125,10 +135,9 @@ public final class SharedState implements SharedStore {
   }
 
   /** The command table's contents, with the commands that touch shared state replaced. */
-  public List<CommandSpec> adapt(List<CommandSpec> commands) {
-    SharedCommands wrappers = new SharedCommands(this, services, config, node);
-    node.sharedRequests(wrappers::takeEdit, wrappers::check);
-    List<CommandSpec> shared = new ArrayList<>(wrappers.adapt(commands));
+  public List<CommandSpec> adapt(List<CommandSpec> specs) {
+    node.sharedRequests(commands::takeEdit, commands::check, commands::takeFiles);
+    List<CommandSpec> shared = new ArrayList<>(commands.adapt(specs));
     if (auth == null) {
       return shared;
     }
@@ -156,6 +165,7 @@ public final class SharedState implements SharedStore {
   /** Adds to INFO replication. */
   public void writeInfo(InfoLines out) {
     notices.writeInfo(out);
+    differences.writeInfo(out);
     if (auth != null) {
       out.field(ImportState.FIELD, importRun.text());
       out.field(ImportState.CLOSED_FIELD, importRun.isClosed() ? 1 : 0);
@@ -194,6 +204,9 @@ public final class SharedState implements SharedStore {
       if (!pinned && edits.dropOutdated(retired)) {
         match();
       }
+      if (!pinned && entries.isComplete() && (mayPublish() || node.replica.isConnected())) {
+        differences.review();
+      }
       proposals.step();
       notices.review();
       if (level != null && !pinned) {
@@ -223,7 +236,7 @@ public final class SharedState implements SharedStore {
   }
 
   /** Puts a file's edit into effect and publishes it; returns what is wrong with it, or null. */
-  String accept(SharedRecord edit) {
+  String accept(SharedRecord edit, Source source) {
     Invariant.check(!node.role.isReplica(), "a replica takes an edit of the shared state");
     String name = FileEdits.entryOf(edit);
     String value = edit.value();
@@ -248,7 +261,7 @@ public final class SharedState implements SharedStore {
     } else {
       records.add(new SharedRecord(name, live.settings().get(name)));
     }
-    publish(records, true);
+    publish(records, source);
     return null;
   }
 
@@ -256,12 +269,13 @@ public final class SharedState implements SharedStore {
    * Publishes changes that are in effect here, with the keys of the nodes that must outlast them.
    */
   void publish(List<SharedRecord> records) {
-    publish(records, false);
+    publish(records, Source.COMMAND);
   }
 
-  private void publish(List<SharedRecord> records, boolean byFile) {
+  private void publish(List<SharedRecord> records, Source source) {
     List<SharedRecord> unit = new ArrayList<>(entries.isComplete() ? records : everything());
-    unit.addAll(retired.after(records, byFile));
+    unit.addAll(retired.after(records, source));
+    unit.addAll(agreement.after(records, source));
     for (SharedRecord key : keys.changes()) {
       if (!unit.contains(key)) {
         unit.add(key);
@@ -280,6 +294,9 @@ public final class SharedState implements SharedStore {
     List<SharedRecord> records = new ArrayList<>();
     values.forEach((name, value) -> records.add(new SharedRecord(name, value)));
     live.published();
+    if (data.isEmpty.getAsBoolean()) {
+      agreement.foundedEmpty();
+    }
     return Entries.framed(records);
   }
 

@@ -48,6 +48,7 @@ record AccessChecks(Group group, Report report) {
       }
     }
     fileEdits();
+    new FileChecks(group, report).run();
     // CLIENT LIST has no bound on its size, and the console's doctor runs in a node's heap.
     if (!group.watches().isEmpty() && !report.isForConsole()) {
       sentinelUsers().forEach(user -> group.nodes().forEach(node -> sentinelRights(node, user)));

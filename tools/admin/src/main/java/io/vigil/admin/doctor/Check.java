@@ -132,6 +132,9 @@ enum Check {
   FILE_EDIT(
       "If that was intended, update the applications and the other nodes' files. Otherwise correct"
           + " this node's file and restart it."),
+  FILE_IGNORED(
+      "Make the same change in a majority of the files (with shards, the first group's), or with"
+          + " CONFIG SET or ACL SETUSER. Otherwise correct this node's file and restart it."),
   NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
   CROSS_SLOT_COMMANDS(
       "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"

@@ -176,6 +176,7 @@ public final class Status {
       lines.add("Can switch sites now: " + (answer == null ? "unknown" : answer ? "yes" : "no"));
       switchObstacles().forEach(reason -> lines.add("  " + reason));
     }
+    lines.addAll(report.messages((check, critical) -> check == Check.FILE_IGNORED));
     lines.add("Can lose a node now: " + verdict.answer);
     reasons.forEach(reason -> lines.add("  " + reason));
     return Report.printable(lines);

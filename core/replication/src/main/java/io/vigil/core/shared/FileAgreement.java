@@ -1,0 +1,266 @@
+package io.vigil.core.shared;
+
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.env.Log;
+import io.vigil.core.role.Replication;
+import io.vigil.core.role.Voters;
+import io.vigil.core.session.Session;
+import io.vigil.core.shared.FileMerge.Outcome;
+import io.vigil.core.shared.LastChange.Source;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * On the primary: collects what the members' files say, and carries out {@link FileMerge}.
+ *
+ * <p>Outside a group there are no voters, and any replica can count as a member. There a majority
+ * can only confirm a held edit, and must include the primary's own file.
+ */
+final class FileAgreement {
+  private static final int ID_DIGITS = 12;
+
+  private final SharedState state;
+  private final Entries entries;
+  private final Replication node;
+  private final Voters voters;
+  private final Log log;
+
+  /** By member. Each new primary is sent them again. */
+  private final Map<String, FileValues> reports = new TreeMap<>();
+
+  /** Why each of the majority's values could not take effect, as last logged. */
+  private Map<String, String> refusals = Map.of();
+
+  private boolean hasNewReport;
+  private long mergedChanges;
+  private long mergedView;
+
+  /** The first base of an empty group that this node has founded, until it is stored; or null. */
+  private MergeBase founding;
+
+  FileAgreement(SharedState state, Replication node, Log log) {
+    this.state = state;
+    this.entries = state.entries;
+    this.node = node;
+    this.voters = new Voters(node);
+    this.log = log;
+  }
+
+  private boolean isGroup() {
+    return state.auth != null;
+  }
+
+  /** Voters and standbys, so that a switch of sites changes no majority. */
+  List<String> members() {
+    Collection<String> ids = isGroup() ? voters.names().keySet() : entries.names(Kind.NODE_KEY);
+    return ids.stream().map(FileAgreement::shortened).sorted().toList();
+  }
+
+  String self() {
+    return shortened(isGroup() ? node.voterId() : state.keys.ownEntry);
+  }
+
+  /** True once the primary can tell by this node's login that it is a member. */
+  boolean mayReport() {
+    return isGroup()
+        ? state.auth.keys.hasKey(node.voterId())
+        : entries.get(state.keys.ownEntry) != null;
+  }
+
+  /** Null unless a member has logged in on the session with its key. */
+  String memberOf(Session session) {
+    String id = isGroup() ? state.auth.logins.voterIdOf(session) : state.keys.presentedBy(session);
+    return members().contains(shortened(id)) ? shortened(id) : null;
+  }
+
+  private static String shortened(String id) {
+    return id.substring(Math.max(0, id.length() - ID_DIGITS));
+  }
+
+  void receive(String member, FileValues report) {
+    reports.put(member, report);
+    hasNewReport = true;
+  }
+
+  void forgetReports() {
+    reports.clear();
+  }
+
+  /** Chance has picked the founder, so the other files may outvote its own. */
+  void foundedEmpty() {
+    founding = isGroup() ? MergeBase.of(state.edits.inFiles) : null;
+  }
+
+  /** The records that must accompany these changes, which the entries do not have yet. */
+  List<SharedRecord> after(List<SharedRecord> changes, Source source) {
+    List<SharedRecord> records = new ArrayList<>();
+    for (SharedRecord change : changes) {
+      if (!Kind.USER.includes(change.name()) && !Kind.SETTING.includes(change.name())) {
+        continue;
+      }
+      FileValues before = FileValues.ofEntry(change.name(), entries.get(change.name()));
+      FileValues after = FileValues.ofEntry(change.name(), change.value());
+      List<String> all = FileValues.namesIn(change.name());
+      List<String> changed =
+          all.stream().filter(name -> !Objects.equals(before.get(name), after.get(name))).toList();
+      for (String name : changed.isEmpty() && source != Source.FILE ? all : changed) {
+        releaseHeld(name);
+        records.add(lastChange(name, after.get(name), source));
+      }
+    }
+    return records;
+  }
+
+  /** A deleted user that is in no file leaves no entry, so that short-lived users leak nothing. */
+  private SharedRecord lastChange(String name, String value, Source source) {
+    boolean gone =
+        value == null
+            || (value.equals(FileValues.NO_USER)
+                && !MergeBase.read(entries, members()).names().contains(name)
+                && reports.values().stream().allMatch(report -> value.equals(report.get(name))));
+    return gone
+        ? new SharedRecord(LastChange.entryOf(name), null)
+        : new LastChange(source, members()).record(name, value);
+  }
+
+  private void releaseHeld(String name) {
+    reports.values().forEach(report -> report.held.remove(name));
+  }
+
+  /** Call while this node may publish. It does nothing unless an input has changed. */
+  void step() {
+    if (hasNewReport || mergedChanges != entries.configChanges || mergedView != voters.version()) {
+      List<String> members = members();
+      reports.keySet().retainAll(members);
+      MergeBase base = founding != null ? founding : MergeBase.read(entries, members);
+      founding = null;
+      if (2 * reports.size() > members.size()) {
+        store(base, members, merge(base, members));
+      } else if (base.exists()) {
+        store(base, members, List.of());
+      }
+      hasNewReport = false;
+      mergedChanges = entries.configChanges;
+      mergedView = voters.version();
+    }
+  }
+
+  private void store(MergeBase base, List<String> members, List<SharedRecord> more) {
+    if (isGroup()) {
+      state.write(
+          Stream.concat(base.records(members).stream(), more.stream())
+              .filter(record -> !record.value().equals(entries.get(record.name())))
+              .toList());
+    }
+  }
+
+  /** Updates the base, and returns the records that must be stored with it. */
+  private List<SharedRecord> merge(MergeBase base, List<String> members) {
+    FileValues running = FileValues.of(entries);
+    Set<String> names = running.names();
+    names.addAll(base.names());
+    reports.values().forEach(report -> names.addAll(report.names()));
+    names.removeIf(name -> running.get(name) == null);
+    Map<String, FileMerge> changes = new TreeMap<>();
+    List<SharedRecord> records = new ArrayList<>();
+    for (String name : names) {
+      FileMerge merge = snapshot(name, running.get(name), base, members.size());
+      Outcome outcome = merge.decide();
+      if (outcome == Outcome.APPLY) {
+        changes.put(name, merge);
+      }
+      if (outcome == Outcome.RECORD || merge.baseDigest() == null) {
+        base.agree(name, merge.agreed());
+      }
+      if (outcome == Outcome.RECORD && hasUnknownCause(merge, members)) {
+        records.add(new LastChange(Source.UNKNOWN, members).record(name, merge.running()));
+      }
+    }
+    if (!state.followsFirstGroup.getAsBoolean()) {
+      apply(changes, running, base);
+    }
+    return records;
+  }
+
+  /** A difference that is older than the base may come from a command, and is kept like one. */
+  private static boolean hasUnknownCause(FileMerge merge, List<String> members) {
+    return merge.baseDigest() == null
+        && !merge.running().equals(merge.agreed())
+        && merge.change().members().stream().noneMatch(members::contains);
+  }
+
+  private FileMerge snapshot(String name, String running, MergeBase base, int members) {
+    List<FileMerge.File> files = new ArrayList<>();
+    reports.forEach(
+        (member, report) -> {
+          String value = report.get(name);
+          if (value != null && (isGroup() || value.equals(state.edits.inFiles.get(name)))) {
+            files.add(new FileMerge.File(member, value, report.held.contains(name)));
+          }
+        });
+    LastChange change = LastChange.read(entries, name, running);
+    boolean awaitsNode =
+        isGroup() && members < change.members().size() && state.auth.logins.hasJoiningReplica();
+    return new FileMerge(running, change, base.digestOf(name), files, members, awaitsNode);
+  }
+
+  private void apply(Map<String, FileMerge> changes, FileValues running, MergeBase base) {
+    boolean outdated =
+        changes.keySet().stream()
+            .map(name -> running.entryWith(name, changes.get(name).agreed()))
+            .anyMatch(state.retired::undoesCommand);
+    Map<String, String> refused = new TreeMap<>();
+    Set<String> open = new TreeSet<>(changes.keySet());
+    open.forEach(this::releaseHeld);
+    // One setting can be the limit of another, so a refusal counts only without progress.
+    for (int left = -1; left != open.size(); ) {
+      left = open.size();
+      refused.clear();
+      for (String name : List.copyOf(open)) {
+        FileMerge merge = changes.get(name);
+        String problem = change(name, merge, running.entryWith(name, merge.agreed()), outdated);
+        if (problem == null) {
+          open.remove(name);
+          running.set(name, merge.agreed());
+          base.agree(name, merge.agreed());
+          log.notice("A majority of the files has changed " + FileDifferences.describe(name) + ".");
+        } else {
+          refused.put(name, problem);
+        }
+      }
+    }
+    refused.forEach(
+        (name, problem) -> {
+          if (!problem.equals(refusals.get(name))) {
+            log.warning(
+                "The files cannot change " + FileDifferences.describe(name) + ": " + problem);
+          }
+        });
+    refusals = refused;
+  }
+
+  /** Returns why the change is refused, or null. */
+  private String change(String name, FileMerge merge, SharedRecord entry, boolean outdated) {
+    if (state.retired.undoesCommand(entry)) {
+      return "a command has retired that password or disabled that user.";
+    }
+    if (Kind.USER.includes(entry.name()) && merge.change().mayBeByCommand()) {
+      if (outdated) {
+        return "they have a retired password, so they may be older than the command that set it.";
+      }
+      if (name.equals(FileEdits.PASSWORD)
+          && List.of(merge.running().split(" ", -1)).contains(merge.agreed())) {
+        return "the other passwords stay valid until you run CONFIG SET requirepass.";
+      }
+    }
+    String lockout = state.commands.lockoutBy(entry);
+    return lockout != null ? lockout : state.accept(entry, Source.MAJORITY);
+  }
+}

@@ -1,0 +1,238 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.acl.PortableUsers;
+import io.vigil.core.acl.User;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A group runs what a majority of its files says, and names whatever differs from a file. */
+class FileAgreementTest {
+  private static final String APP = "user app on >first-word ~* +@all";
+
+  private enum Way {
+    EDIT,
+    REPLACE
+  }
+
+  private final Scenario scenario = new Scenario(1);
+  private List<SimMachine> nodes;
+
+  private OneLineGroup start(String... config) {
+    OneLineGroup group = OneLineGroup.start(scenario, 3, config);
+    nodes = group.nodes();
+    scenario.run(1_000);
+    return group;
+  }
+
+  private void deploy(Way way, SimMachine node, String from, String to) {
+    assertThat(node.kill().config()).contains(from);
+    (way == Way.REPLACE ? node.wipe() : node).config(node.config().replace(from, to)).start();
+    scenario.await("the start of " + node, 30_000, node::hasStarted);
+    scenario.run(1_500);
+  }
+
+  private void rollOut(Way way, String from, String to) {
+    nodes.forEach(node -> deploy(way, node, from, to));
+  }
+
+  private void assertPasswords(String name, String... valid) {
+    for (SimMachine node : nodes) {
+      User user = node.node().services().access().user(name);
+      assertThat(List.of("first-word", "second-word", "third-word"))
+          .filteredOn(word -> user != null && user.isEnabled() && user.accepts(word))
+          .containsExactly(valid);
+    }
+  }
+
+  private void assertTimeout(String value) {
+    assertThat(nodes)
+        .extracting(node -> node.node().observed().config.directive("timeout").text())
+        .containsOnly(value);
+  }
+
+  private static List<String> differences(SimMachine node) {
+    return node.call("INFO", "replication")
+        .lines()
+        .filter(line -> line.matches("vigil_file_difference\\d+:.*"))
+        .map(line -> line.split(":", 2)[1])
+        .toList();
+  }
+
+  @Test
+  void oneNewFileIsNamedAndTwoTakeEffect() {
+    start(APP, "timeout 100");
+    String before = APP + "\ntimeout 100";
+    String after = "user a,b on >second-word\ntimeout 200";
+    SimMachine first = nodes.getFirst();
+
+    deploy(Way.REPLACE, first, before, after);
+    assertTimeout("100");
+    assertThat(differences(first))
+        .containsExactly(
+            "setting=timeout,cause=ignored", "user=a%2Cb,cause=ignored", "user=app,cause=ignored");
+    assertThat(first.log() + first.call("INFO"))
+        .contains("not in effect for timeout, the user 'a,b', the user 'app'")
+        .doesNotContain("-word", PortableUsers.hash("second-word").substring(0, 12));
+
+    deploy(Way.REPLACE, nodes.get(1), before, after);
+    assertTimeout("200");
+    assertPasswords("app");
+    assertPasswords("a,b", "second-word");
+    assertThat(differences(first)).isEmpty();
+    assertThat(differences(nodes.getLast()))
+        .hasSize(3)
+        .allMatch(line -> line.endsWith("overridden"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aMajorityRollsAPasswordBack(Way way) {
+    start(APP);
+    rollOut(way, "first-word", "second-word");
+    nodes.getFirst().require("ACL", "SETUSER", "app", "-keys");
+
+    deploy(way, nodes.getFirst(), "second-word", "first-word");
+    assertPasswords("app", "second-word");
+    assertThat(differences(nodes.getFirst())).containsExactly("user=app,cause=ignored");
+    deploy(way, nodes.getLast(), "second-word", "first-word");
+    assertPasswords("app", "first-word");
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @EnumSource
+  void whatACommandRetiredStaysRetiredWhileTheRestGoesBack(Way way) {
+    start(APP, "user batch on >first-word");
+    nodes.getFirst().require("ACL", "SETUSER", "app", "resetpass", ">second-word");
+    rollOut(way, "first-word", "second-word");
+    rollOut(way, "second-word", "first-word");
+    rollOut(Way.EDIT, "", "");
+
+    assertPasswords("app", "second-word");
+    assertPasswords("batch", "first-word");
+    nodes.forEach(node -> assertThat(differences(node)).containsExactly("user=app,cause=ignored"));
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @EnumSource
+  void aRollbackEnablesNoUserThatACommandDisabled(Way way) {
+    start(APP);
+    rollOut(way, "first-word", "second-word");
+    nodes.getFirst().require("ACL", "SETUSER", "app", "off");
+    rollOut(way, "second-word", "first-word");
+
+    assertPasswords("app");
+  }
+
+  @Test
+  void rewrittenFilesRevertNoLaterCommand() {
+    SimMachine primary = start("user app on nopass +get +@read -get").primary();
+    primary.require("CONFIG", "SET", "timeout", "100");
+    scenario.run(10);
+    nodes.forEach(node -> node.require("CONFIG", "REWRITE"));
+    primary.require("CONFIG", "SET", "timeout", "200");
+    scenario.run(1_000);
+
+    rollOut(Way.REPLACE, "", "");
+
+    assertTimeout("200");
+    assertThat(differences(primary)).containsExactly("setting=timeout,cause=overridden");
+  }
+
+  @Test
+  void aCommandThatRepeatsAnEditOutlastsItsFile() {
+    SimMachine node = start("timeout 100").node(0);
+    deploy(Way.EDIT, node, "timeout 100", "timeout 200");
+    node.require("CONFIG", "SET", "timeout", "200");
+    deploy(Way.REPLACE, node, "timeout 200", "timeout 100");
+
+    assertTimeout("200");
+  }
+
+  @Test
+  void theFoundersOwnFileCanBeOutvoted() {
+    OneLineGroup group = new OneLineGroup(scenario);
+    nodes = group.nodes();
+    // Each file is the odd one in one value, so it does not matter which node is elected.
+    for (String odd : List.of("timeout 100", APP, "user batch on >first-word")) {
+      group.add(OneLineGroup.line(3), odd);
+    }
+    group.awaitWhole();
+    scenario.run(1_500);
+
+    assertTimeout("0");
+    assertPasswords("app");
+    assertPasswords("batch");
+  }
+
+  @Tag("extended")
+  @Test
+  void newMachinesEndNoOverlapOfPasswords() {
+    SimClient operator = start("requirepass first-word").primary().connect();
+    operator.call("AUTH", "first-word");
+    assertThat(operator.call("ACL", "SETUSER", "default", ">second-word")).isEqualTo("OK");
+
+    rollOut(Way.REPLACE, "first-word", "second-word");
+
+    assertPasswords("default", "first-word", "second-word");
+  }
+
+  @Test
+  void onlyAMemberReportsItsFiles() {
+    assertThat(start().primary().call("REPLCONF", "SHARED-FILES", "user:default on"))
+        .startsWith("TRYAGAIN Only a member");
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @EnumSource
+  void shardsFollowTheFilesOfTheFirstGroup(Way way) {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, APP);
+    nodes = groups.nodes();
+    groups.shard(1).forEach(node -> deploy(way, node, "first-word", "second-word"));
+    assertPasswords("app", "first-word");
+    assertThat(differences(groups.primary(1))).containsExactly("user=app,cause=ignored");
+
+    groups.shard(0).forEach(node -> deploy(way, node, "first-word", "second-word"));
+    assertPasswords("app", "second-word");
+    rollOut(way, "second-word", "first-word");
+    assertPasswords("app", "first-word");
+    nodes.forEach(node -> assertThat(differences(node)).isEmpty());
+  }
+
+  @Test
+  void outsideAGroupARollbackNeedsThePrimarysFile() {
+    String common = "vigil-shared-state yes\nappendonly yes\nrepl-diskless-sync-delay 0\n" + APP;
+    nodes =
+        List.of(
+            scenario.server("10.0.0.2", common, "replicaof 10.0.0.1 6379"),
+            scenario.server("10.0.0.3", common, "replicaof 10.0.0.1 6379"),
+            scenario.server("10.0.0.1", common));
+    scenario.run(3_000);
+    rollOut(Way.EDIT, "first-word", "second-word");
+
+    nodes.subList(0, 2).forEach(node -> deploy(Way.EDIT, node, "second-word", "first-word"));
+    assertPasswords("app", "second-word");
+    deploy(Way.EDIT, nodes.getLast(), "second-word", "first-word");
+    assertPasswords("app", "first-word");
+  }
+
+  @Tag("extended")
+  @Test
+  void theFirstSequencesOfOperationsHold() {
+    var summary = SimMain.operator(1, 3, List.of());
+    assertThat(summary.failures()).as(summary.toString()).isEmpty();
+  }
+
+  @Tag("slow")
+  @Test
+  void everySequenceHolds() {
+    FixedSeeds.assertHold(30, seed -> SimMain.operator(seed, seed, List.of()));
+  }
+}
