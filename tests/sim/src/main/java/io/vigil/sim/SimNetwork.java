@@ -70,6 +70,9 @@ final class SimNetwork {
   /** As real sockets do. It takes many more events while memory is short. */
   boolean honorsReadLimits;
 
+  /** Each part of a message that is split at random takes the link's whole latency. */
+  boolean splitsMessages = true;
+
   SimNetwork(Scheduler scheduler, Rng rng, Trace trace) {
     this.scheduler = scheduler;
     this.rng = rng;
@@ -515,7 +518,7 @@ final class SimNetwork {
       if (target.process.isAlive() && target.process.loop().isBlocked()) {
         target.process.loop().run(this::deliverAll);
       } else {
-        deliver(!isNarrow());
+        deliver(splitsMessages && !isNarrow());
       }
     }
 

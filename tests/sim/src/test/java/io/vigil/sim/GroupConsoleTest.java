@@ -92,6 +92,7 @@ final class GroupConsoleTest {
 
   @Test
   void latencyIncludesForwardingAndTheMajority() {
+    scenario.network.splitsMessages = false;
     scenario.delay(nodes.subList(0, 1), nodes.subList(1, 3), 20, 600_000);
     write(nodes.getFirst(), 20);
     List<Long> direct = numbers(shared(), "p50");
