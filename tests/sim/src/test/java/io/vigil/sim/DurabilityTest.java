@@ -64,7 +64,7 @@ class DurabilityTest {
 
   private static List<String> dataFiles(SimMachine node) {
     return node.disk().paths().stream()
-        .filter(name -> !name.matches(".*\\.(conf|voter|ack|shared|state)"))
+        .filter(name -> !name.matches(".*\\.(conf|voter|ack|shared|state|saved)"))
         .toList();
   }
 

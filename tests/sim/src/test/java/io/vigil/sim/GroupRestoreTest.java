@@ -146,7 +146,7 @@ final class GroupRestoreTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,false", "true,false", "false,true"})
+  @CsvSource({"false,false", "true,false", "false,true", "true,true"})
   void theOtherNodesOfASelfManagedGroupSaveTheirDataAndRejoin(boolean foreignFile, boolean wiped) {
     OneLineGroup own = OneLineGroup.start(scenario, 3);
     first = own.primary();
@@ -206,17 +206,17 @@ final class GroupRestoreTest {
   }
 
   @Test
-  void acceptLossWaitsForTheSentinelsOnlyBrieflyAndOnlyForAClientThatStays() {
+  void acceptLossTakesEffectAtOnceAndOnlyOnce() {
     restoreOnAnEmptyDisk(0, 60_000);
+    first.slowFsync(20);
     SimClient leaving = first.connect().send("CONSISTENCY", "ACCEPT-LOSS");
+    SimClient second = first.connect().send("CONSISTENCY", "ACCEPT-LOSS");
     scenario.run(100);
     leaving.close();
-    SimClient staying = first.connect().send("CONSISTENCY", "ACCEPT-LOSS");
-    scenario.run(6_000);
-
-    assertThat(SimClient.text(staying.read())).isEqualTo("OK");
+    second.close();
+    scenario.run(1_000);
     assertThat(first.call("GET", KEY)).isEqualTo("backup");
-    assertThat(first.log()).filteredOn(line -> line.contains("remembers no group")).hasSize(1);
+    assertThat(first.log()).filteredOn(line -> line.contains("the only voter")).hasSize(1);
   }
 
   private void restoreOnAnEmptyDisk(int index, long sentinelsAwayMs) {

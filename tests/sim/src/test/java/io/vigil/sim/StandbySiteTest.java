@@ -87,7 +87,7 @@ class StandbySiteTest {
       group.awaitWhole();
     }
     assertThat(group.primary().call("CONSISTENCY", "SWITCH", WEST)).contains("no standby site");
-    scenario.onLog((_, line) -> assertThat(line).doesNotMatch("Voters: .*node4.*"));
+    scenario.onLog((machine, line) -> assertThat(line).doesNotMatch("Voters: .*node4.*"));
     SimMachine standby = group.add(OneLineGroup.line(4), TwoSites.line(WEST));
     sites = new TwoSites(scenario, group.nodes());
     sites.awaitEqualData();

@@ -44,6 +44,12 @@ public record Position(
   /** The log was cut at damage here, so it may have held more. */
   public static final char TRUNCATED = 't';
 
+  /** RDB files only: the writer keeps a record of its saves, unlike releases up to 0.6.0. */
+  public static final char RECORDED = 'd';
+
+  /** Handshake only: the data come from files, and not from a deployment that has kept running. */
+  public static final char COLD = 'o';
+
   /** Handshake only: the group id is final. */
   public static final char ESTABLISHED = 'e';
 

@@ -68,6 +68,9 @@ final class Founding {
         ids.add(id.substring(0, HISTORY_CHARS));
       }
     }
+    if (!group.view().isActive() && lineage.restore().fingerprint() != 0) {
+      ids.add(Long.toHexString(lineage.restore().fingerprint())); // The same preload-file.
+    }
     return new Heartbeat.Data(lineage.epoch(), ids);
   }
 

@@ -216,7 +216,9 @@ final class GroupManager implements Manager {
 
   private boolean accepts(Status peer) {
     Heartbeat said = group.roster.heartbeatOf(peer);
-    return said != null && group.founding.mayJoin(peer, said);
+    return said != null
+        && group.founding.mayJoin(peer, said)
+        && !group.provenance.isBystander(peer);
   }
 
   @Override
@@ -227,6 +229,9 @@ final class GroupManager implements Manager {
   @Override
   public boolean askedBy(Status peer, Session session) {
     boolean admitted = objectionTo(peer).isEmpty();
+    if (admitted) {
+      group.provenance.askedBy(peer);
+    }
     boolean accepted = admitted && accepts(peer);
     session.markGroupPeer();
     if (admitted) {

@@ -28,6 +28,9 @@ final class Provenance {
   /** The group of which this node is a copy. */
   private String copiedGroup = "";
 
+  /** A group that replaces this node's, and has dialed it from a member's address. */
+  private String replacement = "";
+
   // Every step asks, and the view rarely changes.
   private View judged = View.NONE;
   private boolean displaced;
@@ -56,6 +59,32 @@ final class Provenance {
 
   boolean isApart() {
     return isCopy() || isDisplaced();
+  }
+
+  void askedBy(Status peer) {
+    if (isOfAnotherGroup(peer) && peer.replaces(group.controls().status())) {
+      Address address = Address.parse(peer.nodeId());
+      replacement = address != null && isStored(group.view(), address) ? peer.group() : replacement;
+    }
+  }
+
+  /**
+   * True if one of the two groups would replace the other, but they do not name each other. A
+   * restore on a machine that has merely inherited a member's address must not reach that group.
+   */
+  boolean isBystander(Status peer) {
+    if (!isOfAnotherGroup(peer)
+        || group.roster.heartbeatOf(peer).listDigest().equals(group.founding.listDigest())) {
+      return false;
+    }
+    Status own = group.controls().status();
+    return own.replaces(peer)
+        ? listed().stream().noneMatch(each -> each.toString().equalsIgnoreCase(peer.nodeId()))
+        : peer.replaces(own) && !peer.group().equals(replacement);
+  }
+
+  private boolean isOfAnotherGroup(Status peer) {
+    return !peer.group().equals(group.view().group());
   }
 
   /** The listed addresses that this node may dial. */

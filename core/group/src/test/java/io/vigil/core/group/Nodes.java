@@ -42,7 +42,7 @@ final class Nodes {
     List<String> names = List.of(sites.split(">"));
     Sites both = new Sites(names.getFirst(), names.getLast(), switches, members);
     return new View(
-        "group", epoch, 1, voters(voters), "", List.of(removed), View.Loss.NONE, 0, both);
+        "group", epoch, 1, voters(voters), "", List.of(removed), View.Loss.NONE, 0, both, false);
   }
 
   static List<Peer> all(String text) {

@@ -70,6 +70,16 @@ public record Lifecycle(
   }
 
   @Override
+  public boolean remembersGroup() {
+    return replication.member.wasInGroup();
+  }
+
+  @Override
+  public void seeded(Position position, String formerView) {
+    replication.member.seeded(position, formerView);
+  }
+
+  @Override
   public void repair(Runnable done) {
     replication.member.beginRepair(done);
   }

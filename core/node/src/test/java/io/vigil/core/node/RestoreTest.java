@@ -202,6 +202,33 @@ class RestoreTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noCrashDuringASaveMakesItsFileLookLikeACopy(boolean upgraded) {
+    MemoryDisk disk = ownFiles("");
+    byte[] backup = disk.bytes("dump.rdb");
+    disk.put("dump.rdb.member", new byte[0]);
+    if (upgraded) {
+      disk.delete("dump.rdb.saved");
+    }
+    List<MemoryDisk> crashes = new ArrayList<>();
+    disk.onChange(() -> crashes.add(disk.copy()));
+    CommandTester node = new CommandTester("", disk);
+    for (String save : List.of("SAVE", "BGSAVE")) {
+      node.run("SET", "key", save);
+      node.run(save);
+      node.world().advanceMs(200);
+    }
+    assertThat(crashes).hasSizeGreaterThan(10).noneMatch(RestoreTest::looksCopied);
+
+    disk.put("dump.rdb", backup);
+    assertThat(looksCopied(disk)).isTrue();
+  }
+
+  private static boolean looksCopied(MemoryDisk disk) {
+    return start("", disk).world().logged().stream().anyMatch(line -> line.contains("last wrote"));
+  }
+
   @Test
   void aRestoreReplacesADamagedAof() {
     MemoryDisk disk = withBackup(ownFiles(AOF), COPY, "backup");

@@ -452,6 +452,7 @@ public final class Consensus {
     flag(flags, Status.BUSY, !granted && (ballot.isPending() || isElecting()));
     flag(flags, Status.RECOVERS, state instanceof Candidate each && each.isRecovering());
     flag(flags, Status.DAMAGED, log.isDamaged());
+    flag(flags, Status.REPLACEMENT, view.replacement());
     flag(flags, Status.LONG_LEASE, view.leaseMs() > ReadLease.MIN_MS);
     flags.append(Status.FITS_LEASE).append(manager.flags());
     flag(flags, Status.GRANTED, granted);
@@ -791,6 +792,9 @@ public final class Consensus {
     voter.renew(env.entropy().nextId());
     String slots = manager.nominatesItself() && !forks ? view.slots() : manager.initialSlots();
     View alone = new View(group, epoch, view.version() + 1, List.of(asVoter()), slots);
+    if (!forks && formation.replacesUnknownGroup()) {
+      alone = alone.asReplacement();
+    }
     if (view.sites().exist() && !forks) {
       alone = alone.withSites(view.sites().ledBy(new Sites.Member(asVoter(), manager.site())));
     }

@@ -5,10 +5,8 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.CommandSpec.command;
 
-import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
-import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -81,30 +79,12 @@ public final class ConsistencyCommand {
       return;
     }
     requireLoss();
-    if (node.formation.awaitsPeers() && in.mayBlock()) {
-      acceptLossLater(in.defer());
-      return;
-    }
     in.reply().ok(); // First, because a promotion disconnects the clients.
-    force();
-  }
-
-  private void acceptLossLater(Deferred later) {
-    if (!later.isAwaited()) {
-      return;
+    boolean repeated = node.isNewPrimary() && node.view().voters().size() == 1;
+    if (!repeated) {
+      node.manager.takeOver();
+      node.acceptLoss(node.manager.isApart());
     }
-    if (node.formation.awaitsPeers() || node.log.isBusy()) {
-      node.env.timers().schedule(Consensus.TICK_MS, () -> acceptLossLater(later));
-      return;
-    }
-    try {
-      requireLoss();
-    } catch (CommandError e) {
-      later.complete(reply -> reply.error(e.text()));
-      return;
-    }
-    later.complete(ReplyWriter::ok);
-    force();
   }
 
   private void requireLoss() {
@@ -122,11 +102,6 @@ public final class ConsistencyCommand {
     }
   }
 
-  private void force() {
-    node.manager.takeOver();
-    node.acceptLoss(node.manager.isApart());
-  }
-
   private void switchSite(Invocation in) {
     boolean force = in.count() == 4 && in.is(3, "FORCE");
     if (in.count() > 3 && !force) {
@@ -142,7 +117,7 @@ public final class ConsistencyCommand {
     Leadership leadership = node.leadership();
     if (leadership == null) {
       requireBestSurvivor();
-      if (!node.manager.isApart()) {
+      if (!node.manager.isApart() && !node.formation.holdsForeignCopy()) {
         throw new CommandError(
             "ERR This node is neither a primary nor a copy with a vigil-group line of its own");
       }

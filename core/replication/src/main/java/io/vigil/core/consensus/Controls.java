@@ -42,6 +42,11 @@ public final class Controls {
     return VoterState.savedPromise(node.env, node.storage.voterFile());
   }
 
+  /** True if this node belonged to a group in its last run. Reads a file. */
+  public boolean hasSavedGroup() {
+    return VoterState.hasSavedGroup(node.env, node.storage.voterFile());
+  }
+
   /** A node of this group that refuses this one's login has proved that it is in that epoch. */
   public void heardOfEpoch(long epoch) {
     node.forced.heard(epoch);

@@ -136,7 +136,7 @@ public final class Discards {
         source != null
             && node.leadership() == null
             && source.has(Status.COMPLETE)
-            && source.group().equals(node.view().group())
+            && (source.group().equals(node.view().group()) || source.replaces(node.status()))
             && !held.isAfter(source.position()),
         "a member gives up its data without a later copy");
     if (reason != Reason.INCLUDED) {

@@ -67,7 +67,7 @@ record ForcedPromotions(Consensus node) {
   void heard(Status peer) {
     if (peer.group().isEmpty()
         ? peer.has(Status.FORMED)
-        : peer.group().equals(node.view().group())) {
+        : peer.group().equals(node.view().group()) || peer.replaces(node.status())) {
       heard(peer.promised());
     }
   }

@@ -23,9 +23,6 @@ final class Formation {
   /** A primary asks for a missing voter several times a second. */
   private static final long SOUGHT_MS = 5_000;
 
-  /** Running Sentinels reconnect every second, and then name a node's peers at once. */
-  private static final long SENTINELS_MS = 5_000;
-
   enum Verdict {
     FORM,
     GROUP_LOST,
@@ -49,7 +46,7 @@ final class Formation {
   /** That of the backup which this run has restored. It may be any group's. */
   private View backupView = View.NONE;
 
-  private long restoredMs;
+  private boolean restored;
 
   Formation(Consensus node) {
     this.node = node;
@@ -71,34 +68,39 @@ final class Formation {
 
   void restoredFrom(View view) {
     backupView = view;
-    restoredMs = node.nowMs();
+    restored = true;
   }
 
-  /** True while {@link #forcedGroup} would decide without peers that are about to be named. */
-  boolean awaitsPeers() {
-    return backupView.isActive()
-        && node.voter.group().isEmpty()
-        && !node.manager.knowsAllPeers()
-        && node.manager.peers().isEmpty()
-        && node.nowMs() - restoredMs < SENTINELS_MS;
+  /** True if this node has no group, and holds a file from one at other addresses. */
+  boolean holdsForeignCopy() {
+    return backupView.isActive() && node.voter.group().isEmpty() && !isBackupOfPeers();
+  }
+
+  /** Whether ACCEPT-LOSS overrules peers of any group. A node that is merely empty does not. */
+  boolean replacesUnknownGroup() {
+    return node.view().isActive() ? node.view().replacement() : restored || node.log.isIntact();
+  }
+
+  private boolean isBackupOfPeers() {
+    List<Address> known = new ArrayList<>(node.manager.peers());
+    known.add(node.manager.ownAddress());
+    return backupView.hasMajorityAt(known);
   }
 
   /**
-   * The group that ACCEPT-LOSS continues on a node that remembers none. Only that group's nodes
-   * give way to the forced epoch, so it must be the backup's if its voters are this node's peers.
+   * The group that ACCEPT-LOSS continues on a node that remembers none. Nodes of release 0.6.0 give
+   * way only within their group, so it is the backup's if possible.
    */
   String forcedGroup() {
-    List<Address> known = new ArrayList<>(node.manager.peers());
-    known.add(node.manager.ownAddress());
-    if (backupView.hasMajorityAt(known)) {
+    if (isBackupOfPeers()) {
       return backupView.group();
     }
-    node.env
-        .log()
-        .warning(
-            "This node remembers no group, so it starts a new one. Nodes that still have the data"
-                + " of an earlier group will not join it, and can elect a second primary. Start"
-                + " them only with empty data directories.");
+    String peers =
+        replacesUnknownGroup()
+            ? "Its former peers will save their data and join it."
+            : "It has no data, so nodes that have those of an earlier group will not join it, and"
+                + " can elect a second primary. Start them only with empty data directories.";
+    node.env.log().warning("This node remembers no group, so it starts a new one. " + peers);
     return node.env.entropy().nextId();
   }
 

@@ -113,7 +113,9 @@ final class Leader implements State {
   }
 
   private boolean belongsHere(Status peer) {
-    return node.view().contains(peer.id()) || node.view().group().equals(peer.group());
+    return node.view().contains(peer.id())
+        || node.view().group().equals(peer.group())
+        || node.status().replaces(peer);
   }
 
   private List<String> announcement(Status peer) {

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Generations;
 import io.vigil.core.propagation.Position;
 
 /**
@@ -87,6 +88,9 @@ public record Status(
    * Its view has a longer read lease, which release 0.4.0 drops when it stores or passes one on.
    */
   static final char LONG_LEASE = 'k';
+
+  /** Its group was forced on a restored node that did not know which group its peers are in. */
+  static final char REPLACEMENT = 'p';
 
   private static final int FIELDS = 9;
 
@@ -194,15 +198,38 @@ public record Status(
 
   /** False if the two belong to different groups, as after the reuse of an address. */
   public boolean isRelatedTo(Status other) {
-    boolean sameOrigin = origin.isEmpty() || other.origin.isEmpty() || origin.equals(other.origin);
     return sharesGroupWith(other)
-        || (sameOrigin && !(holdsFormedView() && other.holdsFormedView()));
+        || (mayShareOrigin(other) && !(holdsFormedView() && other.holdsFormedView()))
+        || replaces(other)
+        || other.replaces(this);
+  }
+
+  private boolean mayShareOrigin(Status other) {
+    return origin.isEmpty() || other.origin.isEmpty() || origin.equals(other.origin);
+  }
+
+  /** True if ACCEPT-LOSS has put this node's group in the place of the other's, under a new id. */
+  public boolean replaces(Status other) {
+    return holdsFormedView()
+        && mayShareOrigin(other)
+        && other.yieldsTo(group, position.epoch(), has(REPLACEMENT));
+  }
+
+  /** A replacement and the group that it meets count as one, so the later generation holds. */
+  boolean yieldsTo(String otherGroup, long epoch, boolean isReplacement) {
+    return (isReplacement || has(REPLACEMENT))
+        && holdsFormedView()
+        && !group.equals(otherGroup)
+        && Generations.separate(position.epoch(), epoch);
   }
 
   /** True if this log is later than {@code other}'s, and so has all that can commit of that one. */
   public boolean isAheadOf(Status other) {
     if (sharesGroupWith(other)) {
       return position.isAfter(other.position);
+    }
+    if (replaces(other)) {
+      return true;
     }
     return has(ACTIVE)
         && !other.holdsFormedView()

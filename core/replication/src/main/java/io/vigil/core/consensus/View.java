@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param loss the last election that may have lost acknowledged writes; see {@link Recovery}
  * @param leaseMs the length of the {@link ReadLease}
  * @param sites which nodes are in which site, if there is a standby site
+ * @param replacement see {@link Status#REPLACEMENT}
  */
 public record View(
     String group,
@@ -37,14 +38,25 @@ public record View(
     List<String> removed,
     Loss loss,
     long leaseMs,
-    Sites sites) {
+    Sites sites,
+    boolean replacement) {
   public static final View NONE = new View("", 0, 0, List.of(), "");
 
   private static final int FIELDS = 5;
   private static final int MAX_REMOVED = 32;
 
   public View(String group, long epoch, long version, List<Voter> voters, String slots) {
-    this(group, epoch, version, voters, slots, List.of(), Loss.NONE, ReadLease.MIN_MS, Sites.NONE);
+    this(
+        group,
+        epoch,
+        version,
+        voters,
+        slots,
+        List.of(),
+        Loss.NONE,
+        ReadLease.MIN_MS,
+        Sites.NONE,
+        false);
   }
 
   /** The epoch that began without acknowledged writes, and when, in seconds since 1970. */
@@ -117,7 +129,8 @@ public record View(
             removed,
             loss,
             leaseMs,
-            sites);
+            sites,
+            fields.length > FIELDS + 4 && fields[FIELDS + 4].equals("1"));
   }
 
   public String encode() {
@@ -126,6 +139,7 @@ public record View(
     rest.add(loss.epoch > 0 ? loss.epoch + "/" + loss.seconds : "");
     rest.add(leaseMs > ReadLease.MIN_MS ? Long.toString(leaseMs) : "");
     rest.add(sites.exist() ? sites.encode() : "");
+    rest.add(replacement ? "1" : "");
     while (rest.size() > 1 && rest.getLast().isEmpty()) {
       rest.removeLast();
     }
@@ -235,6 +249,15 @@ public record View(
     return group.isEmpty() ? random : random.substring(0, half) + group.substring(0, half);
   }
 
+  View asReplacement() {
+    return new View(group, epoch, version, voters, slots, removed, loss, leaseMs, sites, true);
+  }
+
+  /** As {@link Status#replaces}, whatever the nodes' origins. */
+  public boolean replacesGroupOf(Status other) {
+    return isFormed() && other.yieldsTo(group, epoch, replacement);
+  }
+
   /** True if CONSISTENCY FORK has made that group from this one. */
   public boolean isOriginOf(String other) {
     return isActive()
@@ -257,15 +280,18 @@ public record View(
   }
 
   View inEpoch(long next) {
-    return new View(group, next, version, voters, slots, removed, loss, leaseMs, sites);
+    return new View(
+        group, next, version, voters, slots, removed, loss, leaseMs, sites, replacement);
   }
 
   View withLoss(Loss next) {
-    return new View(group, epoch, version, voters, slots, removed, next, leaseMs, sites);
+    return new View(
+        group, epoch, version, voters, slots, removed, next, leaseMs, sites, replacement);
   }
 
   View withLease(long nextMs) {
-    return new View(group, epoch, version + 1, voters, slots, removed, loss, nextMs, sites);
+    return new View(
+        group, epoch, version + 1, voters, slots, removed, loss, nextMs, sites, replacement);
   }
 
   /** Orders the views of one group as its log does. */
@@ -285,7 +311,16 @@ public record View(
 
   View withVoters(List<Voter> next) {
     return new View(
-        group, epoch, version + 1, List.copyOf(next), slots, removed, loss, leaseMs, sites);
+        group,
+        epoch,
+        version + 1,
+        List.copyOf(next),
+        slots,
+        removed,
+        loss,
+        leaseMs,
+        sites,
+        replacement);
   }
 
   public View withNames(UnaryOperator<String> byId) {
@@ -297,11 +332,21 @@ public record View(
             .map(each -> new Sites.Member(renamed.get(each.node().id()), each.site()))
             .toList();
     return new View(
-        group, epoch, version, named, slots, removed, loss, leaseMs, sites.withMembers(placed));
+        group,
+        epoch,
+        version,
+        named,
+        slots,
+        removed,
+        loss,
+        leaseMs,
+        sites.withMembers(placed),
+        replacement);
   }
 
   View withSites(Sites next) {
-    return new View(group, epoch, version + 1, voters, slots, removed, loss, leaseMs, next);
+    return new View(
+        group, epoch, version + 1, voters, slots, removed, loss, leaseMs, next, replacement);
   }
 
   View without(Voter voter) {
@@ -310,7 +355,16 @@ public record View(
 
   View withSlots(String next) {
     return new View(
-        group, epoch, version == 0 ? 0 : version + 1, voters, next, removed, loss, leaseMs, sites);
+        group,
+        epoch,
+        version == 0 ? 0 : version + 1,
+        voters,
+        next,
+        removed,
+        loss,
+        leaseMs,
+        sites,
+        replacement);
   }
 
   /** Marks these ids as removed; the voters stay as they are. */
@@ -318,6 +372,15 @@ public record View(
     List<String> all = Stream.concat(removed.stream(), ids.stream()).distinct().toList();
     List<String> kept = all.subList(Math.max(0, all.size() - MAX_REMOVED), all.size());
     return new View(
-        group, epoch, version + 1, voters, slots, List.copyOf(kept), loss, leaseMs, sites);
+        group,
+        epoch,
+        version + 1,
+        voters,
+        slots,
+        List.copyOf(kept),
+        loss,
+        leaseMs,
+        sites,
+        replacement);
   }
 }

@@ -132,6 +132,19 @@ final class VoterState {
     }
   }
 
+  /** False only if there is no such voter file, or it certainly names no group. */
+  static boolean hasSavedGroup(Env env, String path) {
+    try {
+      if (!env.disk().exists(path)) {
+        return false;
+      }
+      String[] fields = env.disk().readText(path).split(" ", -1);
+      return fields.length < FIELDS || !fields[3].equals(NO_GROUP);
+    } catch (IOException reportedByLoad) {
+      return true;
+    }
+  }
+
   /** Empty until the node takes part in strong mode. */
   String id() {
     return id;

@@ -50,6 +50,11 @@ public record SyncOffer(Position start, String previousId, String voter) {
         || (own.replicationId().equals(previousId) && own.offset() <= start.offset());
   }
 
+  /** True if the primary's data come from a restore that the node at {@code own} has missed. */
+  public boolean undoes(Position own) {
+    return own.has(Position.SYNCED) && start.restore().timeMs() > own.restore().timeMs();
+  }
+
   /**
    * True if the primary may lack writes of the node at {@code own}.
    *

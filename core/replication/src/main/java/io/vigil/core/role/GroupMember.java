@@ -3,6 +3,7 @@ package io.vigil.core.role;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.ConsensusInfo;
+import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.Handshakes;
 import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Status;
@@ -43,7 +44,8 @@ public final class GroupMember {
       if (voter != null && view.hasMember(voter.id())) {
         return MEMBER;
       }
-      return restored && sharesGroup(voter, view) ? MEMBER_BEFORE_RESTORE : STRANGER;
+      boolean replaced = voter != null && view.replacesGroupOf(voter);
+      return replaced || (restored && sharesGroup(voter, view)) ? MEMBER_BEFORE_RESTORE : STRANGER;
     }
   }
 
@@ -52,6 +54,7 @@ public final class GroupMember {
   }
 
   private final Replication node;
+  private boolean seeded;
 
   GroupMember(Replication node) {
     this.node = node;
@@ -60,6 +63,19 @@ public final class GroupMember {
   /** True if this node took part in strong mode in its last run. */
   public boolean wasVoter() {
     return node.consensus().hasVoterFile();
+  }
+
+  /** True if its voter file names a group. */
+  public boolean wasInGroup() {
+    return new Controls(node.consensus()).hasSavedGroup();
+  }
+
+  /** Lets the first AOF have the position of the RDB file that it is made from. */
+  public void seeded(Position position, String formerView) {
+    seeded = true;
+    node.lineage.loaded(position);
+    node.stream.resumeAt(position.offset());
+    node.consensus().restoredFrom(formerView);
   }
 
   /** The node starts without its damaged files, and runs {@code repaired} once it has data. */
@@ -92,6 +108,13 @@ public final class GroupMember {
     boolean restored = origin == Origin.BACKUP;
     if (origin != Origin.OWN_FILES) {
       node.takeover.restoredHere();
+    }
+    if (seeded) {
+      node.stream.resumeAt(0); // The stored offset is added below.
+    }
+    node.copied.loaded(stored, origin);
+    if (origin == Origin.EARLIER_RESTORE) {
+      node.consensus().restoredFrom("");
     }
     String view = stored == null || restored ? "" : stored.view();
     boolean truncated = stored != null && stored.has(Position.TRUNCATED);
@@ -161,8 +184,10 @@ public final class GroupMember {
       if (objection.isPresent()) {
         throw new CommandError("NOMASTERLINK Strong consistency: " + objection.get().text());
       }
+      View view = node.consensus().view();
       boolean knowsId =
-          theirs.has(Position.ESTABLISHED) && sharesGroup(voter, node.consensus().view());
+          theirs.has(Position.ESTABLISHED)
+              && (sharesGroup(voter, view) || view.replacesGroupOf(voter));
       if (knowsId && lineage.awaitsGroupId()) {
         lineage.join(theirs.group());
       }
@@ -178,7 +203,12 @@ public final class GroupMember {
 
     if (replica.position() != null) {
       long epochStart = Math.max(0, node.stream.secondIdLimit() - 1);
-      String position = lineage.announced().at(epochStart).encode();
+      String position =
+          lineage
+              .announced()
+              .with(Position.COLD, lineage.isAfterFullStop() && !node.copied.isHeld())
+              .at(epochStart)
+              .encode();
       PrimarySide.say(
           replica,
           SyncOffer.PREFIX

@@ -62,6 +62,7 @@ public final class Replication {
   Consumer<Invocation> sharedFiles;
   private Runnable afterRelease;
   final Fence fence;
+  final RestoreByCopy copied = new RestoreByCopy(this);
   final RestoreTakeover takeover = new RestoreTakeover(this);
   final RoleSwitch roleSwitch;
   GroupEntry entry = GroupEntry.NONE;
@@ -237,6 +238,11 @@ public final class Replication {
   /** True for a primary that serves, and for a replica whose acknowledgements count. */
   public boolean isInWorkingGroup() {
     return consensus.isServing() || consensus.handshakes().isVoting();
+  }
+
+  /** True on a node with data from a file, until a group has taken or replaced them. */
+  public boolean holdsDataBeforeGroup() {
+    return !consensus.view().isActive() && !role.isReplica() && !data.isEmpty();
   }
 
   /** See {@link Consensus#sharedStateSaving}. */

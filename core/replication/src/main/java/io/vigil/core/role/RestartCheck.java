@@ -190,6 +190,13 @@ public final class RestartCheck {
             .schedule(
                 delayMs,
                 () -> {
+                  if (node.copied.isUndecided()
+                      && node.lineage.isWatched()
+                      && uptimeMs() < WAIT_MANAGED_MS) {
+                    // The Sentinels may be about to point this node at its successor.
+                    await(WAIT_MANAGED_MS - uptimeMs());
+                    return;
+                  }
                   node.log().warning(reason + ": serving the data that this node loaded.");
                   // A manager that arrives late may still know of replicas to wait for.
                   finish(expected < 0 && !isBehind() ? State.UNCHECKED : State.SERVING);
@@ -205,6 +212,9 @@ public final class RestartCheck {
     stop();
     state = next;
     ahead.clear();
+    if (!node.role.isReplica()) {
+      node.copied.served();
+    }
     node.sessions.pause().resume(ClientPause.Purpose.STALE);
     resumeClients();
   }
@@ -274,6 +284,9 @@ public final class RestartCheck {
         || node.safeguards().electsPrimary()) {
       return false;
     }
+    if (!isBehind()) {
+      node.copied.identifyBy(theirs);
+    }
     RestoreId own = node.lineage.restore();
     if (state == State.RESTORED && own.repeats(theirs.restore())) {
       node.log().warning("The group has restored this backup before, and keeps its newer data.");
@@ -282,7 +295,11 @@ public final class RestartCheck {
       state = State.UNCHECKED;
       return false;
     }
-    boolean overrides = !isBehind() && own.supersedes(theirs.restore(), node.env.clock().wallMs());
+    boolean overrides =
+        !isBehind()
+            && (node.copied.isHeld()
+                ? node.copied.overridesReplica(theirs)
+                : own.supersedes(theirs.restore(), node.env.clock().wallMs()));
     if (overrides) {
       outrank(theirs);
     }

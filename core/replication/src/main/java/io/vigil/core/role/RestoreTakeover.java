@@ -1,6 +1,7 @@
 package io.vigil.core.role;
 
 import io.vigil.core.base.Invariant;
+import io.vigil.core.persist.load.CopiedFile;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.replication.SyncOffer;
@@ -64,14 +65,20 @@ final class RestoreTakeover {
   boolean refuses(SyncOffer offer) {
     Lineage lineage = node.lineage;
     Position primary = offer == null ? null : offer.start();
-    RestoreId own = pending && !node.replica.holdsOtherData() ? lineage.restore() : RestoreId.NONE;
+    boolean claims =
+        pending
+            && !node.replica.holdsOtherData()
+            && (!node.copied.isHeld() || node.copied.overridesPrimary(primary));
+    RestoreId own = claims ? lineage.restore() : RestoreId.NONE;
     boolean strong = offer != null && (offer.voter() != null || node.consensus().takesPart());
     Verdict verdict = Verdict.of(own, primary, strong, node.env.clock().wallMs());
-    if (verdict == Verdict.COPY_IN_STRONG_GROUP) {
+    if (verdict == Verdict.COPY_IN_STRONG_GROUP
+        && own.fingerprint() != primary.restore().fingerprint()) {
       node.log()
           .warning(
-              "The primary's data replace the restored backup. To restore a strongly consistent"
-                  + " group, stop its other nodes and run CONSISTENCY ACCEPT-LOSS.");
+              "The primary's data replace the restored backup, because the group was not stopped"
+                  + " for CONSISTENCY ACCEPT-LOSS."
+                  + CopiedFile.ADVICE);
     }
     if (verdict != Verdict.TAKE_OVER) {
       cancel();

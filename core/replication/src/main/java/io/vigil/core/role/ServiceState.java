@@ -233,7 +233,9 @@ public final class ServiceState implements Obstacle.Source {
   /** This replica has lost its primary, and must not serve what it has. */
   public boolean isStale() {
     return node.replica.isStale()
-        && (!node.settings.replicaServeStaleData.get() || node.repair.isPending());
+        && (!node.settings.replicaServeStaleData.get()
+            || node.repair.isPending()
+            || node.copied.isWithheld());
   }
 
   /** The brief pauses of a role change or a slot migration do not count. */

@@ -104,6 +104,9 @@ final class DurabilityLevel {
   }
 
   private boolean needsFile() {
+    if (node.holdsDataBeforeGroup() && !file.exists()) {
+      return false; // The next start would load it instead of the RDB file that has those data.
+    }
     return settings.durability() == Durability.MEMORY
         || settings.isMemoryOnly()
         || (cleaning && !deleting && file.exists());

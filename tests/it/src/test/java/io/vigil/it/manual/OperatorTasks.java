@@ -79,7 +79,7 @@ abstract class OperatorTasks {
   }
 
   void flushAndRestoreFile(boolean losesDirectory) throws IOException {
-    Terminal.Steps steps = terminal.steps("docs/backup.md#restore-a-file").next();
+    Terminal.Steps steps = terminal.steps("docs/backup.md#restore-a-file-at-startup").next();
     steps.run("redis-cli -e -h db1 flushall").next();
     if (losesDirectory) {
       steps.run("rm -r db1/var/lib/vigil/*");

@@ -101,7 +101,7 @@ class RestoreFileIT extends OperatorTasks {
 
   /** Takes the two blocks that the page offers for these modes. The key is in db1's slots. */
   private void copyThenOverwrite() throws IOException {
-    List<Page.Block> blocks = Page.read("docs/backup.md#restore-a-file").blocks();
+    List<Page.Block> blocks = Page.read("docs/backup.md#restore-a-file-at-startup").blocks();
     terminal.run("redis-cli -e -h db1 set b copied");
     terminal.run(blocks.getFirst().lines());
     terminal.run("cp copy.rdb db1/var/lib/vigil; redis-cli -e -h db1 set b wrong");

@@ -187,7 +187,8 @@ final class AppendOnlyStart {
                   + path
                   + " is not loaded. A copy is in "
                   + replaced.directory()
-                  + "; preload-file can restore it.");
+                  + "."
+                  + CopiedFile.ADVICE);
     }
   }
 

@@ -4,6 +4,8 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.SaveRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -22,6 +24,7 @@ public final class DamagedFiles {
   private final Env env;
   private final Settings settings;
   private final AofFiles aof;
+  private final Persistence persistence;
 
   /** Fixed at the start, since {@code dbfilename} can change. */
   private String marker;
@@ -29,7 +32,8 @@ public final class DamagedFiles {
   /** The last argument of {@link #recordManaged}, or null. */
   private Boolean recordedManaged;
 
-  DamagedFiles(Env env, Settings settings, AofFiles aof) {
+  DamagedFiles(Env env, Settings settings, AofFiles aof, Persistence persistence) {
+    this.persistence = persistence;
     this.env = env;
     this.settings = settings;
     this.aof = aof;
@@ -71,12 +75,17 @@ public final class DamagedFiles {
     }
     recordedManaged = managed;
     Disk disk = env.disk();
+    SaveRecord saves = persistence.saveRecord();
     String path = settings.dbFilename.get() + MEMBER_SUFFIX;
     env.offload()
         .run(
             LANE,
             () -> {
+              if (managed) {
+                saves.begin();
+              }
               if (managed && !disk.exists(path)) {
+
                 disk.create(path).close();
                 disk.syncDirectory(".");
               } else if (!managed) {

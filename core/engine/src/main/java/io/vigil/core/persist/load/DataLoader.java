@@ -12,6 +12,7 @@ import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Sessions;
+import java.io.IOException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -44,7 +45,7 @@ public final class DataLoader {
     this.data = data;
     this.sessions = sessions;
     this.runner = runner;
-    this.damaged = new DamagedFiles(env, settings, aof.files());
+    this.damaged = new DamagedFiles(env, settings, aof.files(), persistence);
   }
 
   /** Where the data of a start come from. */
@@ -54,6 +55,10 @@ public final class DataLoader {
     /** The node's own files, after a restore at an earlier start. */
     EARLIER_RESTORE,
 
+    /** An RDB file that somebody has copied into place. */
+    COPY,
+    /** See {@link FileSource#UNKNOWN}. */
+    UNKNOWN_FILE,
     /** {@code preload-file}, for the first time. */
     BACKUP
   }
@@ -76,6 +81,12 @@ public final class DataLoader {
     /** True if it keeps its own record of what it has acknowledged. */
     boolean isVoter();
 
+    /** True if that record names a group. */
+    boolean remembersGroup();
+
+    /** A group may form with the loaded data, which are about to be saved with this position. */
+    void seeded(Position position, String formerView);
+
     /** It starts without its damaged files, and runs {@code done} once it has data again. */
     void repair(Runnable done);
 
@@ -89,6 +100,7 @@ public final class DataLoader {
     BiConsumer<Position, Origin> done =
         (position, origin) -> {
           loading.ownFiles(false);
+          beginSaveRecord();
           if (damaged.awaitRepair()) {
             owner.repair(damaged::repaired);
           }
@@ -97,11 +109,12 @@ public final class DataLoader {
             ready.run();
           }
         };
+    boolean wasPrimary = !isReplica || record.hasHandedOver();
     if (settings.preloadFile.get().isEmpty()) {
       record.started(); // Before any client is forwarded, since it may fsync.
 
       loading.ownFiles(true);
-      loadOwnFiles(isReplica, owner, position -> done.accept(position, Origin.OWN_FILES));
+      loadDirectory(isReplica, wasPrimary, owner, done);
     } else {
       new Restore(env, settings, persistence, aof, loading, this)
           .start(
@@ -114,13 +127,50 @@ public final class DataLoader {
     }
   }
 
-  void loadOwnFiles(boolean isReplica, Owner owner, Consumer<Position> done) {
+  /** A node that has not saved yet must notice a copied file too. */
+  private void beginSaveRecord() {
+    if (settings.clusterEnabled.get() || settings.appendOnly.get() || settings.vigilGroup.isSet()) {
+      try {
+        persistence.saveRecord().begin();
+      } catch (IOException e) {
+        env.log().notice("Cannot start the record of saves: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Loads the files in the data directory, whoever has put them there. */
+  void loadDirectory(
+      boolean isReplica, boolean wasPrimary, Owner owner, BiConsumer<Position, Origin> done) {
+    boolean managed = settings.clusterEnabled.get() || damaged.wasManaged();
+    CopiedFile file = new CopiedFile(env, persistence.saveRecord(), managed);
+    file.examine(owner.isVoter());
+    boolean usesRdb = !settings.vigilGroup.isSet() && !settings.appendOnly.get();
+    boolean plain = usesRdb && !owner.isVoter();
+    boolean restores = plain && file.mayMeetSafeguards();
+    if (restores) {
+      loading.ownFiles(false);
+    }
+    Consumer<Position> loaded =
+        position -> {
+          if (restores) {
+            file.loaded(position, isReplica, wasPrimary, done);
+          } else if (plain) {
+            file.adopt();
+            done.accept(position, file.ordinaryOrigin());
+          } else if (usesRdb && file.isCopy()) {
+            file.warn(CopiedFile.ON_VOTER);
+            done.accept(
+                position == null ? null : position.withRestore(RestoreId.NONE), Origin.COPY);
+          } else {
+            done.accept(position, Origin.OWN_FILES);
+          }
+        };
     DataFileLoad.Owner rdbOwner =
         new DataFileLoad.Owner() {
           @Override
           public boolean recoversFromDamage() {
             boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
-            return member && startOver(() -> loadOwnFiles(isReplica, owner, done));
+            return member && startOver(() -> loadDirectory(isReplica, wasPrimary, owner, done));
           }
 
           @Override
@@ -130,20 +180,24 @@ public final class DataLoader {
 
           @Override
           public void expired(int database, byte[] key) {
-            owner.expired(database, key);
+            if (!restores) {
+              owner.expired(database, key);
+            }
           }
 
           @Override
           public void loaded(FileFacts facts) {
-            done.accept(facts == null ? null : facts.position());
+            loaded.accept(facts == null ? null : facts.position());
           }
         };
-    GroupFiles files = new GroupFiles(env, settings, aof, this);
+    GroupFiles files = new GroupFiles(env, settings, aof, this, file, owner);
     if (settings.vigilGroup.isSet() || (settings.appendOnly.get() && files.hasOnlySeed())) {
-      files.load(!isReplica && !owner.isVoter(), rdbOwner, done);
+      files.load(isReplica, rdbOwner, loaded);
     } else if (settings.appendOnly.get()) {
-      appendOnly().run(done, rdbOwner);
+      file.warn(CopiedFile.BESIDE_AOF);
+      appendOnly().run(loaded, rdbOwner);
     } else if (appendOnly().findFiles(rdbOwner)) {
+
       loadRdb(persistence.settings().dbFilename.get(), isReplica, rdbOwner);
     }
   }

@@ -22,34 +22,39 @@ import java.util.function.Consumer;
  * Loads the files of a node with {@code vigil-group}. That line turns the AOF on, so unlike {@code
  * appendonly yes} it must not hide the RDB file of a server that has had no AOF.
  */
-record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loader) {
-
-  /**
-   * @param onlyCopy false if this node has been a voter, or gets its data from a primary anyway
-   */
-  void load(boolean onlyCopy, DataFileLoad.Owner owner, Consumer<Position> done) {
+record GroupFiles(
+    Env env,
+    Settings settings,
+    AppendOnlyFile aof,
+    DataLoader loader,
+    CopiedFile copied,
+    DataLoader.Owner node) {
+  void load(boolean isReplica, DataFileLoad.Owner owner, Consumer<Position> done) {
     String rdb = settings.dbFilename.get();
     StateFile state = new StateFile(env.disk(), settings);
     try {
       // The files say at which level the node last ran; its configuration may be older.
       if (state.exists() && !env.disk().exists(aof.files().manifestPath())) {
         settings.keepFilesFor(Durability.MEMORY);
+        copied.warn("At vigil-group-durability memory, a member does not load it.");
         done.accept(loadState(state));
         return;
       }
       if (settings.isMemoryOnly() && !hasAof()) {
-        loader.loadRdb(rdb, true, owner);
+        loader.loadRdb(rdb, true, fromRdb(isReplica, owner, done));
         return;
       }
       if (settings.isMemoryOnly()) {
         settings.keepFilesFor(Durability.EVERYSEC);
       }
       if (env.disk().exists(rdb) && !hasAof()) {
-        loader.loadRdb(rdb, true, converting(owner));
+        loader.loadRdb(rdb, true, fromRdb(isReplica, owner, done));
         return;
       }
+      copied.warn(CopiedFile.BESIDE_AOF);
       boolean mayHideRdb =
-          onlyCopy
+          !isReplica
+              && !node.isVoter()
               && settings.appendOnly.isImplied()
               && env.disk().exists(rdb)
               && loader.unlisted().holdsData(rdb);
@@ -105,7 +110,8 @@ record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loa
         || !aof.files().find().isEmpty();
   }
 
-  private DataFileLoad.Owner converting(DataFileLoad.Owner owner) {
+  private DataFileLoad.Owner fromRdb(
+      boolean isReplica, DataFileLoad.Owner owner, Consumer<Position> done) {
     return new DataFileLoad.Owner() {
       @Override
       public boolean recoversFromDamage() {
@@ -114,11 +120,49 @@ record GroupFiles(Env env, Settings settings, AppendOnlyFile aof, DataLoader loa
 
       @Override
       public void loaded(FileFacts facts) {
-        if (convert()) {
-          owner.loaded(facts);
+        Position position = facts == null ? null : facts.position();
+        if (facts != null && settings.vigilGroup.isSet() && !isReplica) {
+          position = node.remembersGroup() ? onMember(position) : asSeed(position);
+        }
+        if (settings.isMemoryOnly() || convert()) {
+          done.accept(position);
         }
       }
     };
+  }
+
+  private Position onMember(Position stored) {
+    copied.warn(CopiedFile.ON_VOTER);
+    return stored;
+  }
+
+  /**
+   * A lone RDB file makes this node none of the voters that it lists, so it counts as data from
+   * before the group. Its copies all get the same lineage, by which the founders recognize them.
+   */
+  private Position asSeed(Position stored) {
+    env.log()
+        .notice(
+            settings.dbFilename.get()
+                + " becomes the group's data only if the group has yet to form."
+                + CopiedFile.ADVICE);
+    Position file =
+        stored == null ? new Position("", 0, ReplicationStream.NO_ID, 0, 0, "") : stored;
+    boolean hasView = !file.view().isEmpty();
+    if (loader.data().isEmpty() ? !hasView : hasView && settings.vigilShards.isSet()) {
+      return stored; // A shard's view has its slots.
+    }
+    String history = file.has(Position.EXACT) ? file.replicationId() : copied.digest();
+    String lineage = file.group().isEmpty() ? history : file.group();
+    // A partial resync would not bring the view back.
+    Position seed =
+        new Position(
+                lineage, file.epoch(), file.replicationId(), file.offset(), file.database(), "")
+            .with(Position.EXACT, file.has(Position.EXACT) && !hasView)
+            .with(Position.SYNCED, true)
+            .with(Position.MANAGED, true);
+    node.seeded(seed, file.view());
+    return seed;
   }
 
   private boolean convert() {

@@ -60,7 +60,7 @@ final class Restore {
     boolean speaksForGroup = !isReplica || record.hasHandedOver();
     try {
       RestoreRecord.Entry last = record.read();
-      if (last != null && last.source().equals(source)) {
+      if (last != null && last.source().equals(source) && !isNewCopy(last.id(), owner)) {
         startAgain(last.id(), isReplica, speaksForGroup, owner, done);
       } else if (!env.disk().exists(path)) {
         stop("Fatal error: there is no file " + path + ", which preload-file names");
@@ -71,6 +71,17 @@ final class Restore {
     } catch (IOException e) {
       stop("Fatal error: cannot restore " + path + ": " + e.getMessage());
     }
+  }
+
+  /**
+   * A job may overwrite the backup every night. That must not roll a deployment back at its next
+   * restart, so a new copy counts only where the restore still needs CONSISTENCY ACCEPT-LOSS.
+   */
+  private boolean isNewCopy(RestoreId last, DataLoader.Owner owner) throws IOException {
+    return owner.isVoter()
+        && env.disk().exists(path)
+        && !isOwnFile()
+        && fingerprint() != last.fingerprint();
   }
 
   private void startAgain(
@@ -103,7 +114,7 @@ final class Restore {
                   + path
                   + " was restored at an earlier start. Remove the option. To restore the backup"
                   + " again, give it another path.");
-      loader.loadOwnFiles(isReplica, owner, position -> done.accept(position, Origin.OWN_FILES));
+      loader.loadDirectory(isReplica, speaksForGroup, owner, done);
     }
   }
 

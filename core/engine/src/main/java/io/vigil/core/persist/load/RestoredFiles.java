@@ -100,9 +100,11 @@ final class RestoredFiles {
         persistence.fileVersion(),
         after(
             () -> {
+              if (env.disk().exists(path)) {
+                replaced.copy(persistence.saveRecord().path());
+              }
               replaced.move(path);
-              env.disk().rename(complete, path);
-              env.disk().syncDirectory(".");
+              persistence.saveRecord().install(complete);
               finish();
             }));
   }

@@ -78,7 +78,7 @@ public final class FileFacts {
   /** The position of the file's data; for a stock file without group and epoch. Null if unknown. */
   public Position position() {
     if (position != null || !knowsHistory()) {
-      return position == null ? null : position.withView(view);
+      return position == null ? null : position.with(Position.RECORDED, false).withView(view);
     }
     return new Position("", 0, replicationId, replicationOffset, Math.max(0, streamDatabase), "")
         .with(Position.EXACT, true)

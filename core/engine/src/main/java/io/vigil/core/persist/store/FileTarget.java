@@ -14,6 +14,7 @@ public final class FileTarget implements SnapshotTarget {
   private final Disk disk;
   private final String temporaryPath;
   private final String path;
+  private SaveRecord record;
   private Disk.DiskFile file;
   private long unsyncedBytes;
 
@@ -25,6 +26,12 @@ public final class FileTarget implements SnapshotTarget {
     this.disk = disk;
     this.temporaryPath = temporaryPath;
     this.path = path;
+  }
+
+  /** For the node's own RDB file. */
+  FileTarget(String temporaryPath, SaveRecord record) {
+    this(record.disk(), temporaryPath, record.rdbPath());
+    this.record = record;
   }
 
   @Override
@@ -50,8 +57,12 @@ public final class FileTarget implements SnapshotTarget {
     file.sync();
     file.close();
     file = null;
-    disk.rename(temporaryPath, path);
-    disk.syncDirectory(directoryOf(path));
+    if (record == null) {
+      disk.rename(temporaryPath, path);
+      disk.syncDirectory(directoryOf(path));
+    } else {
+      record.install(temporaryPath);
+    }
   }
 
   @Override

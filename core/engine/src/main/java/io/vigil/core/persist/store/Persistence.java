@@ -131,6 +131,11 @@ public final class Persistence {
     closed = action;
   }
 
+  /** Every new RDB file of this node is put in place through it. */
+  public SaveRecord saveRecord() {
+    return new SaveRecord(env.disk(), types, settings.dbFilename.get());
+  }
+
   public SaveState state() {
     return state;
   }
@@ -241,7 +246,7 @@ public final class Persistence {
     }
     state.saves++;
     String prepared = temporaryName(env.host().processId());
-    FileTarget target = new FileTarget(env.disk(), prepared, settings.dbFilename.get());
+    FileTarget target = new FileTarget(prepared, saveRecord());
     try {
       writeNow(target, Purpose.DATA_FILE);
     } catch (IOException e) {
@@ -356,7 +361,7 @@ public final class Persistence {
   public void startBackgroundSave(SnapshotRun.Done then) {
     changesAtStart = state.changes;
     state.lastTrySeconds = nowSeconds();
-    FileTarget target = new FileTarget(env.disk(), temporaryName(), settings.dbFilename.get());
+    FileTarget target = new FileTarget(temporaryName(), saveRecord());
     state.saves++;
     start(
         Purpose.DATA_FILE,

@@ -93,7 +93,7 @@ public record StateFile(Disk disk, Settings settings) {
     return lines.getFirst();
   }
 
-  private static String checksum(String body) {
+  static String checksum(String body) {
     CRC32C crc = new CRC32C();
     crc.update(Latin1.bytes(body));
     return Long.toHexString(crc.getValue());

@@ -154,7 +154,7 @@ public final class LostTail {
     if (start == null) {
       env.log()
           .warning(
-              "The commands from offset %d to %d, which no replica has acknowledged, are no"
+              "The commands from offset %d to %d, which the new master may lack, are no"
                   + " longer in memory and cannot be kept in a file.",
               lost.acknowledged + 1, lost.end);
       return;
@@ -241,7 +241,7 @@ public final class LostTail {
     writing = false;
     if (failure != null) {
       failed(
-          "The commands that no replica has acknowledged cannot be kept in "
+          "The commands that the new master may lack cannot be kept in "
               + path
               + ": "
               + failure.getMessage());
@@ -250,8 +250,8 @@ public final class LostTail {
       lastBytes = length;
       env.log()
           .warning(
-              "The new master goes on without %d bytes of commands that no replica has"
-                  + " acknowledged; they are kept in %s.",
+              "The new master goes on without %d bytes of commands that this node had"
+                  + " applied; they are kept in %s.",
               length, path);
     }
     List<Runnable> actions = List.copyOf(waiting);

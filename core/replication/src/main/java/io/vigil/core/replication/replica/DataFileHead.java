@@ -27,7 +27,7 @@ public record DataFileHead(
       facts.put("repl-offset", Long.toString(stream.offset()));
     }
     Position position = replica.lineage().stored();
-    facts.put(Position.RDB_FIELD, position.encode());
+    facts.put(Position.RDB_FIELD, position.with(Position.RECORDED, !isBase).encode());
     if (position.has(Position.HAS_VIEW)) {
       facts.put(Position.RDB_VIEW_FIELD, position.view());
     }

@@ -18,6 +18,9 @@ public final class Lineage {
   /** A node stays managed for this long after its last Sentinel left. */
   private static final long MANAGED_MS = 30_000;
 
+  /** A deployment that has run for longer is no longer starting from a full stop. */
+  private static final long COLD_MS = 600_000;
+
   private final ReplicaSide side;
   private BooleanSupplier watched = () -> false;
   private Consumer<Boolean> watchedRecorder = watched -> {};
@@ -29,6 +32,8 @@ public final class Lineage {
   private String group = "";
   private boolean established;
   private boolean synced;
+  private boolean replicated;
+  private boolean followsColdPrimary;
   private long epoch;
   private RestoreId restore = RestoreId.NONE;
 
@@ -59,6 +64,11 @@ public final class Lineage {
   /** True if Sentinels or a cluster can replace the primary. */
   public boolean isManaged() {
     return clustered || side.nowMs() < managedUntilMs || isWatched() || side.group.isSelfManaged();
+  }
+
+  /** As {@link #isManaged}, but also if that was so earlier in this run or in the loaded files. */
+  public boolean wasManaged() {
+    return managedUntilMs != Long.MIN_VALUE || isManaged();
   }
 
   /** Tells {@code recorder} whether Sentinels watch this node, whenever that is certain. */
@@ -152,6 +162,17 @@ public final class Lineage {
     return restore;
   }
 
+  /** True if this run has synchronized with a primary. */
+  public boolean hasReplicated() {
+    return replicated;
+  }
+
+  /** True if the present primary has lately started from its files, and taken over from nobody. */
+  public boolean isAfterFullStop() {
+    return side.nowMs() - startedMs < COLD_MS
+        && (side.role.isReplica() ? followsColdPrimary : !replicated);
+  }
+
   /** The restore turned out to be one that the group has applied long ago. */
   public void forgetRestore() {
     restore = RestoreId.NONE;
@@ -183,6 +204,8 @@ public final class Lineage {
    * @param replaced true after a full sync
    */
   void follows(Position primary, boolean replaced) {
+    replicated = true;
+    followsColdPrimary = primary != null && primary.has(Position.COLD);
     synced = true;
     restore = primary == null ? RestoreId.NONE : primary.restore();
     if (primary == null) {

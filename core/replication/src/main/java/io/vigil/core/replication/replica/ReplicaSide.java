@@ -570,6 +570,7 @@ public final class ReplicaSide implements SyncTarget {
         .announced()
         .with(Position.PROTECTED, isProtected)
         .with(Position.RETURNING, heldId != null)
+        .with(Position.COLD, !lineage.hasReplicated())
         .with(Position.VERIFIED, syncPermit != null)
         .with(Position.CANDIDATE, settings.replicaPriority.getInt() != 0 || syncPermit != null)
         .with(Position.EMPTY, dataSet.isEmpty());
@@ -812,7 +813,9 @@ public final class ReplicaSide implements SyncTarget {
   void fullSyncOffered(SyncOffer offer) {
     boolean inTail = lineage.isSynced() && tail.isOnlyLoss();
     boolean wanted = yields || holdsOtherData || !lineage.isManaged();
-    boolean loses = group.losesAcknowledged();
+    boolean undone =
+        offer != null && offer.undoes(lineage.announced()) && !yields && lineage.wasManaged();
+    boolean loses = undone || group.losesAcknowledged();
     OldData fate =
         OldData.forOffer(offer, lineage.announced(), tookWrites, wanted || inTail, loses);
     if (fate == OldData.SAVE_FIRST) {

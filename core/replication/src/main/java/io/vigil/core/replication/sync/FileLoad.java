@@ -3,6 +3,7 @@ package io.vigil.core.replication.sync;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.SaveRecord;
 import io.vigil.core.persist.store.SizeEstimate;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
@@ -242,16 +243,14 @@ final class FileLoad {
       return;
     }
     store.persistence().cancel();
-    String dataFile = store.persistence().settings().dbFilename.get();
+    SaveRecord record = store.persistence().saveRecord();
+    String dataFile = record.rdbPath();
     store
         .env()
         .offload()
         .run(
             Persistence.LANE,
-            () -> {
-              store.env().disk().rename(temporaryPath, dataFile);
-              store.env().disk().syncDirectory(".");
-            },
+            () -> record.install(temporaryPath),
             failure -> {
               if (over) {
                 return;

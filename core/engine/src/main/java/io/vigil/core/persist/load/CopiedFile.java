@@ -1,0 +1,136 @@
+package io.vigil.core.persist.load;
+
+import io.vigil.core.env.Env;
+import io.vigil.core.persist.load.DataLoader.Origin;
+import io.vigil.core.persist.store.FileStamp;
+import io.vigil.core.persist.store.SaveRecord;
+import io.vigil.core.persist.store.SaveRecord.Entry;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.propagation.RestoreId;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** Finds out at the start whether somebody has copied the RDB file into place, as a restore. */
+public final class CopiedFile {
+  /** For the log, wherever a copied file does not become the deployment's data. */
+  public static final String ADVICE =
+      " To restore the file, run 'vigil backup restore --from FILE -h HOST -p PORT' against the"
+          + " running deployment. If that cannot start, use preload-file.";
+
+  static final String BESIDE_AOF =
+      "The node loads its AOF instead, and its next save overwrites the file.";
+  static final String ON_VOTER = "It does not replace the data that other nodes of the group have.";
+
+  private final Env env;
+
+  private final SaveRecord record;
+  private final boolean managed;
+  private boolean usedDirectory;
+  private FileSource source = FileSource.OWN;
+  private FileStamp stamp;
+  private Entry known;
+
+  /** {@code managed} is true in a cluster, and if Sentinels watched the node in its last run. */
+  CopiedFile(Env env, SaveRecord record, boolean managed) {
+    this.env = env;
+
+    this.record = record;
+    this.managed = managed;
+  }
+
+  /** Call before the load. */
+  void examine(boolean isVoter) {
+    usedDirectory = managed || isVoter || record.exists();
+    try {
+      stamp = record.stamp();
+      if (stamp == null) {
+
+        return;
+      }
+      List<Entry> recorded = record.read();
+      source = FileSource.of(stamp, recorded, usedDirectory);
+      known = FileSource.find(stamp, recorded);
+      if (!isCopy() && (known == null || recorded.size() > 1)) {
+        note(null);
+      }
+    } catch (IOException e) {
+      env.log().notice("Cannot use " + record.path() + ": " + e.getMessage());
+    }
+  }
+
+  boolean isCopy() {
+    return source == FileSource.COPY;
+  }
+
+  /** Without Sentinels or a cluster, nothing keeps a primary's file from winning anyway. */
+  boolean mayMeetSafeguards() {
+    return isCopy() && (managed || !usedDirectory || known != null);
+  }
+
+  Origin ordinaryOrigin() {
+    return source == FileSource.UNKNOWN ? Origin.UNKNOWN_FILE : Origin.OWN_FILES;
+  }
+
+  /** The node goes on from this file as from one of its own. */
+  void adopt() {
+    if (isCopy()) {
+      note(null);
+    }
+  }
+
+  void warn(String consequence) {
+    if (isCopy()) {
+      env.log().warning(subject() + consequence + ADVICE);
+    }
+  }
+
+  private String subject() {
+    return record.rdbPath() + " is not the file that this node last wrote. ";
+  }
+
+  /** The copy is loaded. It gets a position that names no group, wherever it was taken. */
+  void loaded(
+      Position stored, boolean isReplica, boolean wasPrimary, BiConsumer<Position, Origin> done) {
+    long nowMs = env.clock().wallMs();
+    long fingerprint = Long.parseLong(stamp.digest().substring(0, 8), 16);
+    RestoreId id = wasPrimary ? new RestoreId(nowMs, fingerprint, true) : RestoreId.NONE;
+    if (known == null) {
+      note(id);
+    } else {
+      id = known.copy().isRecent(nowMs) ? known.copy() : RestoreId.NONE;
+    }
+    boolean restores = !id.equals(RestoreId.NONE);
+    boolean seeds = isReplica && !restores;
+    boolean guarded = managed || (known == null && stamp.has(Position.MANAGED));
+    Position position = new Position("", 0, ReplicationStream.NO_ID, 0, 0, "");
+    if (seeds && stored != null && stored.has(Position.EXACT)) {
+      // A recent copy spares a new replica the full sync.
+      position =
+          new Position("", 0, stored.replicationId(), stored.offset(), stored.database(), "")
+              .with(Position.EXACT, true);
+    }
+    if (guarded && seeds) {
+      warn("This node is a replica, so its primary's data will replace the file.");
+    } else if (guarded && restores) {
+      env.log().warning(subject() + "It replaces the other nodes' data if they were stopped too.");
+    }
+    done.accept(
+        position.with(Position.SYNCED, !seeds).with(Position.MANAGED, guarded).withRestore(id),
+        restores || seeds ? Origin.COPY : Origin.OWN_FILES);
+  }
+
+  private void note(RestoreId copy) {
+    try {
+      record.write(Entry.of(stamp, copy));
+    } catch (IOException e) {
+      env.log().notice("Cannot write " + record.path() + ": " + e.getMessage());
+    }
+  }
+
+  /** The same on all nodes that have this file; empty if it could not be read. */
+  String digest() {
+    return stamp == null ? "" : stamp.digest();
+  }
+}

@@ -1,0 +1,53 @@
+package io.vigil.core.persist.load;
+
+import io.vigil.core.persist.store.FileStamp;
+import io.vigil.core.persist.store.SaveRecord.Entry;
+import io.vigil.core.propagation.Position;
+import java.util.List;
+
+/** Who has put the RDB file in the data directory. Without evidence, it was the node itself. */
+enum FileSource {
+  OWN,
+  COPY,
+  /** Another server's file in an unused directory: either a copy or an upgrade from Redis. */
+  UNKNOWN;
+
+  /**
+   * @param recorded null if there is no usable record
+   * @param usedDirectory whether other files show that a node has run here
+   */
+  static FileSource of(FileStamp file, List<Entry> recorded, boolean usedDirectory) {
+    if (recorded == null) {
+      if (usedDirectory) {
+        return OWN;
+      }
+      return file.position() == null ? UNKNOWN : file.has(Position.RECORDED) ? COPY : OWN;
+    }
+    Entry known = find(file, recorded);
+    if (known != null) {
+      return known.copy() == null ? OWN : COPY;
+    }
+    return followsDowngrade(file, recorded) ? OWN : COPY;
+  }
+
+  static Entry find(FileStamp file, List<Entry> recorded) {
+    return recorded == null
+        ? null
+        : recorded.stream()
+            .filter(each -> each.digest().equals(file.digest()))
+            .findFirst()
+            .orElse(null);
+  }
+
+  /** Releases up to 0.6.0 save without updating the record that a later one has left. */
+  private static boolean followsDowngrade(FileStamp file, List<Entry> recorded) {
+    if (file.position() == null || file.has(Position.RECORDED)) {
+      return false;
+    }
+    Entry last = recorded.isEmpty() ? new Entry("", 0, "", null) : recorded.getLast();
+    return file.seconds() >= last.seconds()
+        && (last.group().isEmpty()
+            ? file.has(Position.MANAGED)
+            : last.group().equals(file.group()));
+  }
+}

@@ -1,0 +1,107 @@
+package io.vigil.core.role;
+
+import io.vigil.core.persist.load.CopiedFile;
+import io.vigil.core.persist.load.DataLoader.Origin;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
+
+/**
+ * Data from an RDB file that somebody has copied into place. They replace the other nodes' data
+ * only after a full stop. Beside a running deployment, the copy is more likely a seed or a mistake.
+ */
+final class RestoreByCopy {
+  enum Verdict {
+    /** The other node has this restore or a later one, so the copy is just an old snapshot. */
+    OUTDATED,
+    WINS,
+    LOSES;
+
+    /** {@code settled} is true once clients or another node have been given the copy. */
+    static Verdict of(RestoreId own, Position other, boolean settled) {
+      if (own.timeMs() <= other.restore().timeMs()) {
+        return OUTDATED;
+      }
+      return settled || other.has(Position.COLD) ? WINS : LOSES;
+    }
+  }
+
+  private final Replication node;
+  private Origin origin = Origin.OWN_FILES;
+  private String loadedId = "";
+  private boolean settled;
+
+  RestoreByCopy(Replication node) {
+    this.node = node;
+  }
+
+  void loaded(Position stored, Origin source) {
+    origin = source;
+    loadedId = stored == null ? "" : stored.replicationId();
+  }
+
+  /** True until a primary's data have replaced or continued the copy. */
+  boolean isHeld() {
+    return origin == Origin.COPY && !node.lineage.hasReplicated();
+  }
+
+  /** True if a replica must not serve these data, not even as stale. */
+  boolean isWithheld() {
+    return isHeld() && !settled && node.lineage.wasManaged();
+  }
+
+  boolean isUndecided() {
+    return isHeld() && !settled && !node.lineage.restore().equals(RestoreId.NONE);
+  }
+
+  /** The primary has begun to serve. */
+  void served() {
+    settled |= isUndecided();
+  }
+
+  /** A replica with a Vigil group's data shows that another server's file is no upgrade. */
+  void identifyBy(Position replica) {
+    if (origin == Origin.UNKNOWN_FILE
+        && !node.lineage.hasReplicated()
+        && replica.has(Position.COLD)
+        && replica.has(Position.ESTABLISHED)
+        && !replica.replicationId().equals(loadedId)
+        && !replica.replicationId().equals(node.stream.id())) {
+      origin = Origin.COPY;
+      node.lineage.restoring(new RestoreId(node.env.clock().wallMs(), 0, true));
+    }
+  }
+
+  boolean overridesReplica(Position replica) {
+    return wins(replica, settled);
+  }
+
+  boolean overridesPrimary(Position primary) {
+    if (!wins(primary, false)) {
+      return false;
+    }
+    // The operator may have taken long to check the data before starting the others.
+    long nowMs = node.env.clock().wallMs();
+    RestoreId own = node.lineage.restore();
+    if (!own.isRecent(nowMs)) {
+      node.lineage.restoring(new RestoreId(nowMs, own.fingerprint(), true));
+    }
+    return true;
+  }
+
+  /** {@code other} is null for a node that tells no position, such as Redis. */
+  private boolean wins(Position other, boolean certain) {
+    RestoreId own = node.lineage.restore();
+    Verdict verdict = other == null ? Verdict.LOSES : Verdict.of(own, other, certain);
+    if (verdict == Verdict.LOSES && !own.equals(RestoreId.NONE)) {
+      node.lineage.forgetRestore();
+      settled = false;
+      node.log()
+          .warning(
+              "The copied RDB file is not restored, because other nodes are in service with their"
+                  + " own data."
+                  + CopiedFile.ADVICE);
+    }
+    settled |= verdict == Verdict.WINS;
+    return verdict == Verdict.WINS;
+  }
+}

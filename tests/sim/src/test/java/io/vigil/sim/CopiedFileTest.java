@@ -1,0 +1,270 @@
+package io.vigil.sim;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Redis's restore under Sentinel and in a cluster: stop everything, copy dump.rdb, start. */
+@Tag("extended")
+final class CopiedFileTest {
+  static final String KEY = "{b}key";
+  static final String COMMAND = "vigil backup restore --from";
+  private static final String STRONG =
+      "appendonly yes\nappendfsync always\nvigil-consistency strong";
+
+  private final Scenario scenario = new Scenario(1);
+  private SentinelGroup group;
+  private ClusterDeployment cluster;
+  private SimMachine first;
+  private List<SimMachine> nodes;
+  private List<SimMachine> replicas;
+  private List<SimMachine> managers;
+  private byte[] backup;
+
+  /** A file in which the key is "backup", from Redis, another Vigil server or {@code own}. */
+  static byte[] backup(Scenario scenario, String source, SimMachine own) {
+    if (source.equals("redis")) {
+      return ("REDIS0010\376\0\0\6" + KEY + "\6backup\377" + "\0".repeat(8)).getBytes(ISO_8859_1);
+    }
+    SimMachine node = source.equals("own") ? own : scenario.server("10.0.9.1");
+    node.require("SET", KEY, "backup");
+    node.require("SAVE");
+    return node.disk().contentOf("dump.rdb");
+  }
+
+  private void form(boolean clustered, String source, String lines) {
+    String config = "save 3600 1\n" + lines;
+    if (clustered) {
+      cluster = new ClusterDeployment(scenario, 2, config);
+      nodes = List.of(cluster.primary(), cluster.replicas().get(0), cluster.replicas().get(1));
+      managers = cluster.voters();
+    } else {
+      group = SentinelGroup.start(scenario, 3, config, "");
+      group.awaitGroupId();
+      nodes = group.servers();
+      managers = group.sentinels();
+    }
+    first = nodes.getFirst();
+    replicas = nodes.subList(1, 3);
+    scenario.run(3_000);
+    backup = backup(scenario, source, first);
+    write("mistake");
+  }
+
+  private SimMachine primary() {
+    if (cluster == null) {
+      return group.awaitHealthy().primary();
+    }
+    cluster.awaitHealthy();
+    return cluster.primary();
+  }
+
+  private void write(String value) {
+    primary().require("SET", KEY, value);
+    scenario.run(1_500);
+  }
+
+  private void stop(List<SimMachine> machines) {
+    for (SimMachine each : machines) {
+      each.terminate();
+      scenario.await("the shutdown", 30_000, () -> !each.isAlive());
+    }
+  }
+
+  private void stopAll() {
+    stop(managers);
+    stop(nodes.reversed());
+  }
+
+  /** Starts the (p)rimary, (r)eplicas and (m)anagers in this order. */
+  private void start(String order, long pauseMs) {
+    for (int i = 0; i < order.length(); i++) {
+      char part = order.charAt(i);
+      (part == 'p' ? List.of(first) : part == 'r' ? replicas : managers).forEach(SimMachine::start);
+      scenario.run(pauseMs);
+    }
+  }
+
+  private void assertAllHold(String value) {
+    scenario.run(20_000);
+    primary();
+    for (SimMachine node : nodes) {
+      SimClient client = node.connect();
+      client.call("READONLY");
+      assertThat(client.call("GET", KEY)).as("%s", String.join("\n", node.log())).isEqualTo(value);
+    }
+  }
+
+  private void assertRestored() {
+    assertAllHold("backup");
+    for (SimMachine replica : replicas) {
+      assertThat(replica.disk().paths())
+          .filteredOn(path -> path.matches("vigil-tail-.*rdb"))
+          .anyMatch(
+              path -> new String(replica.disk().contentOf(path), ISO_8859_1).contains("mistake"));
+    }
+  }
+
+  private void assertNeverServed(SimMachine node) {
+    for (int i = 0; i < 150; i++) {
+      node.connect().send("READONLY").send("GET", KEY);
+      scenario.run(100);
+      if (node.node().replication().lineage.hasReplicated()) {
+        break;
+      }
+      assertThat(node.info("keyspace_hits")).isEqualTo("0");
+    }
+    assertThat(node.log()).anyMatch(line -> line.contains(COMMAND));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,own,prm,0", "false,own,prm,12000", "false,vigil,pmr,40000", "false,redis,rpm,40000",
+    "false,own,rmp,40000", "false,vigil,mrp,3000", "false,redis,mpr,3000", "false,own,prm,660000",
+    "true,own,prm,0", "true,vigil,pmr,20000", "true,redis,rpm,20000", "true,own,rmp,40000"
+  })
+  void itWinsAfterAFullStopAndOnlyOnce(
+      boolean clustered, String source, String order, long pauseMs) {
+    form(clustered, source, "");
+    stopAll();
+    first.disk().install("dump.rdb", backup);
+    start(order, pauseMs);
+    assertRestored();
+
+    write("later");
+    first.kill();
+    stop(managers);
+    stop(replicas);
+    start("prm", 0);
+    assertAllHold("later");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,yes,false",
+    "true,yes,false",
+    "false,no,false",
+    "true,no,false",
+    "false,yes,true",
+    "true,no,true"
+  })
+  void aChangeOfPrimaryDuringTheStopDoesNotUndoIt(
+      boolean clustered, String handsOver, boolean everywhere) {
+    form(clustered, "vigil", "vigil-hand-over-at-shutdown " + handsOver);
+    stop(List.of(first));
+    scenario.run(30_000);
+    assertThat(replicas).anyMatch(SimMachine::isPrimary);
+    stop(replicas);
+    stop(managers);
+    (everywhere ? nodes : List.of(first)).forEach(node -> node.disk().install("dump.rdb", backup));
+    start("prm", 5_000);
+    assertAllHold("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"own,false", "vigil,false", "redis,false", "vigil,true", "redis,true"})
+  void itWinsFromAnEmptiedDirectory(String source, boolean everywhere) {
+    form(false, source, "");
+    stopAll();
+    (everywhere ? nodes : List.of(first))
+        .forEach(node -> node.wipe().disk().install("dump.rdb", backup));
+    start("prm", 3_000);
+    assertAllHold("backup");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itSurvivesARestartAndCanBeRepeated(boolean crashes) {
+    form(false, "own", "");
+    for (int i = 0; i < 2; i++) {
+      stopAll();
+      first.disk().install("dump.rdb", backup);
+      start("p", 3_000);
+      if (crashes) {
+        first.powerOff();
+      } else {
+        stop(List.of(first));
+      }
+      start("prm", 3_000);
+      assertRestored();
+      write("mistake");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,own", "true,own", "false,upgraded", "true,upgraded", "false,damaged"})
+  void aCrashedPrimaryGivesWayAfterAFullStop(boolean clustered, String record) {
+    form(clustered, "own", "");
+    stop(managers);
+    first.kill();
+    stop(replicas);
+    if (record.equals("upgraded")) {
+      nodes.forEach(node -> node.disk().delete("dump.rdb.saved"));
+    } else if (record.equals("damaged")) {
+      first.disk().install("dump.rdb.saved", new byte[80]);
+    }
+    start("prm", 0);
+    assertAllHold("mistake");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,0,0", "true,0,0", "false,0,30000", "true,0,30000", "false,1,0", "true,1,0"})
+  void besideRunningNodesItIsNeverServed(boolean clustered, int index, long downMs) {
+    form(clustered, "vigil", "repl-diskless-sync-delay 3");
+    SimMachine node = nodes.get(index).kill();
+    scenario.run(downMs);
+    node.disk().install("dump.rdb", backup);
+    assertNeverServed(node.start());
+    assertAllHold("mistake");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"appendonly yes", STRONG, "vigil-consistency strong"})
+  void besideAnAofOrOnAVoterTheLogGivesTheCommand(String config) {
+    form(false, "own", config);
+    stopAll();
+    first.disk().install("dump.rdb", backup);
+    start("prm", 0);
+    assertAllHold("mistake");
+    assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
+    assertThat(replicas.getFirst().log()).noneMatch(line -> line.contains(COMMAND));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,vigil,rm,false",
+    "false,own,rm,true",
+    "false,redis,mr,true",
+    "true,vigil,r,false",
+    "true,own,r,true"
+  })
+  void inStrongModeAPreloadedFileLeavesOnePrimary(
+      boolean clustered, String source, String order, boolean restarts) {
+    form(clustered, source, STRONG);
+    nodes.forEach(SimMachine::kill);
+    if (clustered) {
+      ClusterDeployment.restoreData(first, new SimDisk());
+    } else {
+      stop(managers);
+      first.wipe();
+    }
+    first.disk().install("copy.rdb", backup);
+    first.config(first.config() + "preload-file rdb:copy.rdb\n");
+    start("p", 1_000);
+    if (restarts) {
+      first.kill();
+      start("p", 1_000);
+    }
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    start(order, 5_000);
+    assertRestored();
+    assertThat(first.info("vigil_voters")).isEqualTo("3");
+    replicas.forEach(
+        node -> assertThat(node.log()).noneMatch(line -> line.contains("Elected primary")));
+  }
+}
