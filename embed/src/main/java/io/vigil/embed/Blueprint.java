@@ -1,12 +1,16 @@
 package io.vigil.embed;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Quote;
 import io.vigil.core.env.Entropy;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
 
 /**
  * What each life of a node begins with.
@@ -17,6 +21,7 @@ import java.util.stream.Stream;
  * @param lines of configuration; those in {@code disk} count instead, where there is one
  * @param disk keeps its files from one life to the next; null where they lie in a directory
  * @param log takes the lines of its log; null for silence
+ * @param proxy null unless it is a proxy
  */
 record Blueprint(
     boolean sentinel,
@@ -24,7 +29,11 @@ record Blueprint(
     int port,
     List<String> lines,
     MemoryDisk disk,
-    Consumer<String> log) {
+    Consumer<String> log,
+    ProxyPlan proxy) {
+  /** {@code tls} is null unless the application supplies the engines. */
+  record ProxyPlan(List<Address> nodes, long maxMemoryBytes, Function<String, SSLEngine> tls) {}
+
   static final String LOOPBACK = "127.0.0.1";
 
   /** Where a node without a directory finds its configuration, and rewrites it. */
@@ -38,7 +47,7 @@ record Blueprint(
       boolean sentinel, String host, int port, List<String> lines, Consumer<String> log) {
     MemoryDisk disk = new MemoryDisk(Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP);
     disk.addLines(FILE, lines);
-    return new Blueprint(sentinel, host, port, lines, disk, log);
+    return new Blueprint(sentinel, host, port, lines, disk, log, null);
   }
 
   /** Ids as nodes of a cluster and Sentinels have them: 40 hexadecimal digits. */
@@ -49,6 +58,12 @@ record Blueprint(
 
   String address() {
     return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
+  }
+
+  /** Without credentials if {@code password} is empty. It has one character per byte. */
+  static String uri(String address, String password) {
+    String encoded = URLEncoder.encode(password, StandardCharsets.ISO_8859_1).replace("+", "%20");
+    return "redis://" + (password.isEmpty() ? "" : "default:" + encoded + "@") + address;
   }
 
   /** A line of configuration: the words as they are, quoted where they must be. */

@@ -16,10 +16,11 @@ final class Calls {
   /**
    * Runs a command that answers at once.
    *
+   * @return false if it has not run, as during CLIENT PAUSE
    * @throws VigilException with the error that it is answered
    */
-  static void run(Node node, String... words) {
-    run(node.sessions(), words);
+  static boolean run(Node node, String... words) {
+    return run(node.sessions(), words);
   }
 
   /** As the other, of a Sentinel. */
@@ -27,7 +28,7 @@ final class Calls {
     run(node.sessions(), words);
   }
 
-  private static void run(Sessions sessions, String... words) {
+  private static boolean run(Sessions sessions, String... words) {
     NoConnection connection = new NoConnection();
     Session session = sessions.open(connection);
     session.authenticated(Identity.ANYTHING);
@@ -36,11 +37,13 @@ final class Calls {
     OutputBuffer output = connection.output();
     byte[] reply = new byte[(int) output.pendingBytes()];
     output.peek(reply, 0, reply.length);
+    boolean postponed = session.input().postponed() != null;
     session.close("answered");
     if (reply.length > 0 && reply[0] == '-') {
       String error = new String(reply, 1, reply.length - 1, StandardCharsets.ISO_8859_1).strip();
       throw new VigilException(String.join(" ", words) + ": " + error);
     }
+    return !postponed;
   }
 
   private static byte[] request(String... words) {

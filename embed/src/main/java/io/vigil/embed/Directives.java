@@ -15,6 +15,9 @@ final class Directives {
           "pidfile", "a node is part of your process",
           "logfile", "use log(...)");
 
+  private static final String IGNORED =
+      "vigil-http-.*|syslog-.*|log-(timestamp-)?format|oom-score-adj.*";
+
   private static final String STRONG = "vigil-consistency strong";
 
   private final List<String> lines = new ArrayList<>();
@@ -27,7 +30,19 @@ final class Directives {
     if (instead != null) {
       throw new IllegalArgumentException(line + ": " + instead);
     }
+    if (lower.matches(IGNORED)) {
+      GuestLog.noEffect(lower, "it applies only to a server in its own process");
+    }
     lines.add(line);
+  }
+
+  /** True if the name of some directive matches {@code regex}. */
+  boolean has(String regex) {
+    return lines.stream().anyMatch(line -> nameIn(line).matches(regex));
+  }
+
+  static String nameIn(String line) {
+    return line.strip().split("\\s", 2)[0].replaceAll("[\"']", "").toLowerCase(Locale.ROOT);
   }
 
   /** With the AOF, a node keeps its vote through {@code kill()} and {@code restart()}. */

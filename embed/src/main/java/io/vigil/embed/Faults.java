@@ -52,7 +52,12 @@ final class Faults {
     if (side.length == 0) {
       throw new IllegalArgumentException("a partition needs at least one node");
     }
-    partitions.add(Set.copyOf(Arrays.stream(side).map(this::member).toList()));
+    Set<Integer> ports = Set.copyOf(Arrays.stream(side).map(this::member).toList());
+    if (endpoints.values().stream().allMatch(each -> ports.contains(each.node()))) {
+      GuestLog.noEffect(
+          "partition(...)", "all nodes are on one side, and clients reach every node");
+    }
+    partitions.add(ports);
   }
 
   boolean isPartitioned(int one, int other) {
@@ -122,6 +127,10 @@ final class Faults {
   private static long milliseconds(Duration duration) {
     if (duration.isNegative() || duration.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(duration + ": must be from zero to 1,000 years");
+    }
+    if (duration.isPositive() && duration.toMillis() == 0) {
+      GuestLog.noEffect(
+          "A duration of " + duration, "delays and the clock count whole milliseconds");
     }
     return duration.toMillis();
   }

@@ -68,7 +68,7 @@ record GroupPlan(
     return servers.stream().filter(each -> siteOf(each.port()).equals(site)).toList();
   }
 
-  private int groupSize() {
+  int groupSize() {
     return 1 + replicas + standby;
   }
 

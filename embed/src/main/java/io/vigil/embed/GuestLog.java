@@ -21,6 +21,8 @@ final class GuestLog implements Log {
   /** Has the bugs; everything else goes to whom the program names. */
   static final String LOGGER = "io.vigil";
 
+  static final String PROXY_LOGGER = "io.vigil.proxy";
+
   /** The letter of the role. */
   interface Role {
     char letter();
@@ -33,10 +35,27 @@ final class GuestLog implements Log {
   private volatile boolean hidesUserData;
   private volatile Role role = () -> 'C';
 
-  /** {@code lines} is null for silence. */
-  GuestLog(int port, Consumer<String> lines) {
-    this.port = port;
-    this.lines = lines;
+  /** A proxy's log; null for a node. */
+  private final System.Logger logger;
+
+  GuestLog(Blueprint blueprint) {
+    this.port = blueprint.port();
+    this.lines = blueprint.log();
+    this.logger = blueprint.proxy() == null ? null : System.getLogger(PROXY_LOGGER);
+  }
+
+  /** Reports a call or setting that does nothing. Released programs rule out an exception. */
+  static void noEffect(String what, String why) {
+    System.getLogger(LOGGER).log(System.Logger.Level.WARNING, what + " has no effect: " + why);
+  }
+
+  private static System.Logger.Level systemLevel(Level level) {
+    return switch (level) {
+      case DEBUG -> System.Logger.Level.TRACE;
+      case VERBOSE -> System.Logger.Level.DEBUG;
+      case NOTICE -> System.Logger.Level.INFO;
+      case WARNING -> System.Logger.Level.WARNING;
+    };
   }
 
   void role(Role source) {
@@ -63,13 +82,18 @@ final class GuestLog implements Log {
   }
 
   private boolean isTaken(Level level) {
-    return lines != null && level.ordinal() >= least;
+    return logger != null
+        ? logger.isLoggable(systemLevel(level))
+        : lines != null && level.ordinal() >= least;
   }
 
   @Override
   public void log(Level level, String message) {
     if (level == Level.WARNING) {
       keep(message);
+    }
+    if (logger != null) {
+      logger.log(systemLevel(level), message);
     }
     Consumer<String> taker = lines;
     if (taker == null || !isTaken(level)) {

@@ -10,6 +10,7 @@ import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
+import io.vigil.core.service.ServedProxy;
 import io.vigil.core.service.ServedSentinel;
 import io.vigil.core.service.StartedFrom;
 import io.vigil.transport.GuestHost;
@@ -39,8 +40,13 @@ import java.util.function.Predicate;
 final class Life {
   /** All that there is of a node while it lives. */
   private record Parts(
-      Transport transport, Served served, ShutdownSequence shutdown, Watches watches) {}
+      Transport transport,
+      Served served,
+      ShutdownSequence.Owner owner,
+      ShutdownSequence shutdown,
+      Watches watches) {}
 
+  private static final long FULL_HEAP_PAUSE_MS = 500;
   private static final GuestLog.Role NO_ROLE = () -> 'C';
 
   private final Blueprint blueprint;
@@ -53,7 +59,7 @@ final class Life {
   private final Set<Runnable> refusals = ConcurrentHashMap.newKeySet();
 
   private final Thread thread;
-  private final HeapReserve reserve = HeapReserve.forEmbeddedNode();
+  private final HeapReserve reserve;
 
   /** Null before the sockets are open, and after the end. */
   private volatile Parts parts;
@@ -63,6 +69,8 @@ final class Life {
   private volatile boolean unsaved;
   private volatile Throwable failure;
   private volatile boolean crashed;
+  private volatile String password = "";
+  private volatile InitialSettings initialSettings;
 
   /** Completes when a suspended node may go on; null where it is not suspended. */
   private CompletableFuture<Void> suspension;
@@ -70,7 +78,8 @@ final class Life {
   private Life(Blueprint blueprint, Faults faults) {
     this.faults = faults;
     this.blueprint = blueprint;
-    this.log = new GuestLog(blueprint.port(), blueprint.log());
+    this.log = new GuestLog(blueprint);
+    this.reserve = isProxy() ? HeapReserve.none() : HeapReserve.forEmbeddedNode();
     this.thread = new Thread(this::live, "vigil-" + blueprint.port());
     thread.setDaemon(true);
   }
@@ -80,6 +89,20 @@ final class Life {
     Life life = new Life(blueprint, faults);
     life.thread.start();
     return life;
+  }
+
+  private boolean isProxy() {
+    return blueprint.proxy() != null;
+  }
+
+  /** The latest value of {@code requirepass}. */
+  String password() {
+    return password;
+  }
+
+  /** Those of a server, once it is ready. */
+  InitialSettings initialSettings() {
+    return initialSettings;
   }
 
   Faults faults() {
@@ -97,7 +120,10 @@ final class Life {
       awaitEnd();
       Throwable problem = ready.exceptionNow();
       throw new VigilException(
-          "node " + blueprint.address() + " failed to start: " + reason(problem),
+          (isProxy() ? "proxy " : "node ")
+              + blueprint.address()
+              + " failed to start: "
+              + reason(problem),
           failure == null ? problem : failure);
     }
   }
@@ -134,18 +160,41 @@ final class Life {
     try {
       build();
     } catch (Throwable e) { // Errors too: whoever waits must hear of it.
-      reserve.release();
+      prepareCleanup();
       kill(transport);
       ready.completeExceptionally(e);
     }
     if (transport != null) {
-      transport.run();
+      try {
+        transport.run();
+      } catch (OutOfMemoryError full) {
+        if (!isProxy()) {
+          throw full;
+        }
+        failure = full;
+        retryCleanup();
+      }
+    }
+  }
+
+  private void retryCleanup() {
+    while (true) {
+      try {
+        prepareCleanup();
+        transport.close();
+        return;
+      } catch (OutOfMemoryError full) {
+        if (killed) {
+          throw full;
+        }
+        Waiting.pause(FULL_HEAP_PAUSE_MS);
+      }
     }
   }
 
   private void announceEnd() {
     try {
-      if (crashed) {
+      if (crashed && !isProxy()) {
         String cause =
             failure instanceof OutOfMemoryError
                 ? "because the JVM ran out of memory"
@@ -169,37 +218,63 @@ final class Life {
 
   private void build() throws ConfigError, IOException, Ended {
     GuestHost host = new GuestHost(this::exited);
-    Disk disk = blueprint.disk() == null ? new SystemDisk(host) : blueprint.disk();
+    Disk real = new SystemDisk(host);
+    ConfigOverlay overlay =
+        blueprint.disk() == null ? null : new ConfigOverlay(blueprint.disk(), real);
+    Disk disk = overlay == null ? real : overlay;
     String file = blueprint.disk() == null ? null : Blueprint.FILE;
     ConfigRegistry registry = new ConfigRegistry(new Settings(host));
     ConfigLoader loader = new ConfigLoader(registry, disk, host, log, blueprint.sentinel());
     loader.load(file, null, file == null ? String.join("\n", blueprint.lines()) : "");
     Settings settings = registry.settings();
+    if (overlay != null) {
+      overlay.endLoading(settings.aclFile.get());
+    }
+    registry.follow(() -> password = settings.requirePass.get());
     registry.follow(() -> log.level(settings.logLevel.get()));
     registry.follow(() -> log.hideUserData(settings.hideUserDataFromLog.get()));
     host.maxMemory(settings.maxMemoryBytes.get());
     transport = new Transport(host, log, settings.ioThreads.getInt(), this::failed);
     Watches watches = new Watches();
-    Env env = environment(transport.env(), blueprint.disk(), watches);
+    Env env = isProxy() ? transport.env() : environment(transport.env(), overlay, watches);
     String java = System.getProperty("java.home") + "/bin/java";
     String executable = ProcessHandle.current().info().command().orElse(java);
     StartedFrom from = new StartedFrom(registry, loader, file, executable, null);
     Served served =
-        blueprint.sentinel() ? new ServedSentinel(env, from) : new ServedNode(env, from);
+        isProxy()
+            ? proxy(host, settings)
+            : blueprint.sentinel() ? new ServedSentinel(env, from) : new ServedNode(env, from);
     log.role(served::role);
     Doors doors = new Doors(registry, env, served);
-    ShutdownSequence shutdown = new ShutdownSequence(env, served.owner(doors::close));
+    ShutdownSequence.Owner owner = served.owner(doors::close);
+    ShutdownSequence shutdown = new ShutdownSequence(env, owner);
     if (!doors.open()) {
       throw new Ended();
     }
-    parts = new Parts(transport, served, shutdown, watches);
+    parts = new Parts(transport, served, owner, shutdown, watches);
     if (killed) {
       throw new Ended();
     }
-    served.start(shutdown, () -> ready.complete(null));
+    served.start(
+        shutdown,
+        () -> {
+          if (served instanceof ServedNode server) {
+            initialSettings = InitialSettings.of(server.node());
+          }
+          ready.complete(null);
+        });
   }
 
-  private Env environment(Env real, MemoryDisk disk, Watches watches) {
+  private Served proxy(GuestHost host, Settings settings) {
+    Blueprint.ProxyPlan plan = blueprint.proxy();
+    host.limitProxy(plan.maxMemoryBytes());
+    if (plan.tls() != null) {
+      transport.encryptOutgoing(plan.tls());
+    }
+    return new ServedProxy(transport.env(), settings, plan.nodes());
+  }
+
+  private Env environment(Env real, Disk disk, Watches watches) {
     return new Env(
         new ShiftedClock(real.clock(), faults),
         real.timers(),
@@ -224,12 +299,20 @@ final class Life {
 
   /** A bug: nobody knows what state the node is in, so it ends. Its program goes on. */
   private void failed(Throwable bug) {
-    reserve.release();
+    prepareCleanup();
     if (!crashed) {
       failure = bug;
       crashed = true;
     }
     kill(transport);
+  }
+
+  /** Closing sockets needs memory, and a proxy that fails to close its port cannot restart. */
+  private void prepareCleanup() {
+    reserve.release();
+    while (isProxy() && !killed && reserve.isHeapFull()) {
+      Waiting.pause(FULL_HEAP_PAUSE_MS);
+    }
   }
 
   private void report(String text, Throwable why) {
@@ -277,6 +360,18 @@ final class Life {
     }
   }
 
+  /** Ends a proxy after it has closed each client between two commands. */
+  void drain() {
+    killed = true; // Ends a start or a cleanup that is in progress.
+    Parts now = parts;
+    if (now != null) {
+      ShutdownSequence.Owner owner = now.owner();
+      Transport loops = now.transport();
+      loops.execute(() -> owner.departure().drainClients(owner.patienceMs(), loops::stop));
+    }
+    awaitEnd();
+  }
+
   private void requestEnd(ShutdownSequence shutdown) {
     shutdown.request(
         new ShutdownSequence.Options(false, false, true, false),
@@ -287,15 +382,10 @@ final class Life {
   }
 
   void awaitEnd() {
-    over.join();
-    try {
-      thread.join();
-    } catch (InterruptedException ignored) {
-      Thread.currentThread().interrupt(); // All that is left to it is to go.
-    }
+    Transport.awaitEnd(thread);
   }
 
-  private void checkCaller() {
+  void checkCaller() {
     if (Thread.currentThread() == thread) {
       throw new IllegalStateException("cannot stop a node from its log callback");
     }
@@ -307,6 +397,7 @@ final class Life {
   synchronized void suspend() {
     Parts now = parts;
     if (suspension != null || now == null) {
+      GuestLog.noEffect("suspend()", "node " + blueprint.address() + " is stopped or suspended");
       return;
     }
     CompletableFuture<Void> goesOn = new CompletableFuture<>();

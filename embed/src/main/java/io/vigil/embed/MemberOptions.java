@@ -11,7 +11,7 @@ final class MemberOptions {
   String password;
 
   /** Per server; 0 for an equal share of the default. */
-  long maxMemoryBytes;
+  private long maxMemoryBytes;
 
   Consumer<String> log;
 
@@ -21,6 +21,13 @@ final class MemberOptions {
           option + " " + value + ": must be " + minimum + " or more");
     }
     return value;
+  }
+
+  void maxMemory(long bytes) {
+    if (bytes <= 0) {
+      GuestLog.noEffect("maxMemoryBytes(" + bytes + ")", "the servers get the default limit");
+    }
+    maxMemoryBytes = bytes;
   }
 
   /** One of {@code servers} servers. The user's directives override those of its {@code role}. */

@@ -60,6 +60,13 @@ final class Ports {
     throw new VigilException("there is no free port from " + FIRST + " to " + (END - 1));
   }
 
+  static int checked(int value) {
+    if (value < 1 || value > 65_535) {
+      throw new IllegalArgumentException("port " + value + ": must be from 1 to 65535");
+    }
+    return value;
+  }
+
   static void letGo(int port) {
     HELD.remove(port);
   }

@@ -126,7 +126,7 @@ final class SentinelManager implements GroupManager {
       awaitVoters(deadline);
       return;
     }
-    servers.forEach(VigilNode::resume);
+    servers.forEach(server -> server.life().resume());
     VigilServer last = primary();
     if (!last.isRunning() && servers.stream().anyMatch(VigilNode::isRunning)) {
       awaitFailover(last, deadline);

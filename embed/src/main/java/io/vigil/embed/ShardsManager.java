@@ -115,20 +115,18 @@ final class ShardsManager implements GroupManager {
 
   /** Each primary flushes its own slots, and gets the empty set of functions from the first. */
   @Override
-  public void clear(List<VigilServer> all) {
-    primary().tell(node -> Calls.run(node, "FUNCTION", "FLUSH", "SYNC"));
+  public void clear(List<VigilServer> awaited) {
+    primary().call("FUNCTION", "FLUSH", "SYNC");
     for (SelfManager shard : shards) {
       VigilServer primary = shard.primary();
-      primary.tell(
-          node -> {
-            String ranges = info(node, "replication").text(RANGES);
-            if (!ranges.isEmpty()) {
-              Calls.run(node, LocalSlots.PART, ranges, "FLUSHALL", "SYNC");
-            }
-            Calls.run(node, "SCRIPT", "FLUSH", "SYNC");
-          });
+      String ranges = field(primary, RANGES);
+      if (!ranges.isEmpty()) {
+        primary.call(LocalSlots.PART, ranges, "FLUSHALL", "SYNC");
+      }
+      primary.call("SCRIPT", "FLUSH", "SYNC");
       Waiting.answer(primary.when(node -> info(node, "memory").number("number_of_libraries") == 0));
-      primary.awaitApplied(primary.othersIn(shard.servers()));
+      primary.awaitApplied(
+          primary.othersIn(shard.servers()).stream().filter(awaited::contains).toList());
     }
     faults.resetClock();
   }

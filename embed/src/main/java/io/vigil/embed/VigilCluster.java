@@ -210,7 +210,7 @@ public final class VigilCluster implements AutoCloseable {
   public void heal(Duration atMost) {
     faults.healNetwork();
     Deadline deadline = new Deadline(atMost);
-    servers().forEach(VigilNode::resume);
+    servers().forEach(server -> server.life().resume());
     if (!strong) {
       shards.forEach(shard -> replaceStopped(shard, deadline));
     }
@@ -265,6 +265,11 @@ public final class VigilCluster implements AutoCloseable {
       VigilServer primary = ownerOf(shard.firstSlot());
       primary.clear(shard.others(primary));
     }
+  }
+
+  /** Calls {@link VigilServer#resetSettings} on every node. */
+  public void resetSettings() {
+    servers().forEach(VigilServer::resetSettings);
   }
 
   /** Stops all nodes and discards their data. Idempotent. */
@@ -344,7 +349,7 @@ public final class VigilCluster implements AutoCloseable {
 
     /** Sets each node's {@code maxmemory}. By default the nodes share a quarter of the heap. */
     public Builder maxMemoryBytes(long bytes) {
-      members.maxMemoryBytes = bytes;
+      members.maxMemory(bytes);
       return this;
     }
 

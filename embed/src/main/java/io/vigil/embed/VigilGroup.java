@@ -34,6 +34,8 @@ public final class VigilGroup implements AutoCloseable {
   private final List<VigilServer> servers = new ArrayList<>();
   private final List<VigilSentinel> sentinels = new ArrayList<>();
   private final GroupManager manager;
+  private VigilProxy proxy;
+  private boolean closed;
 
   private VigilGroup(GroupPlan plan) {
     this.plan = plan;
@@ -48,6 +50,9 @@ public final class VigilGroup implements AutoCloseable {
     } catch (VigilException e) {
       close();
       throw e;
+    }
+    if (plan.isSelfManaged()) {
+      servers.forEach(server -> server.group = manager);
     }
   }
 
@@ -85,6 +90,35 @@ public final class VigilGroup implements AutoCloseable {
     Set<String> addresses = new LinkedHashSet<>();
     (sentinels.isEmpty() ? servers : sentinels).forEach(node -> addresses.add(node.address()));
     return addresses;
+  }
+
+  /**
+   * A proxy for a self-managed group, whose clients keep their connections whichever server is
+   * killed. It starts at the first call, and closes with the group.
+   *
+   * @throws IllegalStateException if the group has Sentinels, or is closed
+   */
+  public synchronized VigilProxy proxy() {
+    if (closed || !plan.isSelfManaged()) {
+      throw new IllegalStateException(
+          closed ? "the group is closed" : "a proxy needs a group that is selfManaged()");
+    }
+    if (proxy == null || proxy.supervisor.isStopped()) {
+      String timeout = "vigil-group-client-timeout";
+      proxy =
+          VigilProxy.builder(
+                  servers.stream().limit(plan.groupSize()).map(VigilNode::address).toList())
+              .set(timeout, servers.getFirst().initialSettings().values().get(timeout))
+              .start();
+    }
+    return proxy;
+  }
+
+  /** The URI of the {@link #proxy}, with the password if the servers require one. */
+  public String uriWithPassword() {
+    VigilServer any =
+        servers.stream().filter(VigilNode::isRunning).findFirst().orElse(servers.getFirst());
+    return Blueprint.uri(proxy().address(), any.life().password());
   }
 
   /** All servers, whatever their role. */
@@ -212,9 +246,20 @@ public final class VigilGroup implements AutoCloseable {
     manager.clear(servers);
   }
 
+  /** Calls {@link VigilServer#resetSettings} on every server. */
+  public void resetSettings() {
+    servers.forEach(VigilServer::resetSettings);
+  }
+
   /** Stops all nodes and discards their data. Idempotent. */
   @Override
   public void close() {
+    synchronized (this) {
+      closed = true;
+      if (proxy != null) {
+        proxy.supervisor.stop(Life::kill);
+      }
+    }
     sentinels.forEach(VigilNode::discard);
     servers.forEach(VigilNode::discard);
   }
@@ -254,6 +299,7 @@ public final class VigilGroup implements AutoCloseable {
     private int replicas = 2;
     private int sentinels = 3;
     private boolean modeChosen;
+    private boolean sentinelsChosen;
     private int shards;
     private int standby;
     private long downAfterMs = 1000;
@@ -275,8 +321,14 @@ public final class VigilGroup implements AutoCloseable {
 
     /** Sets the number of Sentinels: at least 1, default 3. */
     public Builder sentinels(int count) {
+      if (sentinels == 0) {
+        GuestLog.noEffect(
+            "selfManaged(), shards(...), standby(...) or durability(...)",
+            "sentinels(...) follows it");
+      }
       sentinels = MemberOptions.atLeast(1, "sentinels", count);
       modeChosen = true;
+      sentinelsChosen = true;
       shards = 0;
       standby = 0;
       return this;
@@ -288,6 +340,9 @@ public final class VigilGroup implements AutoCloseable {
      * two replicas. A later call of {@link #sentinels} undoes this.
      */
     public Builder selfManaged() {
+      if (sentinelsChosen && sentinels > 0) {
+        GuestLog.noEffect("sentinels(...)", "a later call makes the group self-managed");
+      }
       sentinels = 0;
       modeChosen = true;
       return this;
@@ -357,7 +412,7 @@ public final class VigilGroup implements AutoCloseable {
 
     /** Sets each server's {@code maxmemory}. By default the servers share a quarter of the heap. */
     public Builder maxMemoryBytes(long bytes) {
-      members.maxMemoryBytes = bytes;
+      members.maxMemory(bytes);
       return this;
     }
 

@@ -51,10 +51,13 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
 
   /**
    * Simulates a crash: connections drop and nothing is saved. Existing files are kept for {@link
-   * #restart}. Does nothing if the node is not running.
+   * #restart}. Only logs a warning if the node is not running.
    */
   public void kill() {
     synchronized (changes) {
+      if (!isRunning()) {
+        GuestLog.noEffect("kill()", "node " + this + " is not running");
+      }
       life.kill();
     }
   }
@@ -81,7 +84,7 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
   /** Starts again those of {@code nodes} that do not run, and has suspended ones go on. */
   static void revive(List<? extends VigilNode> nodes) {
     for (VigilNode node : nodes) {
-      node.resume();
+      node.life.resume();
       if (!node.isRunning()) {
         node.restart();
       }
@@ -89,8 +92,8 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
   }
 
   /**
-   * Pauses the node like SIGSTOP: clients can connect but get no replies. Does nothing if the node
-   * is not running.
+   * Pauses the node like SIGSTOP: clients can connect but get no replies. Only logs a warning if
+   * the node is not running.
    */
   public void suspend() {
     life.suspend();
@@ -98,6 +101,9 @@ public abstract sealed class VigilNode implements AutoCloseable permits VigilSer
 
   /** Resumes a suspended node. */
   public void resume() {
+    if (!isRunning()) {
+      GuestLog.noEffect("resume()", "node " + this + " is not running; use restart()");
+    }
     life.resume();
   }
 

@@ -30,8 +30,14 @@ import java.util.function.Predicate;
  * }</pre>
  */
 public final class VigilServer extends VigilNode {
+  private final Life first;
+
+  /** Null unless it is in a self-managed group, where any server stands for all the data. */
+  volatile GroupManager group;
+
   VigilServer(Blueprint blueprint, Life life) {
     super(blueprint, life);
+    first = life;
   }
 
   /** Starts an empty server on a free loopback port, without persistence. */
@@ -50,6 +56,13 @@ public final class VigilServer extends VigilNode {
   }
 
   /**
+   * {@code redis://default:password@host:port} if {@code requirepass} is set, or else {@link #uri}.
+   */
+  public String uriWithPassword() {
+    return Blueprint.uri(address(), life().password());
+  }
+
+  /**
    * Advances the wall clock, so that keys and hash fields expire without waiting. TIME, stream IDs
    * and idle times follow; timeouts and failure detection do not. The nodes of a group or cluster
    * share one clock. {@link #clear} resets it.
@@ -62,18 +75,39 @@ public final class VigilServer extends VigilNode {
 
   /**
    * Deletes all keys, functions and cached scripts, and resets the clock. The configuration is
-   * unchanged.
+   * unchanged. In a self-managed group, it deletes those of the whole group.
    *
    * @throws VigilException if the server refuses, as a read-only replica does
    */
   public void clear() {
-    tell(
-        node -> {
-          Calls.run(node, "FLUSHALL", "SYNC");
-          Calls.run(node, "FUNCTION", "FLUSH", "SYNC");
-          Calls.run(node, "SCRIPT", "FLUSH", "SYNC");
-        });
-    life().faults().resetClock();
+    if (group == null || !isRunning()) {
+      clear(List.of());
+    } else {
+      group.clear(List.of(this));
+    }
+  }
+
+  /**
+   * Undoes what CONFIG SET and ACL commands have changed since the first start, except for {@code
+   * notify-keyspace-events}. For a member of a group, use {@link VigilGroup#resetSettings}.
+   */
+  public void resetSettings() {
+    initialSettings().restore(this, group == null || group.primary() == this);
+  }
+
+  InitialSettings initialSettings() {
+    return first.initialSettings();
+  }
+
+  /** Runs a command. If clients are paused, it ends that pause or else waits for its end. */
+  void call(String... words) {
+    Deadline deadline = new Deadline(Waiting.LONGEST_ANSWER);
+    while (!Waiting.answer(ask(node -> Calls.run(node, words)))) {
+      tell(node -> Calls.run(node, "CLIENT", "UNPAUSE"));
+      if (!Waiting.mayRetry(deadline)) {
+        throw new VigilException("node " + this + " is paused, and did not run " + words[0]);
+      }
+    }
   }
 
   /**
@@ -131,7 +165,10 @@ public final class VigilServer extends VigilNode {
 
   /** As {@link #clear}; when it returns, {@code replicas} are empty too. */
   void clear(List<VigilServer> replicas) {
-    clear();
+    call("FLUSHALL", "SYNC");
+    call("FUNCTION", "FLUSH", "SYNC");
+    call("SCRIPT", "FLUSH", "SYNC");
+    life().faults().resetClock();
     awaitApplied(replicas);
   }
 
@@ -174,10 +211,7 @@ public final class VigilServer extends VigilNode {
 
     /** Sets the port; by default a free one is chosen. */
     public Builder port(int value) {
-      if (value < 1 || value > 65_535) {
-        throw new IllegalArgumentException("port " + value + ": must be from 1 to 65535");
-      }
-      port = value;
+      port = Ports.checked(value);
       return this;
     }
 
@@ -219,6 +253,16 @@ public final class VigilServer extends VigilNode {
       return this;
     }
 
+    /** Sets {@code requirepass}. */
+    public Builder password(String value) {
+      return set("requirepass", value);
+    }
+
+    /** True if it names a port, socket or directory, which only one server at a time can use. */
+    public boolean isExclusive() {
+      return port != 0 || directory != null || directives.has("tls-port|cluster-port|unixsocket");
+    }
+
     /** Sends log lines to {@code lines}, on the server's threads. By default they are discarded. */
     public Builder log(Consumer<String> lines) {
       log = Objects.requireNonNull(lines);
@@ -238,6 +282,11 @@ public final class VigilServer extends VigilNode {
       Blueprint blueprint = blueprint(chosenPort);
       Life life = Life.begin(blueprint, new Faults());
       life.awaitReady();
+      int actualPort = Integer.parseInt(life.initialSettings().values().get("port"));
+      if (actualPort != chosenPort && actualPort != 0) { // An included file has set it.
+        Ports.letGo(chosenPort);
+        blueprint = blueprint(actualPort);
+      }
       return new VigilServer(blueprint, life);
     }
 
@@ -250,7 +299,7 @@ public final class VigilServer extends VigilNode {
       lines.addAll(directives.lines());
       return directory == null
           ? Blueprint.inMemory(false, reachable(), chosenPort, lines, log)
-          : new Blueprint(false, reachable(), chosenPort, lines, null, log);
+          : new Blueprint(false, reachable(), chosenPort, lines, null, log, null);
     }
 
     private static Path made(Path directory) {

@@ -6,10 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /** How threads of the program wait for nodes. */
 final class Waiting {
-  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
+  private static final long POLL_MS = 20;
+  static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
 
   private Waiting() {}
 
@@ -40,6 +42,17 @@ final class Waiting {
     } finally {
       awaited.forEach(each -> each.cancel(false)); // Nobody looks for them any more.
     }
+  }
+
+  /** Sleeps without allocating; an interrupt or an unpark ends it early. */
+  static void pause(long ms) {
+    LockSupport.parkNanos(ms * 1_000_000);
+  }
+
+  /** Waits briefly before another attempt; false if the time is up or the thread is interrupted. */
+  static boolean mayRetry(Deadline deadline) {
+    pause(Math.min(POLL_MS, deadline.left().toMillis()));
+    return !deadline.left().isZero() && !Thread.currentThread().isInterrupted();
   }
 
   private static <T> T get(CompletableFuture<T> awaited, Duration atMost) throws TimeoutException {

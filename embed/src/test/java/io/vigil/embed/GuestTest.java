@@ -59,8 +59,9 @@ class GuestTest {
     }
   }
 
-  private static Path makeCertificate(Path folder) throws Exception {
-    String request = "openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out crt -subj /CN=x";
+  static Path makeCertificate(Path folder) throws Exception {
+    String request =
+        "openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out crt -subj /CN=localhost";
     Process openssl =
         new ProcessBuilder(request.split(" "))
             .directory(folder.toFile())
@@ -71,7 +72,7 @@ class GuestTest {
     return folder.resolve("crt");
   }
 
-  private static SSLContext trusting(Path certificate) throws Exception {
+  static SSLContext trusting(Path certificate) throws Exception {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     try (InputStream file = Files.newInputStream(certificate)) {

@@ -3,8 +3,10 @@ package io.vigil.embed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Jedis;
@@ -59,6 +61,27 @@ class LeftoverTest {
     VigilGroup.builder().sentinels(1).replicas(1).start().close();
     long filesBefore = openFiles();
     VigilGroup.builder().sentinels(1).replicas(1).start().close();
+    assertThat(threads()).isEmpty();
+    assertThat(openFiles()).isLessThanOrEqualTo(filesBefore);
+  }
+
+  @Test
+  void proxiesLeaveNothing() throws Exception {
+    VigilProxy.start("127.0.0.1:1").close();
+    long heapBefore = usedHeapBytes();
+    long filesBefore = openFiles();
+    List<VigilProxy> closed = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      try (VigilProxy proxy = VigilProxy.start("127.0.0.1:1")) {
+        new Socket(proxy.host(), proxy.port()).close();
+        closed.add(proxy);
+      }
+    }
+    assertThat(usedHeapBytes() - heapBefore).isLessThan(4 * MIB);
+    closed.forEach(VigilProxy::close);
+    try (VigilGroup group = VigilGroup.selfManaged()) {
+      group.proxy();
+    }
     assertThat(threads()).isEmpty();
     assertThat(openFiles()).isLessThanOrEqualTo(filesBefore);
   }

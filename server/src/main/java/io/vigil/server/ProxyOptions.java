@@ -4,6 +4,7 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.tool.Options;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.ConfigError;
+import io.vigil.core.proxy.ProxyConfig;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,20 +37,12 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
       and log-format. The heap grows for large values; VIGIL_HEAP fixes it, in MiB.
       """;
 
-  private static final int DEFAULT_PORT = 6379;
-
-  /** Others, such as {@code requirepass}, would be ignored, which is worse than an error. */
-  private static final String APPLICABLE =
-      "--(group|port|bind|bind-source-addr|unixsocket(perm|group)?|tls-(?!auth-clients-user|cluster).*"
-          + "|maxclients|tcp-backlog|tcp-keepalive|shutdown-timeout|loglevel|logfile|log-format"
-          + "|vigil-group-client-timeout)";
-
   static ProxyOptions parse(List<String> arguments) throws ConfigError {
     Options given =
         new Options(
             new Options.Syntax(
                 "",
-                APPLICABLE,
+                "--(group|" + ProxyConfig.DIRECTIVES + ")",
                 "--group",
                 true,
                 word -> "'" + word + "' is not an option of the proxy"),
@@ -66,25 +59,11 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
     }
     List<Address> nodes = new ArrayList<>();
     for (String list : given.raw("--group")) {
-      for (String word : list.strip().split("[ ,]+")) {
-        nodes.add(node(word));
-      }
+      nodes.addAll(ProxyConfig.nodes(list));
     }
     if (nodes.isEmpty()) {
       throw new ConfigError("--group needs the addresses of the group's nodes");
     }
     return new ProxyOptions(nodes, directives);
-  }
-
-  private static Address node(String text) throws ConfigError {
-    boolean hasPort = text.matches("([\\w.-]+|\\[[\\w.:%-]+]):\\d+");
-    boolean isHost = text.matches("[\\w.-]*[a-zA-Z.][\\w.-]*|\\[[\\w.:%-]+]");
-    Address node =
-        hasPort ? Address.parse(text) : isHost ? Address.parse(text + ":" + DEFAULT_PORT) : null;
-    if (node == null) {
-      throw new ConfigError(
-          "'" + text + "' is not an address like db1, 10.0.0.1:6379 or [fd00::1]:6379");
-    }
-    return node;
   }
 }

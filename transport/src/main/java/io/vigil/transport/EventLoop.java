@@ -188,8 +188,15 @@ final class EventLoop implements Runnable {
 
   /** Closes all sockets, once no loop runs any more. */
   void close() throws IOException {
+    if (!selector.isOpen()) {
+      return;
+    }
     for (SelectionKey key : selector.keys()) {
       key.channel().close();
+      key.cancel(); // An earlier attempt may have run out of memory before this.
+    }
+    if (ring == null) {
+      selector.selectNow(); // Frees the ports. Unlike closing the selector, it can be repeated.
     }
     selector.close();
   }

@@ -13,7 +13,11 @@ import java.util.function.IntConsumer;
 public final class GuestHost implements Host {
   private static final long MIB = 1L << 20;
 
+  /** The same as in {@code vigil proxy}. */
+  private static final long USUAL_PROXY_BYTES = 16 * MIB;
+
   private final SystemHost process;
+  private volatile long proxyLimitBytes;
   private volatile long maxMemoryBytes;
 
   /** {@code exit} is told when the node wants to end, and with what status. */
@@ -35,12 +39,25 @@ public final class GuestHost implements Host {
     maxMemoryBytes = bytes;
   }
 
+  /** Limits a proxy's buffers, including the reserve that its budget adds to the data limit. */
+  public void limitProxy(long bytes) {
+    proxyLimitBytes = bytes - 4 * MIB;
+  }
+
+  @Override
+  public long usualDataLimitBytes() {
+    return Math.min(dataLimitBytes(), USUAL_PROXY_BYTES);
+  }
+
   /**
    * {@inheritDoc} Pages are never quite full: a quarter more than {@code maxmemory}, and some for
    * the first of each kind. Then it is {@code maxmemory}, with its policy, that is met first.
    */
   @Override
   public long dataLimitBytes() {
+    if (proxyLimitBytes > 0) {
+      return proxyLimitBytes;
+    }
     long most = process.dataLimitBytes();
     long wanted = maxMemoryBytes / 4 * 5 + 16 * MIB;
     return maxMemoryBytes == 0 ? most : Math.min(most, wanted);

@@ -24,6 +24,22 @@ public final class HeapReserve {
     return new HeapReserve(Math.clamp(Runtime.getRuntime().maxMemory() / 2048, 1 << 19, 16 << 20));
   }
 
+  /** For an embedded proxy, which instead waits until {@link #isHeapFull} is false. */
+  public static HeapReserve none() {
+    return new HeapReserve(0);
+  }
+
+  /** True if not even a reserve can be allocated now. */
+  public boolean isHeapFull() {
+    try {
+      reserve = new byte[2 * HALF_SERVER_REGION_BYTES];
+      release();
+      return false;
+    } catch (OutOfMemoryError full) {
+      return true;
+    }
+  }
+
   /** Frees the reserve without allocating. */
   public void release() {
     reserve = null;

@@ -124,6 +124,10 @@ final class SocketNetwork implements Network {
     }
   }
 
+  void encryptOutgoing(SuppliedTls supplied) {
+    tls = supplied;
+  }
+
   SSLEngine httpsEngine() {
     return tlsFiles.contexts.forHttps();
   }
@@ -358,7 +362,7 @@ final class SocketNetwork implements Network {
     if (!connection.isConnecting()) {
       return;
     }
-    if (target.tls()) {
+    if (target.tls() || tls instanceof SuppliedTls) {
       if (tls == null) {
         connection.close("TLS is not configured");
         return;

@@ -12,6 +12,7 @@ import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -98,6 +99,11 @@ public final class Transport {
     }
   }
 
+  /** Encrypts every outgoing connection with the engine for its host, instead of TLS files. */
+  public void encryptOutgoing(Function<String, SSLEngine> engines) {
+    network.encryptOutgoing(new SuppliedTls(engines));
+  }
+
   /** The world, for the node. */
   public Env env() {
     return env;
@@ -127,6 +133,11 @@ public final class Transport {
     }
     guard(loops[0]);
     others.forEach(Transport::awaitEnd);
+    close();
+  }
+
+  /** The last step of {@link #run}. It can be repeated if a full heap has interrupted it. */
+  public void close() {
     busySignal.stop();
     offload.stop();
     handshakes.stop();
@@ -148,7 +159,7 @@ public final class Transport {
   }
 
   /** Not cut short by an interrupt: what the loop uses is closed next. */
-  static void awaitEnd(Thread thread) {
+  public static void awaitEnd(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {

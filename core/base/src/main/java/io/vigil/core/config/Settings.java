@@ -705,7 +705,7 @@ public final class Settings {
   }
 
   /** All directives, in the order of their declaration. */
-  List<Directive> all() {
+  public List<Directive> all() {
     return all;
   }
 

@@ -162,6 +162,11 @@ public final class Proxy implements Relay.Site, Router.Home {
     Drain.start(env, clients, timeoutMs, done);
   }
 
+  /** The shards, or the only group. */
+  public List<KnownShard> shards() {
+    return directory.shards();
+  }
+
   public Sessions sessions() {
     return sessions;
   }

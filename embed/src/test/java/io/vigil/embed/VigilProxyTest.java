@@ -1,0 +1,244 @@
+package io.vigil.embed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vigil.core.service.ServedProxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+class VigilProxyTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private static Jedis client(VigilProxy proxy) {
+    return new Jedis(proxy.host(), proxy.port(), 60_000);
+  }
+
+  private static int freePort() {
+    return Ports.startAtFree(1, List::getFirst);
+  }
+
+  private static VigilServer.Builder groupOfOne(int port) {
+    return VigilServer.builder().port(port).set("vigil-group", "127.0.0.1:" + port);
+  }
+
+  /** Counts on two keys, which are in different shards, while {@code faults} run. */
+  private static void countThrough(VigilGroup group, Runnable faults) {
+    try (Jedis client = new Jedis(URI.create(group.uriWithPassword()), 60_000)) {
+      CompletableFuture<Void> done = CompletableFuture.runAsync(faults);
+      boolean last = false;
+      for (long count = 1; !last; count++) {
+        last = done.isDone();
+        assertThat(client.incr("a")).isEqualTo(count);
+        assertThat(client.incr("b")).isEqualTo(count);
+      }
+      done.join();
+    }
+  }
+
+  private static VigilGroup.Builder patientGroup() {
+    return VigilGroup.builder().selfManaged().set("vigil-group-client-timeout", "50000");
+  }
+
+  private static void killInTurn(VigilGroup group, List<VigilServer> servers) {
+    for (VigilServer server : servers) {
+      server.kill();
+      group.heal(PATIENCE);
+    }
+  }
+
+  @Test
+  void aClientCountsExactlyWhileEachNodeIsKilled() {
+    try (VigilGroup group = patientGroup().password("p@ss w/ö%rd+").start()) {
+      countThrough(group, () -> killInTurn(group, group.servers()));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void itRoutesToShardsAndAnyServerClearsThem() {
+    try (VigilGroup group = patientGroup().shards(2).start();
+        Jedis client = client(group.proxy())) {
+      assertThat(group.primaryOf("a")).isNotSameAs(group.primaryOf("b"));
+      countThrough(group, () -> killInTurn(group, group.primaries()));
+      assertThat(group.proxy().awaitPrimaries(PATIENCE)).hasSize(2);
+      group.resetSettings();
+      group.servers().getLast().clear();
+      assertThat(client.dbSize()).isZero();
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void itFollowsASwitchOfSites() {
+    try (VigilGroup group = patientGroup().standby(3).start()) {
+      VigilServer former = group.primary();
+      countThrough(
+          group,
+          () -> {
+            try (Jedis west = new Jedis(URI.create(group.site("west").getFirst().uri()), 60_000)) {
+              west.sendCommand(
+                  () -> "CONSISTENCY".getBytes(StandardCharsets.US_ASCII), "SWITCH", "west");
+            }
+            group.awaitFailover(former, PATIENCE);
+          });
+      assertThat(group.activeSite()).isEqualTo("west");
+    }
+  }
+
+  @Test
+  void itStartsWhileTheGroupIsDownAndRecoversFromItsOwnFailure() throws Exception {
+    int port = freePort();
+    try (Logged logged = new Logged();
+        VigilProxy proxy = VigilProxy.start("127.0.0.1:" + port)) {
+      assertThatThrownBy(() -> proxy.awaitPrimaries(Duration.ZERO)).hasMessageContaining("no node");
+      try (VigilServer server = groupOfOne(port).start()) {
+        for (int failures = 1; failures <= 2; failures++) {
+          Life life = proxy.supervisor.life();
+          life.tell(
+              _ -> {
+                throw new AssertionError("planted");
+              });
+          life.awaitEnd();
+          assertThat(proxy.awaitPrimaries(PATIENCE)).containsExactly(server.address());
+          try (Jedis client = client(proxy)) {
+            assertThat(client.incr("n")).isEqualTo(failures);
+          }
+        }
+      }
+      assertThat(logged.text())
+          .contains("SEVERE Restarting the failed proxy", "INFO Forwarding to the primary");
+    }
+  }
+
+  /** An application that fills its heap for a while. */
+  static final class FullHeap {
+    private static Object[] filler;
+
+    static void main(String[] nodes) throws Exception {
+      try (VigilProxy proxy = VigilProxy.start(nodes)) {
+        proxy.awaitPrimaries(PATIENCE);
+        Waiting.pause(0); // Linked while there is memory.
+        for (int round = 0; round < 20; round++) {
+          fill();
+        }
+        filler = null;
+        proxy.awaitPrimaries(PATIENCE);
+        try (Jedis client = client(proxy)) {
+          System.out.println("count " + client.incr("n"));
+        }
+      }
+    }
+
+    private static void fill() {
+      for (int size = 1 << 16; size > 0; ) {
+        try {
+          Object[] next = new Object[size];
+          next[0] = filler;
+          filler = next;
+        } catch (OutOfMemoryError full) {
+          size /= 256;
+        }
+      }
+      Waiting.pause(100);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void itRecoversAfterTheApplicationHasFilledTheHeap() throws Exception {
+    try (VigilServer server = groupOfOne(freePort()).start()) {
+      Process application =
+          new ProcessBuilder(
+                  System.getProperty("java.home") + "/bin/java",
+                  "-Xmx24m",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  FullHeap.class.getName(),
+                  server.address())
+              .redirectErrorStream(true)
+              .start();
+      assertThat(application.getInputStream().readAllBytes())
+          .asString()
+          .contains("Restarting the failed proxy", "OutOfMemoryError", "count 1");
+      assertThat(application.waitFor()).isZero();
+    }
+  }
+
+  @Test
+  void aValueLargerThanItsMemoryPassesWithinTheLimit() {
+    int limit = 16 << 20;
+    try (VigilServer server = groupOfOne(freePort()).start();
+        VigilProxy proxy = VigilProxy.builder(server.address()).maxMemoryBytes(limit).start()) {
+      proxy.awaitPrimaries(PATIENCE);
+      try (Jedis client = client(proxy)) {
+        client.set("large", "x".repeat(limit + 1));
+        assertThat(client.get("large").length()).isEqualTo(limit + 1);
+      }
+      long budget =
+          Waiting.answer(
+              proxy
+                  .supervisor
+                  .life()
+                  .ask(
+                      served ->
+                          ((ServedProxy) served).proxy().sessions().budget().capacityBytes()));
+      assertThat(budget).isLessThanOrEqualTo(limit);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void tlsComesFromFilesOrFromAContextThatChecksNames(@TempDir Path folder) throws Exception {
+    Path certificate = GuestTest.makeCertificate(folder);
+    SSLContext context = GuestTest.trusting(certificate);
+    int port = freePort();
+    String node = "127.0.0.1:" + port;
+    try (var _ =
+            VigilServer.builder()
+                .set("vigil-group", node)
+                .set("tls-port", "" + port)
+                .set("tls-cert-file", certificate.toString())
+                .set("tls-key-file", folder.resolve("key").toString())
+                .set("tls-ca-cert-file", certificate.toString())
+                .set("tls-auth-clients", "no")
+                .start();
+        VigilProxy byFile =
+            VigilProxy.builder(node).set("tls-ca-cert-file", certificate.toString()).start();
+        VigilProxy byContext = VigilProxy.builder("localhost:" + port).tls(context).start();
+        VigilProxy wrongName = VigilProxy.builder(node).tls(context).start()) {
+      for (VigilProxy proxy : List.of(byFile, byContext)) {
+        proxy.awaitPrimaries(PATIENCE);
+        try (Jedis client = client(proxy)) {
+          assertThat(client.set("name", "vigil")).isEqualTo("OK");
+        }
+      }
+      assertThatThrownBy(() -> wrongName.awaitPrimaries(Duration.ofSeconds(1)))
+          .isInstanceOf(VigilException.class);
+    }
+  }
+
+  @Test
+  void mistakesAreNamed() {
+    String node = "127.0.0.1:1";
+    assertThatThrownBy(VigilProxy::start).hasMessageContaining("addresses");
+    assertThatThrownBy(() -> VigilProxy.start("localhost:x")).hasMessageContaining("localhost:x");
+    assertThatThrownBy(() -> VigilProxy.builder(node).set("requirepass", "x"))
+        .hasMessageContaining("requirepass");
+    assertThatThrownBy(() -> VigilProxy.builder(node).set("tls-cert-file", "x").start())
+        .hasMessageContaining("tls-ca-cert-file");
+    try (VigilProxy first = VigilProxy.start(node)) {
+      assertThatThrownBy(() -> VigilProxy.builder(node).port(first.port()).start())
+          .hasMessageContaining("Failed listening");
+    }
+  }
+}
