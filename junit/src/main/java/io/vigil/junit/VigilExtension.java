@@ -1,12 +1,15 @@
 package io.vigil.junit;
 
 import io.vigil.embed.VigilCluster;
+import io.vigil.embed.VigilException;
 import io.vigil.embed.VigilGroup;
 import io.vigil.embed.VigilServer;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -24,9 +27,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }
  * }</pre>
  *
- * <p>In a static field, one instance is shared by all tests of the class, including nested and
- * parallel ones; it is healed and cleared before each test. In an instance field, each test gets
- * its own.
+ * <p>In a static field, one instance is shared by all tests of the class and of its subclasses,
+ * including nested and parallel ones. It is healed and cleared before each test, unless another
+ * test is running. In an instance field, each test gets its own.
  *
  * @param <T> the type of server, group or cluster
  */
@@ -34,16 +37,34 @@ public final class VigilExtension<T extends AutoCloseable>
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final Duration LONGEST_HEALING = Duration.ofSeconds(60);
 
-  private final Supplier<T> start;
-  private final Consumer<T> renewal;
+  /**
+   * The operations of one type of deployment.
+   *
+   * @param start gets the instance whose address should be reused, or null
+   * @param exclusive whether it holds a port or directory that another class may need
+   */
+  private record Kind<T>(
+      UnaryOperator<T> start,
+      BooleanSupplier exclusive,
+      Consumer<T> heal,
+      Consumer<T> clear,
+      Consumer<T> resetSettings) {}
+
+  private final Kind<T> kind;
+  private final Class<?> owner = SuiteScope.initializingClass();
+
+  // Sets, because JUnit calls "after" even if another extension's failure has prevented "before".
+  private final Set<ExtensionContext> classes = new HashSet<>();
+  private final Set<ExtensionContext> tests = new HashSet<>();
+
+  private boolean clears = true;
   private T running;
 
-  /** Classes that are being tested, one inside of the other; 0 in a field of an instance. */
-  private int depth;
+  /** A closed exclusive server of an earlier class, whose address a later one may have cached. */
+  private T inherited;
 
-  private VigilExtension(Supplier<T> start, Consumer<T> renewal) {
-    this.start = start;
-    this.renewal = renewal;
+  private VigilExtension(Kind<T> kind) {
+    this.kind = kind;
   }
 
   /** Provides a server with the defaults of {@link VigilServer#start()}. */
@@ -53,7 +74,13 @@ public final class VigilExtension<T extends AutoCloseable>
 
   /** Provides a server configured by {@code builder}. */
   public static VigilExtension<VigilServer> server(VigilServer.Builder builder) {
-    return new VigilExtension<>(builder::start, VigilExtension::renew);
+    return new VigilExtension<>(
+        new Kind<>(
+            earlier -> (earlier == null ? builder : builder.port(earlier.port())).start(),
+            builder::isExclusive,
+            VigilExtension::heal,
+            VigilServer::clear,
+            VigilServer::resetSettings));
   }
 
   /** Provides a group with the defaults of {@link VigilGroup#start()}. */
@@ -63,7 +90,13 @@ public final class VigilExtension<T extends AutoCloseable>
 
   /** Provides a group configured by {@code builder}. */
   public static VigilExtension<VigilGroup> group(VigilGroup.Builder builder) {
-    return new VigilExtension<>(builder::start, VigilExtension::renew);
+    return new VigilExtension<>(
+        new Kind<>(
+            unused -> builder.start(),
+            () -> false,
+            group -> group.heal(LONGEST_HEALING),
+            VigilGroup::clear,
+            VigilGroup::resetSettings));
   }
 
   /**
@@ -81,67 +114,115 @@ public final class VigilExtension<T extends AutoCloseable>
 
   /** Provides a cluster configured by {@code builder}. */
   public static VigilExtension<VigilCluster> cluster(VigilCluster.Builder builder) {
-    return new VigilExtension<>(builder::start, VigilExtension::renew);
+    return new VigilExtension<>(
+        new Kind<>(
+            unused -> builder.start(),
+            () -> false,
+            cluster -> cluster.heal(LONGEST_HEALING),
+            VigilCluster::clear,
+            VigilCluster::resetSettings));
   }
 
-  private static void renew(VigilServer server) {
-    server.resume();
-    if (!server.isRunning()) {
+  private static void heal(VigilServer server) {
+    if (server.isRunning()) {
+      server.resume();
+    } else {
       server.restart();
     }
-    server.clear();
   }
 
-  private static void renew(VigilGroup group) {
-    group.heal(LONGEST_HEALING);
-    group.clear();
+  /**
+   * Keeps the data, settings and clock from one test to the next, including the consumer groups and
+   * indexes that an application creates at its start. Faults are still healed.
+   *
+   * @return this extension
+   */
+  public synchronized VigilExtension<T> withoutClearing() {
+    clears = false;
+    return this;
   }
 
-  private static void renew(VigilCluster cluster) {
-    cluster.heal(LONGEST_HEALING);
-    cluster.clear();
-  }
-
-  /** Returns the running instance. Available only while the class's tests run. */
+  /**
+   * Returns the instance, and starts it if necessary, so it also works before {@code beforeAll}.
+   */
   public synchronized T get() {
-    return Objects.requireNonNull(running, "get() is available only while tests are running");
+    if (running == null) {
+      running = kind.start.apply(inherited);
+    }
+    return running;
   }
 
   @Override
   public synchronized void beforeAll(ExtensionContext context) {
-    if (depth == 0) {
-      running = start.get();
-    }
-    depth++;
+    get();
+    classes.add(context);
   }
 
   @Override
   public synchronized void beforeEach(ExtensionContext context) {
-    if (depth == 0) {
-      running = start.get();
-    } else {
-      renewal.accept(running);
+    T instance = get();
+    if (classes.isEmpty()) {
+      if (!clears) {
+        throw new IllegalStateException(
+            "withoutClearing() needs a static field: in an instance field, each test gets its own"
+                + " server");
+      }
+    } else if (tests.isEmpty()) {
+      kind.heal.accept(instance);
+      if (clears) {
+        kind.clear.accept(instance);
+      }
     }
+    tests.add(context);
   }
 
   @Override
   public synchronized void afterEach(ExtensionContext context) throws Exception {
-    if (depth == 0) {
+    tests.remove(context);
+    if (classes.isEmpty() && tests.isEmpty()) {
       close();
     }
   }
 
   @Override
   public synchronized void afterAll(ExtensionContext context) throws Exception {
-    depth--;
-    if (depth == 0) {
+    classes.remove(context);
+    if (!classes.isEmpty() || running == null) {
+      return;
+    }
+    if (context == null || !SuiteScope.isShared(owner, context)) {
+      close();
+    } else if (clears && kind.exclusive.getAsBoolean()) {
+      inherited = running;
+      close();
+    } else {
+      SuiteScope.closeAtEnd(context, this, this::close);
+      prepareForNextClass();
+    }
+  }
+
+  private void prepareForNextClass() throws Exception {
+    try {
+      kind.heal.accept(running);
+      if (clears) {
+        kind.resetSettings.accept(running);
+        kind.clear.accept(running);
+      }
+    } catch (VigilException e) {
+      System.getLogger("io.vigil")
+          .log(
+              System.Logger.Level.WARNING,
+              "Cannot reuse " + running + ", so the next test class gets a new address",
+              e);
       close();
     }
   }
 
-  private void close() throws Exception {
+  private synchronized void close() throws Exception {
     T closing = running;
     running = null;
-    closing.close();
+    if (closing != null) {
+      closing.close();
+    }
   }
 }
