@@ -32,11 +32,13 @@
     <module>server</module>
     <module>embed</module>
     <module>junit</module>
+    <module>spring</module>
     <module>tools/cli</module>
     <module>tools/backup</module>
     <module>tests/sim</module>
     <module>tests/arch</module>
     <module>tests/it</module>
+    <module>tests/boot4</module>
     <module>tests/stress</module>
     <module>bench/micro</module>
   </modules>
@@ -65,6 +67,8 @@
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <redisson.version>4.7.0</redisson.version>
+    <spring-boot3.version>3.5.16</spring-boot3.version>
+    <spring-boot4.version>4.1.1</spring-boot4.version>
     <spring-data-redis.version>4.1.1</spring-data-redis.version>
     <spring-session.version>4.1.2</spring-session.version>
     <langchain4j.version>1.13.0</langchain4j.version>
@@ -108,6 +112,11 @@
       <dependency>
         <groupId>io.vigil</groupId>
         <artifactId>junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vigil</groupId>
+        <artifactId>vigil-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -16,7 +16,7 @@ from jobs import Job
 OWN_FOLDERS = (".ci/", ".github/", "bench/", "dev/testing/", "packaging/tests/", "tests/conformance/", "tests/sim/model/")
 # These matter to the installations, and to tests that name them or follow a page, which may name them.
 SHIPPED = ("Dockerfile", "deploy/", "packaging/")
-ABOVE_CORE = (*SHIPPED, "bin/", "embed/", "junit/", "server/", "tests/it/", "tools/", "transport/")
+ABOVE_CORE = (*SHIPPED, "bin/", "embed/", "junit/", "server/", "spring/", "tests/boot4/", "tests/it/", "tools/", "transport/")
 
 
 class File(NamedTuple):

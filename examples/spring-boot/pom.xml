@@ -4,7 +4,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.6</version>
+    <version>3.5.16</version>
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
@@ -13,30 +13,64 @@
 
   <properties>
     <java.version>21</java.version>
+    <client>lettuce</client>
+    <!-- With Spring Boot 4, use 4.7.0. -->
+    <redisson.version>3.52.0</redisson.version>
+    <vigil-repository>file:../../target/dist/maven</vigil-repository>
   </properties>
 
   <repositories>
     <repository>
       <id>vigil</id>
-      <url>file:../../target/dist/maven</url>
+      <url>${vigil-repository}</url>
     </repository>
   </repositories>
 
   <dependencies>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-data-redis</artifactId>
+      <groupId>io.vigil</groupId>
+      <artifactId>vigil-spring-boot-starter</artifactId>
+      <version>0.7.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.vigil</groupId>
-      <artifactId>junit</artifactId>
-      <version>0.7.0</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+
+  <!-- Lettuce is the default client. -->
+  <profiles>
+    <profile>
+      <id>jedis</id>
+      <properties>
+        <client>jedis</client>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>redis.clients</groupId>
+          <artifactId>jedis</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>redisson</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.redisson</groupId>
+          <artifactId>redisson-spring-boot-starter</artifactId>
+          <version>${redisson.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

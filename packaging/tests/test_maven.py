@@ -2,14 +2,20 @@
 
 import functools
 import os
+import re
 import shutil
+import subprocess
 import zipfile
+from contextlib import closing
+from pathlib import Path
 
-from support import CACHE, CLONE, JAVA_21, JAVA_25, InstallTest, artifact, blocks, releases, run
+from real_group import RealGroup
+from support import CACHE, CLONE, DIST, JAVA_21, JAVA_25, InstallTest, artifact, blocks, eventually, releases, run
 
 PUBLIC = ["lua", "embed", "junit"]
 RELEASED = ["core", "transport", *PUBLIC]
 MODULES = [*RELEASED, *(f"core-{pom.parent.name}" for pom in CLONE.glob("core/*/pom.xml") if pom.parent.name != "node")]
+EXAMPLE = CLONE / "examples/spring-boot"
 MAVEN = [os.environ["MVN"], "-B", "-ntp"]
 PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.9.0"
 # Maven never fetches a version twice, so an earlier build has to leave its cache.
@@ -38,6 +44,10 @@ def jar(module, classifier=""):
     return artifact(f"maven/io/vigil/{module}/*/*[0-9]{classifier}.jar")
 
 
+def version_of(library: str) -> str:
+    return re.findall(f"<{library}.version>(.+?)<", (CLONE / "pom.xml").read_text())[0]
+
+
 @functools.cache
 def fetch(coordinates):
     directory = CACHE / "jars" / coordinates.replace(":", "-")
@@ -48,7 +58,7 @@ def fetch(coordinates):
 
 class MavenTest(InstallTest):
     def test_every_module_has_sources_javadoc_and_java_21_classes(self):
-        for module in MODULES:
+        for module in [*MODULES, "vigil-spring-boot-starter"]:
             classes = zipfile.ZipFile(jar(module))
             self.assertEqual(classes.read("META-INF/NOTICE"), (CLONE / "NOTICE").read_bytes())
             names = [name for name in classes.namelist() if name.endswith(".class")]
@@ -67,12 +77,50 @@ class MavenTest(InstallTest):
         run(JAVA_21 / "bin/javac", "-p", path, "-d", "app", "module-info.java", "App.java", cwd=self.scratch)
         self.assertIn("started with Version", run(JAVA_21 / "bin/java", "-p", path + ":app", "-m", "app/app.App", cwd=self.scratch))
 
-    def test_the_spring_boot_example_survives_a_failover_on_java_21(self):
-        example = CLONE / "examples/spring-boot"
+    def test_the_manual_shows_the_spring_boot_example(self) -> None:
+        dependency, nodes = blocks("docs/spring-boot.md#connect-to-a-group")
+        self.assertIn("".join(dependency.split()), "".join((EXAMPLE / "pom.xml").read_text().split()))
+        self.assertIn(nodes.partition("=")[0] + "=", (EXAMPLE / "src/main/resources/application.properties").read_text())
+        (test,) = blocks("docs/spring-boot.md#tests")
+        self.assertIn(test.removesuffix("}\n"), next(EXAMPLE.rglob("CartsTest.java")).read_text())
+
+    def test_the_example_counts_exactly_on_boot_3(self) -> None:
+        self.check_example("spring-boot3")
+
+    def test_the_example_counts_exactly_on_boot_4(self) -> None:
+        self.check_example("spring-boot4", f"-Dredisson.version={version_of('redisson')}")
+
+    def check_example(self, boot: str, *options: str) -> None:
+        """Builds it outside the clone with each client, and runs it on Java 21."""
         env = os.environ | {"MAVEN_OPTS": "-XX:TieredStopAtLevel=1"}
-        output = run(*MAVEN, *PURGE, "test", f"-Djvm={JAVA_21}/bin/java", cwd=example, env=env)
-        self.assertIn("using Java 21", output)
-        self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
+        options += (f"-Dvigil-repository={(DIST / 'maven').as_uri()}", f"-Djvm={JAVA_21}/bin/java", "-DargLine=-XX:TieredStopAtLevel=1")
+        with closing(RealGroup(self.scratch)) as group:
+            for client, profile in {"Lettuce": [], "Jedis": ["-Pjedis"], "Redisson": ["-Predisson"]}.items():
+                copy = shutil.copytree(EXAMPLE, self.scratch / client, ignore=shutil.ignore_patterns("target"))
+                pom = copy / "pom.xml"
+                pom.write_text(re.sub("<version>.*?<", f"<version>{version_of(boot)}<", pom.read_text(), count=1))
+                output = run(*MAVEN, *PURGE, "package", *options, *profile, cwd=copy, env=env)
+                self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
+                output = self.count_through_kills(copy, group)
+                for expected in ["using Java 21", f"(v{version_of(boot)})", f"Counting with {client}"]:
+                    self.assertIn(expected, output)
+                self.assertNotIn("Exception", output)
+                self.assertRegex(output, r"Sent (\d+), stored \1\n")
+
+    def count_through_kills(self, example: Path, group: RealGroup) -> str:
+        def await_increments() -> None:
+            before = group.number("carts:visits")
+            eventually("increments", lambda: application.poll() is not None or group.number("carts:visits") > before + 500)
+
+        group.await_whole()
+        group.client(0).delete("carts:visits")
+        command = [JAVA_21 / "bin/java", "-XX:TieredStopAtLevel=1", "-jar", "target/carts-1.0.jar", "--count", "--vigil.nodes=" + ",".join(group.addresses)]
+        with (example / "log").open("w") as log, subprocess.Popen(command, cwd=example, stdin=subprocess.PIPE, stdout=log, stderr=log) as application:
+            await_increments()
+            for node in range(3):
+                group.kill_and_restart(node)
+                await_increments()
+        return (example / "log").read_text()
 
     def test_the_public_api_is_compatible_with_the_first_release(self):
         reverse = self.assert_compatible(releases()["0.1.0"])
@@ -100,7 +148,7 @@ class MavenTest(InstallTest):
             JAVA_25 / "bin/javac",
             "-J-XX:TieredStopAtLevel=1",
             "-cp",
-            junit,
+            f"{junit}:{fetch('org.junit.platform:junit-platform-commons:6.1.3')}",
             "-d",
             "old",
             *self.scratch.rglob("*.java"),

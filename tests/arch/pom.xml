@@ -41,6 +41,16 @@
     </dependency>
     <dependency>
       <groupId>io.vigil</groupId>
+      <artifactId>vigil-spring-boot-starter</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.vigil</groupId>
       <artifactId>cli</artifactId>
     </dependency>
     <dependency>

@@ -14,7 +14,6 @@ public class Carts {
     this.redis = redis;
   }
 
-  /** Idempotent, because the client resends commands that were in flight during a failover. */
   public void add(String cart, String item) {
     redis.opsForSet().add("cart:" + cart, item);
     redis.expire("cart:" + cart, Duration.ofDays(1));

@@ -90,7 +90,11 @@ class ArchitectureTest {
         new Wall("wiring", Rules::nodeOnlyWires, "core.node.Logging"),
         new Wall("backup apart", Rules::onlyBackupUsesItsLibraries, "cli.Dialer.store"),
         new Wall("one client", Rules::toolsShareOneClient, "cli.Dialer.socket"),
-        new Wall("JUnit behind embed", Rules::junitSeesOnlyEmbed, "junit.Curious"));
+        new Wall(
+            "JUnit and Spring behind embed",
+            Rules::integrationsSeeOnlyEmbed,
+            "junit.Curious",
+            "spring.Curious"));
   }
 
   @BeforeAll
@@ -105,6 +109,7 @@ class ArchitectureTest {
   @Test
   void theProductIsWhatIsImported() {
     assertThat(product.contain("io.vigil.core.base.Version")).isTrue();
+    assertThat(product.contain("io.vigil.spring.EmbeddedVigil")).isTrue();
     assertThat(product.contain(FIXTURE + ".core.base.Upwards")).isFalse();
   }
 

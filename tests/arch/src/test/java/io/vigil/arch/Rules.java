@@ -516,7 +516,7 @@ final class Rules {
 
   static ArchRule guestsLeaveTheProcessAlone(String root) {
     return classes()
-        .that(resideInAnyPackage(root + ".embed..", root + ".junit.."))
+        .that(resideInAnyPackage(root + ".embed..", root + ".junit..", root + ".spring.."))
         .should(
             new ArchCondition<>("change nothing of the whole process") {
               @Override
@@ -547,9 +547,9 @@ final class Rules {
                 access -> tools.contains(access.getTargetOwner().getSimpleName())));
   }
 
-  static ArchRule junitSeesOnlyEmbed(String root) {
+  static ArchRule integrationsSeeOnlyEmbed(String root) {
     return noClasses()
-        .that(resideInAPackage(root + ".junit.."))
+        .that(resideInAnyPackage(root + ".junit..", root + ".spring.."))
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(root + ".core..", root + ".transport..", root + ".server.."))

@@ -7,6 +7,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.vigil.embed.VigilCluster;
 import io.vigil.embed.VigilGroup;
+import io.vigil.embed.VigilProxy;
 import io.vigil.embed.VigilServer;
 import io.vigil.it.Await;
 import java.nio.file.Files;
@@ -22,8 +23,9 @@ import redis.clients.jedis.JedisSentinelPool;
 import redis.clients.jedis.RedisClusterClient;
 
 /**
- * Stock clients and what is embedded. It has the examples of docs/embedding.md#server,
- * docs/embedding.md#group and docs/embedding.md#sentinel-and-cluster, word for word.
+ * Stock clients and what is embedded. It has the examples of docs/embedding.md#proxy,
+ * docs/embedding.md#server, docs/embedding.md#group and docs/embedding.md#sentinel-and-cluster,
+ * word for word.
  */
 class EmbeddedClientIT {
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -47,6 +49,17 @@ class EmbeddedClientIT {
 
   private static String withoutBlanks(String text) {
     return text.replaceAll("\\s", "");
+  }
+
+  @Test
+  void aProxyNeedsOnlyTheNodes() {
+    try (VigilGroup group = VigilGroup.selfManaged()) {
+      String nodes = String.join(",", group.sentinelAddresses());
+      try (VigilProxy proxy = VigilProxy.start(nodes);
+          Jedis jedis = new Jedis(proxy.host(), proxy.port(), 30_000)) {
+        assertThat(jedis.incr("visits")).isEqualTo(1);
+      }
+    }
   }
 
   @Test

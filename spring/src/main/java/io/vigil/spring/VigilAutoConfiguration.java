@@ -1,0 +1,91 @@
+package io.vigil.spring;
+
+import io.vigil.embed.VigilProxy;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/**
+ * Starts a {@link VigilProxy} for {@code vigil.nodes}, and sends Spring's Redis connections through
+ * it. As elsewhere in Boot, a bean with connection details takes precedence over the property.
+ */
+@AutoConfiguration(
+    afterName =
+        "org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration",
+    beforeName = {
+      ClientConfiguration.BOOT_3 + "AutoConfiguration",
+      ClientConfiguration.BOOT_4 + "AutoConfiguration"
+    })
+@Conditional(VigilAutoConfiguration.HasNodes.class)
+@ConditionalOnMissingBean(
+    type = {
+      ClientConfiguration.BOOT_3 + "ConnectionDetails",
+      ClientConfiguration.BOOT_4 + "ConnectionDetails"
+    })
+@EnableConfigurationProperties(VigilProperties.class)
+@Import(ClientConfiguration.class)
+public final class VigilAutoConfiguration {
+  /** Unlike {@code ConditionalOnProperty}, this also sees a YAML list. */
+  static final class HasNodes extends SpringBootCondition {
+    @Override
+    public ConditionOutcome getMatchOutcome(
+        ConditionContext context, AnnotatedTypeMetadata metadata) {
+      Environment environment = context.getEnvironment();
+      if (context.getRegistry().containsBeanDefinition(TestDeployment.BEAN)) {
+        return ConditionOutcome.noMatch("the test has @EmbeddedVigil");
+      }
+      if (!VigilProperties.isSet(environment, "vigil.nodes")) {
+        return ConditionOutcome.noMatch("vigil.nodes is not set");
+      }
+      boolean enabled = Binder.get(environment).bind("vigil.enabled", Boolean.class).orElse(true);
+      return new ConditionOutcome(enabled, "vigil.nodes is set, and vigil.enabled is " + enabled);
+    }
+  }
+
+  VigilAutoConfiguration() {}
+
+  @Bean
+  @Lazy(false) // A wrong property fails the start under lazy initialization too.
+  @ConditionalOnMissingBean
+  VigilProxy vigilProxy(
+      VigilProperties properties, Environment environment, ObjectProvider<SslBundles> bundles) {
+    RedisSettings.refuse(environment, "vigil.nodes", ClientConfiguration.REDISSON_ROUTES);
+    RedisSettings.refuse(
+        environment,
+        "vigil.nodes",
+        ClientConfiguration.ROUTES.stream().map(name -> "spring.data.redis." + name).toList());
+    VigilProxy.Builder builder = properties.builder();
+    RedisSettings.Ssl ssl = RedisSettings.of(environment).ssl();
+    if (ssl.isOn()) {
+      builder.tls(new BundleTls(ssl.bundle(), bundles, properties.verifyHostNames()));
+    }
+    return builder.start();
+  }
+
+  @Bean
+  Endpoint vigilEndpoint(VigilProxy proxy, VigilProperties properties, Environment environment) {
+    Endpoint endpoint =
+        Endpoint.of(proxy, RedisSettings.of(environment), properties.clientTimeout());
+    if (endpoint.timeout().isPositive()
+        && endpoint.timeout().compareTo(properties.clientTimeout()) <= 0) {
+      System.getLogger("io.vigil")
+          .log(
+              System.Logger.Level.WARNING,
+              "spring.data.redis.timeout should exceed vigil.client-timeout, or a command can time"
+                  + " out during a failover and still run.");
+    }
+    return endpoint;
+  }
+}
