@@ -22,12 +22,22 @@ copy_jars() {
   "$jdk/bin/jar" -J-XX:TieredStopAtLevel=1 --create --no-compress --file "$1/core.jar" -C "$classes" META-INF "${contents[@]}"
 }
 
+# link_names FOLDER JAVA: a link to java for each program. bin/launch runs that link, which gives the process its name.
+link_names() {
+  local name
+  mkdir "$1/names"
+  for name in {vigil,redis,valkey}-{server,sentinel,cli,check-aof,check-rdb} vigil-{up,status,proxy,backup,import}; do
+    ln -s "$2" "$1/names/$name"
+  done
+}
+
 # target/started was touched when the build began: what is saved since then is newer than the build.
 assemble() {
   local dist old
   dist=target/vigil/$(date +%Y%m%d-%H%M%S)-$$
   mkdir -p "$dist"
   copy_jars "$dist"
+  link_names "$dist" "$jdk/bin/java"
   printf '%s\n%s\n' "$dist" "$jdk" > target/built.new
   touch -r target/started target/built.new
   mv target/built.new target/built

@@ -29,6 +29,8 @@ class ArchiveTest(InstallTest):
         eventually("the table", lambda: "Ctrl-C stops" in self.log("up") or self.machine.process.poll() is not None)
         self.assertIsNone(self.machine.process.poll(), self.log("up"))
         self.assertEqual(connect(6379).info()["vigil_voters"], 3)
+        pid = connect(6379).info()["process_id"]
+        self.assertEqual(self.machine.execute("cat", f"/proc/{pid}/comm"), "vigil-server\n")
         self.assertEqual(self.machine.execute("bin/compat/redis-cli", "set", "key", "value"), "OK\n")
         eventually("replication", lambda: connect(6381).get("key") == "value")
         eventually("a spare node", lambda: "now: yes" in self.machine.execute("sh", "-c", "bin/vigil status || :"))

@@ -19,6 +19,8 @@ class ImageTest(InstallTest):
         container = self.start(owner=0)
         connect(6379)
         redis.Redis("198.18.0.1").set("key", "value")  # dev/isolate's address outside loopback
+        pid = connect(6379).info()["process_id"]
+        self.assertEqual(container.execute("cat", f"/proc/{pid}/comm"), "redis-server\n")
         self.assertIn("PONG", container.execute("redis-cli", "ping"))
         self.assertEqual(container.stop(), 0)
         self.assertEqual((self.data / "dump.rdb").stat().st_uid, 999)

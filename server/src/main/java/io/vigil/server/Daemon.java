@@ -110,8 +110,13 @@ final class Daemon {
       words.add((sentinel ? SentinelMain.class : ServerMain.class).getName());
       words.addAll(List.of(arguments));
     }
-    // The launcher may have found java through PATH; the daemon must run the same one.
-    words.set(0, System.getProperty("java.home") + "/bin/java");
+    // The daemon must run the same java, whatever PATH says. A link to it gives the process its
+    // name.
+    File java = new File(System.getProperty("java.home"), "bin/java");
+    File started = new File(words.getFirst());
+    if (!started.isAbsolute() || !started.getCanonicalFile().equals(java.getCanonicalFile())) {
+      words.set(0, java.getPath());
+    }
     return words;
   }
 

@@ -115,6 +115,23 @@ class LauncherTest {
         .contains("io.vigil.server.ServerMain");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "bin/compat/redis-server, --sentinel, redis-server",
+    "bin/compat/valkey-sentinel, s.conf, valkey-sentinel",
+    "bin/vigil-cli, ping, vigil-cli",
+    "vigil, proxy, vigil-proxy",
+    "vigil, join, vigil-server"
+  })
+  void javaRunsUnderTheNameOfTheProgram(String program, String argument, String name)
+      throws Exception {
+    script(jdk.resolve("bin/java"), "echo \"${0##*/}\"");
+    Path dist = Files.createDirectories(root.resolve("target/vigil/some"));
+    String link = "source dev/assemble.sh && link_names \"$0\" \"$1\"";
+    run(CLONE, "bash", "-c", link, dist.toString(), jdk + "/bin/java");
+    assertThat(run(scratch, root.resolve(program).toString(), argument)).containsExactly(name);
+  }
+
   @Test
   void worksFromThePath() throws Exception {
     Process process =

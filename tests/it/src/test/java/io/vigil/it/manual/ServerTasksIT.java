@@ -47,6 +47,13 @@ class ServerTasksIT {
     followDataTypes();
   }
 
+  @Test
+  void initScript() throws IOException {
+    terminal.run("PATH=$PATH:/usr/sbin:/sbin");
+    terminal.follow("docs/monitoring.md#logs-and-process");
+    assertThat(terminal.run("tail -n 1 vigil.log")).contains("ready to exit");
+  }
+
   private void followDataTypes() throws IOException {
     terminal.follow("docs/data-types.md#try-them");
     terminal.follow("docs/search.md#try-it");

@@ -157,6 +157,7 @@ class StartIT {
       assertThat(Files.readString(folder.resolve("redis" + each + ".log")))
           .contains(pid + ":M ")
           .contains("Ready to accept connections");
+      assertThat(Path.of("/proc/" + pid + "/comm")).hasContent("vigil-server");
       assertThat(sessionOf(pid)).isEqualTo(pid).isNotEqualTo(sessionOf(currentPid()));
       assertThat(Files.readSymbolicLink(Path.of("/proc/" + pid + "/fd/1")))
           .isEqualTo(Path.of("/dev/null"));
