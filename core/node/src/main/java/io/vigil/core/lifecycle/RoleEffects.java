@@ -7,11 +7,12 @@ import io.vigil.core.execution.CommandCore;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.migrate.MigrateCommand;
-import io.vigil.core.replication.Role;
+import io.vigil.core.role.NodeRole;
 import io.vigil.core.role.ServiceState;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
+import io.vigil.core.spec.CommandFlag;
 
 /** Applies what follows from becoming a primary or a replica. */
 public final class RoleEffects {
@@ -21,13 +22,13 @@ public final class RoleEffects {
   private final NodeEffects effects;
   private final MigrateCommand migrate;
   private final OutOfMemoryScore outOfMemoryScore;
-  private final Role role;
+  private final NodeRole role;
   private final ServiceState service;
 
   public RoleEffects(
       Settings settings,
       Sessions sessions,
-      Role role,
+      NodeRole role,
       ServiceState service,
       CommandCore core,
       NodeEffects effects,
@@ -57,19 +58,35 @@ public final class RoleEffects {
     Address primary = role.isReplica() ? role.primary() : new Address(null, 0);
     settings.replicaOf.adjust(primary.host(), primary.port());
     if (role.isReplica()) {
-      sessions.forEach(this::endWaitAtReplica);
+      sessions.forEach(RoleEffects::endWaitAtReplica);
+      if (!role.isHandingOver()) {
+        redirectBlocked();
+      }
     }
   }
 
+  /** Sends blocked clients to the primary, except those that have chosen to read from a replica. */
+  public void redirectBlocked() {
+    sessions.forEach(
+        session -> {
+          if (session.canBeRedirected() && awaitsPrimary(session) && !readsHere(session)) {
+            session.unblockWithError(Invocation.REDIRECTION + role.primary());
+          }
+        });
+  }
+
+  private static boolean readsHere(Session session) {
+    return session.isReadOnly() && session.lastCommand().spec().has(CommandFlag.READONLY);
+  }
+
   /** Who waited for the writes of others, or for replicas, is better off at the new primary. */
-  private void endWaitAtReplica(Session session) {
+  private static boolean awaitsPrimary(Session session) {
     BlockedReason reason = session.blockedReason();
-    if (reason != BlockedReason.KEYS && reason != BlockedReason.WAIT) {
-      return;
-    }
-    if (session.canBeRedirected()) {
-      session.unblockWithError(Invocation.REDIRECTION + role.primary());
-    } else {
+    return reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
+  }
+
+  private static void endWaitAtReplica(Session session) {
+    if (!session.canBeRedirected() && awaitsPrimary(session)) {
       session.unblockWithError(
           "UNBLOCKED force unblock from blocking operation, instance state changed (master ->"
               + " replica?)");

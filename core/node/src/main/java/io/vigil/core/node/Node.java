@@ -439,6 +439,7 @@ public final class Node {
                 : null,
         () -> !role().isReplica() && lineage.isManaged());
     role().onChange(roleEffects::changed);
+    role().onPrimaryConfirmed(roleEffects::redirectBlocked);
     replication.replica.onReplacement(
         () -> {
           effects.dataReplaced();

@@ -18,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 final class StandaloneMode extends NodeMode {
   static final ByteString HELLO_CHANNEL = ByteString.of("__sentinel__:hello");
 
+  private boolean finishesHandOver;
+
   StandaloneMode(Node node) {
     super(node);
   }
@@ -51,8 +53,20 @@ final class StandaloneMode extends NodeMode {
     return tell(nodeName());
   }
 
+  /**
+   * INFO shows the new role before the successor knows of it, and stop hooks wait only for INFO.
+   */
+  @Override
+  public boolean askForSuccessor(boolean requested) {
+    finishesHandOver = node.role().isHandingOver();
+    return finishesHandOver || super.askForSuccessor(requested);
+  }
+
   @Override
   public boolean awaitsSuccessor() {
+    if (finishesHandOver) {
+      return node.role().isHandingOver();
+    }
     return node.role().isReplica()
         ? !node.replica().isConnected() || node.replication.handOver.holdsClients()
         : node.primary().replicaCount() > 0;

@@ -8,6 +8,7 @@ import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.resp.Phrase;
+import io.vigil.core.role.LostSuccessor.Decider;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.spec.CommandError;
 import java.util.List;
@@ -19,13 +20,16 @@ import java.util.function.Function;
  *
  * <pre>
  *   NONE --request: writes pause--> WAITING_FOR_SYNC --a replica is level--> HANDING_OVER --PSYNC accepted--> NONE
- *                                        | time is up: abort, or by force hand over       | refused: abort
+ *                                        | time is up: abort, or by force hand over       | refused or gone: abort
  * </pre>
  */
 public final class HandOver {
   private static final String IN_PROGRESS = Phrase.FAILOVER_RUNS.error(".");
 
   private static final int CHECK_MS = 100;
+
+  /** A replica that runs redials within a second. */
+  private static final int RECONNECT_MS = 1_500;
 
   /** A shorter TIMEOUT leaves no time to drain consumers. */
   private static final int DRAINS_FROM_MS = 1_000;
@@ -57,6 +61,11 @@ public final class HandOver {
   private boolean bySentinel;
   private long deadlineMs;
   private long pausedMs;
+
+  /** When a target was last connected, or this node stepped down for it. */
+  private long targetSeenMs;
+
+  private boolean successorAsked;
   private Timer timer;
 
   HandOver(Replication node) {
@@ -84,7 +93,7 @@ public final class HandOver {
   }
 
   private boolean isHandingOver() {
-    return node.role.state() == NodeRole.State.HANDING_OVER;
+    return node.role.isHandingOver();
   }
 
   private ClientPause pause() {
@@ -191,6 +200,7 @@ public final class HandOver {
       return;
     }
     pausedMs = node.nowMs();
+    targetSeenMs = pausedMs;
     node.primary.askReplicasNow();
     pause().pause(ClientPause.Purpose.FAILOVER, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     check();
@@ -218,6 +228,12 @@ public final class HandOver {
     Timer.cancelIfSet(timer);
     if (node.env.clock().monotonicMs() >= deadlineMs) {
       timeIsUp();
+      return;
+    }
+    if (host == null ? node.primary.replicaCount() > 0 : find(host, port) != null) {
+      targetSeenMs = node.nowMs();
+    } else if (!force && node.nowMs() - targetSeenMs >= RECONNECT_MS) {
+      abort("Failover target disconnected");
       return;
     }
     Leadership leadership = node.consensus().leadership();
@@ -296,6 +312,8 @@ public final class HandOver {
 
   private void handOver() {
     waiting = false;
+    successorAsked = false;
+    targetSeenMs = node.nowMs();
     node.role.follow(Cause.HAND_OVER, new Address(host, port));
   }
 
@@ -337,6 +355,17 @@ public final class HandOver {
     Timer.cancelIfSet(timer);
     timer = null;
     pause().resume(ClientPause.Purpose.FAILOVER);
+  }
+
+  /** The connection to the successor has ended without a reply to PSYNC. */
+  void linkFailed(boolean asked, boolean refused) {
+    successorAsked |= asked;
+    Decider outside = node.lineage.isWatched() ? Decider.SENTINELS : Decider.NOBODY;
+    Decider decider = node.safeguards().electsPrimary() ? Decider.VOTERS : outside;
+    var lost = new LostSuccessor(decider, successorAsked, refused, node.nowMs() - targetSeenMs);
+    if (lost.verdict() == LostSuccessor.Verdict.LEAD_AGAIN) {
+      abort("Failover target is unreachable");
+    }
   }
 
   /** The successor has answered PSYNC; false if the handshake must not go on. */

@@ -25,6 +25,7 @@ public final class NodeRole implements Role {
   private State state = State.PRIMARY;
   private Address primary;
   private Runnable listener = () -> {};
+  private Runnable confirmed = () -> {};
 
   NodeRole(Replication node) {
     this.node = node;
@@ -33,6 +34,20 @@ public final class NodeRole implements Role {
   /** Binds the layers above; {@code action} runs within each change. */
   public void onChange(Runnable action) {
     listener = action;
+  }
+
+  /** {@code action} runs when the primary has accepted PSYNC, before its stream is applied. */
+  public void onPrimaryConfirmed(Runnable action) {
+    confirmed = action;
+  }
+
+  void primaryConfirmed() {
+    confirmed.run();
+  }
+
+  /** True while {@link #primary} names a successor that has not taken over yet. */
+  public boolean isHandingOver() {
+    return state == State.HANDING_OVER;
   }
 
   State state() {

@@ -57,11 +57,19 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
 
   @Override
   public boolean asksToTakeOver() {
-    return node.role.state() == NodeRole.State.HANDING_OVER;
+    return node.role.isHandingOver();
+  }
+
+  @Override
+  public void successorLost(boolean asked, boolean refused) {
+    node.handOver.linkFailed(asked, refused);
   }
 
   @Override
   public boolean psyncAnswered(boolean accepted) {
+    if (accepted) {
+      node.role.primaryConfirmed();
+    }
     return node.handOver.answered(accepted);
   }
 

@@ -191,7 +191,7 @@ final class Candidacy {
             context.isSynced(),
             context.server().isAheadOfPrimary() || failover.fencing.catchUpSource() != null,
             primary.has(BusMessage.STEPPING_DOWN) && primary.isConnected(),
-            new ReplicaData.Age(context.server().dataAgeMs(), context.timeoutMs(), pingMs, factor))
+            new ReplicaData.Age(failover.handover.dataAgeMs(), context.timeoutMs(), pingMs, factor))
         .obstacle(failover.policy.eligibility(asked), failover.handover.isReady());
   }
 

@@ -4,6 +4,7 @@ import io.vigil.core.cluster.bus.BusLink;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
+import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.session.ClientPause.Purpose;
 import java.util.function.Predicate;
 
@@ -57,6 +58,7 @@ final class Handover {
   private long deadlineMs;
 
   private long retryMs = ClusterNode.NEVER;
+  private long handedOverMs = ClusterNode.NEVER;
   private boolean ready;
   private boolean forced;
   private BusLink requestLink;
@@ -81,10 +83,21 @@ final class Handover {
     return isActive() && forced;
   }
 
+  /** A primary's data were current when it handed over, even if it never reaches its successor. */
+  long dataAgeMs() {
+    long ageMs = context.server().dataAgeMs();
+    return handedOverMs == ClusterNode.NEVER
+        ? ageMs
+        : Math.min(ageMs, context.nowMs() - handedOverMs);
+  }
+
   /** Ends it, done or not. */
   void end() {
     if (successor != null) {
       context.server().resumeWrites(Purpose.FAILOVER);
+      if (successor == context.myself().primary()) {
+        handedOverMs = context.nowMs();
+      }
     }
     endMs = ClusterNode.NEVER;
     retryMs = ClusterNode.NEVER;
@@ -210,6 +223,12 @@ final class Handover {
   }
 
   void tick() {
+    if (successor != null
+        && successor.is(NodeFlag.FAILED)
+        && !failover.elections.includes(successor)) {
+      context.log().warning("Manual failover aborted: the replica has failed.");
+      end();
+    }
     if (retryMs != ClusterNode.NEVER && context.nowMs() >= retryMs) {
       retryMs = ClusterNode.NEVER;
       ClusterNode primary = context.myself().primary();

@@ -19,6 +19,9 @@ import java.util.Set;
  * failed, and a further node timeout brings no news of a win, the primary takes a higher epoch.
  */
 final class PendingElections {
+  /** The wait for news during a manual failover, when the shard takes no writes meanwhile. */
+  private static final long PAUSED_WAIT_MS = 500;
+
   private final ClusterContext context;
   private final Failover failover;
   private final ClusterMap map;
@@ -68,7 +71,9 @@ final class PendingElections {
     deadlines.keySet().removeIf(node -> !self.isPrimary() || !self.replicas().contains(node));
     long nowMs = context.nowMs();
     var seen = new Snapshot(map, deadlines.keySet(), failover.health.isOk(), quietSinceMs);
-    switch (seen.step(nowMs, context.exchangeTimeoutMs())) {
+    long waitMs =
+        includes(failover.handover.successor()) ? PAUSED_WAIT_MS : context.exchangeTimeoutMs();
+    switch (seen.step(nowMs, waitMs)) {
       case NONE -> quietSinceMs = ClusterNode.NEVER;
       case ASK -> {
         quietSinceMs = nowMs;

@@ -514,6 +514,14 @@ final class PrimaryLink extends Link implements SyncSource {
     return !needsOthers && (wasOpened() || error() == IoError.TLS);
   }
 
+  boolean awaitsPsyncReply() {
+    return expected.contains(Step.PSYNC);
+  }
+
+  boolean wasRefused() {
+    return error() == IoError.REFUSED;
+  }
+
   boolean isUnconnected() {
     return phase == Phase.LOADING_UNCONNECTED;
   }

@@ -31,6 +31,9 @@ public interface ReplicaGroup {
   /** True if the next PSYNC asks its receiver to take over. */
   boolean asksToTakeOver();
 
+  /** The link for that request has failed: after it was {@code asked}, or as a refused dial. */
+  void successorLost(boolean asked, boolean refused);
+
   /** False if the handshake must not go on. */
   boolean psyncAnswered(boolean accepted);
 

@@ -712,7 +712,10 @@ public final class ReplicaSide implements SyncTarget {
       heardMs = old.lastHeardMs();
       downSinceMs = nowMs();
     }
-    if (!holds.isEmpty()) {
+    if (group.asksToTakeOver()) {
+      group.successorLost(old.awaitsPsyncReply(), old.wasRefused());
+    }
+    if (!holds.isEmpty() || !role.isReplica()) {
       return;
     }
     if ((wasConnected || retry) && backoff.mayTry(nowMs())) {

@@ -33,8 +33,9 @@ import io.vigil.core.sentinel.policy.FailoverPolicy;
  * meanwhile votes for whoever asks first. An election that had no winner, or was won while no
  * replica was fit, is tried again in a new epoch after a growing pause; one that another Sentinel
  * won is not tried again for twice the failover timeout, the time that winner has for its work,
- * unless it stands again: then others get their turn. A primary that answers again before a replica
- * was chosen keeps its place. Timeouts and pauses grow with the delays that this Sentinel observes.
+ * unless it stops or stands again: then others get their turn. A primary that answers again before
+ * a replica was chosen keeps its place. Timeouts and pauses grow with the delays that this Sentinel
+ * observes.
  *
  * <p>The leader {@linkplain Fencing fences} the replicas before it chooses one. A fence that its
  * leader left unresolved starts another election, which may name the old primary again.
@@ -76,6 +77,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private final FailoverMode mode;
   private final Voter voter;
   private final PrimarySwitch primarySwitch;
+  private final LeaderWatch leader;
 
   private FailoverState state = FailoverState.NONE;
   private long stateSinceMs;
@@ -136,6 +138,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     this.primary = primary;
     this.members = members;
     this.mode = mode;
+    this.leader = new LeaderWatch(primary);
     this.voter = new Voter(primary, this::wouldDisrupt, () -> votedForAnother(sentinel.nowMs()));
     this.primarySwitch = new PrimarySwitch(primary, this);
   }
@@ -220,6 +223,11 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   @Override
+  public boolean isLeaderless() {
+    return leader.hasLeftWork(sentinel.nowMs());
+  }
+
+  @Override
   public MonitoredReplica promoted() {
     return promoted;
   }
@@ -258,8 +266,10 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
    * Sentinel can reach and this one can: then it is soon this one's turn.
    */
   private void votedForAnother(long nowMs) {
-    boolean inVain = nowMs - lastVoteMs < primary.options().failoverTimeoutMs() * 2;
+    boolean inVain =
+        !leader.isLost() && nowMs - lastVoteMs < primary.options().failoverTimeoutMs() * 2;
     lastVoteMs = nowMs;
+    leader.votedFor(voter.leader(), nowMs);
     if (!inVain) {
       lastAttemptMs = nowMs;
       retryMs = 0;
@@ -306,6 +316,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     boolean retries = retryMs != 0 && (vainElections == 0 || !primary.replicas().isEmpty());
     long dueMs = retries ? retryMs : lastAttemptMs + primary.options().failoverTimeoutMs() * 2;
     dueMs = mode.policy().nextAttemptMs(dueMs, Math.max(lastAttemptMs, lastVoteMs) + allowanceMs());
+    if (leader.isLost()) {
+      dueMs = Math.min(dueMs, lastVoteMs + UNDISTURBED_MS + allowanceMs());
+    }
     if (nowMs >= dueMs) {
       return false;
     }
@@ -362,6 +375,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
    */
   private void start(boolean byOrder, long nowMs) {
     epoch = sentinel.nextEpoch();
+    leader.forget();
     forced = byOrder;
     triesHandover = byOrder;
     resolvesFence = primary.hasUnresolvedFence(0, nowMs);
@@ -374,7 +388,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     sentinel.events().warning("+try-failover", primary, "");
     long standingIn = epoch;
     voter.voteForSelf(
-        epoch, !byOrder, (leader, unused) -> ownVoteSaved(standingIn, leader != null));
+        epoch, !byOrder, (votedFor, unused) -> ownVoteSaved(standingIn, votedFor != null));
   }
 
   /**
@@ -454,7 +468,11 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       failedElections++;
       abort("-failover-abort-not-elected", nowMs);
       long pauseMs = backoffMs();
-      retryMs = nowMs + pauseMs + sentinel.rng().nextLong(Math.max(2 * BACKOFF_MS, pauseMs));
+      long spreadMs = Math.max(2 * BACKOFF_MS, pauseMs);
+      // Random delays often collide again on slow links, so the first in rank gets a head start.
+      long rankedMs = Math.min(rank(), 1) * spreadMs;
+      retryMs =
+          nowMs + pauseMs + (failedElections == 1 ? rankedMs : sentinel.rng().nextLong(spreadMs));
       deadline.at(retryMs);
     } else {
       deadline.at(stateSinceMs + electionTimeoutMs() + 1);
@@ -718,15 +736,28 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       deadline.at(nowMs + REPORT_WAIT_MS);
       return;
     }
-    if (handoverEndsMs != 0 && nowMs >= handoverEndsMs) {
-      tellNoHandover("it takes too long");
-      promoteAlone(nowMs);
-    }
     if (handoverEndsMs != 0) {
-      deadline.at(handoverEndsMs);
+      awaitHandover(nowMs, deadline);
+    } else if (forced && promoted.subjectivelyDown()) {
+      abort("-failover-abort-slave-timeout", nowMs);
     }
     if (state == FailoverState.WAIT_PROMOTION) {
       abortWhenLate(nowMs, deadline);
+    }
+  }
+
+  private void awaitHandover(long nowMs, Deadline deadline) {
+    boolean late = nowMs >= handoverEndsMs;
+    if (promoted.subjectivelyDown() || (late && !promoted.takesOrders())) {
+      tellNoHandover("its successor is down");
+      handoverEndsMs = 0;
+      promoted = null;
+      enter(FailoverState.SELECT_REPLICA, nowMs);
+    } else if (late || primary.subjectivelyDown()) {
+      tellNoHandover(late ? "it takes too long" : "it is down");
+      promoteAlone(nowMs);
+    } else {
+      deadline.at(handoverEndsMs);
     }
   }
 
@@ -823,6 +854,13 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   private void detectEnd(long nowMs, Deadline deadline) {
+    if (forced && promoted.subjectivelyDown()) {
+      // Only as the group's primary can it be replaced.
+      tellTheRest(nowMs);
+      sentinel.events().warning("+failover-end", primary, "");
+      enter(FailoverState.UPDATE_CONFIG, nowMs);
+      return;
+    }
     if (!mode.policy().mayEnd(promoted)) {
       return;
     }

@@ -22,6 +22,9 @@ public interface FailoverControl {
   /** True while the primary itself hands over. */
   boolean isHandingOver();
 
+  /** True for a while if the leader of the latest failover has stopped, perhaps halfway. */
+  boolean isLeaderless();
+
   /** True when {@code replica}'s next INFO decides the next step. */
   boolean isAwaiting(MonitoredReplica replica);
 

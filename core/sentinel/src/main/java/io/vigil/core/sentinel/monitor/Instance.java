@@ -267,12 +267,16 @@ public abstract sealed class Instance implements SentinelEvents.Subject
       subjectivelyDown = true;
       subjectivelyDownSinceMs = nowMs;
       sentinel.events().warning("+sdown", this, "");
+      wentDown();
     } else if (!down && subjectivelyDown) {
       subjectivelyDown = false;
       scriptKillSent = false;
       sentinel.events().warning("-sdown", this, "");
     }
   }
+
+  /** It has just become SDOWN. */
+  void wentDown() {}
 
   /** The moment before which silence does not count. */
   long silenceStartsMs() {

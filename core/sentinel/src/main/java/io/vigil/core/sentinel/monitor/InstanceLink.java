@@ -66,6 +66,10 @@ public final class InstanceLink {
     return lastAvailableMs;
   }
 
+  public long connectionCount() {
+    return connectionCount;
+  }
+
   public boolean hasAnswered() {
     return hasAnswered;
   }

@@ -25,6 +25,8 @@ public final class MonitoredPrimary extends DataNode {
   /** Time for the Sentinel that ordered a hand-over to announce it itself. */
   private static final long ANNOUNCE_MS = 300;
 
+  private static final long CHANGING_INFO_PERIOD_MS = 200;
+
   final GroupOptions options;
 
   final Map<String, MonitoredReplica> replicas = new LinkedHashMap<>();
@@ -173,6 +175,11 @@ public final class MonitoredPrimary extends DataNode {
    */
   @Override
   long infoPeriodMs() {
+    boolean changing = failover.isHandingOver() || failover.isLeaderless();
+    return changing ? Math.min(usualInfoPeriodMs(), CHANGING_INFO_PERIOD_MS) : usualInfoPeriodMs();
+  }
+
+  private long usualInfoPeriodMs() {
     long calmMs = sentinel.timings().infoPeriodMs();
     boolean settling = !reportedPrimary || sentinel.nowMs() - watchedSinceMs < 2 * calmMs;
     return settling ? Math.min(calmMs, 1000) : calmMs;
@@ -380,9 +387,12 @@ public final class MonitoredPrimary extends DataNode {
 
   @Override
   boolean isWrong(long nowMs, Deadline deadline) {
-    long wrongRoleMs = options.downAfterMs() + infoPeriodMs() * 2;
+    long wrongRoleMs = options.downAfterMs() + usualInfoPeriodMs() * 2;
     boolean catchesUp = report.isCatchingUp();
-    boolean wrongRole = !reportedPrimary && !catchesUp && nowMs - roleReportedSinceMs > wrongRoleMs;
+    boolean wrongRole =
+        !reportedPrimary
+            && !catchesUp
+            && (nowMs - roleReportedSinceMs > wrongRoleMs || hasLostSuccessor());
     boolean rebootedTooLong = rebooting && nowMs - rebootSinceMs > options.rebootDownAfterMs();
     if (rebooting) {
       deadline.at(rebootSinceMs + options.rebootDownAfterMs() + 1);
@@ -393,6 +403,12 @@ public final class MonitoredPrimary extends DataNode {
         || report.isStuck(options.downAfterMs())
         || report.isBehind()
         || super.isWrong(nowMs, deadline);
+  }
+
+  /** It has given up its role for a node that is down now. */
+  private boolean hasLostSuccessor() {
+    MonitoredReplica successor = reportedSuccessor == null ? null : findReplica(reportedSuccessor);
+    return successor != null && successor.subjectivelyDown;
   }
 
   @Override
@@ -478,6 +494,8 @@ public final class MonitoredPrimary extends DataNode {
    * the other Sentinels are stays known.
    */
   public void restart(Address newAddress, List<Address> addresses) {
+    MonitoredReplica successor = findReplica(newAddress);
+    boolean wasPromoted = successor != null && successor.isPromoted();
     replicas.values().forEach(Instance::release);
     replicas.clear();
     link.release(this);
@@ -503,6 +521,11 @@ public final class MonitoredPrimary extends DataNode {
     failover.reset(nowMs);
     sentinels.values().forEach(other -> other.saysPrimaryDown = false);
     connectLink();
+    if (wasPromoted && successor.subjectivelyDown) {
+      // It does not get another down-after for having a new role.
+      link.lastAvailableMs = successor.link.lastAvailableMs;
+      link.activePingMs = successor.link.activePingMs;
+    }
     for (Address replica : addresses) {
       sentinel.events().notice("+slave", addReplica(replica), "");
     }

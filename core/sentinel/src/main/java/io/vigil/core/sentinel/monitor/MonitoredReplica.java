@@ -97,6 +97,7 @@ public final class MonitoredReplica extends DataNode {
     boolean watchClosely =
         primary.objectivelyDown
             || primary.failover.inProgress()
+            || primary.failover.isLeaderless()
             || linkDownMs != 0
             || (!linkUp && report.knowsPositions())
             || report.isLearner()
@@ -111,6 +112,12 @@ public final class MonitoredReplica extends DataNode {
     if (isReconfiguring()) {
       deadline.at(nowMs + 100);
     }
+  }
+
+  /** The primary may have been handing over to this node. */
+  @Override
+  void wentDown() {
+    primary.requestInfo();
   }
 
   @Override
@@ -277,8 +284,10 @@ public final class MonitoredReplica extends DataNode {
   }
 
   private void redirectWhenAstray(long nowMs) {
-    long patienceMs = primary.options.failoverTimeoutMs();
-    if (bringBack(reportedPrimarySinceMs, patienceMs, patienceMs, nowMs)) {
+    long againMs = primary.options.failoverTimeoutMs();
+    // The wait is for a leader that reconfigures the replicas one by one.
+    long patienceMs = primary.failover.isLeaderless() ? 0 : againMs;
+    if (bringBack(reportedPrimarySinceMs, patienceMs, againMs, nowMs)) {
       sentinel.events().notice("+fix-slave-config", this, "");
     }
   }

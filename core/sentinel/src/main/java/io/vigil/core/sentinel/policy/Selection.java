@@ -14,7 +14,7 @@ public enum Selection {
   CATCH_UP_FIRST,
   NO_REPLICA;
 
-  /** Neither is true if the operator wants another primary. */
+  /** It never counts as back if the operator wants another primary. */
   record Primary(boolean isBack, boolean takesOrders) {}
 
   static Selection of(Copies copies, Primary primary, List<Contender> promotable) {

@@ -1,0 +1,104 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.sim.FailoverDrill.Course;
+import io.vigil.sim.FailoverDrill.Mode;
+import io.vigil.sim.FailoverDrill.Party;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Whoever stops during a planned failover, the others finish or undo it in time. */
+final class InterruptedFailoverTest {
+  @ParameterizedTest
+  @CsvSource({
+    "SENTINEL, PRIMARY_AND_SENTINEL",
+    "SENTINEL_WITH_ONE_REPLICA, SUCCESSOR",
+    "FAILOVER_UNMANAGED, SUCCESSOR",
+    "CLUSTER_WITH_ONE_REPLICA, SUCCESSOR",
+    "GROUP, SUCCESSOR"
+  })
+  void onePartyStopsAtSomeSteps(Mode mode, Party party) {
+    assertThat(problems(mode, 1_000, 7, party)).isEmpty();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void eachPartyStopsAtEachStep(Mode mode) {
+    assertThat(problems(mode, 1_000, 1, Party.values())).isEmpty();
+  }
+
+  /** A short timeout would hide a recovery that takes two of them. */
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource
+  void aLongTimeoutPassesOnlyOnce(Mode mode) {
+    assertThat(problems(mode, 5_000, 3, Party.values())).isEmpty();
+  }
+
+  @Test
+  void aNodeThatIsStoppedOnceItShowsItsNewRoleStillPromotesItsSuccessor() {
+    FailoverDrill drill = new FailoverDrill(Mode.SENTINEL_WITH_ONE_REPLICA, 5_000);
+    SimMachine old = drill.primary();
+    SimMachine successor = drill.scenario.machineAt("10.0.0.2");
+    drill.scenario.delay(List.of(old), List.of(successor), 100, 60_000);
+    drill.order();
+    drill.scenario.await("the demotion", 2_000, () -> !old.isPrimary());
+    old.terminate();
+    drill.scenario.await("the exit", 3_000, () -> !old.isAlive());
+    assertThat(successor.isPrimary()).isTrue();
+  }
+
+  @Test
+  void aLeaderThatRestartsBeforeItIsMissedHoldsNobodyBack() {
+    FailoverDrill drill = new FailoverDrill(Mode.SENTINEL, 5_000);
+    drill.order();
+    drill.scenario.await("the demotion", 2_000, () -> !drill.primary().isPrimary());
+    drill.primary().kill();
+    SimMachine leader = drill.scenario.machineAt("10.0.1.1").kill();
+    drill.scenario.after(2_500, leader::start);
+    assertThat(drill.problemAtLimit()).isNull();
+  }
+
+  @Test
+  void aSuccessorThatOnlyReconnectsStillTakesOver() {
+    FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000);
+    SimMachine successor = drill.scenario.machineAt("10.0.0.2");
+    successor.pause(4_000);
+    drill.order();
+    drill.scenario.run(3_500);
+    assertThat(drill.primary().call("CLIENT", "KILL", "TYPE", "replica")).isEqualTo("1");
+    assertThat(drill.problemAtLimit()).isNull();
+    assertThat(successor.isPrimary()).isTrue();
+  }
+
+  /** Each step gives two cases, SIGKILL and SIGTERM; every {@code stride}th case runs. */
+  static List<String> problems(Mode mode, long timeoutMs, int stride, Party... parties) {
+    FailoverDrill rehearsal = new FailoverDrill(mode, timeoutMs);
+    Course course = rehearsal.rehearse();
+    List<String> problems = new ArrayList<>();
+    for (Party party : parties) {
+      int cases = rehearsal.machinesOf(party, course).isEmpty() ? 0 : 2 * course.stepsMs().size();
+      for (int i = 0; i < cases; i += stride) {
+        long stepMs = course.stepsMs().get(i / 2);
+        boolean kills = i % 2 == 0;
+        FailoverDrill drill = new FailoverDrill(mode, timeoutMs);
+        drill.order();
+        drill.scenario.run(stepMs);
+        drill.machinesOf(party, course).forEach(kills ? SimMachine::kill : SimMachine::terminate);
+        String problem = drill.problemAtLimit();
+        if (problem != null) {
+          String signal = kills ? "SIGKILL" : "SIGTERM";
+          problems.add("%s to %s at %d ms: %s".formatted(signal, party, stepMs, problem));
+        }
+      }
+    }
+    return problems;
+  }
+}
