@@ -62,14 +62,17 @@ final class FailoverRedirectTest {
   void aBlockedClientStaysIfTheFailoverIsUndone(Mode mode, boolean successorDies) {
     start(mode);
     SimClient worker = redirectable().send("BLPOP", JOBS, "0");
+    SimClient writer = redirectable();
     drill.order();
     drill.scenario.await("the demotion", 2_000, () -> !primary.isPrimary());
+    writer.send("RPUSH", JOBS, "job");
+    drill.scenario.run(2);
     if (successorDies) {
       replica().kill();
     } else {
       primary.require("FAILOVER", "ABORT");
     }
-    assertThat(primary.call("RPUSH", JOBS, "job")).isEqualTo("1");
+    assertThat(SimClient.text(writer.read())).isEqualTo("1");
     assertThat(SimClient.text(worker.read())).isEqualTo("[" + JOBS + ", job]");
   }
 

@@ -67,19 +67,18 @@ final class InterruptedFailoverTest {
   }
 
   @Test
-  void aSuccessorThatOnlyReconnectsStillTakesOver() {
+  void aSuccessorThatIsOnlySlowStillTakesOver() {
     FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000);
     SimMachine successor = drill.scenario.machineAt("10.0.0.2");
     successor.pause(4_000);
     drill.order();
     drill.scenario.run(3_500);
-    assertThat(drill.primary().call("CLIENT", "KILL", "TYPE", "replica")).isEqualTo("1");
     assertThat(drill.problemAtLimit()).isNull();
     assertThat(successor.isPrimary()).isTrue();
   }
 
   /** Each step gives two cases, SIGKILL and SIGTERM; every {@code stride}th case runs. */
-  static List<String> problems(Mode mode, long timeoutMs, int stride, Party... parties) {
+  private static List<String> problems(Mode mode, long timeoutMs, int stride, Party... parties) {
     FailoverDrill rehearsal = new FailoverDrill(mode, timeoutMs);
     Course course = rehearsal.rehearse();
     List<String> problems = new ArrayList<>();

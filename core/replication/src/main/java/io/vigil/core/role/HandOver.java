@@ -28,9 +28,6 @@ public final class HandOver {
 
   private static final int CHECK_MS = 100;
 
-  /** A replica that runs redials within a second. */
-  private static final int RECONNECT_MS = 1_500;
-
   /** A shorter TIMEOUT leaves no time to drain consumers. */
   private static final int DRAINS_FROM_MS = 1_000;
 
@@ -61,10 +58,7 @@ public final class HandOver {
   private boolean bySentinel;
   private long deadlineMs;
   private long pausedMs;
-
-  /** When a target was last connected, or this node stepped down for it. */
-  private long targetSeenMs;
-
+  private long steppedDownMs;
   private boolean successorAsked;
   private Timer timer;
 
@@ -200,7 +194,6 @@ public final class HandOver {
       return;
     }
     pausedMs = node.nowMs();
-    targetSeenMs = pausedMs;
     node.primary.askReplicasNow();
     pause().pause(ClientPause.Purpose.FAILOVER, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     check();
@@ -230,9 +223,8 @@ public final class HandOver {
       timeIsUp();
       return;
     }
-    if (host == null ? node.primary.replicaCount() > 0 : find(host, port) != null) {
-      targetSeenMs = node.nowMs();
-    } else if (!force && node.nowMs() - targetSeenMs >= RECONNECT_MS) {
+    // It could not return, since PSYNC is refused during a hand-over.
+    if (!force && (host == null ? node.primary.replicaCount() == 0 : find(host, port) == null)) {
       abort("Failover target disconnected");
       return;
     }
@@ -313,7 +305,7 @@ public final class HandOver {
   private void handOver() {
     waiting = false;
     successorAsked = false;
-    targetSeenMs = node.nowMs();
+    steppedDownMs = node.nowMs();
     node.role.follow(Cause.HAND_OVER, new Address(host, port));
   }
 
@@ -362,7 +354,7 @@ public final class HandOver {
     successorAsked |= asked;
     Decider outside = node.lineage.isWatched() ? Decider.SENTINELS : Decider.NOBODY;
     Decider decider = node.safeguards().electsPrimary() ? Decider.VOTERS : outside;
-    var lost = new LostSuccessor(decider, successorAsked, refused, node.nowMs() - targetSeenMs);
+    var lost = new LostSuccessor(decider, successorAsked, refused, node.nowMs() - steppedDownMs);
     if (lost.verdict() == LostSuccessor.Verdict.LEAD_AGAIN) {
       abort("Failover target is unreachable");
     }
