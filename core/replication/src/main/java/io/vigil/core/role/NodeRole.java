@@ -50,10 +50,6 @@ public final class NodeRole implements Role {
     return state == State.HANDING_OVER;
   }
 
-  State state() {
-    return state;
-  }
-
   @Override
   public boolean isReplica() {
     return state != State.PRIMARY;
