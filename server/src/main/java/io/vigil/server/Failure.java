@@ -34,7 +34,7 @@ final class Failure {
   private Failure() {}
 
   /** Reports {@code failure} through {@code log} and ends the process. Does not return. */
-  static synchronized void stop(Log log, Throwable failure) {
+  static synchronized void stop(ProcessLog log, Throwable failure) {
     try {
       RESERVE.release();
       WATCHDOG.interrupt();
@@ -44,12 +44,13 @@ final class Failure {
     }
   }
 
-  private static void reportFailure(Log log, Throwable failure) {
+  private static void reportFailure(ProcessLog log, Throwable failure) {
     boolean reported = false;
     try {
+      long dropped = log.droppedLines();
       log.warning("=== VIGIL BUG REPORT START: Cut & paste starting from here ===");
       log.warning(NAME + " crashed: " + failure);
-      reported = true;
+      reported = log.droppedLines() == dropped || !(failure instanceof OutOfMemoryError);
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
         report(log, cause.toString(), cause.getStackTrace());
       }
@@ -58,6 +59,7 @@ final class Failure {
       if (!reported) { // Another thread took the reserve.
         writeShortReport(SHORT_REPORT.length);
       }
+      log.flush();
     }
   }
 
@@ -84,11 +86,12 @@ final class Failure {
   }
 
   /** Reports what every thread does, on SIGABRT, and ends the process. Does not return. */
-  static void aborted(Log log) {
+  static void aborted(ProcessLog log) {
     try {
       log.warning(NAME + " crashed by signal: 6");
       log.warning("------ STACK TRACE ------");
       Thread.getAllStackTraces().forEach((thread, frames) -> report(log, thread.getName(), frames));
+      log.flush();
     } finally {
       Runtime.getRuntime().halt(STATUS);
     }
@@ -102,7 +105,7 @@ final class Failure {
   }
 
   /** Makes every thread report through {@code log} what it did not handle. */
-  static void watchAllThreads(Log log) {
+  static void watchAllThreads(ProcessLog log) {
     RUNTIME.removeShutdownHook(WATCHDOG); // Initializes the JDK classes that halt() needs.
     writeShortReport(0); // Links the native method.
     WATCHDOG.setDaemon(true);

@@ -7,11 +7,13 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
@@ -19,7 +21,8 @@ import java.util.TimeZone;
 /**
  * Log lines, by default as Redis writes them: {@code pid:role 20 Nov 2026 13:01:14.723 * text}. The
  * file is opened for each line, so that a rotated or deleted one comes back by itself, and what
- * another process appends to it stays whole. Safe for use by several threads.
+ * another process appends to it stays whole. Safe for use by several threads, and no reader can
+ * block them.
  */
 final class ProcessLog implements Log {
   private static final String[] MONTHS = {
@@ -31,25 +34,29 @@ final class ProcessLog implements Log {
       List.of("debug", "verbose", "notice", "warning", "nothing");
 
   private static final long SYSLOG_RETRY_MS = 1_000;
+  private static final long FLUSH_NANOS = 1_500_000_000;
 
   private final long pid = ProcessHandle.current().pid();
 
   /** Known to the clock already; the rules behind a ZoneId would cost the start a tenth. */
   private final TimeZone zone = TimeZone.getDefault();
 
-  private final OutputStream standardOutput = new FileOutputStream(FileDescriptor.out);
+  private final LogOutput standardOutput =
+      new LogOutput(new FileOutputStream(FileDescriptor.out)::write, this::gapReport);
+  private final LogOutput standardError =
+      new LogOutput(new FileOutputStream(FileDescriptor.err)::write, this::gapReport);
+  private final LogOutput fileOutput = new LogOutput(this::appendToFile, this::gapReport);
   private final boolean reportsFailovers = System.getenv("VIGIL_REPORT_FAILOVERS") != null;
   private volatile int least = WORDS.indexOf("notice");
   private volatile Role role = () -> 'C';
   private volatile boolean toStandardOutput = true;
   private volatile boolean hidesUserData;
-  private LogFormat format = LogFormat.LEGACY;
-  private String timestampFormat = "legacy";
+  private volatile LogFormat format = LogFormat.LEGACY;
+  private volatile String timestampFormat = "legacy";
   private Syslog syslog;
   private long droppedLines;
-  private String file = "";
-  private long cachedSecond = Long.MIN_VALUE;
-  private String cachedTime;
+  private long reportedSyslogLines;
+  private volatile String file = "";
 
   /** Lines below the level that {@code loglevel} names are dropped from now on. */
   void level(String word) {
@@ -74,6 +81,7 @@ final class ProcessLog implements Log {
   /** Appends to {@code path}, absolute, from now on; empty for the standard output. */
   synchronized void file(String path) {
     file = path;
+    (path.isEmpty() ? standardOutput : fileOutput).start(); // A crash may not get a thread.
   }
 
   /** Whether lines go to the standard output when there is no file: not once detached. */
@@ -118,8 +126,7 @@ final class ProcessLog implements Log {
   @Override
   public void failoverStep(String primary, String label, String detail) {
     if (reportsFailovers) {
-      writeTo(
-          standardOutput,
+      standardOutput.write(
           encode(FailoverTimeline.REPORT + primary + "\t" + label + "\t" + detail + "\n"));
     }
   }
@@ -173,6 +180,7 @@ final class ProcessLog implements Log {
     String message = "Logging to syslog works again. Lines dropped: " + droppedLines;
     try {
       syslog.send(Level.WARNING, message);
+      reportedSyslogLines += droppedLines;
       droppedLines = 0;
       writeRecord(Level.WARNING, message);
     } catch (IOException ignored) {
@@ -193,12 +201,8 @@ final class ProcessLog implements Log {
 
   private String legacyTimestamp(long nowMs) {
     long second = Math.floorDiv(nowMs, 1000);
-    if (second != cachedSecond) {
-      cachedSecond = second;
-      cachedTime = time(second);
-    }
     String milli = Long.toString(1000 + Math.floorMod(nowMs, 1000)).substring(1);
-    return cachedTime + milli;
+    return time(second) + milli;
   }
 
   private String time(long second) {
@@ -222,28 +226,69 @@ final class ProcessLog implements Log {
     return number < 10 ? "0" + number : Integer.toString(number);
   }
 
-  private synchronized void write(String text) {
-    byte[] line = encode(text);
-    if (file.isEmpty()) {
-      if (toStandardOutput) {
-        writeTo(standardOutput, line);
-      }
-      return;
-    }
-    try (OutputStream out = new FileOutputStream(file, true)) {
-      out.write(line);
-    } catch (IOException ignored) {
-      // As Redis: a full disk or a removed folder must not stop the server, and there is nowhere
-      // left to say so.
+  private void write(String text) {
+    if (!file.isEmpty()) {
+      fileOutput.write(encode(text));
+    } else if (toStandardOutput) {
+      standardOutput.write(encode(text));
     }
   }
 
-  private static void writeTo(OutputStream out, byte[] line) {
-    try {
-      out.write(line);
-    } catch (IOException ignored) {
-      // The reader of our standard output is gone; the server serves on.
+  private void appendToFile(byte[] lines) throws IOException {
+    try (OutputStream out = new FileOutputStream(file, true)) {
+      out.write(lines);
     }
+  }
+
+  private byte[] gapReport(long lines) {
+    String message = "The log was blocked or could not be written. Lines dropped: " + lines;
+    return encode(format.record(pid, role.letter(), timestamp(), Level.WARNING, message));
+  }
+
+  @Override
+  public synchronized long droppedLines() {
+    return reportedSyslogLines
+        + droppedLines
+        + fileOutput.droppedLines()
+        + standardOutput.droppedLines()
+        + standardError.droppedLines();
+  }
+
+  /** The JDK prints its warnings to {@code System.err}, on whichever thread causes them. */
+  void takeOverStandardError() {
+    PrintStream original = System.err;
+    OutputStream queued =
+        new OutputStream() {
+          @Override
+          public void write(int value) {
+            standardError.write(new byte[] {(byte) value});
+          }
+
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            standardError.write(Arrays.copyOfRange(bytes, offset, offset + length));
+          }
+
+          @Override
+          public void close() {
+            original.close();
+          }
+        };
+    System.setErr(new PrintStream(queued, false, original.charset()));
+  }
+
+  /** Gives the readers a moment to take what is queued. */
+  void flush() {
+    long deadline = System.nanoTime() + FLUSH_NANOS;
+    fileOutput.flush(deadline);
+    standardOutput.flush(deadline);
+    standardError.flush(deadline);
+  }
+
+  /** Ends the process after its last lines. */
+  void exit(int status) {
+    flush();
+    System.exit(status);
   }
 
   /** Text from the wire has one character per byte; anything else is written as UTF-8. */

@@ -22,7 +22,7 @@ import java.util.List;
 /** {@code vigil proxy}. */
 public final class ProxyMain {
   private final ProcessLog log = new ProcessLog();
-  private final SystemHost host = new SystemHost(System::exit);
+  private final SystemHost host = new SystemHost(log::exit);
   private final StartConfiguration configuration = new StartConfiguration(host, false);
 
   private ProxyMain() {}
@@ -35,12 +35,13 @@ public final class ProxyMain {
     }
     ProcessList.hide(typed, option -> option.endsWith("-pass"), true)
         .ifPresent(System.err::println);
+    ProxyMain proxy = new ProxyMain();
     try {
-      System.exit(new ProxyMain().run(ProxyOptions.parse(arguments)));
+      proxy.log.exit(proxy.run(ProxyOptions.parse(arguments)));
     } catch (ConfigError | CliExit | IOException e) {
       System.err.println("vigil proxy: " + SystemText.decoded(e.getMessage().strip()));
       System.err.println("See 'vigil proxy --help'.");
-      System.exit(1);
+      proxy.log.exit(1);
     }
   }
 
@@ -49,6 +50,7 @@ public final class ProxyMain {
     Failure.watchAllThreads(log);
     SerialHeap.keepSmall();
     configuration.load(CommandLine.parse(options.directives().toArray(String[]::new)), log);
+    log.takeOverStandardError();
     Settings settings = configuration.settings;
     if (!DescriptorLimit.adjust(log, settings, host.openFilesLimit())) {
       return 1;

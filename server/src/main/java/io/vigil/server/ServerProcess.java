@@ -36,7 +36,7 @@ import java.util.Locale;
  */
 final class ServerProcess {
   private final ProcessLog log = new ProcessLog();
-  private final SystemHost host = new SystemHost(System::exit);
+  private final SystemHost host = new SystemHost(log::exit);
   private final CommandLine commandLine;
   private final String[] typed;
   private final boolean sentinel;
@@ -63,7 +63,8 @@ final class ServerProcess {
     int status = Usage.answer(arguments);
     if (status < 0) {
       EpollProvider.prepare();
-      status = new ServerProcess(typed, arguments, sentinelProgram).run();
+      ServerProcess process = new ServerProcess(typed, arguments, sentinelProgram);
+      process.log.exit(process.run());
     }
     System.exit(status);
   }
@@ -133,6 +134,7 @@ final class ServerProcess {
   }
 
   private int serve() throws ConfigError, IOException {
+    log.takeOverStandardError();
     announce();
     PidFile.choose(configuration);
     Transport transport =
@@ -236,6 +238,7 @@ final class ServerProcess {
     SystemWarnings.smallMaxMemory(log, settings.maxMemoryBytes.get());
     if (Daemon.isDaemon()) {
       log.toStandardOutput(false);
+      log.flush();
       Daemon.ready();
     }
   }
@@ -248,6 +251,7 @@ final class ServerProcess {
     if (interrupt && interrupted) {
       log.fromSignalHandler("You insist... exiting now.");
       removeUnfinishedFile(transport.env().disk());
+      log.flush();
       Runtime.getRuntime().halt(1);
     }
     log.fromSignalHandler(

@@ -13,15 +13,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProcessLogTest {
   @TempDir Path folder;
+  private final ProcessLog log = new ProcessLog();
 
   private List<String> lines(Path file) throws IOException {
+    log.flush();
     return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
   }
 
   @Test
   void writesRedissPrefixAndOnlyWhatTheLevelAllows() throws IOException {
     Path file = folder.resolve("log");
-    ProcessLog log = new ProcessLog();
     log.file(file.toString());
     log.role(() -> 'M');
     log.debug("dropped");
@@ -48,9 +49,9 @@ class ProcessLogTest {
   @Test
   void comesBackAfterTheFileWasMovedAway() throws IOException {
     Path file = folder.resolve("log");
-    ProcessLog log = new ProcessLog();
     log.file(file.toString());
     log.notice("before");
+    log.flush();
     Files.move(file, folder.resolve("log.1"));
     log.notice("after");
     assertThat(lines(folder.resolve("log.1"))).hasSize(1);
@@ -61,7 +62,6 @@ class ProcessLogTest {
   @Test
   void structuredRecordsAreOneLineOfUtf8() throws IOException {
     Path file = folder.resolve("log");
-    ProcessLog log = new ProcessLog();
     log.file(file.toString());
     log.role(() -> 'S');
     log.format("json", "iso8601");
@@ -69,6 +69,7 @@ class ProcessLogTest {
     log.notice("\"a\"\n\u00ff");
     log.format("logfmt", "milliseconds");
     log.fromSignalHandler("bye");
+    log.flush();
     List<String> lines = Files.readAllLines(file);
     assertThat(lines).hasSize(2);
     assertThat(lines.get(0))
@@ -90,7 +91,6 @@ class ProcessLogTest {
           }
           unread.add(message);
         };
-    ProcessLog log = new ProcessLog();
     log.file(file.toString());
     log.syslog(new Syslog(socket, "cache", "user"));
     for (int i = 0; i < 5; i++) {
@@ -110,7 +110,6 @@ class ProcessLogTest {
   void syslogGetsEachMessageAndItsFailureIsLoggedOnce() throws IOException {
     Path file = folder.resolve("log");
     List<String> sent = new ArrayList<>();
-    ProcessLog log = new ProcessLog();
     log.file(file.toString());
     log.syslog(new Syslog((_, message) -> sent.add(message), "cache", "local3"));
     log.warning("one");

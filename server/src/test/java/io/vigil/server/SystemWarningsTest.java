@@ -17,6 +17,7 @@ class SystemWarningsTest {
     for (long mib : new long[] {0, 255, 256}) {
       SystemWarnings.smallMemory(log, mib << 20);
     }
+    log.flush();
     assertThat(Files.readAllLines(file))
         .singleElement()
         .asString()

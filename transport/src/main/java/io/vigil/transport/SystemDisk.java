@@ -1,19 +1,25 @@
 package io.vigil.transport;
 
 import io.vigil.core.env.Disk;
+import io.vigil.core.env.FileKeeper;
+import io.vigil.core.env.FileStamp;
 import io.vigil.core.env.Host;
+import io.vigil.core.env.Offload.FileJob;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Files of the operating system. Messages of the exceptions are the system's own reasons. Bytes
@@ -31,6 +38,7 @@ public final class SystemDisk implements Disk, Closeable {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final Host host;
+  private final SystemFileKeeper keeper = new SystemFileKeeper(this);
   private final ConcurrentLinkedQueue<ByteBuffer> buffers = new ConcurrentLinkedQueue<>();
 
   /** Files in use, and locked ones: the system lets go of a lock with its channel. */
@@ -44,7 +52,7 @@ public final class SystemDisk implements Disk, Closeable {
     this.host = host;
   }
 
-  private Path path(String path) {
+  Path path(String path) {
     return SystemHost.resolve(host, path);
   }
 
@@ -88,13 +96,51 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
+  public FileStamp stamp(String path) {
+    try {
+      BasicFileAttributes file = Files.readAttributes(path(path), BasicFileAttributes.class);
+      long modified = file.lastModifiedTime().to(TimeUnit.NANOSECONDS);
+      return file.fileKey() == null
+          ? FileStamp.UNKNOWN
+          : new FileStamp(file.fileKey(), file.size(), modified);
+    } catch (IOException e) {
+      boolean missing = e instanceof NoSuchFileException;
+      for (Path above = path(path).getParent();
+          above != null && !missing;
+          above = above.getParent()) {
+        missing = Files.isRegularFile(above); // ENOTDIR has no exception of its own.
+      }
+      return missing ? FileStamp.MISSING : FileStamp.UNKNOWN;
+    }
+  }
+
+  @Override
+  public FileKeeper keeper() {
+    return Platform.POSIX ? keeper : null;
+  }
+
+  /** {@code content} is what the file has after the change, or null if it is gone. */
+  private void change(String path, byte[] content, FileJob job) throws IOException {
+    keeper.record(
+        path,
+        () -> {
+          job.run();
+          return content == null ? null : new String(content, StandardCharsets.ISO_8859_1);
+        });
+  }
+
+  @Override
   public void rename(String from, String to) throws IOException {
     try {
-      Files.move(
-          path(from),
-          path(to),
-          StandardCopyOption.ATOMIC_MOVE,
-          StandardCopyOption.REPLACE_EXISTING);
+      change(
+          from,
+          null,
+          () ->
+              Files.move(
+                  path(from),
+                  path(to),
+                  StandardCopyOption.ATOMIC_MOVE,
+                  StandardCopyOption.REPLACE_EXISTING));
     } catch (IOException e) {
       throw SystemErrors.plain(e);
     }
@@ -102,6 +148,10 @@ public final class SystemDisk implements Disk, Closeable {
 
   @Override
   public void replace(String path, String temporary, byte[] content) throws IOException {
+    change(path, content, () -> replaceUnrecorded(path, temporary, content));
+  }
+
+  void replaceUnrecorded(String path, String temporary, byte[] content) throws IOException {
     FileChannel held = locked.get(path(path));
     try {
       if (held != null) {
@@ -117,7 +167,7 @@ public final class SystemDisk implements Disk, Closeable {
   @Override
   public void replacePrivate(String path, String temporary, byte[] content) throws IOException {
     try {
-      ConfigFiles.replacePrivate(path(path), path(temporary), content);
+      change(path, content, () -> ConfigFiles.replacePrivate(path(path), path(temporary), content));
     } catch (IOException e) {
       throw SystemErrors.plain(e);
     }
@@ -126,8 +176,11 @@ public final class SystemDisk implements Disk, Closeable {
   @Override
   public String readText(String path) throws IOException {
     FileChannel held = locked.get(path(path));
-    return InPlaceJournal.recover(
-        held != null ? ConfigFiles.read(held) : Disk.super.readText(path));
+    return keeper.read(
+        path,
+        () ->
+            InPlaceJournal.recover(
+                held != null ? ConfigFiles.read(held) : Disk.super.readText(path)));
   }
 
   @Override
@@ -164,7 +217,7 @@ public final class SystemDisk implements Disk, Closeable {
   @Override
   public void delete(String path) throws IOException {
     try {
-      Files.deleteIfExists(path(path));
+      change(path, null, () -> Files.deleteIfExists(path(path)));
     } catch (IOException e) {
       throw SystemErrors.plain(e);
     }

@@ -29,6 +29,15 @@ public interface Disk {
 
   boolean exists(String path);
 
+  default FileStamp stamp(String path) {
+    return FileStamp.UNKNOWN;
+  }
+
+  /** Null if no other program can change these files, or the platform cannot tell. */
+  default FileKeeper keeper() {
+    return null;
+  }
+
   /** Replaces {@code to} atomically. */
   void rename(String from, String to) throws IOException;
 

@@ -57,6 +57,11 @@ public interface Log {
    */
   default void failoverStep(String primary, String label, String detail) {}
 
+  /** How many lines a destination has not taken. */
+  default long droppedLines() {
+    return 0;
+  }
+
   /** Whether {@code hide-user-data-from-log} is on. */
   default boolean hidesUserData() {
     return false;

@@ -20,6 +20,7 @@ public final class Observations {
   public final CommandLog largeReplies = new CommandLog();
   public final LatencyMonitor latency = new LatencyMonitor();
   public final StepTimes steps = new StepTimes();
+  public final LostFiles lostFiles = new LostFiles();
 
   private final List<Runnable> resets = new ArrayList<>();
 
@@ -69,6 +70,7 @@ public final class Observations {
     errors.reset();
     commands.reset();
     steps.reset();
+    lostFiles.reset();
     resets.forEach(Runnable::run);
   }
 }

@@ -61,6 +61,8 @@ public final class ProcessSections {
     listeners(out);
     out.field("server_mode", services.role().mode());
     out.field("vigil_version", Version.VIGIL);
+    out.field("vigil_log_dropped_lines", env.log().droppedLines());
+    observed.lostFiles.write(out);
   }
 
   /** Where clients can connect, in the words of the configuration. */

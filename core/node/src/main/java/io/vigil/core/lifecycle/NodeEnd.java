@@ -55,6 +55,7 @@ public record NodeEnd(
 
   @Override
   public boolean writesFirstAof() {
+    appendOnlyFile.watch.beforeShutdown();
     return appendOnlyFile.awaitsFirstBase();
   }
 

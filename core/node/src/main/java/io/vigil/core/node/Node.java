@@ -46,6 +46,7 @@ import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.persist.load.FunctionFiles;
 import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.persist.store.FileWatch;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
@@ -157,6 +158,7 @@ public final class Node {
     services = newServices(clock, tracking, secret);
 
     persistence = newPersistence(types);
+    FileWatch.startForServer(env, observed, persistence);
     aof = new AppendOnlyFile(env, observed, persistence, propagation, stream);
     backup = new Backup(env, settings, persistence, propagation);
 

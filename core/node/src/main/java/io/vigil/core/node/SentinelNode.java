@@ -30,6 +30,7 @@ import io.vigil.core.lifecycle.ShutdownEnd;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.observe.InfoRegistry;
 import io.vigil.core.observe.Observations;
+import io.vigil.core.persist.store.FileWatch;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.sentinel.SentinelService;
 import io.vigil.core.sentinel.configfile.ConfigurationReader.Refused;
@@ -109,6 +110,7 @@ public final class SentinelNode implements ServerRole {
     sessions.onDeparture(monitors::remove);
     this.observed = new Observations(config, InfoRegistry.ofSentinel());
     registerInfo();
+    FileWatch.startForSentinel(env, observed, configPath);
     commands().forEach(table::add);
   }
 

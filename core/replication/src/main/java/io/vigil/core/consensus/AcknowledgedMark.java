@@ -81,6 +81,9 @@ final class AcknowledgedMark {
     file.sync();
     env.disk().rename(path + ".tmp", path);
     env.disk().syncDirectory(".");
+    if (env.disk().keeper() != null) {
+      env.disk().keeper().watch(path, this::close);
+    }
   }
 
   /** On failure the file is closed and has to be created again. */

@@ -5,6 +5,7 @@ import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.reply.CommitRule;
 import io.vigil.core.reply.ReplyGate;
+import io.vigil.core.session.ClientType;
 import io.vigil.core.spec.Obstacle;
 import java.util.function.Predicate;
 
@@ -25,6 +26,11 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   private QuorumRule quorum;
   private Fsync fsync = Fsync.ON_LOOP;
   private boolean syncedSinceFlush;
+
+  /** The AOF was lost with writes whose replies promise an fsync, so those wait for the new one. */
+  private boolean awaitsNewAof;
+
+  private boolean mustHoldUnsent;
 
   CommitPolicy(Replication node) {
     this.node = node;
@@ -58,7 +64,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   @Override
   public boolean awaitsFsync(long aofMark) {
-    return node.aof.owesSync(aofMark);
+    return awaitsNewAof || node.aof.owesSync(aofMark);
   }
 
   @Override
@@ -92,6 +98,9 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   public void flush() {
     node.backlogFile.beforeAof();
     writeAof();
+    if (awaitsNewAof) {
+      awaitNewAof();
+    }
     node.consensus().beforeOutput();
     node.primary.beforeOutput();
     node.stall.beforeOutput();
@@ -100,6 +109,29 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
       if (node.handOver.isActive()) {
         node.env.timers().schedule(0, node.handOver::check); // After the gate has released.
       }
+    }
+  }
+
+  /** A voter needs nothing here: it does not count toward a majority until it has an AOF again. */
+  void aofLost() {
+    awaitsNewAof =
+        node.aof.syncsAlways() && fsync != Fsync.BEFORE_ACKNOWLEDGEMENT && !node.role.isReplica();
+    mustHoldUnsent = awaitsNewAof;
+  }
+
+  private void awaitNewAof() {
+    if (mustHoldUnsent) {
+      mustHoldUnsent = false;
+      node.sessions.forEach(
+          session -> {
+            if (session.type() == ClientType.NORMAL && !session.isSentinel()) {
+              node.gate.holdUnsent(session);
+            }
+          });
+    }
+    awaitsNewAof = node.aof.awaitsFirstBase();
+    if (!awaitsNewAof && !node.aof.isComplete()) {
+      node.gate.abandon("its writes are in no AOF");
     }
   }
 

@@ -152,6 +152,7 @@ public final class Replication {
     backlogFile = new BacklogFile(env, stream, aof, () -> persistence.settings().dbFilename.get());
     gate = new ReplyGate(env, propagation, stream, commits, execution.commandNanos());
     aof.onSynced(commits::synced);
+    aof.watch.onUnsyncedWrites(commits::aofLost);
     services.pubSub().beforeMessage(gate::beforeMessage);
     env.network().beforeOutput(this::beforeOutput);
   }

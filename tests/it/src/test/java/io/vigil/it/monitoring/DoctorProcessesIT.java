@@ -99,6 +99,7 @@ class DoctorProcessesIT {
         SentinelProcess sentinel = SentinelProcess.ours(folder, monitor(primary.port(), 1))) {
       sentinel.awaitOutput("configuration saved");
       Files.move(sentinel.folder(), folder.resolve("moved"));
+      Files.createFile(sentinel.folder()); // Or the Sentinel would create its directory again.
       Files.createDirectories(primary.folder().resolve("dump.rdb/obstacle"));
       primary.call("BGSAVE");
       expect(

@@ -98,6 +98,7 @@ public final class Doctor {
             .sorted(Comparator.comparing(Member::role).thenComparing(Member::toString))
             .toList()) {
       report.examined(member);
+      DurabilityChecks.lostFiles(member, report);
       if (!member.isReachable()) {
         report.add(
             member == seed,

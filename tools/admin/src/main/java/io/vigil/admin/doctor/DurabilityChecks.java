@@ -55,6 +55,26 @@ record DurabilityChecks(Group group, Report report) {
     }
   }
 
+  /** For servers and Sentinels. The cause outlasts the repair, so the warning does too. */
+  static void lostFiles(Member member, Report report) {
+    InfoFields info = member.info;
+    if (!info.has("vigil_lost_files")) {
+      return;
+    }
+    long seconds = info.number("vigil_last_lost_file_timestamp_seconds");
+    if (info.number("vigil_unrepaired_files") > 0) {
+      report.warning(Check.FILES_LOST, member, "It has lost files, and cannot create them again.");
+    } else if (seconds > 0
+        && info.number("server_time_usec") / 1_000_000 - seconds < LOSS_REPORTED_SECONDS) {
+      report.warning(
+          Check.FILES_LOST,
+          member,
+          "At "
+              + Instant.ofEpochSecond(seconds)
+              + " it found that another program had deleted or changed its files.");
+    }
+  }
+
   private void safeguards(Member node) {
     Member primary = group.primary();
     for (String directive : SAFEGUARDS) {

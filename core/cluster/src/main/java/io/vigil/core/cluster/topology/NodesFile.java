@@ -71,13 +71,27 @@ public final class NodesFile {
       throw new IOException("locked by another process");
     }
     try {
-      disk.lock(path + ".lock");
+      takeLockFile();
     } catch (IOException e) {
       if (disk.exists(path + ".lock") || !disk.exists(path)) {
         throw new IOException(path + ".lock: " + e.getMessage(), e);
       }
       // The directory is read-only, so the file is saved in place and can carry the lock itself.
       disk.lock(path);
+    }
+  }
+
+  private void takeLockFile() throws IOException {
+    String file = path + ".lock";
+    env.disk().lock(file);
+    if (env.disk().keeper() != null) {
+      env.disk()
+          .keeper()
+          .watch(
+              file,
+              () ->
+                  env.offloadOrWarn(
+                      "cluster-configuration", "Cannot lock " + file, this::takeLockFile));
     }
   }
 

@@ -63,6 +63,7 @@ public final class AppendOnlyFile {
   private final AofFiles files;
   private final RewriteLimit limit;
   private final DirectoryChanges changes;
+  public final AofWatch watch;
   private Manifest manifest = Manifest.EMPTY;
   private State state = State.OFF;
   private Runnable synced = () -> {};
@@ -116,6 +117,7 @@ public final class AppendOnlyFile {
     this.propagation = propagation;
     this.writer = new SegmentWriter(env, observed, new WriterOwner(stream));
     this.changes = new DirectoryChanges(env, writer);
+    this.watch = new AofWatch(env, observed, this, writer);
     this.limit = new RewriteLimit(env.log());
     this.files =
         new AofFiles(env.disk(), settings.appendDirname.get(), settings.appendFilename.get());
@@ -198,6 +200,7 @@ public final class AppendOnlyFile {
     closedBytes = bytes - (opens ? writer.fileBytes() : 0);
     bytesAfterRewrite = loaded.base() == null ? closedBytes : baseBytes;
     deleteHistory();
+    watch.reset();
   }
 
   /**
@@ -208,6 +211,7 @@ public final class AppendOnlyFile {
    */
   public boolean finish(boolean force) {
     changes.await();
+    watch.beforeShutdown();
     if (state == State.OFF) {
       return true;
     }
@@ -341,7 +345,7 @@ public final class AppendOnlyFile {
   }
 
   /** Leaves the files as they are, and confirms nothing until a rewrite has replaced them. */
-  private void abandon(String reason) {
+  void abandon(String reason) {
     if (abandonedFor == null) {
       log().warning("The AOF cannot be continued (" + reason + ") and will be rewritten.");
       retryDelayMs = 0;
@@ -389,6 +393,7 @@ public final class AppendOnlyFile {
 
   /** Looks at what is scheduled, and at the length of the file; called ten times a second or so. */
   public void tick() {
+    watch.tick();
     // The iteration ends with beforeOutput, and must not block for a second fsync.
     if (!syncsAlways()) {
       writer.write(false);
@@ -481,6 +486,7 @@ public final class AppendOnlyFile {
     scheduled = false;
     Rewrite begun = new Rewrite(nowSeconds(), rewritesAsRdb());
     rewrite = begun;
+    manifest = watch.withFreeBaseName(manifest, begun.dataFile);
     String name = manifest.withNextBase(files.fileName(), begun.dataFile).base().name();
     writesBase = true;
     persistence.startBase(
@@ -665,8 +671,10 @@ public final class AppendOnlyFile {
     Manifest next =
         (from == State.WAITING ? based.withNextIncrement(files.fileName()) : based)
             .withIncrementsReplaced(from == State.OFF ? 0 : 1);
+    FileJob setAside = watch.settingAside(next.base());
     FileJob install =
         () -> {
+          setAside.run();
           if (from != State.ON) {
             disk().syncDirectory("."); // The AOF's directory may be new.
           }
@@ -701,6 +709,7 @@ public final class AppendOnlyFile {
     if (state == State.WAITING) {
       state = State.ON;
       abandonedFor = null;
+      watch.reset();
       writer.baseInstalled();
       synced.run();
     }
@@ -769,7 +778,13 @@ public final class AppendOnlyFile {
   public void loadedAgain(AofScan.Verdict last) throws IOException {
     if (state == State.ON) {
       writer.resume(files.path(manifest.increments().getLast().name()), last.tail());
+      watch.reset();
     }
+  }
+
+  /** What the directory must hold; null while the AOF is incomplete or its names are changing. */
+  Manifest settledManifest() {
+    return state == State.ON && !changes.arePending() ? manifest : null;
   }
 
   /** Where the files lie. */
@@ -867,7 +882,8 @@ public final class AppendOnlyFile {
 
   /** True while the first base is being written, or is due and has not failed yet. */
   public boolean awaitsFirstBase() {
-    return state == State.WAITING && (rewrite != null || (abandonedFor == null && lastRewriteOk));
+    return state == State.WAITING
+        && (rewrite != null || ((abandonedFor == null || watch.isLost()) && lastRewriteOk));
   }
 
   /** True if the files have a base and take effects. */
@@ -941,6 +957,11 @@ public final class AppendOnlyFile {
     @Override
     public boolean isPrimary() {
       return propagation.isPrimary();
+    }
+
+    @Override
+    public AofWatch.Check checkOfFiles() {
+      return watch.forFsync();
     }
 
     @Override

@@ -142,6 +142,9 @@ final class SegmentWriter implements AofSink {
 
     boolean isPrimary();
 
+    /** See {@link AofWatch#forFsync}. */
+    AofWatch.Check checkOfFiles();
+
     /** The file cannot be continued; only a rewrite makes the data durable again. */
     void abandon(String reason);
   }
@@ -633,6 +636,13 @@ final class SegmentWriter implements AofSink {
       syncFailed(e);
       return false;
     }
+    AofWatch.Check check = checkOfFiles();
+    if (check != null) {
+      check.look();
+      if (!check.passes()) {
+        return false;
+      }
+    }
     lastSyncMs = env.clock().monotonicMs();
     latency.record(lastSyncMs - startMs);
     syncedBytes = fileBytes;
@@ -643,6 +653,32 @@ final class SegmentWriter implements AofSink {
       running = done; // The kernel reports a failure only once, and the job may have received it.
     }
     return true;
+  }
+
+  private AofWatch.Check checkOfFiles() {
+    return isSynced(written.appendedBytes) ? null : owner.checkOfFiles();
+  }
+
+  /**
+   * Runs an fsync in a job. If the files are then found lost, it counts in {@link #failedSyncs}.
+   */
+  private void submitSync(FileJob job, Consumer<Exception> then) {
+    AofWatch.Check check = checkOfFiles();
+    env.offload()
+        .run(
+            LANE,
+            () -> {
+              job.run();
+              if (check != null) {
+                check.look();
+              }
+            },
+            failure -> {
+              if (check != null && !check.passes()) {
+                failedSyncs++;
+              }
+              then.accept(failure);
+            });
   }
 
   private void confirm(Sync done) {
@@ -690,17 +726,15 @@ final class SegmentWriter implements AofSink {
     syncedBytes = fileBytes;
     lastSyncMs = env.clock().monotonicMs();
     latency.backgroundStarted();
-    env.offload()
-        .run(
-            LANE,
-            () -> syncInLane(behind),
-            failure -> {
-              if (syncsEachBatchLater()) {
-                long nanos = env.clock().monotonicNanos() - startNanos;
-                observed.spike("aof-fsync-always", nanos, env.clock());
-              }
-              syncEnded(failure, failedSyncs != failedBefore);
-            });
+    submitSync(
+        () -> syncInLane(behind),
+        failure -> {
+          if (syncsEachBatchLater()) {
+            long nanos = env.clock().monotonicNanos() - startNanos;
+            observed.spike("aof-fsync-always", nanos, env.clock());
+          }
+          syncEnded(failure, failedSyncs != failedBefore);
+        });
   }
 
   private void syncEnded(Exception failure, boolean anotherFailed) {
@@ -758,15 +792,13 @@ final class SegmentWriter implements AofSink {
     Sync sync = new Sync(subject, written);
     int failedBefore = failedSyncs;
     otherSyncs++;
-    env.offload()
-        .run(
-            LANE,
-            job,
-            failure -> {
-              otherSyncs--;
-              settle(sync, failure, failedSyncs != failedBefore);
-              then.accept(failedSyncs == failedBefore);
-            });
+    submitSync(
+        job,
+        failure -> {
+          otherSyncs--;
+          settle(sync, failure, failedSyncs != failedBefore);
+          then.accept(failedSyncs == failedBefore);
+        });
   }
 
   // ---- what others ask

@@ -12,6 +12,7 @@ import io.vigil.core.persist.store.DataFileVisitor;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.ReplacedFiles;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;

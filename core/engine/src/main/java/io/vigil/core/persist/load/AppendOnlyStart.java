@@ -7,6 +7,7 @@ import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.ManifestException;
 import io.vigil.core.persist.store.LoadState;
+import io.vigil.core.persist.store.ReplacedFiles;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.util.List;

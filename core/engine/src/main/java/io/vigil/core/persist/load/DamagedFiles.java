@@ -6,6 +6,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.SaveRecord;
+import io.vigil.core.persist.store.ReplacedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.store.FileTarget;
 import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.ReplacedFiles;
 import io.vigil.core.persist.store.SnapshotRun;
 import java.io.IOException;
 import java.util.List;

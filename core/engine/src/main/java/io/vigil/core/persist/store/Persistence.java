@@ -259,6 +259,7 @@ public final class Persistence {
       return false;
     }
     env.log().notice("DB saved on disk");
+    state.snapshotFiles++;
     state.changes = 0;
     state.lastSaveSeconds = nowSeconds();
     state.lastBackgroundSaveOk = true;
@@ -384,6 +385,7 @@ public final class Persistence {
       state.consecutiveFailures++;
     } else {
       env.log().notice("DB saved on disk");
+      state.snapshotFiles++;
       env.log().notice("Background saving terminated with success");
       state.changes -= changesAtStart;
       state.lastSaveSeconds = nowSeconds();

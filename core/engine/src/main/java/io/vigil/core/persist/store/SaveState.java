@@ -29,5 +29,8 @@ public final class SaveState {
   /** The time that writes have spent on indexes and graphs since the last AOF rewrite began. */
   public long indexingNanos;
 
+  /** How often the RDB file has been written. */
+  long snapshotFiles;
+
   long lastTrySeconds;
 }

@@ -1,31 +1,31 @@
-package io.vigil.core.persist.load;
+package io.vigil.core.persist.store;
 
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import java.io.IOException;
 
-/** A new directory for files that a start takes out of use. Only the operator deletes it. */
-final class ReplacedFiles {
+/** A new directory for files that a node takes out of use. Only the operator deletes it. */
+public final class ReplacedFiles {
   private final Disk disk;
   private final String directory;
   private boolean used;
 
-  ReplacedFiles(Env env) {
+  public ReplacedFiles(Env env) {
     this.disk = env.disk();
     this.directory = "vigil-replaced-" + env.clock().wallMs();
   }
 
-  String directory() {
+  public String directory() {
     return directory;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return !used;
   }
 
   /** Moves the file here, if it exists. */
-  void move(String path) throws IOException {
+  public void move(String path) throws IOException {
     if (!disk.exists(path)) {
       return;
     }
@@ -40,14 +40,14 @@ final class ReplacedFiles {
   }
 
   /** Copies the file here, if it exists. */
-  void copy(String path) throws IOException {
+  public void copy(String path) throws IOException {
     if (disk.exists(path)) {
       copy(path, 0, place(path));
     }
   }
 
   /** Copies the file's end here, under a name that cannot be taken for the whole. */
-  void copyTail(String path, long from) throws IOException {
+  public void copyTail(String path, long from) throws IOException {
     String target = place(path) + ".from-" + from;
     try {
       copy(path, from, target);

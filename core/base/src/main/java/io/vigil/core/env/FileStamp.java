@@ -1,0 +1,17 @@
+package io.vigil.core.env;
+
+/**
+ * What the file system says about a path.
+ *
+ * @param identity equal for the same file under any name, as an inode number is
+ */
+public record FileStamp(Object identity, long size, long modifiedNanos) {
+  public static final FileStamp MISSING = new FileStamp("missing", -1, 0);
+
+  /** The disk cannot tell, which is no evidence of a change. */
+  public static final FileStamp UNKNOWN = new FileStamp("unknown", -1, 0);
+
+  public boolean isPresent() {
+    return size >= 0;
+  }
+}

@@ -1,0 +1,29 @@
+package io.vigil.core.persist.aof;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.env.FileStamp;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AofChangeTest {
+  private static final FileStamp BEFORE = new FileStamp("a", 100, 1);
+
+  @ParameterizedTest
+  @CsvSource({
+    "a, 100, 1, NONE, NONE",
+    "a, 100, 2, NONE, NONE",
+    "b, 100, 1, REPLACED, NONE",
+    "b, 100, 2, REPLACED, REPLACED",
+    "a, 99, 2, TRUNCATED, TRUNCATED",
+    "a, 120, 2, NONE, REPLACED",
+    "a, 121, 2, REPLACED, REPLACED",
+    "missing, -1, 0, GONE, GONE",
+    "unknown, -1, 0, NONE, NONE"
+  })
+  void comparesStamps(String identity, long size, long time, AofChange open, AofChange closed) {
+    FileStamp now = new FileStamp(identity, size, time);
+    assertThat(AofChange.ofOpenFile(BEFORE, now, 100, 120)).isEqualTo(open);
+    assertThat(AofChange.ofClosedFile(BEFORE, now)).isEqualTo(closed);
+  }
+}

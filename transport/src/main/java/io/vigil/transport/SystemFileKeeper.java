@@ -1,0 +1,202 @@
+package io.vigil.transport;
+
+import io.vigil.core.env.FileKeeper;
+import io.vigil.core.env.FileStamp;
+import io.vigil.core.env.Offload.FileJob;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Sees all of a node's own changes to its state files, so any other change is a foreign one. A
+ * file's monitor orders its repair with the owner's writes: an old vote never replaces a new one.
+ */
+final class SystemFileKeeper implements FileKeeper {
+  /** Nodes that share a directory would otherwise overwrite each other's file forever. */
+  private static final int MAX_REVERTS = 3;
+
+  private static final String GONE = "deleted or moved";
+
+  private final SystemDisk disk;
+  private final Map<Path, Kept> files = new ConcurrentHashMap<>();
+  private volatile Function<String, Protection> protection = path -> Protection.NONE;
+  private Set<PosixFilePermission> directoryMode;
+  private boolean directoryWasMissing;
+
+  private static final class Kept {
+    final String name;
+
+    /** Null while the file should not exist, or its state is in doubt. */
+    FileStamp stamp;
+
+    String content;
+    Runnable onLoss;
+    Set<PosixFilePermission> mode;
+    boolean suspected;
+    int reverts;
+
+    Kept(String name) {
+      this.name = name;
+    }
+  }
+
+  /** An operation on a file. It returns the content that the file then has, or null. */
+  interface Access {
+    String run() throws IOException;
+  }
+
+  SystemFileKeeper(SystemDisk disk) {
+    this.disk = disk;
+  }
+
+  @Override
+  public void protect(Function<String, Protection> byPath) {
+    protection = byPath;
+    directoryMode = modeOf(disk.path("."), "rwx------");
+  }
+
+  @Override
+  public void watch(String name, Runnable onLoss) {
+    Kept file = new Kept(name);
+    file.stamp = disk.stamp(name);
+    file.onLoss = onLoss;
+    files.put(disk.path(name), file);
+  }
+
+  /** Runs one of the node's own operations. */
+  String record(String name, Access access) throws IOException {
+    Path path = disk.path(name);
+    Kept file =
+        protection.apply(name) == Protection.NONE
+            ? files.get(path)
+            : files.computeIfAbsent(path, absent -> new Kept(name));
+    if (file == null) {
+      return access.run();
+    }
+    synchronized (file) {
+      file.stamp = null; // After a failure, either version may be in place, and the owner retries.
+      file.content = access.run();
+      if (file.content != null) {
+        file.stamp = disk.stamp(name);
+        file.mode = modeOf(path, "rw-------");
+      }
+      file.suspected = false;
+      return file.content;
+    }
+  }
+
+  /** Only the first read counts, since a later one could adopt a foreign change. */
+  String read(String name, Access access) throws IOException {
+    return files.containsKey(disk.path(name)) ? access.run() : record(name, access);
+  }
+
+  private static Set<PosixFilePermission> modeOf(Path path, String fallback) {
+    try {
+      return Files.getPosixFilePermissions(path);
+    } catch (IOException alreadyGone) {
+      return PosixFilePermissions.fromString(fallback);
+    }
+  }
+
+  @Override
+  public List<Loss> repair(boolean needsDirectory, List<Runnable> owners) {
+    List<Loss> losses = new ArrayList<>();
+    Path directory = disk.path(".").normalize();
+    boolean missing = disk.stamp(".").equals(FileStamp.MISSING);
+    if (missing
+        && directoryWasMissing
+        && (needsDirectory
+            || files.keySet().stream().anyMatch(each -> each.startsWith(directory)))) {
+      losses.add(attempt(Platform.corePath(directory.toString()), GONE, () -> create(directory)));
+    }
+    directoryWasMissing = missing;
+    files.forEach(
+        (path, file) -> {
+          synchronized (file) {
+            String change = isInUse(path, file) ? changeOf(file) : null;
+            boolean confirmed = change != null && file.suspected;
+            file.suspected = change != null;
+            if (confirmed) {
+              losses.add(attempt(file.name, change, () -> restore(path, file, owners)));
+            }
+          }
+        });
+    return losses;
+  }
+
+  /** False after a change of {@code dir} or {@code dbfilename}. */
+  private boolean isInUse(Path path, Kept file) {
+    return file.stamp != null
+        && path.equals(disk.path(file.name))
+        && (file.onLoss != null || protection.apply(file.name) != Protection.NONE);
+  }
+
+  private static Loss attempt(String name, String change, FileJob repair) {
+    IOException failure = repair.attempt();
+    return new Loss(name, change, failure == null ? null : SystemErrors.reason(failure));
+  }
+
+  private void create(Path directory) throws IOException {
+    Files.createDirectories(directory.getParent());
+    Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(directoryMode));
+    DirectorySync.sync(directory.getParent());
+  }
+
+  private String changeOf(Kept file) {
+    FileStamp now = disk.stamp(file.name);
+    if (!now.isPresent()) {
+      return now.equals(FileStamp.MISSING) ? GONE : null;
+    }
+    if (now.equals(file.stamp)) {
+      return null;
+    }
+    if (file.onLoss != null) {
+      boolean same = now.identity().equals(file.stamp.identity());
+      return !same ? "replaced" : now.size() < file.stamp.size() ? "truncated" : null;
+    }
+    String found;
+    try {
+      found = now.size() > file.content.length() ? null : disk.readText(file.name);
+    } catch (IOException unreadable) {
+      return null; // Perhaps for lack of descriptors. The next call tries again.
+    }
+    if (!file.content.equals(found)) {
+      if (found != null && file.content.startsWith(found) && !found.endsWith("\n")) {
+        return "truncated";
+      }
+      if (protection.apply(file.name) == Protection.EXACT && file.reverts < MAX_REVERTS) {
+        file.reverts += file.suspected ? 1 : 0;
+        return "replaced";
+      }
+    }
+    file.stamp = now;
+    return null;
+  }
+
+  private void restore(Path path, Kept file, List<Runnable> owners) throws IOException {
+    if (file.onLoss != null) {
+      files.remove(path, file);
+      owners.add(file.onLoss);
+      return;
+    }
+    byte[] content = file.content.getBytes(StandardCharsets.ISO_8859_1);
+    String temporary = file.name + ".tmp";
+    if (Files.exists(path) || Files.isSymbolicLink(path)) {
+      disk.replaceUnrecorded(file.name, temporary, content);
+    } else {
+      ConfigFiles.replacePrivate(path, disk.path(temporary), content);
+    }
+    file.stamp = disk.stamp(file.name);
+    file.suspected = false;
+    Files.setPosixFilePermissions(path, file.mode);
+  }
+}
