@@ -221,6 +221,30 @@ class StoredFormatsIT {
         .contains("paused:1");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"rdb", "aof"})
+  void nodeOfFormat6(String fixture) throws IOException {
+    install("format-6/" + fixture);
+    assertOpens("node.conf");
+  }
+
+  @Test
+  void importedBatchesOfFormat6() throws IOException {
+    startNodes("format-6/import", 1);
+    awaitOnEveryNode("vigil_ready", "1");
+    assertEveryNodeServes();
+  }
+
+  /** The file has been edited to bring back a password that a command had retired. */
+  @ParameterizedTest
+  @ValueSource(strings = {"retired", "retired-memory"})
+  void retiredPasswordOfFormat6(String fixture) throws IOException {
+    startNodes("format-6/" + fixture, 1);
+    awaitOnEveryNode("vigil_ready", "1");
+    processes.getFirst().awaitOutput("retired");
+    assertEveryNodeServes();
+  }
+
   private void awaitOnEveryNode(String field, String value) throws IOException {
     Await.until(
         () -> field + ":" + value + outputs(processes),

@@ -72,7 +72,7 @@ class RollingUpgradeIT {
 
   @ParameterizedTest
   @Tag("slow")
-  @ValueSource(strings = {"0.3.0", PreviousRelease.LATEST})
+  @ValueSource(strings = {"0.3.0", "0.5.0", PreviousRelease.LATEST})
   void aGroupFailsOverBetweenReleases(PreviousRelease release) throws IOException {
     upgradeGroup(release);
   }
