@@ -20,6 +20,7 @@ jobs:
           - simulator
           - clients
           - integration
+          - compatibility
           - install
           - redis-suite sentinel-suite cluster-suite
     steps:

@@ -81,6 +81,8 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
     def counts(path: str) -> bool:
         if job.kind == "architecture" or job.name == "test runner":
             return True
+        if path in ("dev/release-differences", "dev/testing/previous_release.py"):
+            return job.kind in ("compatibility", "static")
         if path.endswith(".md") or path.startswith("docs/"):
             return path.endswith(tuple(pages)) or path.startswith(tuple(pages))
         if job.kind == "static":

@@ -8,10 +8,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+import previous_release
 from jobs import ALONE, COMPUTES, LOGS, MANY_SERVERS, WAITS, Count, Job
 
 SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
-KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "install", *SUITES]
+KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "compatibility", "install", *SUITES]
 
 TEST_CLASS = r".*(Test|Tests|IT)"
 ALL_CLASSES = "--scan-classpath=target/test-classes"
@@ -80,7 +81,7 @@ class Plan:
             jobs += map(skipped, suites) if self.missing - {"slow"} else suites
         if self.tier == "all":
             rest = [*suite_jobs(["tls"], self.isolated), *model_jobs(), *install_jobs()]
-            isolating = [*redis_py_jobs(), portability_job(self)]
+            isolating = [*redis_py_jobs(), *compatibility_jobs(), portability_job(self)]
             jobs += map(skipped, rest) if self.missing else rest
             jobs += map(skipped, isolating) if self.missing or not self.isolated else isolating
             jobs = [yielding(job) if job.kind == "simulator" or job.name == "lint java" else job for job in jobs]
@@ -198,6 +199,12 @@ def redis_py_jobs() -> Iterator[Job]:
     """redis-py's tests of search and vector sets. The script needs a network namespace, which it makes itself."""
     variables = [SMALL_HEAP, "PYTHON=/usr/bin/python3", "FILES=search vsets asyncio/test_search asyncio/test_vsets"]
     yield Job("clients", "redis-py", ["env", *variables, "dev/redis-py-tests", ".build/packages/python-redis"], MANY_SERVERS)
+
+
+def compatibility_jobs() -> Iterator[Job]:
+    """The latest release's own tests, against this build."""
+    for name in previous_release.CLASSES:
+        yield Job("compatibility", f"previous/{name}", ["dev/release-tests", name], ALONE if name == "ReadmeIT" else WAITS)
 
 
 def install_jobs() -> Iterator[Job]:
