@@ -39,6 +39,7 @@ final class Failure {
       RESERVE.release();
       WATCHDOG.interrupt();
       reportFailure(log, failure);
+      log.exitIfBlocked(STATUS);
     } finally {
       RUNTIME.halt(STATUS);
     }

@@ -94,7 +94,7 @@ final class LogOutput {
     return dropped;
   }
 
-  private boolean isIdle() {
+  synchronized boolean isIdle() {
     return queue.isEmpty() && linesInFlight == 0;
   }
 

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
+import java.util.function.IntConsumer;
 
 /**
  * Log lines, by default as Redis writes them: {@code pid:role 20 Nov 2026 13:01:14.723 * text}. The
@@ -288,7 +289,23 @@ final class ProcessLog implements Log {
   /** Ends the process after its last lines. */
   void exit(int status) {
     flush();
+    exitIfBlocked(status);
     System.exit(status);
+  }
+
+  /** The JVM's own ways to end wait for any of its log lines that the standard output holds up. */
+  void exitIfBlocked(int status) {
+    if (!standardOutput.isIdle() && Runtime.version().feature() >= 25) {
+      try {
+        Class.forName("io.vigil.server.NativeExit")
+            .asSubclass(IntConsumer.class)
+            .getDeclaredConstructor()
+            .newInstance()
+            .accept(status);
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("The build lacks its Java 25 classes", e);
+      }
+    }
   }
 
   /** Text from the wire has one character per byte; anything else is written as UTF-8. */

@@ -13,7 +13,7 @@ import java.util.Arrays;
 
 /**
  * Sends datagrams over unix sockets, which the JDK has not, by the C library's own functions.
- * Loaded only for systemd supervision and syslog.
+ * Loaded only for systemd supervision, syslog and {@link NativeExit}.
  */
 @SuppressWarnings("restricted") // Native functions are the point of it.
 record NativeNotifier() implements Supervision.Notifier {
@@ -75,7 +75,7 @@ record NativeNotifier() implements Supervision.Notifier {
   }
 
   /** A function of {@code count} ints that returns an int. */
-  private static MethodHandle function(String name, int count) {
+  static MethodHandle function(String name, int count) {
     ValueLayout.OfInt[] parameters = new ValueLayout.OfInt[count];
     Arrays.fill(parameters, ValueLayout.JAVA_INT);
     return Linker.nativeLinker()

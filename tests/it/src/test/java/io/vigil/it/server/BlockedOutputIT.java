@@ -50,14 +50,24 @@ class BlockedOutputIT {
     process.destroyForcibly().onExit().join();
   }
 
-  @Test
-  void aLateReaderGetsTheCountOfDroppedLinesAndTheLastWords() throws IOException {
+  private void floodBesideTheGcLog() throws IOException {
     start("JAVA_TOOL_OPTIONS='-Xlog:gc*' exec \"$0/bin/vigil-server\" --bind 127.0.0.1");
     awaitServer();
     for (int i = 0; i < 5; i++) {
       assertThat(Resp.text(port, "EVAL", FLOOD, "0")).isEqualTo("1");
     }
     assertThat(Long.parseLong(Resp.info(port, "vigil_log_dropped_lines"))).isGreaterThan(10_000);
+  }
+
+  @Test
+  void theJvmsOwnLogStopsNeitherCommandsNorTheExit() throws IOException {
+    floodBesideTheGcLog();
+    assertEndsOnSigterm();
+  }
+
+  @Test
+  void aLateReaderGetsTheCountOfDroppedLinesAndTheLastWords() throws IOException {
+    floodBesideTheGcLog();
     ServerProcess.signal(process.pid(), "TERM");
     assertThat(process.inputReader().lines().filter(line -> !line.endsWith("xxx")).toList())
         .anyMatch(line -> line.contains("Lines dropped: "))
@@ -79,17 +89,18 @@ class BlockedOutputIT {
       strings = {
         "bin/vigil-server",
         "bin/vigil-sentinel empty.conf",
-        "vigil proxy --group 127.0.0.1:NODE"
+        "vigil proxy --vigil-group-client-timeout 1000 --group 127.0.0.1:NODE"
       })
   void aProgramStartsAndEndsWithAFullPipe(String program) throws IOException {
     Files.createFile(folder.resolve("empty.conf"));
     start("timeout 1 yes || true; exec \"$0\"/" + program.replace("NODE", "" + (port + 1)));
-    Await.until("a reply", Await.PATIENCE, () -> Resp.text(port, "QUIT").equals("OK"));
+    Await.until("a reply", Await.PATIENCE, () -> !Resp.text(port, "PING").isEmpty());
     assertEndsOnSigterm();
   }
 
   private void assertEndsOnSigterm() throws IOException {
     ServerProcess.signal(process.pid(), "TERM");
-    assertThat(process.onExit().join().exitValue()).isZero();
+    Await.until("the exit", Await.PATIENCE, () -> !process.isAlive());
+    assertThat(process.exitValue()).isZero();
   }
 }

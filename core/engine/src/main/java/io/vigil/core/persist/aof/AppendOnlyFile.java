@@ -712,6 +712,8 @@ public final class AppendOnlyFile {
       watch.reset();
       writer.baseInstalled();
       synced.run();
+    } else if (state == State.OFF) {
+      watch.reset();
     }
     lastRewriteOk = true;
     limit.succeeded();
