@@ -2,7 +2,7 @@ package io.vigil.transport;
 
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.FileKeeper;
-import io.vigil.core.env.FileStamp;
+import io.vigil.core.env.FileStatus;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Offload.FileJob;
 import java.io.Closeable;
@@ -96,13 +96,13 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   @Override
-  public FileStamp stamp(String path) {
+  public FileStatus status(String path) {
     try {
       BasicFileAttributes file = Files.readAttributes(path(path), BasicFileAttributes.class);
       long modified = file.lastModifiedTime().to(TimeUnit.NANOSECONDS);
       return file.fileKey() == null
-          ? FileStamp.UNKNOWN
-          : new FileStamp(file.fileKey(), file.size(), modified);
+          ? FileStatus.UNKNOWN
+          : new FileStatus(file.fileKey(), file.size(), modified);
     } catch (IOException e) {
       boolean missing = e instanceof NoSuchFileException;
       for (Path above = path(path).getParent();
@@ -110,7 +110,7 @@ public final class SystemDisk implements Disk, Closeable {
           above = above.getParent()) {
         missing = Files.isRegularFile(above); // ENOTDIR has no exception of its own.
       }
-      return missing ? FileStamp.MISSING : FileStamp.UNKNOWN;
+      return missing ? FileStatus.MISSING : FileStatus.UNKNOWN;
     }
   }
 

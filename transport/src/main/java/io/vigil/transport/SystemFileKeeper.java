@@ -1,7 +1,7 @@
 package io.vigil.transport;
 
 import io.vigil.core.env.FileKeeper;
-import io.vigil.core.env.FileStamp;
+import io.vigil.core.env.FileStatus;
 import io.vigil.core.env.Offload.FileJob;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ final class SystemFileKeeper implements FileKeeper {
     final String name;
 
     /** Null while the file should not exist, or its state is in doubt. */
-    FileStamp stamp;
+    FileStatus status;
 
     String content;
     Runnable onLoss;
@@ -67,7 +67,7 @@ final class SystemFileKeeper implements FileKeeper {
   @Override
   public void watch(String name, Runnable onLoss) {
     Kept file = new Kept(name);
-    file.stamp = disk.stamp(name);
+    file.status = disk.status(name);
     file.onLoss = onLoss;
     files.put(disk.path(name), file);
   }
@@ -83,10 +83,10 @@ final class SystemFileKeeper implements FileKeeper {
       return access.run();
     }
     synchronized (file) {
-      file.stamp = null; // After a failure, either version may be in place, and the owner retries.
+      file.status = null; // After a failure, either version may be in place, and the owner retries.
       file.content = access.run();
       if (file.content != null) {
-        file.stamp = disk.stamp(name);
+        file.status = disk.status(name);
         file.mode = modeOf(path, "rw-------");
       }
       file.suspected = false;
@@ -111,7 +111,7 @@ final class SystemFileKeeper implements FileKeeper {
   public List<Loss> repair(boolean needsDirectory, List<Runnable> owners) {
     List<Loss> losses = new ArrayList<>();
     Path directory = disk.path(".").normalize();
-    boolean missing = disk.stamp(".").equals(FileStamp.MISSING);
+    boolean missing = disk.status(".").equals(FileStatus.MISSING);
     if (missing
         && directoryWasMissing
         && (needsDirectory
@@ -135,7 +135,7 @@ final class SystemFileKeeper implements FileKeeper {
 
   /** False after a change of {@code dir} or {@code dbfilename}. */
   private boolean isInUse(Path path, Kept file) {
-    return file.stamp != null
+    return file.status != null
         && path.equals(disk.path(file.name))
         && (file.onLoss != null || protection.apply(file.name) != Protection.NONE);
   }
@@ -152,16 +152,16 @@ final class SystemFileKeeper implements FileKeeper {
   }
 
   private String changeOf(Kept file) {
-    FileStamp now = disk.stamp(file.name);
+    FileStatus now = disk.status(file.name);
     if (!now.isPresent()) {
-      return now.equals(FileStamp.MISSING) ? GONE : null;
+      return now.equals(FileStatus.MISSING) ? GONE : null;
     }
-    if (now.equals(file.stamp)) {
+    if (now.equals(file.status)) {
       return null;
     }
     if (file.onLoss != null) {
-      boolean same = now.identity().equals(file.stamp.identity());
-      return !same ? "replaced" : now.size() < file.stamp.size() ? "truncated" : null;
+      boolean same = now.identity().equals(file.status.identity());
+      return !same ? "replaced" : now.size() < file.status.size() ? "truncated" : null;
     }
     String found;
     try {
@@ -178,7 +178,7 @@ final class SystemFileKeeper implements FileKeeper {
         return "replaced";
       }
     }
-    file.stamp = now;
+    file.status = now;
     return null;
   }
 
@@ -195,7 +195,7 @@ final class SystemFileKeeper implements FileKeeper {
     } else {
       ConfigFiles.replacePrivate(path, disk.path(temporary), content);
     }
-    file.stamp = disk.stamp(file.name);
+    file.status = disk.status(file.name);
     file.suspected = false;
     Files.setPosixFilePermissions(path, file.mode);
   }

@@ -29,8 +29,8 @@ public interface Disk {
 
   boolean exists(String path);
 
-  default FileStamp stamp(String path) {
-    return FileStamp.UNKNOWN;
+  default FileStatus status(String path) {
+    return FileStatus.UNKNOWN;
   }
 
   /** Null if no other program can change these files, or the platform cannot tell. */

@@ -1,7 +1,7 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.env.Env;
-import io.vigil.core.env.FileStamp;
+import io.vigil.core.env.FileStatus;
 import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.persist.aof.Manifest.Segment;
@@ -41,7 +41,7 @@ public final class AofWatch {
   private Runnable onUnsyncedWrites = () -> {};
 
   /** The path is absolute, because CONFIG SET dir leaves the files where they are. */
-  private record Expected(String name, String path, FileStamp stamp) {}
+  private record Expected(String name, String path, FileStatus status) {}
 
   private record Finding(String name, AofChange change) {}
 
@@ -84,9 +84,10 @@ public final class AofWatch {
                 .filter(each -> each.name.equals(name))
                 .findAny()
                 .orElseGet(() -> expect(name));
-        boolean keepsStamp =
+        boolean keepsStatus =
             closed.contains(known) || segment.equals(current.increments().getLast());
-        next.add(keepsStamp ? known : new Expected(name, known.path, env.disk().stamp(known.path)));
+        next.add(
+            keepsStatus ? known : new Expected(name, known.path, env.disk().status(known.path)));
       }
       manifest = current;
       expected = next;
@@ -96,7 +97,7 @@ public final class AofWatch {
 
   private Expected expect(String name) {
     String path = env.host().workingDirectory() + "/" + name;
-    return new Expected(name, path, env.disk().stamp(path));
+    return new Expected(name, path, env.disk().status(path));
   }
 
   /** The check that must pass before an fsync confirms writes; null if there is none. */
@@ -187,7 +188,7 @@ public final class AofWatch {
     private final long writtenBytes = writer.fileBytes();
     private final boolean full;
     private Finding closed;
-    private FileStamp open = FileStamp.UNKNOWN;
+    private FileStatus open = FileStatus.UNKNOWN;
 
     private Check(boolean full) {
       this.full = full;
@@ -196,14 +197,14 @@ public final class AofWatch {
     void look() {
       for (int i = 0; full && closed == null && i < files.size() - 1; i++) {
         Expected file = files.get(i);
-        FileStamp now = env.disk().stamp(file.path);
+        FileStatus now = env.disk().status(file.path);
         AofChange change =
-            i == 0 && now.size() > 0 && !now.equals(file.stamp)
+            i == 0 && now.size() > 0 && !now.equals(file.status)
                 ? compareManifest(file.path)
-                : AofChange.ofClosedFile(file.stamp, now);
+                : AofChange.ofClosedFile(file.status, now);
         closed = change == AofChange.NONE ? null : new Finding(file.name, change);
       }
-      open = env.disk().stamp(files.getLast().path);
+      open = env.disk().status(files.getLast().path);
     }
 
     /** Most manifests have the same size, so only the content tells. */
@@ -223,7 +224,7 @@ public final class AofWatch {
         return null; // The node itself has changed the files meanwhile.
       }
       long maxBytes = writer.failure() == null ? writer.fileBytes() : Long.MAX_VALUE;
-      AofChange change = AofChange.ofOpenFile(files.getLast().stamp, open, writtenBytes, maxBytes);
+      AofChange change = AofChange.ofOpenFile(files.getLast().status, open, writtenBytes, maxBytes);
       return closed != null || change == AofChange.NONE
           ? closed
           : new Finding(files.getLast().name, change);

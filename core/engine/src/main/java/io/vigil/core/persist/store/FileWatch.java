@@ -4,7 +4,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.FileKeeper.Loss;
 import io.vigil.core.env.FileKeeper.Protection;
-import io.vigil.core.env.FileStamp;
+import io.vigil.core.env.FileStatus;
 import io.vigil.core.observe.Observations;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class FileWatch {
   private long snapshotFiles;
   private int checksWithoutSnapshot;
 
-  private record Findings(List<Loss> losses, List<Runnable> owners, FileStamp snapshot) {}
+  private record Findings(List<Loss> losses, List<Runnable> owners, FileStatus snapshot) {}
 
   private FileWatch(Env env, Observations observed, Persistence persistence) {
     this.env = env;
@@ -70,7 +70,10 @@ public final class FileWatch {
         || (path.startsWith(prefix) && SUFFIXES.contains(path.substring(prefix.length())))) {
       return Protection.EXACT;
     }
-    return path.equals(settings.clusterConfigFile.get()) ? Protection.EDITABLE : Protection.NONE;
+    // A save appends to its record, which would look like a foreign change.
+    return path.equals(settings.clusterConfigFile.get()) || path.equals(prefix + ".saved")
+        ? Protection.EDITABLE
+        : Protection.NONE;
   }
 
   private void check() {
@@ -88,7 +91,7 @@ public final class FileWatch {
               List<Runnable> owners = new ArrayList<>();
               List<Loss> losses = env.disk().keeper().repair(appends || saves, owners);
               return new Findings(
-                  losses, owners, saves ? env.disk().stamp(snapshot) : FileStamp.UNKNOWN);
+                  losses, owners, saves ? env.disk().status(snapshot) : FileStatus.UNKNOWN);
             },
             (found, failure) -> {
               if (failure != null) {
@@ -120,17 +123,17 @@ public final class FileWatch {
   /**
    * An idle node reaches no save point. Any file with content is left alone: it may be a backup.
    */
-  private void checkSnapshot(String path, FileStamp stamp) {
+  private void checkSnapshot(String path, FileStatus status) {
     if (persistence != null && persistence.state().snapshotFiles != snapshotFiles) {
       seenSnapshot = path; // It may have been written and deleted between two checks.
       snapshotFiles = persistence.state().snapshotFiles;
       checksWithoutSnapshot = 0;
     }
-    if (stamp.size() > 0 || stamp.equals(FileStamp.UNKNOWN)) {
-      seenSnapshot = stamp.isPresent() ? path : null;
+    if (status.size() > 0 || status.equals(FileStatus.UNKNOWN)) {
+      seenSnapshot = status.isPresent() ? path : null;
       checksWithoutSnapshot = 0;
     } else if (path.equals(seenSnapshot) && ++checksWithoutSnapshot == CHECKS_BEFORE_SAVE) {
-      String change = stamp.isPresent() ? " was truncated" : " was deleted or moved";
+      String change = status.isPresent() ? " was truncated" : " was deleted or moved";
       observed.lostFiles.report(env, path + change, "This node saves its data again.");
       persistence.schedule();
     }

@@ -2,12 +2,12 @@ package io.vigil.core.persist.aof;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.env.FileStamp;
+import io.vigil.core.env.FileStatus;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AofChangeTest {
-  private static final FileStamp BEFORE = new FileStamp("a", 100, 1);
+  private static final FileStatus BEFORE = new FileStatus("a", 100, 1);
 
   @ParameterizedTest
   @CsvSource({
@@ -21,8 +21,8 @@ class AofChangeTest {
     "missing, -1, 0, GONE, GONE",
     "unknown, -1, 0, NONE, NONE"
   })
-  void comparesStamps(String identity, long size, long time, AofChange open, AofChange closed) {
-    FileStamp now = new FileStamp(identity, size, time);
+  void comparesStatuses(String identity, long size, long time, AofChange open, AofChange closed) {
+    FileStatus now = new FileStatus(identity, size, time);
     assertThat(AofChange.ofOpenFile(BEFORE, now, 100, 120)).isEqualTo(open);
     assertThat(AofChange.ofClosedFile(BEFORE, now)).isEqualTo(closed);
   }
