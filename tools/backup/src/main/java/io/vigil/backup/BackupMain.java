@@ -43,6 +43,9 @@ public final class BackupMain {
     }
     try {
       BackupOptions options = new BackupOptions(arguments);
+      if (options.command.equals("restore") && !options.files().isEmpty()) {
+        return RestoreCommand.run(options, null, context);
+      }
       try (Store store = context.store(options)) {
         return switch (options.command) {
           case "run" -> RunCommand.run(options, store, context, stop);

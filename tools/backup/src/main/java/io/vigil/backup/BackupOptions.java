@@ -5,6 +5,8 @@ import io.vigil.admin.tool.ConnectionOptions;
 import io.vigil.admin.tool.Options;
 import io.vigil.backup.restore.Moment;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
@@ -25,6 +27,7 @@ final class BackupOptions extends Options {
              vigil backup list --from DEST
              vigil backup verify --from DEST [--at TIME]
              vigil backup restore --from DEST (--at TIME | --before EVENT) (NODE | --rdb FILE | --dir DIR) [OPTION...]
+             vigil backup restore --from FILE NODE [OPTION...]
 
       DEST is a directory or s3://BUCKET/PREFIX. NODE is any one server or Sentinel, named as for vigil-cli:
       -h, -p, -s, -u, -a, --user, --askpass, --tls, --cacert, --cert, --key and the like. -h takes a list: db1,db2:6380.
@@ -41,6 +44,7 @@ final class BackupOptions extends Options {
         --metrics [HOST:]PORT     serve /metrics, /health, /ready and /live; default HOST: 127.0.0.1
 
       restore: replace the data of NODE's group or cluster, or write an RDB file
+        --from FILE               an RDB file, plain or gzipped, in place of an archive; repeat it for each shard
         --at TIME                 ISO 8601, such as 2026-03-01T14:30:00Z, or "latest"
         --before EVENT            just before a FLUSHALL, FLUSHDB or new history that list shows
         --keys PATTERN            restore only these keys, and leave all others alone
@@ -96,7 +100,7 @@ final class BackupOptions extends Options {
     return new Syntax(
         flags,
         valued,
-        "--(recipient|recipients-file|identity)",
+        command.equals("restore") ? "--(from|identity)" : "--(recipient|recipients-file|identity)",
         false,
         word -> command + " has no option '" + word + "'");
   }
@@ -115,6 +119,29 @@ final class BackupOptions extends Options {
       throw mistake(command + " needs " + name + " DEST");
     }
     return text(name);
+  }
+
+  /** The RDB files to restore; none if {@code --from} names an archive. */
+  List<Path> files() {
+    List<Path> paths = all("--from").stream().distinct().map(Path::of).toList();
+    boolean isArchive =
+        paths.size() == 1
+            && !Files.isRegularFile(paths.getFirst())
+            && (has("--at")
+                || has("--before")
+                || destination().startsWith("s3:")
+                || Files.isDirectory(paths.getFirst()));
+    if (isArchive) {
+      return List.of();
+    }
+    for (Path path : paths) {
+      require(
+          Files.isRegularFile(path),
+          "there is no file "
+              + path
+              + ". --from takes RDB files, or one archive with --at TIME or --before EVENT");
+    }
+    return paths;
   }
 
   long milliseconds(String name, String otherwise) {

@@ -31,7 +31,7 @@ final class RestoreCommand {
   private final Progress progress;
   private final List<String> with;
   private final SharedValues shared = new SharedValues();
-  private boolean changing;
+  private String stateAfterFailure = "Nothing was changed.";
 
   private RestoreCommand(BackupOptions options, Store store, Context context) {
     this.options = options;
@@ -45,8 +45,13 @@ final class RestoreCommand {
     }
   }
 
+  /** {@code store} is null if the options name RDB files. */
   static int run(BackupOptions options, Store store, Context context) throws IOException {
-    if (options.has("--at") == options.has("--before")) {
+    if (store == null
+        && (options.has("--before") || !(options.moment() instanceof Moment.Latest))) {
+      throw BackupOptions.mistake("an RDB file holds one moment, so leave out --at and --before");
+    }
+    if (store != null && options.has("--at") == options.has("--before")) {
       throw BackupOptions.mistake("restore needs either --at TIME or --before EVENT");
     }
     // Data are never replaced at a default address.
@@ -71,11 +76,7 @@ final class RestoreCommand {
         command.toServer(restoration);
       }
     } catch (IOException e) {
-      String state =
-          command.changing
-              ? "The restore is incomplete. Correct the cause, and run it again."
-              : "Nothing was changed.";
-      throw new IOException(BackupMain.describe(e) + "\n" + state, e);
+      throw new IOException(BackupMain.describe(e) + "\n" + command.stateAfterFailure, e);
     }
     return 0;
   }
@@ -112,9 +113,14 @@ final class RestoreCommand {
       build(restoration, target.isValkey());
       Dataset dataset = restoration.dataset();
       target.discover(); // The replay may have taken long.
-      requireOwnData(restoration, target.identity());
+      if (store != null) {
+        requireOwnData(restoration, target.identity());
+      }
       boolean all = !options.has("--keys");
-      target.check(dataset, shared, all);
+      target.check(dataset, shared, all, store == null);
+      if (all && restoration.mayLackShard()) {
+        target.requireKeysForEachShard(dataset);
+      }
       confirm(
           all
               ? "This deletes %s and all functions on %s, and restores %s."
@@ -124,7 +130,12 @@ final class RestoreCommand {
       if (all) {
         target.checkDeletion();
       }
-      changing = true;
+      if (store == null) {
+        target.preserve(options.files());
+      }
+      stateAfterFailure =
+          "The restore is incomplete. Correct the cause, and run it again."
+              + (target.closes() ? " Until then, nodes with incomplete data reply LOADING." : "");
       long expired = target.write(dataset, all, progress);
       long evicted = target.evicted();
       if (evicted > 0) {
@@ -144,7 +155,12 @@ final class RestoreCommand {
   private void build(Restoration restoration, boolean forValkey) throws IOException {
     byte[] pattern = options.has("--keys") ? options.bytes("--keys") : new byte[] {'*'};
     boolean discarded = options.has("--include-discarded");
-    restoration.build(store, new Restoration.Request(moment, pattern, discarded, forValkey));
+    Restoration.Request request = new Restoration.Request(moment, pattern, discarded, forValkey);
+    if (store == null) {
+      restoration.build(options.files(), request);
+    } else {
+      restoration.build(store, request);
+    }
     restoration.notes().forEach(this::say);
     chooseShared(restoration.dataset().shared);
     boolean empty = restoration.dataset().keys() == 0 && !options.has("--keys");
@@ -158,7 +174,8 @@ final class RestoreCommand {
   private void chooseShared(SharedValues archived) throws IOException {
     if (!with.isEmpty() && archived.users.isEmpty()) {
       throw new IOException(
-          "the archive has no users, scripts or settings at that time: its source was neither a"
+          (store == null ? "the file" : "the archive")
+              + " has no users, scripts or settings at that time: its source was neither a"
               + " group nor had vigil-shared-state yes");
     }
     if (with.contains("users")) {
@@ -219,7 +236,7 @@ final class RestoreCommand {
         .formatted(
             count(restoration.dataset().keys(), "key"),
             Units.time(restoration.atMs()),
-            restoration.source());
+            restoration.origin());
   }
 
   private void confirm(String what) throws IOException {

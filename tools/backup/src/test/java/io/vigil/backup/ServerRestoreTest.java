@@ -14,12 +14,15 @@ import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.shared.ImportState;
 import io.vigil.server.ScratchNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -29,6 +32,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -158,6 +162,118 @@ class ServerRestoreTest {
 
     client.call("RENAME", "other", "big");
     assertThat(restore("--yes", "--keys", "big")).as(tool.output).isZero();
+  }
+
+  /** Saves the node's data, and makes that file the tool's source. */
+  private Path saveAs(String name) throws IOException {
+    client.call("SAVE");
+    tool = new Restores(folder, Files.move(folder.resolve("dump.rdb"), folder.resolve(name)));
+    return tool.archive;
+  }
+
+  private String restoreFile(int code, String... options) {
+    String[] all =
+        Stream.concat(Stream.of("-s", socket), Stream.of(options)).toArray(String[]::new);
+    assertThat(tool.run("restore", all)).as(tool.output).isEqualTo(code);
+    return tool.output;
+  }
+
+  @Test
+  void aFileReplacesKeysFunctionsAndIndexes() throws IOException {
+    client.call("FUNCTION", "LOAD", LIBRARY);
+    for (String command :
+        List.of(
+            "FT.CREATE kept SCHEMA t TAG",
+            "HSET h t x",
+            "SELECT 3",
+            "SETRANGE big 2000000 x",
+            "RPUSH jobs a",
+            "EXPIRE jobs 9999",
+            "SELECT 0")) {
+      client.call(command.split(" "));
+    }
+    Reply digest = client.call("DEBUG", "DIGEST");
+    Path file = saveAs("copy.rdb.gz");
+    byte[] plain = Files.readAllBytes(file);
+    try (GZIPOutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+      out.write(Arrays.copyOf(plain, plain.length + 512));
+    }
+    for (String command :
+        List.of("FLUSHALL", "FUNCTION FLUSH", "FT.CREATE later SCHEMA t TAG", "SET later 1")) {
+      client.call(command.split(" "));
+    }
+    try (RedisConnection worker = RedisConnection.open(new Address.Unix(socket))) {
+      worker.call("SELECT", "3");
+      worker.send(RedisConnection.words("BLPOP", "jobs", "0"));
+      assertThat(restoreFile(0, "--yes")).contains("This deletes 1 key", "Restored 3 keys.");
+      assertThat(worker.read().toString()).contains("LOADING");
+    }
+    assertThat(client.call("DEBUG", "DIGEST")).isEqualTo(digest);
+    assertThat(client.call("FCALL", "f", "0")).isEqualTo(new Reply.Int(7));
+    assertThat(client.call("FT._LIST").elements()).map(Reply::asText).containsExactly("kept");
+    assertThat(client.call("FT.SEARCH", "kept", "@t:{x}").elements()).hasSize(3);
+  }
+
+  @Test
+  void aFileChangesNothingUnlessItIsWholeFitsAndIsConfirmed() throws IOException {
+    client.call("SETRANGE", "big", "6000000", "x");
+    Path twin = saveAs("twin.rdb");
+    Path file = saveAs("copy.rdb");
+    client.call("FLUSHALL");
+    client.call("SET", "own", "1");
+    assertThat(restoreFile(1)).contains("not confirmed");
+    assertThat(restoreFile(2, "--yes", "--at", "2026-03-01T14:30:00Z")).contains("one moment");
+    assertThat(restoreFile(2, "--yes", "--from", "absent.rdb")).contains("no file absent.rdb");
+    assertThat(restoreFile(1, "--yes", "--from", twin.toString()))
+        .contains("'big' is in two files");
+    limitMemory(3_000_000);
+    assertThat(restoreFile(1, "--yes")).contains("the restore needs");
+    client.call("ACL", "SETUSER", "default", "-import-run");
+    assertThat(restoreFile(1, "--yes")).contains("cannot be closed");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1] ^= 1;
+    for (int length : List.of(bytes.length, bytes.length - 20, 0)) {
+      Files.write(file, Arrays.copyOf(bytes, length));
+      assertThat(restoreFile(1, "--yes"))
+          .contains("cannot restore " + file, "Nothing was changed.");
+    }
+    assertThat(client.call("KEYS", "*").elements()).map(Reply::utf8).containsExactly("own");
+  }
+
+  @Test
+  void aNodesOwnFileIsCopiedBeforeTheNodeOverwritesIt() throws IOException {
+    client.call("CONFIG", "SET", "save", "3600 1");
+    client.call("SET", "k", "saved");
+    byte[] saved = Files.readAllBytes(saveAs("dump.rdb"));
+    client.call(
+        "ACL SETUSER u on nopass ~* +info +select +restore +flushall +function|restore +import-run +client|setname +client|import-source +config|get +bgsave"
+            .split(" "));
+    String output = restoreFile(0, "--yes", "--user", "u", "-a", "x", "--no-auth-warning");
+    assertThat(Path.of(output.replaceFirst("(?s).*use the copy (\\S+rdb).*", "$1")))
+        .hasBinaryContent(saved);
+    client.call("DEBUG", "RELOAD", "NOSAVE");
+    assertThat(client.call("GET", "k").utf8()).isEqualTo("saved");
+  }
+
+  @Test
+  void noCopyOfAnUnfinishedRestorePassesForWhole() throws IOException {
+    String state = ImportState.text(ImportState.ofRestore("1"));
+    Restores archive = tool;
+    client.call("IMPORT-RUN", "none", state);
+    saveAs("half.rdb");
+    assertThat(restoreFile(1, "--yes")).contains("saved during an unfinished restore");
+
+    tool = archive;
+    share("import:run", state);
+    assertThat(restore("--yes", "--keys", "*")).isOne();
+    assertThat(tool.output).contains("Repeat that first");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(client.call("GET", "old").utf8()).isEqualTo("1");
+    feed.write("FLUSHALL", "SET part 1");
+    assertThat(restore("--yes")).isOne();
+    assertThat(tool.output).contains("a restore was unfinished at that time");
+    share("import:run", null);
+    assertThat(restore("--yes")).as(tool.output).isZero();
   }
 
   /** Runs a command on the target too, which then has what the archive has. */

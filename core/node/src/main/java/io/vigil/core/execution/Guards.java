@@ -215,7 +215,9 @@ public final class Guards implements Guard {
     }
     Refusal refusal = permission(in, in.session());
     refusal = refusal == null ? conditions.misplacedRetry(in) : refusal;
-    refusal = refusal == null ? conditions.importRefusal(in.session()) : refusal;
+    if (refusal == null && !in.origin().mustObey()) {
+      refusal = conditions.importRefusal(in.session());
+    }
     return refusal == null && in.spec().has(DENYOOM) && conditions.isOutOfMemory()
         ? OUT_OF_MEMORY
         : refusal;

@@ -67,6 +67,7 @@ import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.script.Scripting;
 import io.vigil.core.search.Search;
 import io.vigil.core.session.Sessions;
+import io.vigil.core.shared.ImportEntry;
 import io.vigil.core.shared.SharedState;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandTable;
@@ -119,6 +120,9 @@ public final class Node {
 
   /** Null unless users, scripts and settings are replicated. */
   final SharedState shared;
+
+  /** Null if {@link #shared} is not. */
+  final ImportEntry importEntry;
 
   final MemoryUse memory;
   final SnapshotThrottle throttle;
@@ -190,6 +194,7 @@ public final class Node {
     replication.graphRequests(search::graphWanted);
     migrate = newMigrate();
     shared = settings.sharesState() ? newSharedState(data) : null;
+    importEntry = shared == null ? newImportEntry(data) : null;
 
     mode.create(data, secret);
     memory = newMemoryUse();
@@ -247,6 +252,8 @@ public final class Node {
         new DataFileHead(env, keyspace, stream, replica(), mode.openSlots()).facts(purpose);
     if (shared != null && purpose != Persistence.Purpose.SLOTS) {
       shared.addTo(facts);
+    } else if (purpose != Persistence.Purpose.SLOTS) {
+      importEntry.addTo(facts);
     }
     return facts;
   }
@@ -269,6 +276,12 @@ public final class Node {
                 () -> keyspace.size() == 0));
     data.share(state);
     return state;
+  }
+
+  private ImportEntry newImportEntry(DataSet data) {
+    ImportEntry entry = new ImportEntry(replication, propagation, loading, persistence.state());
+    data.share(entry);
+    return entry;
   }
 
   private RoleEffects newRoleEffects() {
@@ -422,6 +435,8 @@ public final class Node {
     mode.bind(new ConsensusLog(replication, settings.requirePass::orNull));
     if (shared != null) {
       observed.info.section("replication", out -> shared.writeInfo(out::field));
+    } else {
+      observed.info.section("replication", out -> importEntry.writeInfo(out::field));
     }
     Lineage lineage = replication.lineage;
     lineage.managers(

@@ -62,7 +62,7 @@ public abstract class NodeMode implements Mode {
 
   /** Completes the command table. */
   List<CommandSpec> adapt(List<CommandSpec> specs) {
-    return node.shared == null ? specs : node.shared.adapt(specs);
+    return node.shared == null ? node.importEntry.adapt(specs) : node.shared.adapt(specs);
   }
 
   /** Once, for a node that is served by a process. */

@@ -9,6 +9,8 @@ import io.vigil.core.session.Session;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code import-mode} and CLIENT IMPORT-SOURCE: while data are brought from another server, that
@@ -125,6 +127,38 @@ class ImportModeTest {
           .as(command)
           .isEqualTo("*1\r\n:1\r\n");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"aof-use-rdb-preamble yes", "aof-use-rdb-preamble no", "vigil-shared-state yes"})
+  void anUnfinishedRestoreOutlastsARewriteAndARestart(String line) {
+    String options = "appendonly yes\n" + line + "\n";
+    String state = "id=restore-1,phase=copying,fence=0";
+    CommandTester first = new CommandTester(options);
+    for (String command :
+        List.of(
+            "IMPORT-RUN none " + state,
+            "CLIENT SETNAME vigil-import-restore-1",
+            "CLIENT IMPORT-SOURCE ON",
+            "BGREWRITEAOF",
+            "MULTI",
+            "SET a 1",
+            "SET b 2",
+            "EXEC")) {
+      first.world().advanceMs(200);
+      assertThat(first.text(command.split(" "))).as(command).doesNotStartWith("-");
+    }
+    first.world().advanceMs(2000);
+    CommandTester second = new CommandTester(options, first.disk().copy());
+    second.world().advanceMs(200);
+    second.run("PING", "vigil-shared:import:run");
+    assertThat(second.text("DBSIZE")).startsWith("-LOADING vigil backup restore");
+    second.run("IMPORT-RUN", state, "none");
+    second.world().advanceMs(2000);
+    CommandTester third = new CommandTester(options, second.disk().copy());
+    third.world().advanceMs(200);
+    assertThat(third.text("DBSIZE")).isEqualTo(":2\r\n");
   }
 
   @Test

@@ -16,6 +16,14 @@ import java.util.function.Supplier;
  * asked, because leases and replica lag change with time alone.
  */
 public final class ServiceState implements Obstacle.Source {
+  /** Tells the id of a restore from that of an import. */
+  public static final String RESTORE_ID_PREFIX = "restore-";
+
+  private static final ByteString RESTORE_NAME =
+      ByteString.of(Session.IMPORT_NAME + RESTORE_ID_PREFIX);
+  private static final Refusal RESTORING =
+      Refusal.error(
+          "LOADING vigil backup restore has not finished. If it was interrupted, run it again");
   private static final Refusal IMPORTING =
       Refusal.error("LOADING vigil import is copying the dataset, and has not cut over yet");
   private static final Refusal IMPORT_REPLACED =
@@ -124,6 +132,7 @@ public final class ServiceState implements Obstacle.Source {
     return switch (obstacle) {
       case NO_QUORUM -> node.consensus().problem();
       case STALE -> linkProblem();
+      case IMPORTING -> isRestoring() ? "a restore has not finished" : obstacle.explanation;
       default -> obstacle.explanation;
     };
   }
@@ -266,9 +275,23 @@ public final class ServiceState implements Obstacle.Source {
   /** Closes the data to all but the import's connection of that name; null opens them. */
   public void reserveFor(ByteString clientName) {
     if (!Objects.equals(importer, clientName)) {
+      boolean wasRestoring = isRestoring();
       importer = clientName;
+      if (isRestoring()) {
+        node.env
+            .log()
+            .warning(
+                "The data are closed to clients until vigil backup restore has finished. If it was"
+                    + " interrupted, run it again.");
+      } else if (wasRestoring && importer == null) {
+        node.env.log().notice("The data are open to clients again.");
+      }
       onImportChange.run();
     }
+  }
+
+  private boolean isRestoring() {
+    return importer != null && importer.startsWith(RESTORE_NAME);
   }
 
   /** True while another server decides what expires and is evicted. */
@@ -281,6 +304,6 @@ public final class ServiceState implements Obstacle.Source {
     if (session.isImportRun()) {
       return session.name().equals(importer) ? null : IMPORT_REPLACED;
     }
-    return importer == null ? null : IMPORTING;
+    return importer == null ? null : isRestoring() ? RESTORING : IMPORTING;
   }
 }

@@ -1,12 +1,14 @@
 package io.vigil.core.shared;
 
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.role.ServiceState;
 import io.vigil.core.session.Session;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a target remembers of {@code vigil import}.
+ * What a target remembers of {@code vigil import}, or of an unfinished restore.
  *
  * @param id of the attempt whose connection alone may use the data
  * @param fence the tag by which the tool recognizes a source that it has closed
@@ -42,6 +44,26 @@ public record ImportState(String id, Phase phase, int fence) {
             Phase.valueOf(parts.group(2).toUpperCase(Locale.ROOT)),
             Integer.parseInt(parts.group(3)))
         : null;
+  }
+
+  /** The state that closes a target for a restore. Nodes of 0.6.0 take it for an import's. */
+  public static ImportState ofRestore(String id) {
+    return new ImportState(ServiceState.RESTORE_ID_PREFIX + id, Phase.COPYING, 0);
+  }
+
+  /** True if the record, which may be null, sets or removes the state. */
+  public static boolean isChangedBy(SharedRecord record) {
+    return record != null && record.name().equals(ImportRun.ENTRY);
+  }
+
+  /** True if the record, which may be null, says that a restore has not finished. */
+  public static boolean marksRestore(SharedRecord record) {
+    ImportState state = isChangedBy(record) ? parse(record.value()) : null;
+    return state != null && state.isRestore();
+  }
+
+  public boolean isRestore() {
+    return isClosed() && id.startsWith(ServiceState.RESTORE_ID_PREFIX);
   }
 
   /** {@code state} may be null. */

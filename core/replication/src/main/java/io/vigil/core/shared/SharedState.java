@@ -138,11 +138,8 @@ public final class SharedState implements SharedStore {
   public List<CommandSpec> adapt(List<CommandSpec> specs) {
     node.sharedRequests(commands::takeEdit, commands::check, commands::takeFiles);
     List<CommandSpec> shared = new ArrayList<>(commands.adapt(specs));
-    if (auth == null) {
-      return shared;
-    }
     shared.add(importRun.spec());
-    return auth.adapt(shared, keys);
+    return auth == null ? shared : auth.adapt(shared, keys);
   }
 
   /** Once, before the data are loaded. */
@@ -166,10 +163,7 @@ public final class SharedState implements SharedStore {
   public void writeInfo(InfoLines out) {
     notices.writeInfo(out);
     differences.writeInfo(out);
-    if (auth != null) {
-      out.field(ImportState.FIELD, importRun.text());
-      out.field(ImportState.CLOSED_FIELD, importRun.isClosed() ? 1 : 0);
-    }
+    importRun.writeInfo(out);
   }
 
   /** Keeps CONFIG REWRITE from looking like an edit; see {@link FileEdits#outlastsRewrite}. */
@@ -289,6 +283,7 @@ public final class SharedState implements SharedStore {
     Map<String, String> values = live.settings();
     values.putAll(live.users());
     values.putAll(live.scripts());
+    entries.names(Kind.IMPORT).forEach(name -> values.put(name, entries.get(name)));
     entries.names(Kind.NODE_KEY).forEach(name -> values.put(name, entries.get(name)));
     entries.names(Kind.VOTER_KEY).forEach(name -> values.put(name, entries.get(name)));
     List<SharedRecord> records = new ArrayList<>();
@@ -335,8 +330,10 @@ public final class SharedState implements SharedStore {
   }
 
   private void keep(List<SharedRecord> changes) {
-    if (level != null && !pinned) {
+    if (!pinned) {
       importRun.refresh();
+    }
+    if (level != null && !pinned) {
       if (changes.stream()
           .anyMatch(
               each ->
@@ -421,6 +418,7 @@ public final class SharedState implements SharedStore {
     edits.dropOutdated(retired);
     edits.applyPasswordTo(entries.get(LiveState.DEFAULT_USER));
     live.match(entries, edits::holds);
+    importRun.refresh();
     if (entries.isComplete()) {
       keys.refresh();
       keep(List.of(Entries.END));

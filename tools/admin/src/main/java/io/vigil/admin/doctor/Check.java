@@ -54,6 +54,7 @@ enum Check {
   PERSISTENCE_FAILING(
       "Free disk space and check the permissions of dir. The node's log has the error."),
   FILES_LOST("Find the program that changes the data directory. The node's log names the files."),
+  RESTORE_UNFINISHED("Wait for vigil backup restore. If it has ended, run it again."),
   REPLICA_MEMORY("Give every data node the same maxmemory, heap and RAM."),
   WRITES_WOULD_STOP("Add replicas or Vigil Sentinels, or lower that setting."),
   SETTINGS_DIFFER("Set it to the same value on every data node, and run CONFIG REWRITE."),

@@ -83,6 +83,7 @@ public final class Doctor {
       new AccessChecks(group, report).run();
       DifferenceChecks.within(group, report);
       new HealthChecks(group, report).run();
+      DataChecks.run(group, report);
       report.guarantee(group, Guarantee.of(group));
     }
     report.sites.forEach(

@@ -5,6 +5,7 @@ import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.capture.Spool;
 import io.vigil.backup.capture.SyncLink;
+import io.vigil.backup.restore.ExportedFile;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
@@ -48,7 +49,11 @@ final class Image implements Closeable {
   Image(Path path, Path spool) throws IOException {
     name = path.toString();
     primary = null;
-    file = ExportedFile.open(path, spool);
+    try {
+      file = ExportedFile.open(path, spool);
+    } catch (IOException e) {
+      throw new Refused(e.getMessage());
+    }
   }
 
   /** An empty one. Its file has no name, so a crash leaves nothing behind. */

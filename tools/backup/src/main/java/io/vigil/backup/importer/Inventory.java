@@ -1,6 +1,7 @@
 package io.vigil.backup.importer;
 
 import io.vigil.admin.discovery.Primary;
+import io.vigil.backup.restore.ExportedFile;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.ModuleValue;
@@ -21,17 +22,15 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   /** A record's header and its place in the table. */
   private static final int KEY_BYTES = 16;
 
-  /** Chance leaves no run of empty slots that is this many times the mean distance. */
-  private static final int GAP_FACTOR = 20;
-
   final Definitions definitions = new Definitions();
   long keys;
   int lastDatabase;
 
   private final Map<Integer, long[]> bytesByDatabase = new TreeMap<>();
   private final long[] largestBySlot = new long[KeySlot.COUNT];
-  private final BitSet usedSlots = new BitSet();
+  final BitSet usedSlots = new BitSet();
   private final Source source;
+  private final Report report;
   private Image image;
   private long[] slotBytes;
   private int slot;
@@ -40,6 +39,7 @@ final class Inventory implements RdbVisitor, ValueVisitor {
 
   Inventory(Source source, Images images, Report report) throws IOException {
     this.source = source;
+    this.report = report;
     for (Image each : images.all) {
       image = each;
       database(0);
@@ -54,8 +54,10 @@ final class Inventory implements RdbVisitor, ValueVisitor {
 
   @Override
   public void aux(String name, String value) {
-    if (image.primary == null && name.equals("aof-base") && value.equals("1")) {
-      throw new UncheckedIOException(ExportedFile.partOfAof(image.name));
+    try {
+      ExportedFile.checkField(image.name, name, value, report::sayOnce);
+    } catch (IOException e) {
+      throw new UncheckedIOException(new Refused(e.getMessage()));
     }
   }
 
@@ -149,18 +151,5 @@ final class Inventory implements RdbVisitor, ValueVisitor {
       }
     }
     return bytes + largest;
-  }
-
-  /** A range of slots whose emptiness suggests that a shard's file is missing, or null. */
-  String gap() {
-    int from = 0;
-    while (from < KeySlot.COUNT) {
-      int next = usedSlots.nextSetBit(from) < 0 ? KeySlot.COUNT : usedSlots.nextSetBit(from);
-      if ((next - from) * usedSlots.cardinality() >= GAP_FACTOR * KeySlot.COUNT) {
-        return from + "-" + (next - 1);
-      }
-      from = next + 1;
-    }
-    return null;
   }
 }

@@ -2,6 +2,7 @@ package io.vigil.backup.importer;
 
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Units;
+import io.vigil.backup.restore.ExportedFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,9 +115,8 @@ final class Preflight {
     target.check(inventory, findings);
     targetRights.check(inventory.definitions);
     findings.check(() -> target.requireNoLastCopy(images, inventory.keys));
-    if (primaries.isEmpty() && inventory.gap() != null) {
-      report.sayOnce(
-          "Warning: no key is in the slots " + inventory.gap() + ". Is a shard's file missing?");
+    if (primaries.isEmpty()) {
+      ExportedFile.missingShard(inventory.usedSlots).ifPresent(report::sayOnce);
     }
     return inventory;
   }

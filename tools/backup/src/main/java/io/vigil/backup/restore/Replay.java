@@ -19,6 +19,7 @@ import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.schema.Omission;
+import io.vigil.core.shared.ImportState;
 import io.vigil.server.ScratchNode;
 import io.vigil.transport.SystemText;
 import java.io.BufferedOutputStream;
@@ -56,6 +57,9 @@ final class Replay implements Closeable {
   private long usageBytes;
   private volatile String problem = "";
 
+  /** A directory with {@link ReplayFiles#MANIFEST}, and what errors call it. */
+  record Input(String name, Path directory, int databases) {}
+
   private record StoppedClock(Clock system, long atMs) implements Clock {
     @Override
     public long monotonicNanos() {
@@ -89,8 +93,7 @@ final class Replay implements Closeable {
    * @param forValkey chooses the format of hash field TTLs
    * @param values the directory for the files of large values
    */
-  static Replay load(ReplayFiles files, long atMs, boolean forValkey, Path values)
-      throws IOException {
+  static Replay load(Input files, long atMs, boolean forValkey, Path values) throws IOException {
     Replay replay = new Replay(atMs, values);
     Path socket = files.directory.resolve("s");
     String configuration =
@@ -110,11 +113,11 @@ final class Replay implements Closeable {
     try {
       if (!replay.node.awaitLoaded()) {
         String hint = replay.problem.contains("emory") ? ". VIGIL_HEAP sets the heap, in MiB" : "";
-        throw new IOException(
-            "cannot replay " + files.part.base().folder() + ": " + replay.problem + hint);
+        throw new IOException("cannot replay " + files.name + ": " + replay.problem + hint);
       }
       replay.connection = RedisConnection.open(new Address.Unix(socket.toString()));
       replay.requireNoFailedCommand(files);
+      replay.open();
       return replay;
     } catch (IOException e) {
       replay.close();
@@ -122,14 +125,23 @@ final class Replay implements Closeable {
     }
   }
 
+  /** The snapshot may be from the middle of a restore, which the stream has completed. */
+  private void open() throws IOException {
+    String state =
+        InfoFields.parse(call(words("INFO", "replication")).utf8()).text(ImportState.FIELD);
+    if (ImportState.parse(state) != null) {
+      call(words("IMPORT-RUN", state, ImportState.text(null)));
+    }
+  }
+
   /** Loading an AOF goes on after an error, with data that the primary never had. */
-  private void requireNoFailedCommand(ReplayFiles files) throws IOException {
+  private void requireNoFailedCommand(Input files) throws IOException {
     InfoFields stats = InfoFields.parse(call(words("INFO", "stats")).utf8());
     long failed = stats.number("unexpected_error_replies");
     if (failed > 0) {
       throw new IOException(
           "cannot replay %s after %s. The last warning: %s"
-              .formatted(Units.count(failed, "command"), files.part.base().folder(), problem));
+              .formatted(Units.count(failed, "command"), files.name, problem));
     }
   }
 

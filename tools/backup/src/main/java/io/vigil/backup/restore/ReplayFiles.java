@@ -13,6 +13,7 @@ import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.shared.ImportState;
 import io.vigil.core.shared.SharedValues;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.BufferedInputStream;
@@ -66,7 +67,12 @@ final class ReplayFiles {
   final Path directory;
   final Plan.Part part;
   final SharedValues shared = new SharedValues();
-  int databases;
+  private int databases;
+
+  /** Whether a restore has closed the shard, and whether it may have deleted the old data. */
+  private boolean closed;
+
+  private boolean halfRestored;
 
   private final Path raw;
   private final long start;
@@ -110,6 +116,7 @@ final class ReplayFiles {
       databases = archive.read(part.base(), base);
     }
     readSharedState(directory.resolve("base.rdb"));
+    halfRestored = closed;
     try (InputStream ahead = Files.newInputStream(raw);
         InputStream in = new BufferedInputStream(Files.newInputStream(raw));
         OutputStream out =
@@ -124,9 +131,18 @@ final class ReplayFiles {
         throw new IOException("offset " + part.cut() + " is in the middle of a transaction");
       }
     }
+    if (halfRestored) {
+      throw new IOException(
+          "a restore was unfinished at that time, so the data are incomplete. Name another time, or"
+              + " that restore's first FLUSHALL with --before");
+    }
     Files.delete(raw);
     Files.writeString(
         directory.resolve(MANIFEST), "file base.rdb seq 1 type b\nfile stream.aof seq 1 type i\n");
+  }
+
+  Replay.Input input() {
+    return new Replay.Input(part.base().folder(), directory, databases);
   }
 
   /** It is in the auxiliary fields, which precede the keys. */
@@ -164,12 +180,17 @@ final class ReplayFiles {
     if (record != null) {
       shared.apply(record);
     }
+    if (ImportState.isChangedBy(record)) {
+      closed = ImportState.marksRestore(record);
+      halfRestored &= closed;
+    }
   }
 
   /** {@code in} is at the start of the command. */
   private void translate(CommandScanner command, InputStream in, OutputStream out, byte[] buffer)
       throws IOException {
     long length = command.offset() - command.commandStart();
+    halfRestored |= closed && command.kind() == CommandScanner.Kind.FLUSHALL;
     switch (command.kind()) {
       case MESSAGE -> {
         String head = LargeValue.text(in.readNBytes((int) Math.min(length, PING.length())));

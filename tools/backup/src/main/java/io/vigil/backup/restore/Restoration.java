@@ -15,11 +15,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
 /** The data of one moment, rebuilt in a private scratch directory that closing deletes. */
 public final class Restoration implements Closeable {
@@ -41,6 +46,12 @@ public final class Restoration implements Closeable {
   private final Progress progress;
   private final Dataset dataset;
   private final Thread cleaner = new Thread(this::cleanUpAtExit);
+  private final List<String> notes = new ArrayList<>();
+  private long atMs;
+  private String origin;
+  private boolean mayLackShard;
+
+  /** Null for RDB files. */
   private Plan plan;
 
   public Restoration(Path scratchParent, Progress progress) throws IOException {
@@ -53,21 +64,17 @@ public final class Restoration implements Closeable {
   /** Reads and replays. Throws if the moment cannot be restored, naming what is damaged. */
   public void build(Store store, Request request) throws IOException {
     List<ReplayFiles> shards = Archive.withRetry(store, archive -> download(archive, request));
+    atMs = plan.atMs;
+    origin = plan.source.toString();
+    notes.addAll(plan.notes);
     // A key of an open slot belongs to the slot's owner if that has it, as clients would find.
     Set<Place> seen = new HashSet<>();
     try (Dataset strays = new Dataset(directory.resolve("strays"))) {
       for (ReplayFiles files : shards) {
         progress.begin(
             "Replaying shard " + (shards.indexOf(files) + 1) + " of " + shards.size(), 1);
-        try (Replay replay = Replay.load(files, plan.atMs, request.forValkey, directory)) {
-          dataset.shared.merge(files.shared);
-          replay.libraries().forEach(dataset::addLibrary);
-          replay.exportIndexes(dataset);
-          plan.notes.addAll(replay.omissions);
-          replay.export(request.pattern, entry -> sort(entry, files.part, seen, strays), progress);
-          replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
-        }
-        delete(files.directory);
+        dataset.shared.merge(files.shared);
+        replay(files.input(), request, entry -> sort(entry, files.part, seen, strays));
       }
       strays.forEach(
           entry -> {
@@ -77,6 +84,70 @@ public final class Restoration implements Closeable {
           });
     }
     progress.end();
+  }
+
+  /** Reads and loads RDB files, one for each shard of their source. Throws if one is damaged. */
+  public void build(List<Path> files, Request request) throws IOException {
+    origin = files.stream().map(Path::toString).collect(Collectors.joining(", "));
+    BitSet slots = new BitSet();
+    for (Path path : files) {
+      progress.begin("Checking " + path, 1);
+      SourceFile file = new SourceFile(path, notes::add);
+      Replay.Input input = file.copyTo(Files.createDirectory(directory.resolve("r")));
+      atMs = Math.max(atMs, file.savedMs);
+      dataset.shared.merge(file.shared);
+      replay(
+          input,
+          request,
+          entry -> {
+            slots.set(entry.slot());
+            dataset.add(entry);
+          });
+    }
+    progress.end();
+    if (files.size() > 1) {
+      requireDistinctKeys();
+    }
+    Optional<String> gap = ExportedFile.missingShard(slots);
+    gap.ifPresent(notes::add);
+    mayLackShard = gap.isPresent();
+  }
+
+  /** Holds only the keys whose hashes collide, since all of them may not fit in memory. */
+  private void requireDistinctKeys() throws IOException {
+    BitSet seen = new BitSet();
+    BitSet collided = new BitSet();
+    int bits = Math.clamp(64 * dataset.keys(), 1, Integer.MAX_VALUE);
+    ToIntFunction<Dataset.Entry> hash =
+        entry -> {
+          CRC32C crc = new CRC32C();
+          crc.update(entry.database());
+          crc.update(entry.key());
+          return (int) (crc.getValue() % bits);
+        };
+    dataset.forEach(
+        entry -> {
+          int bit = hash.applyAsInt(entry);
+          (seen.get(bit) ? collided : seen).set(bit);
+        });
+    Set<Place> suspects = new HashSet<>();
+    dataset.forEach(
+        entry -> {
+          if (collided.get(hash.applyAsInt(entry)) && !suspects.add(new Place(entry))) {
+            throw new IOException(entry + " is in two files. Give one file for each shard");
+          }
+        });
+  }
+
+  private void replay(Replay.Input input, Request request, Dataset.Sink sink) throws IOException {
+    try (Replay replay = Replay.load(input, atMs, request.forValkey, directory)) {
+      replay.libraries().forEach(dataset::addLibrary);
+      replay.exportIndexes(dataset);
+      notes.addAll(replay.omissions);
+      replay.export(request.pattern, sink, progress);
+      replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
+    }
+    delete(input.directory());
   }
 
   private void sort(Dataset.Entry entry, Plan.Part part, Set<Place> seen, Dataset strays)
@@ -127,21 +198,32 @@ public final class Restoration implements Closeable {
   }
 
   public long atMs() {
-    return plan.atMs;
+    return atMs;
   }
 
+  /** The deployment or the files that the data come from. */
+  public String origin() {
+    return origin;
+  }
+
+  /** True if the files have keys in only a part of the slots. */
+  public boolean mayLackShard() {
+    return mayLackShard;
+  }
+
+  /** Only for an archive. */
   public Source source() {
     return plan.source;
   }
 
   /** Those of the whole archive. */
   public List<NewHistory> newHistories() {
-    return plan.newHistories;
+    return plan == null ? List.of() : plan.newHistories;
   }
 
   /** What the user should know about the result. */
   public List<String> notes() {
-    return plan.notes;
+    return notes;
   }
 
   public Dataset dataset() {

@@ -12,6 +12,7 @@ import io.vigil.admin.discovery.Primary;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.shared.ImportState;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /** Sends commands to the primaries of their slots, also while slots move and primaries change. */
 final class Router implements AutoCloseable {
@@ -67,6 +69,9 @@ final class Router implements AutoCloseable {
   private List<Primary> primaries = List.of();
   private boolean fenced;
 
+  /** Gives the state under which to use a closed primary's data, or null. */
+  private volatile Function<Primary, ImportState> admission = primary -> null;
+
   /** The connections between two discoveries. An abandoned exchange cannot open new ones. */
   private final class Links {
     private final Map<Address, RedisConnection> open = new ConcurrentHashMap<>();
@@ -75,6 +80,7 @@ final class Router implements AutoCloseable {
     RedisConnection to(Address address) throws IOException {
       if (!open.containsKey(address)) {
         open.put(address, connector.open(address));
+        admit(address, open.get(address));
       }
       if (closed) {
         close();
@@ -105,6 +111,24 @@ final class Router implements AutoCloseable {
       throw new Failure(e.getMessage());
     }
     return primaries;
+  }
+
+  /** Applies to all later commands, except those that run {@link #alone}. */
+  void admitAs(Function<Primary, ImportState> state) {
+    admission = state;
+    links.close();
+    links = new Links();
+  }
+
+  /** A primary that is not closed refuses this, and so gets no part of a closed restore. */
+  private void admit(Address address, RedisConnection connection) throws IOException {
+    for (Primary primary : primaries) {
+      ImportState state = primary.address().equals(address) ? admission.apply(primary) : null;
+      if (state != null) {
+        checked(connection.call("CLIENT", "SETNAME", state.clientName()));
+        checked(connection.call("CLIENT", "IMPORT-SOURCE", "ON"));
+      }
+    }
   }
 
   /** As of the last discovery. */

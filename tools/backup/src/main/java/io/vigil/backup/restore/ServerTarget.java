@@ -2,20 +2,24 @@ package io.vigil.backup.restore;
 
 import static io.vigil.admin.client.RedisConnection.words;
 
+import io.vigil.admin.client.Address;
 import io.vigil.admin.client.Pause;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.admin.discovery.Sample;
 import io.vigil.backup.archive.Source;
+import io.vigil.backup.archive.Units;
 import io.vigil.backup.capture.Sources;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.shared.SharedValues;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -30,11 +34,14 @@ public final class ServerTarget implements AutoCloseable {
   private final Consumer<String> notes;
   private final SharedTarget shared;
   private final IndexTarget indexes;
+  private final Closure closure;
+  private final TargetFiles files;
 
   /** By run id. */
   private final Map<String, Long> evictedBefore = new HashMap<>();
 
   private List<Transfer> transfers;
+  private boolean closes;
   private long expired;
   private long evicted;
 
@@ -46,6 +53,8 @@ public final class ServerTarget implements AutoCloseable {
     router = new Router(connector, groupName);
     shared = new SharedTarget(router, notes);
     indexes = new IndexTarget(router);
+    closure = new Closure(router);
+    files = new TargetFiles(router, notes);
   }
 
   public void discover() throws IOException {
@@ -84,10 +93,22 @@ public final class ServerTarget implements AutoCloseable {
    * Throws if the restore would be refused or not fit. Changes nothing.
    *
    * @param replacesAll whether all keys and functions are to be deleted first
+   * @param fromFiles whether the dataset comes from RDB files, for which the target is closed
    */
-  public void check(Dataset dataset, SharedValues values, boolean replacesAll) throws IOException {
+  public void check(Dataset dataset, SharedValues values, boolean replacesAll, boolean fromFiles)
+      throws IOException {
+    if (closure.isUnfinished() && !replacesAll) {
+      throw new IOException(
+          "the target has an unfinished restore. Repeat that first, without --keys");
+    } else if (closure.isUnfinished()) {
+      notes.accept("The target has an unfinished restore, which this one replaces.");
+    }
+    closes = replacesAll && (fromFiles || closure.isUnfinished());
     router.retry(
         () -> {
+          if (closes) {
+            closure.check();
+          }
           Preflight preflight = new Preflight(router);
           transfers = preflight.check(dataset);
           Fit fit = new Fit(router, dataset, transfers, replacesAll);
@@ -99,6 +120,34 @@ public final class ServerTarget implements AutoCloseable {
           router.fence();
           fit.notes.forEach(notes);
         });
+  }
+
+  /** Throws if a shard would lose its keys and get none. */
+  public void requireKeysForEachShard(Dataset dataset) throws IOException {
+    router.retry(
+        () -> {
+          for (Primary primary : router.primaries()) {
+            if (router.primaries().size() > 1
+                && dataset.memoryBytes(primary) == 0
+                && Replay.keyCount(router.info(primary.address(), "keyspace")) > 0) {
+              throw new Router.Failure(
+                  "no file has a key for the shard of "
+                      + primary.address()
+                      + ". Repeat --from for each shard's file, or add --keys '*' to delete"
+                      + " nothing. If that shard should be empty, flush it first");
+            }
+          }
+        });
+  }
+
+  /** Copies those of the files that a node would overwrite during the restore. */
+  public void preserve(List<Path> sourceFiles) throws IOException {
+    router.retry(() -> files.preserve(sourceFiles));
+  }
+
+  /** True if clients are kept away during {@link #write}. */
+  public boolean closes() {
+    return closes;
   }
 
   /** Throws if a primary denies or lacks a command that deletes. */
@@ -119,15 +168,22 @@ public final class ServerTarget implements AutoCloseable {
     for (int restarts = 0; ; restarts++) {
       List<Primary> before = router.discover();
       try {
+        if (closes) {
+          closure.close();
+          router.retry(this::awaitReplicas);
+        }
         writeKeys(dataset, replacesAll, progress);
         router.retry(this::awaitReplicas);
         router.retry(this::countEvictions);
         if (!mayHaveLostWrites(before)) {
+          if (closes) {
+            open(dataset, before);
+          }
           router.retry(shared::write);
           return expired;
         }
       } catch (IOException e) {
-        if (!mayHaveLostWrites(before)) {
+        if (closure.mayBeOpen() || !mayHaveLostWrites(before)) {
           throw e;
         }
       } finally {
@@ -137,6 +193,33 @@ public final class ServerTarget implements AutoCloseable {
         throw new IOException("the target keeps failing over");
       }
       notes.accept("A primary was replaced, which can lose writes. Starting over.");
+    }
+  }
+
+  private void open(Dataset dataset, List<Primary> before) throws IOException {
+    long missing = dataset.keys() - expired - keys(); // Nothing expires in a closed target.
+    if (missing > 0) {
+      throw new IOException("the target lacks " + Units.count(missing, "restored key"));
+    }
+    router.retry(this::requireNoEviction);
+    closure.open(before);
+    router.retry(this::awaitReplicas);
+    if (mayHaveLostWrites(before)) {
+      throw new IOException("a primary was replaced just as the target opened");
+    }
+    files.save();
+  }
+
+  /** A closed target exceeds its limit, and would evict once it is open. */
+  private void requireNoEviction() throws IOException {
+    for (Primary primary : router.primaries()) {
+      InfoFields memory = router.info(primary.address(), "memory");
+      long limit = memory.number("vigil_maxmemory_effective");
+      if (limit > 0
+          && !memory.is("maxmemory_policy", "noeviction")
+          && memory.number("used_memory") - memory.number("mem_not_counted_for_evict") > limit) {
+        throw new Router.Failure(primary.address() + " would evict restored keys; raise maxmemory");
+      }
     }
   }
 
@@ -172,16 +255,16 @@ public final class ServerTarget implements AutoCloseable {
     indexes.end();
   }
 
-  /** Outside strong mode, a new primary may lack acknowledged writes. */
+  /** A new primary may lack acknowledged writes, outside strong mode or after a recorded loss. */
   private boolean mayHaveLostWrites(List<Primary> before) throws IOException {
-    List<String> now = router.discover().stream().map(each -> incarnation(each.sample())).toList();
+    List<Sample> now = router.discover().stream().map(Primary::sample).toList();
+    List<String> incarnations = now.stream().map(Closure::incarnation).toList();
     return before.stream()
         .map(Primary::sample)
-        .anyMatch(old -> !old.isStrong() && !now.contains(incarnation(old)));
-  }
-
-  private static String incarnation(Sample primary) {
-    return primary.runId() + primary.history();
+        // A shard that has left has handed its keys over.
+        .filter(
+            old -> closes || !old.isStrong() || now.stream().anyMatch(each -> each.overrules(old)))
+        .anyMatch(old -> !incarnations.contains(Closure.incarnation(old)));
   }
 
   /** So that a failover right after the restore does not undo its end. */
@@ -197,6 +280,25 @@ public final class ServerTarget implements AutoCloseable {
         Pause.forMs(POLL_MS);
         info = router.info(primary.address(), "replication");
       }
+      if (closes) {
+        awaitStandby(primary, offset);
+      }
+    }
+  }
+
+  /** No commit waits for a standby site, and the first group's state opens all of its shards. */
+  private void awaitStandby(Primary primary, long offset) throws IOException {
+    Set<Address> nodes = primary.sample().siteMembers().keySet();
+    long deadlineMs = System.currentTimeMillis() + POLLS * POLL_MS;
+    while (router.primaries().getFirst().members().stream()
+        .anyMatch(each -> nodes.contains(each.groupAddress()) && each.offset() < offset)) {
+      if (System.currentTimeMillis() > deadlineMs) {
+        notes.accept(
+            "Warning: a replica or standby of " + primary.address() + " has not caught up yet.");
+        return;
+      }
+      Pause.forMs(POLL_MS);
+      router.discover();
     }
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -20,6 +21,7 @@ class ExportedFileTest {
   private static final String RDB = "REDIS0015" + KEY_AND_END;
 
   @TempDir Path folder;
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
   private long keysIn(String name, String content) throws IOException {
     Path file = folder.resolve(name);
@@ -30,10 +32,7 @@ class ExportedFileTest {
     try (Source source = new Source.Exports(List.of(file), folder);
         Images images = new Images()) {
       source.read(images);
-      return new Inventory(
-              source,
-              images,
-              new Report(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), false))
+      return new Inventory(source, images, new Report(new PrintStream(output, false, UTF_8), false))
           .keys;
     }
   }
@@ -57,9 +56,14 @@ class ExportedFileTest {
   }
 
   @Test
-  void theBaseOfAnAofIsRefused() {
-    assertThatThrownBy(() -> keysIn("renamed.rdb", "REDIS0010\372\10aof-base\300\1" + KEY_AND_END))
-        .hasMessageContaining("incomplete");
+  void theBaseOfAnAofIsRefusedOnlyIfWritesFollowIt() throws IOException {
+    assertThat(keysIn("renamed.rdb", "REDIS0010\372\10aof-base\300\1" + KEY_AND_END)).isOne();
+    assertThat(output.toString(UTF_8)).contains("Warning", "base file of an AOF");
+    Path increment = folder.resolve("appendonly.aof.2.incr.aof");
+    String noWrites = "#TS:1\r\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n";
+    Files.writeString(increment, noWrites);
+    assertThat(keysIn("appendonly.aof.2.base.rdb", RDB)).isOne();
+    Files.writeString(increment, noWrites + "*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n");
     assertThatThrownBy(() -> keysIn("appendonly.aof.2.base.rdb", RDB))
         .hasMessageContaining("incomplete");
   }

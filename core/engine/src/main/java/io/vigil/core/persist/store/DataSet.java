@@ -31,7 +31,7 @@ public final class DataSet {
   private final LibraryStore libraries;
   private final Log log;
 
-  /** Null unless this node shares state. */
+  /** Null until the node binds it. */
   private SharedStore shared;
 
   public DataSet(Keyspace keyspace, DataTypes types, LibraryStore libraries, Log log) {

@@ -1,0 +1,149 @@
+package io.vigil.backup.restore;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.vigil.backup.capture.Spool;
+import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SharedRecord;
+import io.vigil.core.shared.ImportState;
+import io.vigil.transport.SystemErrors;
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+
+/** The forms in which tools and services hand out an RDB file. */
+public final class ExportedFile {
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final int MARK_BYTES = 40;
+
+  private static final Pattern AOF_PART =
+      Pattern.compile("(?s)(.*)\\.\\d+\\.(base\\.(rdb|aof)|incr\\.aof)(\\.gz)?");
+
+  /** Chance leaves no run of empty slots that is this many times the mean distance. */
+  private static final int GAP_FACTOR = 20;
+
+  private ExportedFile() {}
+
+  /** Opens the file, or an unpacked copy in the spool if it is gzipped. */
+  public static FileChannel open(Path path, Path spool) throws IOException {
+    requireNoLaterWrites(path);
+    try (InputStream head = Files.newInputStream(path)) {
+      boolean gzipped = (head.read() | head.read() << 8) == GZIPInputStream.GZIP_MAGIC;
+      return gzipped ? unpack(path, spool) : FileChannel.open(path);
+    } catch (IOException e) {
+      throw new IOException(path + ": " + SystemErrors.reason(e), e);
+    }
+  }
+
+  private static FileChannel unpack(Path path, Path spool) throws IOException {
+    FileChannel copy = Spool.newFile(spool);
+    try (InputStream packed = Files.newInputStream(path);
+        InputStream in = new GZIPInputStream(packed, BUFFER_BYTES)) {
+      in.transferTo(Channels.newOutputStream(copy));
+      return copy;
+    } catch (IOException e) {
+      copy.close();
+      throw new IOException("cannot unpack it into " + spool + ": " + SystemErrors.reason(e), e);
+    }
+  }
+
+  /** True if the rest is at most the mark that ends a diskless transfer, and zeros. */
+  public static boolean endsAt(FileChannel file, long offset) throws IOException {
+    InputStream rest =
+        new BufferedInputStream(Channels.newInputStream(file.position(offset)), BUFFER_BYTES);
+    if (!new String(rest.readNBytes(MARK_BYTES), ISO_8859_1).matches("\\p{XDigit}{40}|\\x00*")) {
+      return false;
+    }
+    int next = 0;
+    while (next == 0) {
+      next = rest.read();
+    }
+    return next < 0;
+  }
+
+  /** An AOF's base file has all data only while the incremental files beside it have no writes. */
+  private static void requireNoLaterWrites(Path path) throws IOException {
+    Matcher name = AOF_PART.matcher(path.getFileName().toString());
+    if (!name.matches()) {
+      return;
+    }
+    String increment = Pattern.quote(name.group(1)) + "\\.\\d+\\.incr\\.aof(\\.gz)?";
+    try (DirectoryStream<Path> siblings =
+        Files.newDirectoryStream(path.toAbsolutePath().getParent())) {
+      for (Path each : siblings) {
+        if (each.getFileName().toString().matches(increment) && hasWrites(each)) {
+          throw new IOException(
+              path
+                  + " is only one part of an AOF, and is incomplete without the others. Start a"
+                  + " server on a copy of the whole directory, and use the file that its SAVE"
+                  + " writes");
+        }
+      }
+    }
+  }
+
+  private static boolean hasWrites(Path increment) throws IOException {
+    try (InputStream file = Files.newInputStream(increment);
+        InputStream in = increment.toString().endsWith(".gz") ? new GZIPInputStream(file) : file;
+        BufferedReader lines = new BufferedReader(new InputStreamReader(in, ISO_8859_1))) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        // A command's name follows the number of its arguments and its own length.
+        if (line.startsWith("*")
+            && lines.readLine() != null
+            && !String.valueOf(lines.readLine()).matches("(?i)select|ping|multi|exec")) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  /**
+   * Throws if an auxiliary field shows that the data are incomplete, and warns if they may be. A
+   * replica can reuse the RDB file of a full sync as its base, which only the file's name shows.
+   */
+  public static void checkField(String file, String name, String value, Consumer<String> warnings)
+      throws IOException {
+    if (ImportState.marksRestore(SharedRecord.ofField(name, value))) {
+      throw new IOException(
+          file + " was saved during an unfinished restore, so its data are incomplete");
+    }
+    if (name.equals("aof-base") && (value.equals("1") || AOF_PART.matcher(file).matches())) {
+      warnings.accept(
+          "Warning: "
+              + file
+              + " is the base file of an AOF. It lacks any writes that followed the last rewrite.");
+    }
+  }
+
+  /** A warning if a range of empty slots suggests that a shard's file is missing. */
+  public static Optional<String> missingShard(BitSet usedSlots) {
+    int from = 0;
+    while (from < KeySlot.COUNT) {
+      int next = usedSlots.nextSetBit(from) < 0 ? KeySlot.COUNT : usedSlots.nextSetBit(from);
+      if ((next - from) * usedSlots.cardinality() >= GAP_FACTOR * KeySlot.COUNT) {
+        return Optional.of(
+            "Warning: no key is in the slots "
+                + from
+                + "-"
+                + (next - 1)
+                + ". Is a shard's file missing?");
+      }
+      from = next + 1;
+    }
+    return Optional.empty();
+  }
+}
