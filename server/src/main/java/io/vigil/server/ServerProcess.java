@@ -166,6 +166,7 @@ final class ServerProcess {
     SystemWarnings.backlog(log, settings.tcpBacklog.getInt());
     if (!sentinel) {
       log.warning("Server initialized");
+      SystemWarnings.replyVersion(log, settings);
       SystemWarnings.smallMemory(log, host.physicalMemoryBytes());
     }
     Signals.install(interrupt -> onSignal(transport, interrupt), () -> Failure.aborted(log));

@@ -45,6 +45,7 @@ import io.vigil.core.persist.backup.Backup;
 import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.persist.load.FunctionFiles;
+import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileWatch;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
@@ -113,6 +114,7 @@ public final class Node {
   final Persistence persistence;
   final AppendOnlyFile aof;
   final Backup backup;
+  private final DataSet data;
   final DataLoader loader;
   final Replication replication;
   final MigrateCommand migrate;
@@ -183,7 +185,7 @@ public final class Node {
     scripting = new Scripting(services, settings, scriptCalls, conditions);
     functions = new FunctionFiles(scripting.functions());
 
-    DataSet data = new DataSet(keyspace, types, functions, env.log());
+    data = new DataSet(keyspace, types, functions, env.log());
     loader = new DataLoader(env, settings, persistence, aof, loading, data, sessions, core);
     Replication.Execution execution =
         new Replication.Execution(
@@ -193,8 +195,8 @@ public final class Node {
     replication.fitness.bind(mode);
     replication.graphRequests(search::graphWanted);
     migrate = newMigrate();
-    shared = settings.sharesState() ? newSharedState(data) : null;
-    importEntry = shared == null ? newImportEntry(data) : null;
+    shared = settings.sharesState() ? newSharedState() : null;
+    importEntry = shared == null ? newImportEntry() : null;
 
     mode.create(data, secret);
     memory = newMemoryUse();
@@ -255,10 +257,11 @@ public final class Node {
     } else if (purpose != Persistence.Purpose.SLOTS) {
       importEntry.addTo(facts);
     }
+    data.origin().ifPresent(server -> facts.put(DataOrigin.RDB_FIELD, server));
     return facts;
   }
 
-  private SharedState newSharedState(DataSet data) {
+  private SharedState newSharedState() {
     SharedState state =
         new SharedState(
             services,
@@ -278,7 +281,7 @@ public final class Node {
     return state;
   }
 
-  private ImportEntry newImportEntry(DataSet data) {
+  private ImportEntry newImportEntry() {
     ImportEntry entry = new ImportEntry(replication, propagation, loading, persistence.state());
     data.share(entry);
     return entry;
@@ -340,6 +343,17 @@ public final class Node {
             new PersistenceSection(env.clock(), sessions, keyspace, loading, persistence, aof),
             stats,
             new ReplicationInfo(replication));
+    observed.info.section(
+        "server",
+        out ->
+            data.origin()
+                .ifPresent(
+                    server -> {
+                      out.field(DataOrigin.INFO_FIELD, server);
+                      out.field(
+                          "vigil_redis_version_chosen",
+                          settings.vigilRedisVersion.isChosen() ? 1 : 0);
+                    }));
     observed.info.section("search", search::writeInfo);
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);

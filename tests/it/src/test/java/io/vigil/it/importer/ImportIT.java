@@ -16,6 +16,7 @@ import io.vigil.it.Resp;
 import io.vigil.it.SampleData;
 import io.vigil.it.ServerProcess;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -308,6 +309,28 @@ class ImportIT {
     assertThat(target("STRLEN text")).isEqualTo("6000000");
     write("ACL SETUSER default +pexpiretime");
     assertThat(target("PEXPIRETIME 7")).isEqualTo(source.call("PEXPIRETIME", "7"));
+  }
+
+  @Test
+  void theLogAndTheCheckWarnOfOlderReplies() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("new.rdb"),
+            "REDIS0011\372\11redis-ver\0057.4.1\377" + "\0".repeat(8),
+            StandardCharsets.ISO_8859_1);
+    try (DataNode newer = DataNode.ours(folder, "--vigil-redis-version", "8");
+        DataNode unset = DataNode.ours(folder)) {
+      unset.awaitOutput("vigil-redis-version is not set");
+      assertThat(newer.output()).doesNotContain("vigil-redis-version");
+      assertThat(tool.expect(0, file.toString(), "--check")).doesNotContain("the data come from");
+      target("CONFIG SET vigil-redis-version 7");
+      assertThat(tool.expect(0, file.toString(), "--check"))
+          .contains("the data come from Redis 7.4.1");
+      assertThat(tool.expect(0, newer, "--check", "--scan")).contains("Set vigil-redis-version 8");
+      assertThat(tool.expect(0, source, "--check")).doesNotContain("the data come from");
+    } finally {
+      target("CONFIG SET vigil-redis-version 8");
+    }
   }
 
   private void leaveFree(long bytes) throws IOException {

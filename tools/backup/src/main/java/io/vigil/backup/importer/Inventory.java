@@ -3,6 +3,7 @@ package io.vigil.backup.importer;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.restore.ExportedFile;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbEntry;
@@ -23,6 +24,7 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   private static final int KEY_BYTES = 16;
 
   final Definitions definitions = new Definitions();
+  final DataOrigin origin = new DataOrigin();
   long keys;
   int lastDatabase;
 
@@ -54,6 +56,7 @@ final class Inventory implements RdbVisitor, ValueVisitor {
 
   @Override
   public void aux(String name, String value) {
+    origin.aux(name, value);
     try {
       ExportedFile.checkField(image.name, name, value, report::sayOnce);
     } catch (IOException e) {

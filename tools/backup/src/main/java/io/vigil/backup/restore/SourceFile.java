@@ -2,6 +2,7 @@ package io.vigil.backup.restore;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
@@ -23,6 +24,7 @@ final class SourceFile implements RdbVisitor {
   private final Path path;
   private final Consumer<String> notes;
   final SharedValues shared = new SharedValues();
+  final DataOrigin origin = new DataOrigin();
   long savedMs;
   private int databases = 1;
 
@@ -64,6 +66,7 @@ final class SourceFile implements RdbVisitor {
 
   @Override
   public void aux(String name, String value) {
+    origin.aux(name, value);
     try {
       ExportedFile.checkField(path.toString(), name, value, notes);
     } catch (IOException e) {

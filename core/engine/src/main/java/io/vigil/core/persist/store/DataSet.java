@@ -17,6 +17,7 @@ import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Loads new data beside the keyspace, which they then replace in one step. */
 public final class DataSet {
@@ -34,6 +35,8 @@ public final class DataSet {
   /** Null until the node binds it. */
   private SharedStore shared;
 
+  private DataOrigin origin = new DataOrigin();
+
   public DataSet(Keyspace keyspace, DataTypes types, LibraryStore libraries, Log log) {
     this.types = types;
     this.libraries = libraries;
@@ -49,6 +52,11 @@ public final class DataSet {
   /** True when there is no key and no search index. */
   public boolean isEmpty() {
     return keyspace.size() == 0 && !keyspace.hasIndexes();
+  }
+
+  /** See {@link DataOrigin#server}. */
+  public Optional<String> origin() {
+    return origin.server();
   }
 
   /** Keys of all databases. */
@@ -115,6 +123,7 @@ public final class DataSet {
     private final Keyspace beside = keyspace.beside();
     private final LibraryStore.Loading newLibraries = libraries.loadBeside();
     private final List<SharedRecord> records = new ArrayList<>();
+    private final DataOrigin newOrigin = new DataOrigin();
     private final ValueLoader value = new ValueLoader(types, this::hasRoom);
 
     /** With no old data to serve, the load may compact and use the overdraft. */
@@ -127,6 +136,7 @@ public final class DataSet {
 
     @Override
     public void aux(String name, String text) {
+      newOrigin.aux(name, text);
       ValueNote note = name.equals(ValueNote.FIELD) && open != null ? ValueNote.parse(text) : null;
       if (note != null) {
         note.applyTo(beside.database(open.database()));
@@ -256,6 +266,7 @@ public final class DataSet {
         keyspace.indexes().loaded();
       }
       newLibraries.commit();
+      origin = newOrigin;
       if (shared != null) {
         shared.replace(records);
       }

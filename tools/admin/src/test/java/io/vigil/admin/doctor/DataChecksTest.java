@@ -1,0 +1,37 @@
+package io.vigil.admin.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.admin.client.Address;
+import io.vigil.admin.discovery.Member;
+import io.vigil.core.observe.InfoFields;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DataChecksTest {
+  private static Report examine(String fields) {
+    Member node = new Member(Address.of("a", 1));
+    node.info = InfoFields.parse("run_id:1\nvigil_version:0.7.0\n" + fields);
+    Report report = new Report(false);
+    DataChecks.run(new Group("orders", node, List.of(), List.of()), report);
+    return report;
+  }
+
+  @Test
+  void olderRepliesAreAWarningUntilSomebodyChoosesThem() {
+    String origin = "vigil_data_origin:Redis 7.4.1\n";
+    assertThat(examine(origin + "redis_version:7.2.4").text())
+        .contains("older-replies", "Redis 7.4.1");
+    assertThat(examine(origin + "redis_version:8.8.0").exitCode()).isZero();
+    assertThat(examine("redis_version:7.2.4").exitCode()).isZero();
+    Report chosen = examine(origin + "redis_version:7.2.4\nvigil_redis_version_chosen:1");
+    assertThat(chosen.exitCode()).isZero();
+    assertThat(chosen.text()).contains("Redis 7.4.1");
+  }
+
+  @Test
+  void anUnfinishedRestoreIsCritical() {
+    assertThat(examine("vigil_import:id=restore-1,phase=copying,fence=0").exitCode()).isEqualTo(2);
+    assertThat(examine("vigil_import:id=1,phase=copying,fence=0").exitCode()).isZero();
+  }
+}
