@@ -95,7 +95,7 @@ final class S3Store implements Store {
     }
     bucket = parts.group(1);
     folder = parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
-    Variables variables = new Variables(environment).withConfigFile();
+    Variables variables = new AwsProfile(new Variables(environment), log).resolve();
     S3Settings settings = new S3Settings(variables, attemptTimeout, log);
     List<S3Route> routes = settings.routes(bucket);
     credentials = new S3Credentials(variables, settings);

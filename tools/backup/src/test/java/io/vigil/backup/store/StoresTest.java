@@ -1,6 +1,5 @@
 package io.vigil.backup.store;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
@@ -54,25 +53,5 @@ class StoresTest {
 
     environment.put("AWS_SECRET_ACCESS_KEY", "hunter2");
     assertRefused("s3://bucket", "set both");
-  }
-
-  @Test
-  void theConfigFileServesUnlessAVariableSaysWhereTheBucketIs(@TempDir Path home)
-      throws IOException {
-    Files.writeString(
-        Files.createDirectory(home.resolve(".aws")).resolve("config"),
-        "[default]\n"
-            + "region = one\n"
-            + "[profile own]\n"
-            + "region = two\n"
-            + "s3 =\n"
-            + "  endpoint_url = http://127.0.0.1:1\n");
-    environment.put("HOME", home.toString());
-    Variables given = new Variables(environment);
-    assertThat(given.withConfigFile().first("AWS_REGION")).hasValue("one");
-    environment.put("AWS_PROFILE", "own");
-    assertThat(given.withConfigFile().first("AWS_ENDPOINT_URL")).hasValue("http://127.0.0.1:1");
-    environment.put("AWS_REGION", "three");
-    assertThat(given.withConfigFile().first("AWS_ENDPOINT_URL")).isEmpty();
   }
 }

@@ -1,0 +1,130 @@
+package io.vigil.backup.store;
+
+import io.vigil.transport.SystemErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import software.amazon.awssdk.profiles.Profile;
+import software.amazon.awssdk.profiles.ProfileFile;
+
+/** Takes each setting that no variable names from the user's profile, as AWS's tools do. */
+final class AwsProfile {
+  private static final String ENDPOINT = "AWS_ENDPOINT_URL";
+  private static final String S3_ENDPOINT = "AWS_ENDPOINT_URL_S3";
+
+  private final Variables given;
+  private final Consumer<String> log;
+  private final String name;
+  private final Map<String, String> merged;
+  private final boolean namesLocation;
+
+  AwsProfile(Variables given, Consumer<String> log) {
+    this.given = given;
+    this.log = log;
+    name = given.first("AWS_PROFILE").orElse("default");
+    merged = new HashMap<>(given.environment());
+    namesLocation =
+        given.first("AWS_REGION", "AWS_DEFAULT_REGION", ENDPOINT, S3_ENDPOINT).isPresent();
+  }
+
+  /** Returns the given variables, and the profile's settings under their variables' names. */
+  Variables resolve() throws IOException {
+    ProfileFile config = read("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION);
+    Map<String, String> profile = new HashMap<>(properties(config));
+    String formerEndpoint = namesLocation ? null : ownEndpoint(profile);
+    profile.putAll(
+        properties(
+            read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS)));
+    fill(profile.get("region"), "AWS_REGION", "AWS_DEFAULT_REGION");
+    fill(profile.get("ca_bundle"), "AWS_CA_BUNDLE");
+    if ("path".equals(profile.get("s3.addressing_style"))) {
+      fill("path", S3Route.STYLE); // The default finds a virtual host by itself.
+    }
+    String ignores =
+        given
+            .first("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
+            .orElse(profile.get("ignore_configured_endpoint_urls"));
+    if (!Boolean.parseBoolean(ignores) && given.first(ENDPOINT).isEmpty()) {
+      fillEndpoints(config, profile);
+    }
+    Variables resolved = new Variables(merged);
+    String endpoint = resolved.first(S3_ENDPOINT).orElse(null);
+    if (given.first(S3_ENDPOINT, ENDPOINT).isEmpty() && !Objects.equals(endpoint, formerEndpoint)) {
+      warnOfMove(formerEndpoint, endpoint);
+    }
+    return resolved;
+  }
+
+  private void fillEndpoints(ProfileFile config, Map<String, String> profile) throws IOException {
+    String section = profile.get("services");
+    Optional<Profile> found =
+        section == null ? Optional.empty() : config.getSection("services", section);
+    if (section != null && found.isEmpty() && given.first(S3_ENDPOINT).isEmpty()) {
+      throw new IOException(
+          "the AWS profile " + name + " names [services " + section + "], which is missing");
+    }
+    Map<String, String> services = found.map(Profile::properties).orElse(Map.of());
+    fill(services.getOrDefault("s3.endpoint_url", ownEndpoint(profile)), S3_ENDPOINT);
+    String general = namesLocation ? profile.get("endpoint_url") : ownEndpoint(profile);
+    fill(services.getOrDefault("sts.endpoint_url", general), "AWS_ENDPOINT_URL_STS");
+  }
+
+  /** The former place is not asked for an archive, since it may be one that the user avoids. */
+  private void warnOfMove(String former, String present) {
+    log.accept(
+        "Warning: with the AWS profile %s, the bucket is at %s. Vigil 0.6.0 and earlier used %s, and an archive there is not moved. To go on with it, set %s. To confirm the new place, name it in %s."
+            .formatted(
+                name,
+                describe(present),
+                describe(former),
+                former == null
+                    ? "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true"
+                    : S3_ENDPOINT + " to that URL",
+                S3_ENDPOINT));
+  }
+
+  private static String describe(String endpoint) {
+    return endpoint == null ? "Amazon S3" : endpoint.replaceFirst("//.*@", "//");
+  }
+
+  private static String ownEndpoint(Map<String, String> profile) {
+    return new Variables(profile).first("s3.endpoint_url", "endpoint_url").orElse(null);
+  }
+
+  private void fill(String value, String... variables) {
+    if (given.first(variables).isEmpty()) {
+      merged.put(variables[0], value);
+    }
+  }
+
+  private Map<String, String> properties(ProfileFile file) {
+    return file.profile(name).map(Profile::properties).orElse(Map.of());
+  }
+
+  private ProfileFile read(String variable, String usualName, ProfileFile.Type type)
+      throws IOException {
+    Path file =
+        Path.of(
+            given.first(variable).orElse(given.first("HOME").orElse("") + "/.aws/" + usualName));
+    try {
+      return Files.exists(file)
+          ? ProfileFile.builder().type(type).content(Files.readString(file)).build()
+          : S3Settings.NO_PROFILES;
+    } catch (IOException | IllegalArgumentException e) {
+      String problem =
+          file
+              + ": "
+              + (e instanceof IOException failure ? SystemErrors.reason(failure) : e.getMessage());
+      if (!namesLocation && type == ProfileFile.Type.CONFIGURATION) {
+        throw new IOException(problem, e);
+      }
+      log.accept("Warning: no region or endpoint is taken from " + problem);
+      return S3Settings.NO_PROFILES;
+    }
+  }
+}
