@@ -302,7 +302,7 @@ class ImportIT {
     assertThat(tool.expect(1, source, "--scan")).contains("reading \"list\" could evict");
     write("ACL SETUSER default -memory");
     assertThat(tool.expect(1, source, "--scan")).contains("allow MEMORY USAGE");
-    write("DEL list");
+    write("DEL list\nHSET small f v");
     leaveFree(3_000_000);
     tool.expect(0, source, "--scan");
     assertThat(source.info("evicted_keys")).isEqualTo("0");
@@ -331,6 +331,14 @@ class ImportIT {
     } finally {
       target("CONFIG SET vigil-redis-version 8");
     }
+  }
+
+  @Test
+  void aLoneNameInTheUriIsThePasswordIfTheServerTakesIt() throws IOException {
+    write("CONFIG SET requirepass secret");
+    tool.environment.put("VIGIL_FROM_AUTH", "outdated");
+    assertThat(tool.expect(0, "redis://secret@127.0.0.1:" + source.port(), "--check"))
+        .contains("has passed");
   }
 
   private void leaveFree(long bytes) throws IOException {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Writes a primary's image from the replies to DUMP, for which no replication is needed. It
@@ -36,6 +37,12 @@ final class Dumper {
   /** Far more than a bucket holds. */
   private static final int RECENT_KEYS = 5000;
 
+  /** A node evicts only between commands, and by then this has freed a large payload again. */
+  private static final byte[] DUMP_LENGTH =
+      Ascii.bytes(
+          "local n = #(redis.call('DUMP', KEYS[1]) or '') if n > 1024 then collectgarbage() end"
+              + " return n");
+
   private final RedisConnection connection;
   private final String node;
   private final OutputStream out;
@@ -46,6 +53,7 @@ final class Dumper {
   private final ExpiryTimes expiryTimes;
   private final Headroom first;
   private boolean tellsUsage = true;
+  private boolean runsScripts = true;
 
   private Dumper(RedisConnection connection, Primary primary, String node, OutputStream out)
       throws IOException {
@@ -166,7 +174,9 @@ final class Dumper {
     }
   }
 
-  /** About the most that each DUMP returns. Without MEMORY USAGE, only strings are known. */
+  /**
+   * About the most that each DUMP returns. Without MEMORY USAGE or EVAL_RO, only strings are known.
+   */
   private List<Long> sizes(List<byte[]> keys) throws IOException {
     connection.sendAll(
         keys.stream()
@@ -194,7 +204,29 @@ final class Dumper {
       tellsUsage = false;
       return sizes(keys);
     }
+    if (runsScripts && !first.holds(first.usedBytes())) {
+      measureUnknown(keys, sizes);
+    }
     return sizes;
+  }
+
+  private void measureUnknown(List<byte[]> keys, List<Long> sizes) throws IOException {
+    List<Integer> unknown =
+        IntStream.range(0, keys.size())
+            .filter(i -> sizes.get(i) == Headroom.UNKNOWN)
+            .boxed()
+            .toList();
+    connection.sendAll(
+        unknown.stream()
+            .map(i -> List.of(Ascii.bytes("EVAL_RO"), DUMP_LENGTH, Ascii.bytes("1"), keys.get(i)))
+            .toList());
+    for (int i : unknown) {
+      if (connection.read() instanceof Reply.Int(long size)) {
+        sizes.set(i, size);
+      } else {
+        runsScripts = false;
+      }
+    }
   }
 
   /** Reads a string whose DUMP the node has no memory for, and refuses any other such value. */

@@ -81,7 +81,7 @@ public final class Importer implements AutoCloseable {
     this.in = in;
     report = new Report(out, terminal);
     target = new Target(request.to, report);
-    signal = new Signal(request.cutoverFile, request.isLive(), report, Report::nowMs);
+    signal = new Signal(request.cutoverFile, request.isLive(), terminal, report, Report::nowMs);
     side = request.from == null ? null : new Side("the source", request.from, request.groupName);
     fence = side == null ? null : new Fence(side, report);
     checks = side == null ? null : new SourceChecks(side, target.side, report);

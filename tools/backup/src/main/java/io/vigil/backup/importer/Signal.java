@@ -11,9 +11,10 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * The operator's request to cut over: a file, or a line of input. It lapses unless the cut-over
- * begins soon, so that writes never stop when nobody expects it. A request that is made in advance
- * counts from when the copy is first ready.
+ * The operator's request to cut over: a file, or a line of input. One that a person has typed
+ * lapses unless the cut-over begins soon, so that writes never stop when nobody expects it. If it
+ * is made in advance, it counts from when the copy is first ready. A script asks only once, so its
+ * request holds.
  */
 final class Signal implements AutoCloseable {
   static final long LAPSE_MS = 30_000;
@@ -21,6 +22,7 @@ final class Signal implements AutoCloseable {
 
   private final Path file;
   private final boolean isAutomatic;
+  private final boolean terminal;
   private final Report report;
   private final LongSupplier clock;
   private boolean given;
@@ -30,8 +32,9 @@ final class Signal implements AutoCloseable {
   private volatile boolean closed;
 
   /** Without a {@code file} or {@code asks}, each attempt cuts over by itself. */
-  Signal(Path file, boolean asks, Report report, LongSupplier clock) {
+  Signal(Path file, boolean asks, boolean terminal, Report report, LongSupplier clock) {
     this.file = file;
+    this.terminal = terminal;
     this.report = report;
     this.clock = clock;
     isAutomatic = file == null && !asks;
@@ -72,12 +75,9 @@ final class Signal implements AutoCloseable {
   }
 
   private void poll() throws IOException {
-    for (long seenMs = -1; !closed; Pause.forMs(POLL_MS)) {
-      long modifiedMs = Files.exists(file) ? file.toFile().lastModified() : -1;
-      if (modifiedMs != seenMs) {
-        seenMs = modifiedMs;
-        set(modifiedMs != -1);
-      }
+    while (!closed) {
+      set(Files.exists(file));
+      Pause.forMs(POLL_MS);
     }
   }
 
@@ -91,14 +91,12 @@ final class Signal implements AutoCloseable {
   }
 
   String prompt() {
-    String action =
-        file == null ? "Type cutover" : (Files.exists(file) ? "Touch " : "Create ") + file;
+    String action = file == null ? "Type cutover" : "Create " + file;
     return action + " to cut over.";
   }
 
   /** Throws if no request can come any more. */
   synchronized void beginAttempt() throws Refused {
-    wasReady &= !isAutomatic;
     isGiven();
   }
 
@@ -111,13 +109,10 @@ final class Signal implements AutoCloseable {
   }
 
   synchronized boolean isGiven() throws Refused {
-    if (given && wasReady && clock.getAsLong() - sinceMs > LAPSE_MS) {
+    boolean isTyped = terminal && file == null && !isAutomatic && inputEnd == null;
+    if (isTyped && given && wasReady && clock.getAsLong() - sinceMs > LAPSE_MS) {
       given = false;
-      String lapse = "cut-over could not begin within " + LAPSE_MS / 1000 + " s, and has lapsed";
-      if (isAutomatic || inputEnd != null) {
-        throw new Refused("the " + lapse);
-      }
-      report.say("The " + lapse + ".");
+      report.say("The cut-over could not begin within " + LAPSE_MS / 1000 + " s, and has lapsed.");
     }
     if (!given && inputEnd != null) {
       throw new Refused(

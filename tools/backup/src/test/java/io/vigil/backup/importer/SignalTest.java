@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SignalTest {
   private long nowMs;
+  private boolean terminal = true;
 
   private Signal signal(boolean asks) {
     return new Signal(
         null,
         asks,
+        terminal,
         new Report(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), false),
         () -> nowMs);
   }
@@ -23,12 +26,25 @@ class SignalTest {
   void aRequestInAdvanceOutlastsTheFirstCopy() throws Refused {
     Signal signal = signal(true);
     signal.set(true);
-    signal.end("the input has ended");
     nowMs += 100 * Signal.LAPSE_MS;
     signal.ready();
     assertThat(signal.isGiven()).isTrue();
     nowMs += Signal.LAPSE_MS + 1;
-    assertThatThrownBy(signal::isGiven).hasMessageContaining("lapsed");
+    assertThat(signal.isGiven()).isFalse();
+  }
+
+  @Test
+  void aScriptsRequestHolds() throws Refused {
+    Signal piped = signal(true);
+    piped.end("the input has ended");
+    Signal automatic = signal(false);
+    terminal = false;
+    for (Signal signal : List.of(piped, automatic, signal(true))) {
+      signal.ready();
+      signal.set(true);
+      nowMs += 100 * Signal.LAPSE_MS;
+      assertThat(signal.isGiven()).isTrue();
+    }
   }
 
   @Test

@@ -1,11 +1,14 @@
 package io.vigil.backup.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +30,21 @@ class StoresTest {
     assertRefused("gs://bucket", "must be a directory or s3://");
     assertRefused("me@host:backups", "Mount that directory");
     assertRefused("host:/srv/backups", "Mount that directory");
-    assertRefused("nas:backups/vigil", "Mount that directory");
     assertRefused("s3:/bucket", "s3://BUCKET[/PREFIX]");
     assertRefused("s3://key:hunter2@bucket", "s3://BUCKET[/PREFIX]");
+  }
+
+  @Test
+  void aNameWithAColonIsLocalWithAWarning() throws IOException {
+    List<String> log = new ArrayList<>();
+    Stores.open("orders:daily", environment, log::add).close();
+    Path existing = Files.createTempDirectory(Path.of(""), "me@host:");
+    try {
+      Stores.open(existing + "/backups", environment, log::add).close();
+    } finally {
+      Files.delete(existing);
+    }
+    assertThat(log).hasSize(2).allMatch(line -> line.contains("on this machine"));
   }
 
   @Test

@@ -10,7 +10,9 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
@@ -25,16 +27,21 @@ import io.vigil.core.spec.Routing;
 import io.vigil.core.type.DataTypes;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
  * {@code RESTORE-BATCH key entry [key entry ...]} stores many small values for {@code vigil
- * import}. A command for each would cost every node more than storing the value does.
+ * import}. A command for each would cost more to route and answer than storing the value does.
  *
- * <p>An entry is a DUMP payload and its expiry time: eight bytes, little endian, 0 for none. It is
- * propagated as it is, so the tool uses it only if all nodes have this command.
+ * <p>An entry is a DUMP payload and its expiry time: eight bytes, little endian, 0 for none. Each
+ * is propagated as a RESTORE, which every reader of the stream knows.
  */
 public final class RestoreBatchCommand {
+  private static final byte[] RESTORE = Ascii.bytes("RESTORE");
+  private static final byte[] ABSTTL = Ascii.bytes("ABSTTL");
+  private static final byte[] REPLACE = Ascii.bytes("REPLACE");
+
   private RestoreBatchCommand() {}
 
   public static CommandSpec spec(DataTypes types) {
@@ -74,6 +81,9 @@ public final class RestoreBatchCommand {
         in.origin().mustObey()
             ? Long.MAX_VALUE
             : Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
+    if (!in.origin().mustObey()) {
+      in.preventPropagation();
+    }
     for (int key = 1; key < in.count(); key += 2) {
       try {
         store(types, in, loader, key, longest);
@@ -114,9 +124,19 @@ public final class RestoreBatchCommand {
         words.offset(key),
         words.length(key),
         expiryMs <= 0 ? Database.NO_DEADLINE : expiryMs);
+    if (in.origin().mustObey()) {
+      return; // A primary of 0.6.0 sends whole batches, which the AOF must mirror.
+    }
+    in.alsoPropagate(
+        RESTORE,
+        words.copy(key),
+        Numbers.longBytes(Math.max(0, expiryMs)),
+        Arrays.copyOfRange(array, offset, offset + length),
+        ABSTTL,
+        REPLACE);
   }
 
-  /** The keys before this one stay, so the replicas get exactly those. */
+  /** The keys before this one stay, here and on the replicas. */
   private static void stopAt(DataInvocation in, int key, RdbException failure) {
     boolean full = failure.kind() == RdbException.Kind.NO_ROOM;
     if (full && in.origin().mustObey()) {
