@@ -163,6 +163,7 @@ class ImportModeTest {
 
   @Test
   void aBatchKeepsTtlsAndStopsAtABadEntry() {
+    node.configure("repl-diskless-sync-delay", "0");
     TestClient follower = node.follower();
     node.run("HSET", "h", "f", "v");
     String dump = node.text("DUMP", "h");
@@ -180,7 +181,7 @@ class ImportModeTest {
     answers(":0\r\n", "PERSIST a");
     answers(":1\r\n", "PERSIST b");
     answers(":0\r\n", "EXISTS c d");
-    node.world().advanceMs(200);
+    follower.pump();
     assertThat(follower.takeText())
         .contains("RESTORE\r\n$1\r\na\r\n$1\r\n0\r\n", "RESTORE\r\n$1\r\nb\r\n$1\r\n1\r\n")
         .doesNotContain("RESTORE-BATCH");

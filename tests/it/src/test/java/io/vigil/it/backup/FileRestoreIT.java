@@ -150,15 +150,22 @@ class FileRestoreIT {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "--appendonly yes",
-        "--appendonly yes --appendfsync always --vigil-consistency strong"
-      })
+      strings = {"appendonly yes", "appendonly yes\nappendfsync always\nvigil-consistency strong"})
   void sentinelsFailOverHalfway(String options) throws IOException {
-    try (TestGroup group = TestGroup.start(folder, options.split(" "));
-        ServerProcess tool = halfway(group.sentinelPorts().getFirst(), group.primaryPort())) {
-      int old = group.primaryPort();
-      group.killPrimary();
+    try (TestGroup group = TestGroup.start(folder, options)) {
+      if (options.contains("strong")) {
+        Await.until(
+            "three voters",
+            Await.PATIENCE,
+            () -> Resp.info(group.primaryPort(), "vigil_voters").equals("3"));
+      }
+      failOverHalfway(group);
+    }
+  }
+
+  private void failOverHalfway(TestGroup group) throws IOException {
+    try (ServerProcess tool = halfway(group.sentinelPorts().getFirst(), group.primaryPort())) {
+      int old = group.killPrimary();
       Await.until("a failover", Await.PATIENCE, () -> group.primaryPort() != old);
       awaitClosed(group.primaryPort());
       resume(tool);
