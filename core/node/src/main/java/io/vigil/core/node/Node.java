@@ -257,7 +257,7 @@ public final class Node {
     } else if (purpose != Persistence.Purpose.SLOTS) {
       importEntry.addTo(facts);
     }
-    data.origin().ifPresent(server -> facts.put(DataOrigin.RDB_FIELD, server));
+    data.origin().server().ifPresent(server -> facts.put(DataOrigin.RDB_FIELD, server));
     return facts;
   }
 
@@ -343,17 +343,7 @@ public final class Node {
             new PersistenceSection(env.clock(), sessions, keyspace, loading, persistence, aof),
             stats,
             new ReplicationInfo(replication));
-    observed.info.section(
-        "server",
-        out ->
-            data.origin()
-                .ifPresent(
-                    server -> {
-                      out.field(DataOrigin.INFO_FIELD, server);
-                      out.field(
-                          "vigil_redis_version_chosen",
-                          settings.vigilRedisVersion.isChosen() ? 1 : 0);
-                    }));
+    observed.info.section("server", out -> data.origin().writeInfo(out, settings));
     observed.info.section("search", search::writeInfo);
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);

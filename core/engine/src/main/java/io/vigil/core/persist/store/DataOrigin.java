@@ -1,7 +1,9 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.base.Version;
+import io.vigil.core.config.Settings;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.observe.InfoText;
 import io.vigil.core.propagation.Position;
 import java.util.Optional;
 
@@ -34,7 +36,15 @@ public final class DataOrigin {
     return since72(writtenByVigil ? inherited : writer);
   }
 
-  /** The same for the data of a running server, from its INFO. */
+  /** Adds to INFO server. */
+  public void writeInfo(InfoText out, Settings settings) {
+    if (server().isPresent()) {
+      out.field(INFO_FIELD, server().get());
+      out.field("vigil_redis_version_chosen", settings.vigilRedisVersion.isChosen() ? 1 : 0);
+    }
+  }
+
+  /** As {@link #server}, for the data of a running server, from its INFO. */
   public static Optional<String> of(InfoFields info) {
     if (repliesAs70(info)) {
       return since72(info.text(INFO_FIELD));

@@ -17,7 +17,6 @@ import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Loads new data beside the keyspace, which they then replace in one step. */
 public final class DataSet {
@@ -54,9 +53,8 @@ public final class DataSet {
     return keyspace.size() == 0 && !keyspace.hasIndexes();
   }
 
-  /** See {@link DataOrigin#server}. */
-  public Optional<String> origin() {
-    return origin.server();
+  public DataOrigin origin() {
+    return origin;
   }
 
   /** Keys of all databases. */
