@@ -26,6 +26,8 @@ class BackupTasksIT extends OperatorTasks {
     terminal.steps("docs/backup.md#restore-some-keys").with("2026-03-03T14:29:00Z", before).rest();
     terminal.follow("docs/backup.md#encryption");
     terminal.follow("docs/backup.md#verify-and-monitor");
+    Terminal.Steps file = terminal.steps("docs/backup.md#restore-a-file").next();
+    file.run("redis-cli -e -h db1 flushall").typing("yes").rest();
 
     terminal.run(
         "systemctl stop vigil-backup; destroy db1 db2 db3; cp -a /var/lib/vigil-backup"
