@@ -179,8 +179,9 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     int primary = primaryOf(ports.getFirst());
     for (int port : ports) {
       String quorum = ask(port, "SENTINEL", "CKQUORUM", NAME).utf8();
-      // A group of one or two cannot fail over, so it never reports a quorum.
-      boolean lacksQuorum = ports.size() >= NODES && !quorum.startsWith("OK " + ports.size());
+      // A group of one or two cannot fail over, so a warning always follows its OK.
+      boolean lacksQuorum =
+          ports.size() >= NODES && !quorum.matches("OK " + ports.size() + " .* reached");
       if (primary == 0 || primaryOf(port) != primary || lacksQuorum) {
         return false;
       }

@@ -99,7 +99,9 @@ final class AvailabilityCheck {
     for (SimMachine node : nodes) {
       writers.put(node, new RepeatingClient(scenario, node, "SET", KEY, VALUE));
       verdicts.put(
-          node, new RepeatingClient(scenario, node, "SENTINEL", "CKQUORUM", SentinelGroup.NAME));
+          node,
+          new RepeatingClient(scenario, node, "SENTINEL", "CKQUORUM", SentinelGroup.NAME)
+              .expecting(reply -> reply.endsWith("reached")));
     }
     require(scenario.runUntil(RECOVERY_MS, this::isWhole), "The group is not whole at the start");
     nodes.stream()

@@ -1,6 +1,7 @@
 package io.vigil.sim;
 
 import io.vigil.core.resp.Reply;
+import java.util.function.Predicate;
 
 /** Repeats one command on one node. It never times out, and reconnects when it is closed. */
 final class RepeatingClient {
@@ -9,6 +10,7 @@ final class RepeatingClient {
   private final Scenario scenario;
   private final SimMachine node;
   private final String[] command;
+  private Predicate<String> expected = text -> true;
   private long succeededMs;
   private long succeededStartMs = -1;
   private long failedMs;
@@ -21,6 +23,12 @@ final class RepeatingClient {
     succeededMs = scenario.nowMs();
     failedMs = scenario.nowMs();
     connect();
+  }
+
+  /** Any other reply counts as a failure. */
+  RepeatingClient expecting(Predicate<String> reply) {
+    expected = reply;
+    return this;
   }
 
   /** The time since the last success. */
@@ -53,7 +61,7 @@ final class RepeatingClient {
     link.send(
         reply -> {
           lastReply = reply.asText();
-          if (reply instanceof Reply.Failure) {
+          if (reply instanceof Reply.Failure || !expected.test(lastReply)) {
             failedMs = scenario.nowMs();
           } else {
             succeededMs = scenario.nowMs();

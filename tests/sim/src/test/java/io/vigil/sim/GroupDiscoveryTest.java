@@ -90,6 +90,11 @@ class GroupDiscoveryTest {
     assertThat(successor.call("SENTINEL", "REPLICAS", "mymaster"))
         .containsOnlyOnce("s_down,slave,disconnected");
     assertThat(successor.call("SENTINEL", "CKQUORUM", "mymaster"))
+        .startsWith("OK 2 usable")
+        .endsWith("the voters that reply have no majority");
+    assertThat(successor.info("vigil_group_failover_obstacle")).endsWith("does not reply");
+    successor.require("CONFIG", "SET", "vigil-group-strict-ckquorum", "yes");
+    assertThat(successor.call("SENTINEL", "CKQUORUM", "mymaster"))
         .startsWith("NOQUORUM 2 usable")
         .endsWith("does not reply");
   }

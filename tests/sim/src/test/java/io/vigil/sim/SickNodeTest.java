@@ -24,7 +24,9 @@ class SickNodeTest {
   private long epoch;
 
   private void start(int size, String... config) {
-    group = OneLineGroup.start(scenario, size, config);
+    group =
+        OneLineGroup.start(
+            scenario, size, "vigil-group-strict-ckquorum yes", String.join("\n", config));
     primary = group.primary();
     a = group.others(primary).getFirst();
     b = group.others(primary).getLast();

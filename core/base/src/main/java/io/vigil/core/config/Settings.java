@@ -594,6 +594,12 @@ public final class Settings {
   public final FlagDirective vigilGroupFailback = flag("vigil-group-failback", false);
 
   /**
+   * Whether SENTINEL CKQUORUM on this node fails whenever the group cannot lose a node, instead of
+   * only when no majority is usable.
+   */
+  public final FlagDirective vigilGroupStrictCkquorum = flag("vigil-group-strict-ckquorum", false);
+
+  /**
    * Whether Sentinel clients may look up the nodes of a group, and subscribe to its events, without
    * a password.
    */

@@ -136,7 +136,9 @@ final class OwnVitals {
     for (Peer peer : group.roster.peers()) {
       // Only the primary probes the other site, and never in the bursts that an alarm calls for.
       boolean remote = group.sites.isRemote(peer);
-      if (!peer.isMember()
+      // A busy peer's heartbeat may be late, which says nothing against the last test.
+      boolean late = peer.isReachable() && probes.containsKey(peer.heartbeat().runId());
+      if (!(peer.isMember() || late)
           || !peer.heartbeat().vitals().isKnown()
           || (remote && group.consensus().leadership() == null)
           || running.containsKey(peer.heartbeat().runId())) {

@@ -64,7 +64,7 @@ class GroupLoginIT {
                   .utf8();
           String info =
               Resp.askWith(FIRST_PASSWORD, GroupProcesses.primaryOf(first), "INFO").utf8();
-          return quorum.startsWith("OK 3") && info.contains("vigil_voters_online:3");
+          return quorum.matches("OK 3 .* reached") && info.contains("vigil_voters_online:3");
         });
     Resp.askWith(FIRST_PASSWORD, first, "CONFIG", "SET", "requirepass", PASSWORD);
     group.awaitWhole();

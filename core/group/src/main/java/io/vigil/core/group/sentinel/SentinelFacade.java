@@ -55,6 +55,7 @@ public final class SentinelFacade {
           "    Hand the role of the primary to the best replica.");
 
   private final Group group;
+  private final Settings settings;
   private final Descriptions descriptions;
 
   /** {@code forwarded} gives a channel's message to the subscribers that are between primaries. */
@@ -64,6 +65,7 @@ public final class SentinelFacade {
       Services services,
       BiConsumer<ByteString, ByteString> forwarded) {
     this.group = group;
+    this.settings = settings;
     this.descriptions = new Descriptions(group, settings, services.env().clock());
     SentinelEvents events = new SentinelEvents(group, descriptions, services.pubSub(), forwarded);
     group.onPrimaryChange(
@@ -231,11 +233,23 @@ public final class SentinelFacade {
   private void checkQuorum(Invocation in) {
     checkName(in);
     SpareVerdict verdict = group.health().verdict();
-    String usable = verdict.spares() + " usable Sentinels. ";
-    if (!verdict.canLoseNode()) {
+    boolean strict = settings.vigilGroupStrictCkquorum.get();
+    // A node that is still loading knows the voters only from their heartbeats.
+    long voters =
+        group.isLoading()
+            ? group.members().stream().filter(each -> each.isVoter() && each.isReachable()).count()
+            : verdict.reachable();
+    String usable = (strict ? verdict.spares() : voters) + " usable Sentinels. ";
+    if (strict ? !verdict.canLoseNode() : voters < verdict.majority()) {
       throw new CommandError("NOQUORUM " + usable + verdict.obstacle());
     }
-    in.reply().simple("OK " + usable + "Quorum and failover authorization can be reached");
+    String note = verdict.canLoseNode() ? "" : ". " + verdict.obstacle();
+    if (group.isLoading()) {
+      note = ". This node is still loading";
+    } else if (verdict.primary() != null && verdict.reachable() == verdict.majority()) {
+      note = ". Without the primary, the voters that reply have no majority";
+    }
+    in.reply().simple("OK " + usable + "Quorum and failover authorization can be reached" + note);
   }
 
   private void failover(Invocation in) {
