@@ -271,16 +271,28 @@ final class GroupFolder implements Closeable {
 
   private void deleteDiscarded() throws IOException {
     for (Member node : layout.withShards(discardedShard + 1).groups().getLast()) {
-      if (Files.exists(node.directory())) {
-        try (Stream<Path> files = Files.walk(node.directory())) {
-          for (Path file : files.toList().reversed()) {
-            Files.delete(file);
-          }
-        }
-      }
+      deleteTree(node.directory());
     }
     discardedShard = 0;
     storeShards();
+  }
+
+  static void deleteTree(Path top) throws IOException {
+    if (Files.exists(top)) {
+      try (Stream<Path> files = Files.walk(top)) {
+        for (Path file : files.toList().reversed()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  /** Points the configuration of a copied node at its own data. */
+  static void setDirectory(Path configuration, Path data) throws IOException {
+    String rest =
+        Files.readString(configuration, StandardCharsets.ISO_8859_1)
+            .replaceAll("(?im)^\\s*dir\\s.*", "");
+    write(configuration, rest + "\ndir " + quoted(data.toString()) + "\n");
   }
 
   private void storeShards() throws IOException {

@@ -58,7 +58,7 @@ public final class UpMain {
 
   private static int run(UpOptions options, PrintStream out, PrintStream err, CountDownLatch done) {
     Announcer announcer = new Announcer(out);
-    try (GroupFolder folder = GroupFolder.open(options)) {
+    try (GroupFolder folder = open(options, announcer)) {
       checkPorts(folder, announcer);
       folder.prepare();
       Supervisor supervisor = new Supervisor(options, folder, announcer);
@@ -86,6 +86,11 @@ public final class UpMain {
       err.println("vigil up: interrupted");
       return FAILURE;
     }
+  }
+
+  private static GroupFolder open(UpOptions options, Announcer announcer) throws IOException {
+    PlainGroupCopy.seed(options, Installation.stateDirectory(), announcer);
+    return GroupFolder.open(options);
   }
 
   private static void explainDefaults(GroupFolder folder, Announcer announcer) {

@@ -157,6 +157,24 @@ record UpOptions(
         words(given.text("--sentinel-command"), "sentinel"));
   }
 
+  /** The same options without shards, for the group in that directory. */
+  UpOptions forPlainGroup(Path plain) {
+    return new UpOptions(
+        selfManaged,
+        -1,
+        cluster,
+        replicas,
+        standby,
+        sentinels,
+        port,
+        plain,
+        password,
+        consistency,
+        durability,
+        serverCommand,
+        sentinelCommand);
+  }
+
   static String consistency(String name, String value) {
     if (!value.equals("async") && !value.equals("strong")) {
       throw new UpException(name + " must be async or strong, not '" + value + "'.");
