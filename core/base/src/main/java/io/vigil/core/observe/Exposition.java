@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
 public final class Exposition {
   public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
+  /** A field, beyond those of INFO, with the error codes of scripts that hold no data. */
+  public static final String SCRIPT_CODES = "script_error_codes";
+
   private static final String PERCENTILES = "latency_percentiles_usec_";
   private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
 
@@ -27,11 +30,13 @@ public final class Exposition {
 
   private final InfoFields fields;
   private final Metrics out;
+  private final String scriptCodes;
   private long otherErrors;
 
   private Exposition(InfoFields fields, Metrics out) {
     this.fields = fields;
     this.out = out;
+    scriptCodes = " " + fields.text(SCRIPT_CODES) + " ";
   }
 
   /** Adds the metrics in an INFO reply to {@code out}. */
@@ -65,7 +70,7 @@ public final class Exposition {
 
   /** A script's error has its first word as the code, which may be a key or a value. */
   private void error(String code, long count) {
-    boolean isCode = ErrorStats.isServerCode(code);
+    boolean isCode = ErrorStats.isServerCode(code) || scriptCodes.contains(" " + code + " ");
     otherErrors += isCode ? 0 : count;
     out.counter(
         "redis_errors_total",
@@ -85,6 +90,7 @@ public final class Exposition {
   private void ownField(String name, String value) {
     switch (name) {
       case "vigil_group_id", "vigil_shard_id" -> {} // Hexadecimal, even if it has only digits.
+      case "vigil_tls_cas", "vigil_tls_roots" -> {}
       case "vigil_group_name" -> {} // Text, even if it has only digits.
       case "vigil_group_clock_offset_ms" -> {} // The group exports it in seconds.
       case "vigil_group_site",

@@ -32,14 +32,21 @@ public final class Functions {
   private static final int MOST_ROUNDS = 100_000;
 
   private final ScriptMachine machine;
+  private final ScriptErrorCodes errorCodes;
   private final Clock clock;
   private final LuaTable metatable;
   private final LuaTable whole;
   private final LuaTable loading;
   private LibrarySet current = new LibrarySet();
 
-  Functions(ScriptMachine machine, CommandCalls calls, Log log, Clock clock) {
+  Functions(
+      ScriptMachine machine,
+      ScriptErrorCodes errorCodes,
+      CommandCalls calls,
+      Log log,
+      Clock clock) {
     this.machine = machine;
+    this.errorCodes = errorCodes;
     this.clock = clock;
     LuaEngine lua = machine.lua();
     RedisLibrary library = new RedisLibrary(machine, calls, log);
@@ -136,6 +143,7 @@ public final class Functions {
     LuaClosure body;
     try {
       body = lua.load(code, USER_FUNCTION);
+      errorCodes.scan(code);
     } catch (LuaError error) {
       throw new CommandError(
           "ERR Error compiling function: " + Ascii.untilNul(ErrorTexts.text(error)));

@@ -67,6 +67,7 @@ public final class Scripting {
   private final CommandCalls calls;
   private final ScriptCache cache = new ScriptCache();
   private LoadedScripts.Watcher watcher;
+  private final ScriptErrorCodes errorCodes = new ScriptErrorCodes();
   private final Functions functions;
   private final Debugger debugger;
   private ScriptMachine machine;
@@ -95,7 +96,8 @@ public final class Scripting {
             services.access(),
             services.tracking());
     this.machine = machineForScripts();
-    this.functions = new Functions(newMachine(), calls, services.log(), services.env().clock());
+    this.functions =
+        new Functions(newMachine(), errorCodes, calls, services.log(), services.env().clock());
     this.debugger = new Debugger(this);
   }
 
@@ -234,8 +236,13 @@ public final class Scripting {
     return script;
   }
 
+  public ScriptErrorCodes errorCodes() {
+    return errorCodes;
+  }
+
   Script add(byte[] body, boolean keep) {
     Script script = compile(body, keep, code -> machine.lua().load(code, USER_SCRIPT));
+    errorCodes.scan(body);
     cache.add(script);
     recharge();
     return script;

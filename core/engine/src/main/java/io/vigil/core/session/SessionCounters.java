@@ -3,6 +3,7 @@ package io.vigil.core.session;
 /** What INFO says of clients and their traffic since the start or the last CONFIG RESETSTAT. */
 public final class SessionCounters {
   public long connectionsReceived;
+  private long connectionsReported;
   public long connectionsRejected;
   public long inputBytes;
   public long replicationInputBytes;
@@ -29,9 +30,21 @@ public final class SessionCounters {
   /** Commands from a primary or the AOF that failed. */
   public long unexpectedErrorReplies;
 
+  /** Takes back the count of a connection that has turned out to be a peer's health test. */
+  public void uncountConnection() {
+    connectionsReceived = Math.max(0, connectionsReceived - 1);
+  }
+
+  /** Never less than before, which monitoring would take for a restart. */
+  public long reportConnections() {
+    connectionsReported = Math.max(connectionsReported, connectionsReceived);
+    return connectionsReported;
+  }
+
   /** Zeroes every counter, as CONFIG RESETSTAT does. */
   public void reset() {
     connectionsReceived = 0;
+    connectionsReported = 0;
     connectionsRejected = 0;
     inputBytes = 0;
     replicationInputBytes = 0;

@@ -156,9 +156,15 @@ public final class MemoryUse implements MemoryBudget.Usage {
     return keyspace.memory().committedBytes() + besideBytes();
   }
 
-  /** All bytes in use. */
+  /** What an automatic backlog keeps in memory that is otherwise free, and gives back on demand. */
+  private long spareBacklogBytes() {
+    long backlog = Math.min(streamBytes(), stream.backlogBytes());
+    return Math.max(0, backlog - BacklogSize.countedBytes(sessions.settings()));
+  }
+
+  /** All bytes in use but the spare backlog, since monitoring compares them with maxmemory. */
   public long usedBytes() {
-    return dataBytes() + besideBytes() + scriptBytes();
+    return dataBytes() + besideBytes() + scriptBytes() - spareBacklogBytes();
   }
 
   /** All figures of this moment. */
@@ -176,7 +182,7 @@ public final class MemoryUse implements MemoryBudget.Usage {
     return new MemoryFacts(
         used,
         stats.peakMemoryBytes,
-        streamBytes() - awaited,
+        streamBytes() - awaited - spareBacklogBytes(),
         sessions.memory().bytes(ClientType.REPLICA) + awaited,
         clientBytes(),
         clusterLinkBytes.getAsLong(),

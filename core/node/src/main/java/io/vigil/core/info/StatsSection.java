@@ -38,7 +38,7 @@ public record StatsSection(
   void write(InfoText out) {
     Stats stats = observed.stats;
     SessionCounters clients = services.sessions().counters();
-    out.field("total_connections_received", clients.connectionsReceived);
+    out.field("total_connections_received", clients.reportConnections());
     out.field("total_commands_processed", stats.commands);
     out.field("instantaneous_ops_per_sec", (long) stats.commandRate.perSecond());
     out.field("total_net_input_bytes", clients.inputBytes);

@@ -571,6 +571,10 @@ public final class Node {
     return mode instanceof GroupMode own ? own.group : null;
   }
 
+  public Scripting scripting() {
+    return scripting;
+  }
+
   /** Null unless users, scripts and settings are replicated. */
   public SharedState shared() {
     return shared;

@@ -11,6 +11,7 @@ import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.Node;
 import io.vigil.core.node.NodeMode.BusDoor;
 import io.vigil.core.observe.DeploymentStatus;
+import io.vigil.core.observe.Exposition;
 import io.vigil.core.persist.load.StaleFiles;
 import io.vigil.core.role.ServiceState;
 import java.util.List;
@@ -127,7 +128,12 @@ public final class ServedNode implements Served {
   /** The answer to INFO, of the sections that metrics are made of. */
   public String figures() {
     String info = node.observed().info.render(List.of("default", "tls", "commandstats"));
-    return info + status.figures();
+    return info
+        + Exposition.SCRIPT_CODES
+        + ":"
+        + node.scripting().errorCodes().text()
+        + "\r\n"
+        + status.figures();
   }
 
   @Override

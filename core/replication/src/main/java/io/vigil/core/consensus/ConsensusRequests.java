@@ -80,6 +80,7 @@ public final class ConsensusRequests {
     }
     // Outside a strong group, a replica's user must have no say in this node's role.
     boolean obeys = node.takesPart() || node.view().isActive();
+    boolean known = in.session().isGroupPeer();
     obeys &= node.manager.askedBy(sender, in.session());
     if (obeys && !node.confirmation.isNeededFor(in.session().identity())) {
       node.forced.heard(sender);
@@ -89,6 +90,9 @@ public final class ConsensusRequests {
     } else if (wantsState) {
       node.sharedState.writeTo(in.reply());
     } else if (in.is(3, "ECHO")) {
+      if (!known && in.session().isGroupPeer()) {
+        in.services().sessions().counters().uncountConnection();
+      }
       in.reply().bulk(option(in, 5, "TEXT"));
     } else if (in.is(3, "ELECT")) {
       long epoch = number(option(in, 5, "EPOCH"));
