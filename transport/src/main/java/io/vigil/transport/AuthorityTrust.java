@@ -67,7 +67,7 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
     }
   }
 
-  private static boolean isValidToday(X509Certificate certificate) {
+  static boolean isValidToday(X509Certificate certificate) {
     try {
       certificate.checkValidity();
       return true;

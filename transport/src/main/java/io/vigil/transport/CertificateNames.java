@@ -10,20 +10,35 @@ import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** Extracts user names from a peer's certificate, one character per byte. */
+/** Extracts names from a certificate. User names have one character per byte. */
 final class CertificateNames {
-  private static final Integer URI_TYPE = 6;
+  private static final int DNS_TYPE = 2;
+  private static final int URI_TYPE = 6;
+  private static final int IP_TYPE = 7;
 
   private CertificateNames() {}
 
   static List<String> of(TlsStream stream, String field) {
     try {
-      X509Certificate certificate = stream.peerCertificate();
-      return field.equals("CN") ? commonName(certificate) : uris(certificate);
-    } catch (IOException | CertificateParsingException | NamingException ignored) {
+      return of(stream.peerCertificate(), field);
+    } catch (IOException ignored) {
       // A missing or unreadable certificate names nobody, so the client must use AUTH.
       return List.of();
     }
+  }
+
+  static List<String> of(X509Certificate certificate, String field) throws IOException {
+    try {
+      return field.equals("CN")
+          ? commonName(certificate)
+          : alternatives(certificate, List.of(URI_TYPE));
+    } catch (NamingException e) {
+      throw new IOException("unreadable subject: " + e.getMessage(), e);
+    }
+  }
+
+  static List<String> hosts(X509Certificate certificate) throws IOException {
+    return alternatives(certificate, List.of(DNS_TYPE, IP_TYPE));
   }
 
   /** Only the first CN counts. */
@@ -39,13 +54,19 @@ final class CertificateNames {
     return List.of();
   }
 
-  private static List<String> uris(X509Certificate certificate) throws CertificateParsingException {
-    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+  private static List<String> alternatives(X509Certificate certificate, List<Integer> types)
+      throws IOException {
+    Collection<List<?>> names;
+    try {
+      names = certificate.getSubjectAlternativeNames();
+    } catch (CertificateParsingException e) {
+      throw new IOException("unreadable names: " + e.getMessage(), e);
+    }
     if (names == null) {
       return List.of();
     }
     return names.stream()
-        .filter(name -> URI_TYPE.equals(name.getFirst()))
+        .filter(name -> types.contains((Integer) name.getFirst()))
         .map(name -> (String) name.get(1))
         .toList();
   }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,6 +29,8 @@ final class WatchedTlsFiles implements LoadedTls {
   private final Installer installer;
   private final String digest;
   private final Certificates certificates;
+  private final Trust trust;
+  private Refusal refusal;
 
   WatchedTlsFiles(TlsOptions options, Host host, Installer installer) throws IOException {
     this.options = options;
@@ -35,6 +38,13 @@ final class WatchedTlsFiles implements LoadedTls {
     this.installer = installer;
     digest = readDigest(); // First, so that a change during the load is noticed later.
     contexts = new TlsContexts(options, host);
+    List<X509Certificate> authorities = List.of(contexts.trust.getAcceptedIssuers());
+    Stream<X509Certificate> roots =
+        Stream.of(path(contexts.server), path(contexts.client))
+            .filter(path -> !path.isEmpty())
+            .map(List::getLast)
+            .filter(authorities::contains);
+    trust = new Trust(fingerprints(authorities.stream()), fingerprints(roots));
     certificates =
         new Certificates(
             summary(contexts.server.chain().stream().limit(1)),
@@ -58,15 +68,31 @@ final class WatchedTlsFiles implements LoadedTls {
     return certificate.getNotAfter().toInstant().toEpochMilli();
   }
 
-  /** Follows the issuers, since a bundle may also hold expired certificates that nobody needs. */
   private long expiryMs(TlsFiles.Identity identity) {
+    return path(identity).stream()
+        .mapToLong(WatchedTlsFiles::expiryMs)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** The end of a signature tells certificates apart. No authentication relies on it. */
+  private static List<String> fingerprints(Stream<X509Certificate> certificates) {
+    return certificates
+        .map(X509Certificate::getSignature)
+        .map(bytes -> HexFormat.of().formatHex(bytes, Math.max(0, bytes.length - 8), bytes.length))
+        .distinct()
+        .toList();
+  }
+
+  /** Follows the issuers, since a bundle may also hold expired certificates that nobody needs. */
+  private List<X509Certificate> path(TlsFiles.Identity identity) {
     List<X509Certificate> issuers = new ArrayList<>(identity.chain());
     issuers.addAll(List.of(contexts.trust.getAcceptedIssuers()));
-    long firstMs = Long.MAX_VALUE;
+    List<X509Certificate> path = new ArrayList<>();
     X509Certificate next = identity.chain().isEmpty() ? null : identity.chain().getFirst();
     while (next != null) {
       X509Certificate signed = next;
-      firstMs = Math.min(firstMs, expiryMs(signed));
+      path.add(signed);
       issuers.remove(signed);
       next =
           AuthorityTrust.isSelfSigned(signed)
@@ -76,12 +102,27 @@ final class WatchedTlsFiles implements LoadedTls {
                   .max(Comparator.comparingLong(WatchedTlsFiles::expiryMs))
                   .orElse(null);
     }
-    return firstMs;
+    return path;
   }
 
   @Override
   public Certificates certificates() {
     return certificates;
+  }
+
+  @Override
+  public Trust trust() {
+    return trust;
+  }
+
+  @Override
+  public Refusal refusal() {
+    return refusal;
+  }
+
+  @Override
+  public void refusal(Refusal refusal) {
+    this.refusal = refusal;
   }
 
   @Override
@@ -128,7 +169,7 @@ final class WatchedTlsFiles implements LoadedTls {
   }
 
   @Override
-  public void reload() throws IOException {
+  public LoadedTls renewed(Use use) throws IOException {
     for (Path file : namedFiles()) {
       if (!Files.isRegularFile(file)) {
         throw new IOException(file + " is missing or is not a regular file");
@@ -143,15 +184,23 @@ final class WatchedTlsFiles implements LoadedTls {
     if (certificates.authority() != null && next.certificates.authority() == null) {
       throw new IOException(TlsFiles.NO_HASHED_FILES);
     }
-    requireValid(next.contexts.server, contexts.server);
-    requireValid(next.contexts.client, contexts.client);
-    installer.install(next);
+    requireValid(next.path(next.contexts.server), path(contexts.server));
+    requireValid(next.path(next.contexts.client), path(contexts.client));
+    new RenewalCheck(contexts, next.contexts, use).run();
+    return next;
   }
 
-  private static void requireValid(TlsFiles.Identity next, TlsFiles.Identity before)
+  @Override
+  public void install() throws IOException {
+    installer.install(this);
+  }
+
+  private static void requireValid(List<X509Certificate> next, List<X509Certificate> before)
       throws IOException {
-    if (!next.chain().equals(before.chain())) {
-      AuthorityTrust.checkDates(next.chain().getFirst());
+    for (X509Certificate each : next) {
+      if (!before.contains(each)) {
+        AuthorityTrust.checkDates(each);
+      }
     }
   }
 }

@@ -657,7 +657,7 @@ class TlsProviderTest {
     LoadedTls loaded = trustOnly("renewed");
     Callable<LoadedTls> reload =
         () -> {
-          loaded.reload();
+          loaded.renewed(new LoadedTls.Use(true, List.of(), null)).install();
           return transport.env().network().tls();
         };
     assertThat(loaded.readDigest()).isEqualTo(loaded.digest());

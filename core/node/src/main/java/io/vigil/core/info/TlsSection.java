@@ -22,6 +22,12 @@ public record TlsSection(Env env) {
     write(out, "server", loaded.server());
     write(out, "client", loaded.client());
     write(out, "ca", loaded.authority());
+    if (tls != null) {
+      boolean waits = tls.refusal() != null && tls.refusal().next() != null;
+      LoadedTls.Trust trust = waits ? tls.refusal().next() : tls.trust();
+      out.field("vigil_tls_cas", String.join(" ", trust.authorities()));
+      out.field("vigil_tls_roots", String.join(" ", trust.roots()));
+    }
   }
 
   /** For INFO server, which monitoring reads by default. */
@@ -30,6 +36,9 @@ public record TlsSection(Env env) {
     if (tls != null) {
       out.field(
           "vigil_tls_cert_expires_in_seconds", secondsUntil(tls.certificates().ownExpiryMs()));
+      out.field(
+          "vigil_tls_reload_error",
+          tls.refusal() == null ? "" : tls.refusal().reason().replaceAll("[^ -~]", "?"));
     }
   }
 

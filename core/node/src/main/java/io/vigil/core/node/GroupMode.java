@@ -1,6 +1,8 @@
 package io.vigil.core.node;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
+import io.vigil.core.env.LoadedTls.Trust;
 import io.vigil.core.eviction.GroupEviction;
 import io.vigil.core.forwarding.Applications;
 import io.vigil.core.forwarding.Forwarding;
@@ -9,6 +11,7 @@ import io.vigil.core.forwarding.RoundTrips;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupClock;
 import io.vigil.core.group.Startup;
+import io.vigil.core.group.TrustSurvey;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.group.status.GroupActivity;
 import io.vigil.core.group.status.GroupStatus;
@@ -26,6 +29,8 @@ import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A node with {@code vigil-group}. */
@@ -187,6 +192,16 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   @Override
   public boolean awaitsOthers(long sinceLoadMs) {
     return startup.awaitsOthers();
+  }
+
+  @Override
+  public void askPeers(Trust current, Trust next, Consumer<String> done) {
+    new TrustSurvey(group, current, next, done).start();
+  }
+
+  @Override
+  public Optional<String> listedHost() {
+    return Optional.ofNullable(group.self()).map(Address::host);
   }
 
   @Override

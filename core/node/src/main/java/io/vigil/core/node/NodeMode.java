@@ -5,6 +5,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.ShutdownRequest;
 import io.vigil.core.command.data.server.DebugCommands;
 import io.vigil.core.env.Clock;
+import io.vigil.core.env.LoadedTls.Trust;
 import io.vigil.core.env.Network.Acceptor;
 import io.vigil.core.lifecycle.Mode;
 import io.vigil.core.lifecycle.ShutdownEnd;
@@ -15,6 +16,8 @@ import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.spec.CommandSpec;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A mode's part in the wiring. It is chosen before the node has any subsystem. */
@@ -125,6 +128,16 @@ public abstract class NodeMode implements Mode {
     return link != LinkState.TRANSFER
         && !node.replication.replica.isTurnedAway()
         && !(connects && sinceLoadMs < handshakeMs);
+  }
+
+  /** Gives {@code done} a peer's objection to this change of CAs, or null. */
+  public void askPeers(Trust current, Trust next, Consumer<String> done) {
+    done.accept(null);
+  }
+
+  /** The name or address under which the other nodes list this one. */
+  public Optional<String> listedHost() {
+    return Optional.empty();
   }
 
   /** Why the node has not started, if there is more to say than its health does; else empty. */

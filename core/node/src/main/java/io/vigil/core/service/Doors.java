@@ -54,7 +54,7 @@ public final class Doors {
             port, new Listeners(network, log, served.acceptor(), this::groupEncryption));
       }
     }
-    tlsReload = new TlsReload(env, settings);
+    tlsReload = new TlsReload(env, settings, served);
     tls = new TlsSetup(settings, env, tlsReload, served instanceof ServedProxy);
   }
 

@@ -1,11 +1,15 @@
 package io.vigil.core.service;
 
 import io.vigil.core.config.Settings;
+import io.vigil.core.config.TextDirective;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Backoff;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** {@code tls-auto-reload-interval}: reloads the TLS files when their contents have changed. */
 final class TlsReload {
@@ -14,17 +18,18 @@ final class TlsReload {
 
   private final Env env;
   private final Settings settings;
+  private final Served served;
 
   /** Refused files are tried again, because a certificate may become valid. */
   private final Backoff retries = new Backoff();
 
   private final ExpiryWarning expiry = new ExpiryWarning();
   private String lastDigest;
-  private boolean reported;
   private boolean reading;
   private Timer timer;
 
-  TlsReload(Env env, Settings settings) {
+  TlsReload(Env env, Settings settings, Served served) {
+    this.served = served;
     this.env = env;
     this.settings = settings;
   }
@@ -63,9 +68,10 @@ final class TlsReload {
       env.log().warning("Cannot check the TLS files for changes: " + failure.getMessage());
     } else if (digest.equals(loaded.digest())) {
       lastDigest = null;
+      loaded.refusal(null);
     } else if (!digest.equals(lastDigest)) {
       lastDigest = digest;
-      reported = false;
+      loaded.refusal(null);
       retries.clear();
       checkIn(SETTLE_MS);
     } else if (retries.mayTry(env.clock().monotonicMs())) {
@@ -74,15 +80,77 @@ final class TlsReload {
   }
 
   private void reload(LoadedTls loaded) {
+    LoadedTls next;
     try {
-      loaded.reload();
+      next = loaded.renewed(use());
+    } catch (IOException e) {
+      failed(loaded, e);
+      return;
+    }
+    if (!(served instanceof ServedNode server)
+        || !settings.tlsReplication.get()
+        || next.trust().equals(loaded.trust())) {
+      install(loaded, next);
+      return;
+    }
+    reading = true;
+    server
+        .node()
+        .mode()
+        .askPeers(loaded.trust(), next.trust(), objection -> surveyed(loaded, next, objection));
+  }
+
+  private void surveyed(LoadedTls loaded, LoadedTls next, String objection) {
+    reading = false;
+    schedule();
+    if (!loaded.equals(env.network().tls())) {
+      return; // CONFIG SET has loaded the files meanwhile.
+    }
+    if (objection == null) {
+      install(loaded, next);
+    } else {
+      refuse(loaded, new LoadedTls.Refusal(objection, next.trust()));
+      checkIn(SETTLE_MS); // Once another node has switched, this one must follow soon.
+    }
+  }
+
+  private LoadedTls.Use use() {
+    List<String> hosts = new ArrayList<>(settings.bindAddresses.get());
+    Stream.of(
+            settings.replicaAnnounceIp,
+            settings.clusterAnnounceIp,
+            settings.clusterAnnounceHostname)
+        .filter(TextDirective::isSet)
+        .forEach(each -> hosts.add(each.get()));
+    if (served instanceof ServedNode server) {
+      server.node().mode().listedHost().ifPresent(hosts::add);
+    }
+    // Only a server can tell from its own settings what its peers ask for.
+    boolean asked = !(served instanceof ServedNode) || !settings.tlsAuthClients.is("no");
+    return new LoadedTls.Use(
+        settings.tlsCluster.get() || (settings.tlsReplication.get() && asked),
+        hosts,
+        settings.tlsAuthClientsUser.is("off") ? null : settings.tlsAuthClientsUser.get());
+  }
+
+  private void install(LoadedTls loaded, LoadedTls next) {
+    try {
+      next.install();
       env.log().notice("Reloaded the TLS files.");
     } catch (IOException e) {
-      retries.failed(env.clock().monotonicMs());
-      if (!reported) {
-        env.log().warning("The previous TLS files stay in use: " + e.getMessage());
-      }
-      reported = true;
+      failed(loaded, e);
     }
+  }
+
+  private void failed(LoadedTls loaded, IOException failure) {
+    retries.failed(env.clock().monotonicMs());
+    refuse(loaded, new LoadedTls.Refusal(String.valueOf(failure.getMessage()), null));
+  }
+
+  private void refuse(LoadedTls loaded, LoadedTls.Refusal refusal) {
+    if (!refusal.equals(loaded.refusal())) {
+      env.log().warning("The previous TLS files stay in use: " + refusal.reason());
+    }
+    loaded.refusal(refusal);
   }
 }

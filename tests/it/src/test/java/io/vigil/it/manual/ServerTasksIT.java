@@ -186,6 +186,18 @@ class ServerTasksIT {
     String healthy = "vigil status -h db1 --tls --cacert cert.pem --wait 100";
     terminal.run(copy + "; start " + NODES + "; " + healthy);
 
+    // A certificate that is its own CA waits until every node has it.
+    terminal.run(
+        """
+        cp cert.pem old.crt
+        openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=vigil \\
+          -addext subjectAltName=DNS:db1,DNS:db2,DNS:db3 -keyout key.pem -out cert.pem
+        until vigil-cli -h db1 --tls --cacert old.crt info server | grep 'not have the CA'; do sleep 1; done
+        """);
+    assertThat(terminal.run("vigil-cli -h db1 --tls --cacert old.crt --doctor || true"))
+        .contains("tls-files-refused");
+    terminal.run(copy + "; " + healthy);
+
     terminal.steps("docs/security.md#replace-a-self-signed-certificate").next().run(copy).rest();
     String serial = terminal.run("openssl x509 -in new-cert.pem -noout -serial | cut -d= -f2");
     terminal

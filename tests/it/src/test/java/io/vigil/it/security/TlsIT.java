@@ -501,14 +501,14 @@ class TlsIT {
   @Tag("slow")
   void changedFilesAreReloadedOnceTheyMatch() throws Exception {
     DataNode node = keep(startVigil(directory.resolve("a"), options(tlsPort, "ec")));
-    openssl("req -x509 -key node.key -out ec.crt -subj /CN=renewed");
+    openssl("x509 -req -in node.csr -CA ca.crt -CAkey ca.key -set_serial 2748 -out ec.crt");
     node.awaitOutput("The previous TLS files stay in use");
     assertThat(cli(tlsPort, "ping")).isEqualTo("PONG");
     openssl("pkey -in node.key -out ec.key");
     Await.until(
         "the new certificate is served",
         PATIENCE,
-        () -> cli(tlsPort, "--cacert", file("ec.crt"), "ping").equals("PONG"));
+        () -> cli(tlsPort, "info", "tls").contains("tls_server_cert_serial:0ABC"));
   }
 
   @Test
@@ -520,6 +520,9 @@ class TlsIT {
     command.addAll(0, List.of(ServerProcess.script("vigil-sentinel").toString(), "sentinel.conf"));
     try (ServerProcess sentinel = ServerProcess.run(directory, provider(), command)) {
       sentinel.awaitOutput("Sentinel ID is");
+      Files.writeString(directory.resolve("usage"), "extendedKeyUsage=serverAuth");
+      openssl("x509 -req -in ec.csr -CA ca.crt -CAkey ca.key -extfile usage -out ec.crt");
+      sentinel.awaitOutput("does not allow a TLS client");
       openssl("x509 -req -in ec.csr -CA ca.crt -CAkey ca.key -set_serial 2748 -out ec.crt");
       Await.until(
           "the new serial number is reported",

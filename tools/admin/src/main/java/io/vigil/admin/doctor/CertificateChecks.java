@@ -44,6 +44,11 @@ record CertificateChecks(Access access, Report report) {
       }
       seen.forEach(certificate -> check(member, certificate));
       checkReported(member, seen);
+      String refusal = member.info.text("vigil_tls_reload_error");
+      if (!refusal.isEmpty()) {
+        report.warning(
+            Check.TLS_FILES_REFUSED, member, "It keeps its previous TLS files: " + refusal + ".");
+      }
     }
   }
 

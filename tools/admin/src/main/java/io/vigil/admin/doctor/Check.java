@@ -156,6 +156,9 @@ enum Check {
   UNCOVERED_SLOTS("Restore their primary, or assign them with vigil-cli --cluster fix."),
   OPEN_SLOTS("Let the resharding finish, or run vigil-cli --cluster fix."),
   NO_CLUSTER_MAJORITY("Run at least three primaries with slots, and restore those that are down."),
+  TLS_FILES_REFUSED(
+      "Correct the files before a restart loads them. If they are right, load them with CONFIG SET"
+          + " tls-cert-file."),
   CERTIFICATE_EXPIRY(
       "Renew it and replace the files. Nodes reload them, unless tls-auto-reload-interval is 0.");
 
