@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 record RenewalCheck(TlsContexts current, TlsContexts next, LoadedTls.Use use) {
   /** Throws with the reason. */
   void run() throws IOException {
-    if (!next.server.chain().isEmpty()) {
+    if (use.asServer() && !next.server.chain().isEmpty()) {
       checkChain(current.server.chain(), next.server.chain(), Purpose.SERVER);
       checkHosts();
       if (hasCipher(current) && !hasCipher(next)) {

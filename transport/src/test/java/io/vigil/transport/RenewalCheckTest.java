@@ -21,7 +21,7 @@ class RenewalCheckTest {
   private static final String NAMES = "-addext subjectAltName=DNS:db1.test,DNS:db2.test,IP:::1";
 
   @TempDir Path directory;
-  private LoadedTls.Use use = new LoadedTls.Use(true, List.of("db1.test", "::1", "*"), "CN");
+  private LoadedTls.Use use = new LoadedTls.Use(true, true, List.of("db1.test", "::1", "*"), "CN");
   private WatchedTlsFiles loaded;
 
   private void create(String name, String more) throws Exception {
@@ -111,7 +111,7 @@ class RenewalCheckTest {
   void aRenewalMayDropWhatThisNodeDoesNotNeed() throws Exception {
     issue("old", "-addext subjectAltName=DNS:db1.test,IP:::1");
     assertReloads();
-    use = new LoadedTls.Use(false, List.of("db1.test"), null);
+    use = new LoadedTls.Use(true, false, List.of("db1.test"), null);
     issue("old", "-addext subjectAltName=DNS:*.test -addext extendedKeyUsage=serverAuth");
     assertReloads();
   }

@@ -131,7 +131,7 @@ class TlsProviderTest {
             logged.add(message);
           }
         };
-    transport = new Transport(new SystemHost(_ -> {}), log, 2, failures::add, sockets);
+    transport = new Transport(new SystemHost(code -> {}), log, 2, failures::add, sockets);
     transport.allowIoUring();
     runner = Thread.ofPlatform().start(transport::run);
     reload();
@@ -657,7 +657,7 @@ class TlsProviderTest {
     LoadedTls loaded = trustOnly("renewed");
     Callable<LoadedTls> reload =
         () -> {
-          loaded.renewed(new LoadedTls.Use(true, List.of(), null)).install();
+          loaded.renewed(new LoadedTls.Use(true, true, List.of(), null)).install();
           return transport.env().network().tls();
         };
     assertThat(loaded.readDigest()).isEqualTo(loaded.digest());

@@ -20,11 +20,12 @@ public interface LoadedTls {
   /**
    * What this process needs of its certificates.
    *
+   * @param asServer whether it accepts TLS connections
    * @param asClient whether a peer that it connects to may ask for one
    * @param hosts the names and addresses that it is known by
    * @param userField {@code CN} or {@code URI} if that logs it in to its peers; otherwise null
    */
-  record Use(boolean asClient, List<String> hosts, String userField) {}
+  record Use(boolean asServer, boolean asClient, List<String> hosts, String userField) {}
 
   /** Fingerprints of the trusted CAs, and of those among them that the own certificates lead to. */
   record Trust(List<String> authorities, List<String> roots) {}

@@ -128,6 +128,9 @@ final class TlsReload {
     // Only a server can tell from its own settings what its peers ask for.
     boolean asked = !(served instanceof ServedNode) || !settings.tlsAuthClients.is("no");
     return new LoadedTls.Use(
+        !(served instanceof ServedProxy)
+            || settings.tlsPort.getInt() != 0
+            || settings.vigilHttpTls.get(),
         settings.tlsCluster.get() || (settings.tlsReplication.get() && asked),
         hosts,
         settings.tlsAuthClientsUser.is("off") ? null : settings.tlsAuthClientsUser.get());
