@@ -148,7 +148,10 @@ public record SpareVerdict(Outcome outcome, List<Voter> voters, int needed, List
   private static Defect ofLinks(Voter voter, List<Voter> voters) {
     Defect untested = null;
     for (Voter other : voters) {
-      if (voter.hasSlowLinkTo(other) && slowLinks(voter, voters) >= slowLinks(other, voters)) {
+      // A test that is about to fail looks slow until it times out.
+      if (voter.hasSlowLinkTo(other)
+          && slowLinks(voter, voters) >= slowLinks(other, voters)
+          && brokenLinks(voter, voters) >= brokenLinks(other, voters)) {
         return new Defect(voter, Kind.SLOW_LINK, voter.echoMs(other), other.name());
       }
       if (other.state() == Voter.State.SILENT || voter.isLinkedWith(other)) {
