@@ -36,7 +36,7 @@ final class FileAgreement {
   private final Map<String, FileValues> reports = new TreeMap<>();
 
   /** Why each of the majority's values could not take effect, as last logged. */
-  private Map<String, String> refusals = Map.of();
+  private Map<String, String> refusals = new TreeMap<>();
 
   private boolean hasNewReport;
   private long mergedChanges;

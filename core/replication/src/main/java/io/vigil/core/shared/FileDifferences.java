@@ -28,7 +28,7 @@ final class FileDifferences {
 
   private final SharedState state;
   private final Log log;
-  private Map<String, Cause> causes = Map.of();
+  private Map<String, Cause> causes = new TreeMap<>();
   private long reviewedChanges = -1;
   private long reviewedFiles;
 
