@@ -182,7 +182,7 @@ final class OperatorWorld {
     SimMachine node = shuffled().getFirst();
     deploy(node, changed(Item.values()), true);
     verify("a stray file");
-    deploy(node, files, true);
+    deploy(node, files, rng.nextInt(2) == 0);
   }
 
   private void command() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.acl.User;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,6 +154,61 @@ class FileAgreementTest {
     deploy(Way.REPLACE, node, "timeout 200", "timeout 100");
 
     assertTimeout("200");
+  }
+
+  @Test
+  void correctingAStrayFileRevertsNoCommand() {
+    SimMachine node = start("timeout 100", APP).node(0);
+    node.require("CONFIG", "SET", "timeout", "200");
+    node.require("ACL", "SETUSER", "app", ">second-word");
+    deploy(Way.REPLACE, node, "timeout 100\n" + APP, "timeout 300");
+    deploy(Way.EDIT, node, "timeout 300", "timeout 100\n" + APP);
+
+    assertTimeout("200");
+    assertPasswords("app", "first-word", "second-word");
+  }
+
+  @Test
+  void deletingADisabledUserInAFileDoesNotFreeItsPassword() {
+    SimMachine node = start(APP).node(0);
+    node.require("ACL", "SETUSER", "app", "off");
+    deploy(Way.EDIT, node, APP, "# gone");
+    deploy(Way.EDIT, node, "# gone", APP);
+
+    assertPasswords("app");
+  }
+
+  private static void writeAclFile(SimMachine node, String text) {
+    node.disk().install("users.acl", (text + "\n").getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  private void rollOutAclFile(Way way, String text) {
+    for (SimMachine node : nodes) {
+      writeAclFile(way == Way.REPLACE ? node.kill().wipe() : node, text);
+      deploy(Way.EDIT, node, "", "");
+    }
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @EnumSource
+  void aclLoadCountsAsAChangeOfAllFiles(Way way) {
+    OneLineGroup group = start("# users");
+    nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
+    rollOutAclFile(Way.EDIT, APP);
+    String wider = APP + " >second-word";
+    nodes.forEach(node -> writeAclFile(node, wider));
+    group.primary().require("ACL", "LOAD");
+    scenario.run(1_000);
+    rollOutAclFile(way, APP);
+    assertPasswords("app", "first-word");
+
+    nodes.forEach(node -> writeAclFile(node, wider));
+    group.primary().require("ACL", "LOAD");
+    group.primary().require("ACL", "SETUSER", "app", ">third-word");
+    scenario.run(1_000);
+    rollOutAclFile(way, wider);
+    assertPasswords("app", "first-word", "second-word", "third-word");
   }
 
   @Test

@@ -112,7 +112,14 @@ final class FileAgreement {
           all.stream().filter(name -> !Objects.equals(before.get(name), after.get(name))).toList();
       for (String name : changed.isEmpty() && source != Source.FILE ? all : changed) {
         releaseHeld(name);
-        records.add(lastChange(name, after.get(name), source));
+        // A provisioner that repeats its command must not make new nodes count as older ones.
+        boolean repeated =
+            changed.isEmpty()
+                && source == Source.COMMAND
+                && LastChange.read(entries, name, after.get(name)).source() == source;
+        if (!repeated) {
+          records.add(lastChange(name, after.get(name), source));
+        }
       }
     }
     return records;
@@ -249,7 +256,7 @@ final class FileAgreement {
   /** Returns why the change is refused, or null. */
   private String change(String name, FileMerge merge, SharedRecord entry, boolean outdated) {
     if (state.retired.undoesCommand(entry)) {
-      return "a command has retired that password or disabled that user.";
+      return "a command, or release 0.6.0, has retired that password or disabled that user.";
     }
     if (Kind.USER.includes(entry.name()) && merge.change().mayBeByCommand()) {
       if (outdated) {

@@ -53,7 +53,8 @@ final class FileDifferences {
         name -> follows && LastChange.read(state.entries, name, running.get(name)).isByFile());
     reviewedChanges = state.entries.configChanges;
     reviewedFiles = state.edits.version;
-    joinedWithoutBase |= state.edits.isFirstStart() && !MergeBase.isStored(state.entries);
+    joinedWithoutBase |=
+        state.auth != null && state.edits.isFirstStart() && !MergeBase.isStored(state.entries);
     MergeBase base = MergeBase.read(state.entries, state.agreement.members());
     Set<String> names = running.names();
     names.addAll(state.edits.inFiles.names());
@@ -63,6 +64,9 @@ final class FileDifferences {
       String own = state.edits.inFiles.get(name);
       if (own != null && running.get(name) != null && !own.equals(running.get(name))) {
         found.put(name, causeOf(name, own, running.get(name), base));
+      }
+      if (found.get(name) == Cause.IGNORED) {
+        state.edits.noteIgnored(name, base);
       }
     }
     logNew(found);
@@ -77,6 +81,7 @@ final class FileDifferences {
     boolean overridden;
     if (joinedWithoutBase && change.source() == Source.UNKNOWN) {
       overridden = false;
+      state.edits.held.remember(name);
     } else {
       overridden =
           !base.exists()

@@ -31,6 +31,9 @@ final class FileEdits {
   /** Grows when the files or the pending edits change. */
   long version;
 
+  /** A note for each value that the group has ignored: the digest that the other files agree on. */
+  private static final String CORRECTION = "correction-";
+
   private final NodeFile file;
   private final LiveState live;
   private final Settings settings;
@@ -81,7 +84,11 @@ final class FileEdits {
       atStart.put(name, digest(value));
       boolean followsPassword =
           newPassword && name.equals(LiveState.DEFAULT_USER) && !declaresDefaultUser();
-      if (!first && !name.equals(PASSWORD) && !followsPassword && isEdited(name, value)) {
+      if (!first
+          && !name.equals(PASSWORD)
+          && !followsPassword
+          && isEdited(name, value)
+          && !corrects(name, value)) {
         pending.put(name, new SharedRecord(name, value));
       } else if (!name.equals(PASSWORD) || !newPassword) {
         remember(name, value);
@@ -100,6 +107,37 @@ final class FileEdits {
       log.notice("Proposing edits of this node's files: " + String.join(", ", pending.keySet()));
     }
     file.save();
+  }
+
+  /** A file that goes back from an ignored value to the agreed one must revert no command. */
+  private boolean corrects(String entry, String value) {
+    List<String> agreed = file.notes.remove(CORRECTION + entry);
+    FileValues now = FileValues.ofEntry(entry, value);
+    List<String> names = FileValues.namesIn(entry);
+    held.removeIf(names::contains);
+    return agreed != null
+        && agreed.equals(names.stream().map(now::get).map(FileValues::digest).toList());
+  }
+
+  void noteIgnored(String entry, MergeBase base) {
+    List<String> agreed = FileValues.namesIn(entry).stream().map(base::digestOf).toList();
+    if (agreed.stream().allMatch(Objects::nonNull)) {
+      file.notes.put(CORRECTION + entry, agreed);
+    }
+  }
+
+  /**
+   * ACL LOAD on the primary has changed this user. A replica cannot run that command, and its own
+   * ACL file usually has the same change, which must not count as an edit at its next start.
+   */
+  void afterPrimaryLoaded(String user, String rules) {
+    if (settings.aclFile.isSet() && !holds(user)) {
+      String read = file.digests.getOrDefault(user, List.of(digest(null))).getFirst();
+      file.digests.put(user, List.of(read, digest(rules)));
+      file.saveLater();
+      inFiles.put(user, rules);
+      version++;
+    }
   }
 
   boolean isFirstStart() {
@@ -137,8 +175,14 @@ final class FileEdits {
         }
       }
     }
-    held.removeIf(
-        name -> Objects.equals(inFiles.get(name), running.get(name)) && !isProvisional.test(name));
+    Predicate<String> inEffect =
+        name -> Objects.equals(inFiles.get(name), running.get(name)) && !isProvisional.test(name);
+    held.removeIf(inEffect);
+    file.notes
+        .keySet()
+        .removeIf(
+            note ->
+                note.startsWith(CORRECTION) && inEffect.test(note.substring(CORRECTION.length())));
     file.saveNotes();
   }
 

@@ -30,6 +30,11 @@ record HeldEdits(NodeFile file) {
     }
   }
 
+  /** Keeps a difference known through restarts, without asking the group to end it. */
+  void remember(String name) {
+    store(ALL, Stream.concat(names().stream(), Stream.of(name)));
+  }
+
   void removeIf(Predicate<String> done) {
     for (String list : List.of(ALL, LATEST)) {
       store(list, note(list).stream().filter(done.negate()));

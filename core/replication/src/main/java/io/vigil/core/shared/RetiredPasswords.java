@@ -60,6 +60,10 @@ record RetiredPasswords(UnaryOperator<String> entries) {
       current(change.name()).stream()
           .filter(each -> !valid.contains(each))
           .forEach(each -> own.add(each + suffix));
+      if (wasMarked && byFile) {
+        // The mark may end here, and a second edit must not undo the command either.
+        own.replaceAll(each -> withoutSuffix(each).replace(TENTATIVE, ""));
+      }
       if (isDisabled(change.value())
           && (wasMarked || (!byFile && isEnabled(entries.apply(change.name()))))) {
         own.add(DISABLED);

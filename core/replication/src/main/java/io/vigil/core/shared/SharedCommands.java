@@ -249,7 +249,10 @@ final class SharedCommands {
         .map(SharedRecord::name)
         .filter(Kind.USER::includes)
         .forEach(name -> before.put(name, state.entries.get(name)));
-    state.changed(difference(before, live.users()));
+    List<SharedRecord> changes = difference(before, live.users());
+    List<SharedRecord> records = new ArrayList<>(changes);
+    changes.forEach(each -> records.add(new SharedRecord(SharedState.LOADED + each.name(), null)));
+    state.changed(records);
     state.edits.afterUsersRead();
   }
 

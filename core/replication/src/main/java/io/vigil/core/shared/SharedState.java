@@ -43,6 +43,9 @@ import java.util.function.Supplier;
 public final class SharedState implements SharedStore {
   private static final long TICK_MS = 100;
 
+  /** Begins a record without a value, which says that ACL LOAD has just changed an entry. */
+  static final String LOADED = Kind.FILES.entry("loaded:");
+
   final Entries entries;
   final LiveState live;
   final NodeKeys keys;
@@ -377,6 +380,9 @@ public final class SharedState implements SharedStore {
       live.flushScripts();
     } else if (Kind.NODE_KEY.includes(record.name()) || Kind.VOTER_KEY.includes(record.name())) {
       keys.refresh();
+    } else if (record.name().startsWith(LOADED)) {
+      String user = record.name().substring(LOADED.length());
+      edits.afterPrimaryLoaded(user, entries.get(user));
     } else if (!edits.holds(record.name())) {
       live.apply(record.name(), record.value());
     } else if (record.name().equals(LiveState.DEFAULT_USER)) {

@@ -139,7 +139,8 @@ enum Check {
           + " this node's file and restart it."),
   FILE_IGNORED(
       "Make the same change in a majority of the files (with shards, the first group's), or with"
-          + " CONFIG SET or ACL SETUSER. Otherwise correct this node's file and restart it."),
+          + " CONFIG SET or ACL SETUSER. If most files have it already, only such a command helps."
+          + " To withdraw the change, correct this node's file and restart it."),
   NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
   CROSS_SLOT_COMMANDS(
       "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"
