@@ -26,7 +26,7 @@ class DataReadsTest {
       time shutdown lastsave pfselftest multi discard watch unwatch script function|kill
       memory|purge himport|prepare himport|discard himport|discardall
       publish spublish pubsub subscribe psubscribe ssubscribe unsubscribe punsubscribe sunsubscribe
-      replconf replicaof slaveof wait waitaof failover consistency asking
+      replconf replicaof slaveof wait waitaof failover consistency asking import-run
       cluster|addslots cluster|addslotsrange cluster|delslots cluster|delslotsrange
       cluster|flushslots cluster|keyslot cluster|setslot cluster|cancelslotmigrations
       cluster|getslotmigrations cluster|migrateslots cluster|syncslots cluster|bumpepoch
