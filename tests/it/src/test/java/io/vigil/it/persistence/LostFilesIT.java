@@ -85,6 +85,19 @@ class LostFilesIT {
   }
 
   @Test
+  void aWriteDoesNotHideTheTruncationOfAFileThatThisProcessCreated() throws IOException {
+    startWithAof();
+    for (int losses = 1; losses <= 2; losses++) {
+      write("before" + losses);
+      shell("truncate -s 0 $aof/*.incr.aof");
+      write("after" + losses);
+      assertThat(Resp.info(port, "vigil_lost_files")).isEqualTo("" + losses);
+    }
+    startWithAof();
+    assertThat(ask("DBSIZE")).isEqualTo("4");
+  }
+
+  @Test
   void aShutdownReplacesDeletedFilesButLeavesABackupInPlace() throws IOException {
     startWithAof();
     write("old");

@@ -146,6 +146,15 @@ public final class AofFiles {
     log.warning(wrong.getMessage() + "\n");
   }
 
+  /**
+   * Opens an empty file in append mode. Otherwise a write after another program's truncation would
+   * leave a hole and restore the length, and so hide the loss from {@link AofWatch}.
+   */
+  DiskFile createIncrement(String path) throws IOException {
+    disk.create(path).close();
+    return disk.append(path);
+  }
+
   /** Puts {@code manifest} in the place of the one that is there, in one step that lasts. */
   public void writeManifest(Manifest manifest) throws IOException {
     prepareManifest(manifest);

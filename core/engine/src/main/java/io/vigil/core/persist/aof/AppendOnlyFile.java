@@ -185,7 +185,7 @@ public final class AppendOnlyFile {
     String name = next.increments().getLast().name();
     if (!opens) {
       // A new one may have the name of a file that no manifest lists.
-      writer.open(disk().create(files.path(name)), -1);
+      writer.open(files.createIncrement(files.path(name)), -1);
     }
     if (!next.equals(loaded)) {
       files.writeManifest(next);
@@ -530,7 +530,7 @@ public final class AppendOnlyFile {
   private void openIncrement() throws IOException {
     persistence.state().indexingNanos = 0;
     if (state == State.WAITING) {
-      writer.open(disk().create(temporaryIncrement()), -1);
+      writer.open(files.createIncrement(temporaryIncrement()), -1);
       propagation.appendOnlyFile(writer);
       log().notice("Creating AOF incr file " + temporaryName() + " on background rewrite");
       return;
@@ -546,7 +546,8 @@ public final class AppendOnlyFile {
     disk().create(files.path(name)).close();
     files.prepareManifest(next);
     if (writer.isInBackground()) {
-      writer.rotate(disk().create(temporaryIncrement()), () -> list(name), changes.begin(() -> {}));
+      writer.rotate(
+          files.createIncrement(temporaryIncrement()), () -> list(name), changes.begin(() -> {}));
     } else {
       DiskFile file = disk().append(files.path(name));
       try {
