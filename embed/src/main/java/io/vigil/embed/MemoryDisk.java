@@ -26,6 +26,7 @@ final class MemoryDisk implements Disk {
     byte[] bytes = {};
     int length;
     boolean deleted;
+    boolean renamed;
   }
 
   /** At most {@code limitBytes} in all files together. */
@@ -74,6 +75,12 @@ final class MemoryDisk implements Disk {
     names.remove(normal(from));
     delete(to);
     names.put(normal(to), content);
+    content.renamed = true;
+  }
+
+  /** True if another file has been renamed to {@code path}, as by CONFIG REWRITE. */
+  synchronized boolean wasReplaced(String path) {
+    return exists(path) && names.get(normal(path)).renamed;
   }
 
   @Override

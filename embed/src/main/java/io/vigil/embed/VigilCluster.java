@@ -267,9 +267,17 @@ public final class VigilCluster implements AutoCloseable {
     }
   }
 
-  /** Calls {@link VigilServer#resetSettings} on every node. */
-  public void resetSettings() {
-    servers().forEach(VigilServer::resetSettings);
+  /** {@linkplain VigilServer#reset Resets} every node of a healed cluster, and undoes failovers. */
+  public void reset() {
+    for (Shard shard : shards) {
+      VigilServer primary = ownerOf(shard.firstSlot());
+      if (primary != shard.servers().getFirst()) {
+        shard.servers().getFirst().call("CLUSTER", "FAILOVER");
+        awaitFailover(primary, LONGEST_START);
+        heal(LONGEST_START);
+      }
+    }
+    VigilServer.reset(servers(), this::clear);
   }
 
   /** Stops all nodes and discards their data. Idempotent. */

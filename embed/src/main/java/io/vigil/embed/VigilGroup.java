@@ -246,9 +246,35 @@ public final class VigilGroup implements AutoCloseable {
     manager.clear(servers);
   }
 
-  /** Calls {@link VigilServer#resetSettings} on every server. */
-  public void resetSettings() {
+  /**
+   * {@linkplain VigilServer#reset Resets} every server of a healed group. With Sentinels, the first
+   * server becomes the primary again.
+   *
+   * @throws VigilException if that fails, or the group has switched sites
+   */
+  public void reset() {
+    if (activeSite().equals("west")) {
+      throw new VigilException("a reset cannot undo a switch of sites");
+    }
+    if (!plan.isSelfManaged() && primary() != servers.getFirst()) {
+      failBack();
+    }
+    VigilServer.reset(servers, this::clear);
+  }
+
+  private void failBack() {
     servers.forEach(VigilServer::resetSettings);
+    servers.getFirst().call("CONFIG", "SET", "replica-priority", "1");
+    // The Sentinels may choose before they have read the new priority.
+    for (int attempt = 0; attempt < 3; attempt++) {
+      sentinels.forEach(each -> each.tell(node -> node.sentinel().lookNow(name())));
+      failover();
+      heal(LONGEST_START);
+      if (primary() == servers.getFirst()) {
+        return;
+      }
+    }
+    throw new VigilException("the first server of " + name() + " did not become the primary");
   }
 
   /** Stops all nodes and discards their data. Idempotent. */

@@ -32,12 +32,16 @@ import java.util.function.Predicate;
 public final class VigilServer extends VigilNode {
   private final Life first;
 
+  /** Null if it has a directory. */
+  private final MemoryDisk disk;
+
   /** Null unless it is in a self-managed group, where any server stands for all the data. */
   volatile GroupManager group;
 
   VigilServer(Blueprint blueprint, Life life) {
     super(blueprint, life);
     first = life;
+    disk = blueprint.disk();
   }
 
   /** Starts an empty server on a free loopback port, without persistence. */
@@ -88,11 +92,56 @@ public final class VigilServer extends VigilNode {
   }
 
   /**
-   * Undoes what CONFIG SET and ACL commands have changed since the first start, except for {@code
-   * notify-keyspace-events}. For a member of a group, use {@link VigilGroup#resetSettings}.
+   * Prepares the server for another test class, without closing connections. It {@linkplain #clear
+   * clears} the data and statistics, and restores the initial users and all settings except {@code
+   * notify-keyspace-events}. For a member of a group, use {@link VigilGroup#reset}.
    */
-  public void resetSettings() {
-    initialSettings().restore(this, group == null || group.primary() == this);
+  public void reset() {
+    reset(List.of(this), this::clear);
+  }
+
+  static void reset(List<VigilServer> servers, Runnable clear) {
+    servers.forEach(VigilServer::resetSettings);
+    clear.run();
+    for (VigilServer server : servers) {
+      server.resetFiles();
+      server.tell(VigilServer::resetStatistics);
+    }
+  }
+
+  private static void resetStatistics(Node node) {
+    node.observed().reset();
+    node.observed().slowLog.reset();
+    node.observed().latency.reset();
+    node.access().log().clear();
+  }
+
+  void resetSettings() {
+    initialSettings().restore(this, ownsSharedSettings());
+  }
+
+  private boolean ownsSharedSettings() {
+    return group == null || group.primary() == this;
+  }
+
+  /** Otherwise a restart would bring back what an earlier test has saved. */
+  private void resetFiles() {
+    if (disk == null) {
+      return;
+    }
+    if (disk.wasReplaced(Blueprint.FILE)) {
+      callUnlessRenamed("CONFIG", "REWRITE");
+    }
+    if (disk.exists(initialSettings().values().get("aclfile")) && ownsSharedSettings()) {
+      callUnlessRenamed("ACL", "SAVE");
+    }
+    disk.delete(initialSettings().values().get("dbfilename"));
+  }
+
+  private void callUnlessRenamed(String... words) {
+    if (Waiting.answer(ask(node -> node.services().table().named(words[0]) != null))) {
+      call(words);
+    }
   }
 
   InitialSettings initialSettings() {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.Jedis;
@@ -40,6 +43,9 @@ class EffectsTest {
                 .set("user", "app", "on", ">x", "~a*", "+get", "(~b*", "+set)")
                 .start();
         Jedis client = client(group.primary())) {
+      try (Jedis replica = client(group.replicas().getFirst())) {
+        replica.configRewrite();
+      }
       List<String> users = client.aclList();
       client.set("name", "vigil");
       client.configSet("maxmemory-policy", "allkeys-lru");
@@ -48,7 +54,8 @@ class EffectsTest {
       client.aclSetUser("extra");
 
       group.replicas().getFirst().clear();
-      group.resetSettings();
+      assertThat(client.dbSize()).isZero();
+      group.reset();
 
       try (Jedis next = client(group.primary())) {
         assertThat(next.dbSize()).isZero();
@@ -60,16 +67,38 @@ class EffectsTest {
 
   @Test
   @Tag("extended")
-  void aFailoverIsNotASettingToReset() {
+  void aResetUndoesFailovers() {
     try (VigilGroup group = VigilGroup.start();
         VigilCluster cluster = VigilCluster.start()) {
-      VigilServer next = group.failover();
-      group.resetSettings();
-      cluster.resetSettings();
-      try (Jedis client = client(next)) {
+      VigilServer first = group.primary();
+      group.failover();
+      List<VigilServer> primaries = cluster.primaries();
+      primaries.getFirst().kill();
+      cluster.heal(Duration.ofMinutes(1));
+      group.reset();
+      cluster.reset();
+      assertThat(cluster.primaries()).isEqualTo(primaries);
+      try (Jedis client = client(first)) {
         assertThat(client.incr("n")).isOne();
       }
       assertThatThrownBy(group::proxy).hasMessageContaining("selfManaged()");
+    }
+  }
+
+  @Test
+  void aResetSkipsRenamedCommandsAndRestoresSavedUsers(@TempDir Path folder) throws Exception {
+    Path users = Files.writeString(folder.resolve("users.acl"), "user app on >x\n");
+    try (VigilServer server =
+            VigilServer.builder()
+                .set("rename-command", "CONFIG", "")
+                .set("aclfile", users.toString())
+                .start();
+        Jedis client = client(server)) {
+      client.aclDelUser("app");
+      client.aclSave();
+      server.reset();
+      client.aclLoad();
+      assertThat(client.aclUsers()).contains("app");
     }
   }
 

@@ -71,9 +71,11 @@ class VigilProxyTest {
       assertThat(group.primaryOf("a")).isNotSameAs(group.primaryOf("b"));
       countThrough(group, () -> killInTurn(group, group.primaries()));
       assertThat(group.proxy().awaitPrimaries(PATIENCE)).hasSize(2);
-      group.resetSettings();
       group.servers().getLast().clear();
       assertThat(client.dbSize()).isZero();
+      client.incr("a");
+      group.reset();
+      assertThat(client.incr("a")).isOne();
     }
   }
 
@@ -92,6 +94,7 @@ class VigilProxyTest {
             group.awaitFailover(former, PATIENCE);
           });
       assertThat(group.activeSite()).isEqualTo("west");
+      assertThatThrownBy(group::reset).hasMessageContaining("switch of sites");
     }
   }
 

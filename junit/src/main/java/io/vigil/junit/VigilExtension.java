@@ -48,7 +48,7 @@ public final class VigilExtension<T extends AutoCloseable>
       BooleanSupplier exclusive,
       Consumer<T> heal,
       Consumer<T> clear,
-      Consumer<T> resetSettings) {}
+      Consumer<T> reset) {}
 
   private final Kind<T> kind;
   private final Class<?> owner = SuiteScope.initializingClass();
@@ -80,7 +80,7 @@ public final class VigilExtension<T extends AutoCloseable>
             builder::isExclusive,
             VigilExtension::heal,
             VigilServer::clear,
-            VigilServer::resetSettings));
+            VigilServer::reset));
   }
 
   /** Provides a group with the defaults of {@link VigilGroup#start()}. */
@@ -96,7 +96,7 @@ public final class VigilExtension<T extends AutoCloseable>
             () -> false,
             group -> group.heal(LONGEST_HEALING),
             VigilGroup::clear,
-            VigilGroup::resetSettings));
+            VigilGroup::reset));
   }
 
   /**
@@ -120,7 +120,7 @@ public final class VigilExtension<T extends AutoCloseable>
             () -> false,
             cluster -> cluster.heal(LONGEST_HEALING),
             VigilCluster::clear,
-            VigilCluster::resetSettings));
+            VigilCluster::reset));
   }
 
   private static void heal(VigilServer server) {
@@ -205,8 +205,7 @@ public final class VigilExtension<T extends AutoCloseable>
     try {
       kind.heal.accept(running);
       if (clears) {
-        kind.resetSettings.accept(running);
-        kind.clear.accept(running);
+        kind.reset.accept(running);
       }
     } catch (VigilException e) {
       System.getLogger("io.vigil")

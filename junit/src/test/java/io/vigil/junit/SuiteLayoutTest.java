@@ -57,10 +57,18 @@ class SuiteLayoutTest {
     @RegisterExtension static final VigilExtension<VigilServer> vigil = VigilExtension.server();
 
     @Test
-    void leavesDataAndAPassword() {
+    void leavesDataStatisticsFilesAndAPassword() {
       try (Jedis client = client(vigil)) {
+        assertThat(client.info("commandstats")).doesNotContain("incr");
+        assertThat(client.slowlogGet()).noneMatch(entry -> entry.getArgs().contains("INCR"));
+      }
+      vigil.get().restart();
+      try (Jedis client = client(vigil)) {
+        client.configSet("slowlog-log-slower-than", "0");
         assertThat(client.incr("n")).isOne();
+        client.save();
         client.configSet("requirepass", "secret");
+        client.configRewrite();
       }
     }
   }
