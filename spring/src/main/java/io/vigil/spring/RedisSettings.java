@@ -17,6 +17,11 @@ record RedisSettings(
   /** Lettuce's default. Those of Jedis and Redisson can end before a failover does. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
+  /** Removing only the URL would silently move the application to database 0. */
+  private static final String URL_ADVICE =
+      ", and move its other parts to spring.data.redis.database, username, password and"
+          + " ssl.enabled.";
+
   record Ssl(Boolean enabled, String bundle) {
     boolean isOn() {
       return enabled == null ? StringUtils.hasText(bundle) : enabled;
@@ -45,7 +50,7 @@ record RedisSettings(
                 + source
                 + ", which chooses the server. Remove "
                 + name
-                + ".");
+                + (name.endsWith(".url") ? URL_ADVICE : "."));
       }
     }
   }

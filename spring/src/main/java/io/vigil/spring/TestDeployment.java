@@ -7,6 +7,9 @@ import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
@@ -22,14 +25,23 @@ final class TestDeployment implements AutoCloseable {
 
   private final EmbeddedVigil options;
   private final RedisSettings redis;
+  private final ApplicationContext context;
+  private final Duration clientTimeout;
   private int runningTests;
 
-  TestDeployment(EmbeddedVigil options, Environment environment) {
+  TestDeployment(EmbeddedVigil options, ApplicationContext context) {
+    this.context = context;
+    Environment environment = context.getEnvironment();
     RedisSettings.refuse(environment, "@EmbeddedVigil", ClientConfiguration.REDISSON_ROUTES);
     this.options = options;
     this.redis = RedisSettings.of(environment);
+    this.clientTimeout =
+        Binder.get(environment).bind("vigil.client-timeout", Duration.class).orElse(Duration.ZERO);
     if (options.group()) {
       VigilGroup.Builder builder = VigilGroup.builder().selfManaged();
+      if (!clientTimeout.isZero()) {
+        builder.set("vigil-group-client-timeout", Long.toString(clientTimeout.toMillis()));
+      }
       configure(builder::set, builder::password);
       group = builder.start();
       server = null;
@@ -80,7 +92,7 @@ final class TestDeployment implements AutoCloseable {
   Endpoint endpoint() {
     return group == null
         ? Endpoint.of(server, redis)
-        : Endpoint.of(group.proxy(), redis, Duration.ZERO);
+        : Endpoint.of(group.proxy(), redis, clientTimeout);
   }
 
   synchronized void beforeTest() {
@@ -104,6 +116,18 @@ final class TestDeployment implements AutoCloseable {
       server.resume();
     } else {
       server.restart();
+      renewJedisPools();
+    }
+  }
+
+  /** Unlike the other clients, Jedis would give a dead connection to the next test. */
+  private void renewJedisPools() {
+    for (Lifecycle bean : context.getBeansOfType(Lifecycle.class, false, false).values()) {
+      // By name, because Jedis may not be on the class path.
+      if (bean.getClass().getName().endsWith(".JedisConnectionFactory") && bean.isRunning()) {
+        bean.stop();
+        bean.start();
+      }
     }
   }
 

@@ -22,6 +22,7 @@ import redis.clients.jedis.Jedis;
 @SpringBootTest(
     properties = {
       "vigil.nodes=127.0.0.1:1",
+      "vigil.client-timeout=20s",
       "spring.data.redis.ssl.enabled=true",
       "spring.data.redis.url=rediss://127.0.0.1:1",
       "spring.data.redis.username=app",
@@ -65,6 +66,7 @@ class EmbeddedVigilTest {
       String version = "return redis.REDIS_VERSION";
       assertThat(alone.eval(version)).isEqualTo(grouped.eval(version));
       assertThat(grouped.configGet("maxmemory-policy")).containsValue("allkeys-lru");
+      assertThat(grouped.configGet("vigil-group-client-timeout")).containsValue("20000");
     }
     first.markApplicationContextDirty(null);
     assertThat(server.isRunning()).isFalse();

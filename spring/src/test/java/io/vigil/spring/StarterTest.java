@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
@@ -152,16 +153,16 @@ class StarterTest {
     }
   }
 
-  @Test
-  void leftoverSentinelPropertiesAreRefused() {
+  @ParameterizedTest
+  @CsvSource({
+    "sentinel.master=mymaster, Remove spring.data.redis.sentinel",
+    "url=redis://localhost:1/3, spring.data.redis.database"
+  })
+  void leftoverRoutesAreRefusedWithAdvice(String property, String advice) {
     new ApplicationContextRunner()
         .withUserConfiguration(Application.class)
-        .withPropertyValues(ABSENT, "spring.data.redis.sentinel.master=mymaster")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("Remove spring.data.redis.sentinel"));
+        .withPropertyValues(ABSENT, "spring.data.redis." + property)
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining(advice));
   }
 
   @Test
