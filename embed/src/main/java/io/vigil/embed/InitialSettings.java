@@ -2,19 +2,14 @@ package io.vigil.embed;
 
 import io.vigil.core.config.Directive;
 import io.vigil.core.node.Node;
+import io.vigil.core.pubsub.PubSub;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** The values of a server's directives and the rules of its users, by name, when it started. */
 record InitialSettings(Map<String, String> values, Map<String, String> users) {
-  /**
-   * The role is not a setting, and Spring turns keyspace events on only once for a cached context.
-   */
-  private static final Set<String> KEPT = Set.of("replicaof", "notify-keyspace-events");
-
   static InitialSettings of(Node node) {
     Map<String, String> values = new LinkedHashMap<>();
     node.sessions().settings().all().forEach(each -> values.put(each.name(), each.text()));
@@ -42,12 +37,21 @@ record InitialSettings(Map<String, String> values, Map<String, String> users) {
     for (Directive directive : node.sessions().settings().all()) {
       String initial = values.get(directive.name());
       if (!initial.equals(directive.text())
-          && !KEPT.contains(directive.name())
+          && !isKept(directive, node)
           && (shared || !directive.isGroupWide())) {
         commands.add(new String[] {"CONFIG", "SET", directive.name(), initial});
       }
     }
     return commands;
+  }
+
+  /** The role is no setting. A cached Spring context listens to events that it turned on once. */
+  private static boolean isKept(Directive directive, Node node) {
+    return switch (directive.name()) {
+      case "replicaof" -> true;
+      case "notify-keyspace-events" -> node.services().pubSub().names(PubSub.Kind.PATTERN) > 0;
+      default -> false;
+    };
   }
 
   private List<String[]> aclCommands(Node node) {

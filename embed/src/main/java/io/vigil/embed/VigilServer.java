@@ -93,8 +93,9 @@ public final class VigilServer extends VigilNode {
 
   /**
    * Prepares the server for another test class, without closing connections. It {@linkplain #clear
-   * clears} the data and statistics, and restores the initial users and all settings except {@code
-   * notify-keyspace-events}. For a member of a group, use {@link VigilGroup#reset}.
+   * clears} the data and statistics, and restores the initial users and settings. Keyspace events
+   * stay on while a client subscribes to a pattern. For a member of a group, use {@link
+   * VigilGroup#reset}.
    */
   public void reset() {
     reset(List.of(this), this::clear);

@@ -57,7 +57,7 @@ final class Waiting {
 
   private static <T> T get(CompletableFuture<T> awaited, Duration atMost) throws TimeoutException {
     try {
-      return awaited.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
+      return awaited.get(TimeUnit.NANOSECONDS.convert(atMost), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new VigilException("interrupted while waiting for a node", e);
@@ -71,7 +71,7 @@ final class Waiting {
     private final long endNanos;
 
     Deadline(Duration atMost) {
-      endNanos = System.nanoTime() + atMost.toNanos();
+      endNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(atMost);
     }
 
     Duration left() {
