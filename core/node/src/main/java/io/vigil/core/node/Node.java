@@ -193,7 +193,6 @@ public final class Node {
     replication =
         new Replication(services, propagation, stream, persistence, aof, data, loading, execution);
     replication.fitness.bind(mode);
-    replication.graphRequests(search::graphWanted);
     migrate = newMigrate();
     shared = settings.sharesState() ? newSharedState() : null;
     importEntry = shared == null ? newImportEntry() : null;
@@ -433,6 +432,7 @@ public final class Node {
   }
 
   private void bindReplication(Aftermath aftermath) {
+    replication.graphRequests(search::graphWanted);
     core.gate(replication.gate);
     aftermath.gate(replication.gate);
     effects.gate(replication.gate);
