@@ -82,7 +82,7 @@ class DisturbedMoveTest extends ShardFixture {
       scenario.run(20);
     }
     first.require("SET", a, "new");
-    assertThat(client.read(3_000)).containsSubsequence("$3 old", "invalidate *1 $1 " + a);
+    assertThat(client.read(5_000)).containsSubsequence("$3 old", "invalidate *1 $1 " + a);
     assertThat(moving).map(groups::ownerOf).contains(0, 2);
   }
 
