@@ -139,6 +139,48 @@ class LastCopyRolloutTest {
     assertKeyIsKept();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLastHolderWaitsForNewMachinesAtTheOldAddresses(boolean newPorts) {
+    start("memory");
+    SimMachine last =
+        roll(
+            group.nodes(),
+            node -> {
+              ways(node.wipe()).forEach(scenario.network::cut);
+              scenario.run(15_000);
+              ways(node).forEach(scenario.network::mend);
+              if (newPorts) {
+                changePorts(node);
+              } else {
+                scenario.network.failNewConnections(ways(node), SimNetwork.DialFailure.REFUSED);
+              }
+            });
+    assertThat(last).isSameAs(group.node(2));
+    assertThat(last.node().keyspace().size()).isEqualTo(1);
+
+    scenario.network.heal();
+    for (SimMachine node : group.others(last)) {
+      node.kill().config(last.config()).start();
+    }
+    scenario.await("its end", 60_000, () -> !last.isAlive());
+    last.wipe().start();
+    assertKeyIsKept();
+  }
+
+  @Test
+  void anEarlierOutageDoesNotHoldUpASlowStop() {
+    start("memory");
+    ways(group.node(1)).forEach(scenario.network::cut);
+    scenario.run(15_000);
+    scenario.network.heal();
+    assertKeyIsKept();
+    for (SimMachine node : group.nodes()) {
+      scenario.run(20_000);
+      assertThat(stops(node)).isTrue();
+    }
+  }
+
   @Test
   void aSlowRolloutOfARejectingFirewallStopsBeforeTheLastHolder() {
     start("memory");

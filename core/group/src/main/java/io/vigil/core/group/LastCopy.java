@@ -123,8 +123,9 @@ public final class LastCopy {
   }
 
   /**
-   * True if the others have left at the pace of a rollout, and the last one's machine is gone.
-   * Nodes that all vanish at once and unannounced are behind a partition, and keep their data.
+   * True if the others have left at the pace of a rollout, and the last one's machine has gone,
+   * even if another has taken its address. Nodes that all vanish at once and unannounced are behind
+   * a partition, and keep their data.
    */
   private boolean othersMayBeReplaced() {
     List<Peer> left =
@@ -132,7 +133,7 @@ public final class LastCopy {
             .filter(peer -> isOther(peer) && !peer.id().isEmpty())
             .sorted(Comparator.comparingLong(peer -> peer.contact().heardMs()))
             .toList();
-    if (left.isEmpty() || Presence.of(left.getLast()) != Presence.UNREACHABLE) {
+    if (left.isEmpty() || !roster.hasVanished(left.getLast())) {
       return false;
     }
     long lastMs = left.getLast().contact().heardMs();

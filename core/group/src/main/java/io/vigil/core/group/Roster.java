@@ -25,6 +25,7 @@ final class Roster {
   private final Map<String, Long> askedMs = new LinkedHashMap<>();
 
   private final Set<Address> down = new LinkedHashSet<>();
+  private final Set<Address> vanished = new LinkedHashSet<>();
   private List<Peer> peers = List.of();
 
   /** The listed address at which this process has answered itself. */
@@ -190,7 +191,16 @@ final class Roster {
         group.log.notice("The node " + peer.address() + " replies again.");
         group.report(GroupEvent.Kind.MEMBER_UP, peer.address(), "");
       }
+      if (Presence.of(peer) == Presence.UNREACHABLE) {
+        vanished.add(peer.address());
+      }
     }
+    vanished.retainAll(down);
+  }
+
+  /** True if the peer's machine has been unreachable at some time since its last reply. */
+  boolean hasVanished(Peer peer) {
+    return vanished.contains(peer.address());
   }
 
   static String cause(Peer peer) {
