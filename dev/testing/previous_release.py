@@ -91,6 +91,8 @@ def run(clone: Path, release: Path, name: str, methods: list[str]) -> str:
     sources = release / "tests/it/src/test/java"
     [source] = sources.rglob(f"{name}.java")
     jars = sorted((release / (release / "target/built").read_text().splitlines()[0]).glob("*.jar"))
+    if "import io.vigil.embed." in source.read_text(encoding="utf-8"):
+        jars = []  # Embedded nodes must be this build's, whose modules are among the libraries.
     libraries = Path("tests/it/target/test.classpath").read_text().strip()
     launcher = Path("target/junit-platform-console-standalone.jar").absolute()
     class_path = ":".join(map(str, [clone / "classes", *jars, libraries, launcher]))
