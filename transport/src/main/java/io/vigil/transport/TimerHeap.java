@@ -3,6 +3,8 @@ package io.vigil.transport;
 import io.vigil.core.env.Timers;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The timers of a node: a binary heap ordered by deadline, then by the order of setting, so that
@@ -14,6 +16,9 @@ final class TimerHeap implements Timers {
   private Entry[] heap = new Entry[32];
   private int size;
   private long sequence;
+
+  /** The next deadline of the periodic tasks, by their period. */
+  private final Map<Long, Long> nextTicks = new HashMap<>();
 
   /** The root, published only while the heap is in order. */
   private volatile Entry first;
@@ -55,7 +60,22 @@ final class TimerHeap implements Timers {
   @Override
   public Timer schedule(long delayMs, Runnable action) {
     long delayNanos = Math.min(Math.max(delayMs, 0), Long.MAX_VALUE / 4_000_000) * 1_000_000;
-    Entry entry = new Entry(System.nanoTime() + delayNanos, sequence++, action);
+    return add(System.nanoTime() + delayNanos, action);
+  }
+
+  @Override
+  public Timer scheduleTick(long periodMs, Runnable action) {
+    long now = System.nanoTime();
+    Long next = nextTicks.get(periodMs);
+    if (next == null || next - now <= 0) {
+      next = now + periodMs * 1_000_000;
+      nextTicks.put(periodMs, next);
+    }
+    return add(next, action);
+  }
+
+  private Timer add(long deadlineNanos, Runnable action) {
+    Entry entry = new Entry(deadlineNanos, sequence++, action);
     if (size == heap.length) {
       heap = Arrays.copyOf(heap, size * 2);
     }

@@ -50,7 +50,7 @@ final class Scenario {
   /** The memory for data of each new process. */
   long dataLimitBytes = SimProcess.DATA_LIMIT_BYTES;
 
-  private final long seed;
+  final long seed;
 
   /** By machine, in place of {@link #dataLimitBytes}. */
   final Map<String, Long> dataLimits = new LinkedHashMap<>();

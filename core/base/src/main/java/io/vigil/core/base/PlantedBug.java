@@ -135,6 +135,9 @@ public enum PlantedBug {
   SICK_PRIMARY_KEEPS_ROLE,
   /** Every voter that answers heartbeats counts as healthy. */
   HEARTBEATS_PROVE_HEALTH,
+
+  /** A steady node of a group skips its steps although their inputs have changed. */
+  STEADY_NODE_IGNORES_CHANGES,
   /** An ordinary election can outbid CONSISTENCY ACCEPT-LOSS. */
   FORCED_PROMOTION_OUTBID;
 

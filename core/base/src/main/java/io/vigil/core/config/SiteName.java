@@ -10,7 +10,7 @@ public final class SiteName {
 
   /** The empty name means no site. */
   public static boolean isValid(String name) {
-    return VALID.matcher(name).matches();
+    return name.isEmpty() || VALID.matcher(name).matches();
   }
 
   static String check(String name) {

@@ -8,6 +8,14 @@ public interface Timers {
    */
   Timer schedule(long delayMs, Runnable action);
 
+  /**
+   * Schedules the next run of a periodic task. Tasks with the same period may be run together, so
+   * that an idle process wakes once for all of them. A run that joins the others comes early.
+   */
+  default Timer scheduleTick(long periodMs, Runnable action) {
+    return schedule(periodMs, action);
+  }
+
   /** Runs a step of background work without delay, but after the replies that are ready by then. */
   default void afterOutput(Runnable step) {
     schedule(0, step);

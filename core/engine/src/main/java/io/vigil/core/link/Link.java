@@ -10,8 +10,8 @@ import io.vigil.core.env.IoError;
 import io.vigil.core.env.Network.ConnectTarget;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.resp.ReplyReader;
+import io.vigil.core.resp.ReplyWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -239,10 +239,15 @@ public abstract class Link implements ConnectionEvents {
 
   /** Sends a command in ISO 8859-1, one byte per character. */
   public final void sendCommand(String... arguments) {
-    sendCommand(
-        Arrays.stream(arguments)
-            .map(argument -> argument.getBytes(StandardCharsets.ISO_8859_1))
-            .toArray(byte[][]::new));
+    if (closed) {
+      return;
+    }
+    ReplyWriter out = new ReplyWriter(connection.output());
+    out.array(arguments.length);
+    for (String argument : arguments) {
+      out.bulk(argument);
+    }
+    connection.flush();
   }
 
   public final void sendCommand(byte[]... arguments) {

@@ -470,7 +470,7 @@ public final class Forwarding
   }
 
   private void tick() {
-    timer = env.timers().schedule(TICK_MS, this::tick);
+    timer = env.timers().scheduleTick(TICK_MS, this::tick);
     relayed.tick();
     own.tick(serving.committedOffset());
   }

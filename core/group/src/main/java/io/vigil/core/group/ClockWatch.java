@@ -20,11 +20,15 @@ final class ClockWatch {
   /** A smaller view is usually still growing, so all listed nodes count. */
   private static final int MIN_VOTERS = 3;
 
+  private static final long JITTER_MS = 5;
+
   private final Group group;
   private final GroupClock clock;
   private final Set<Address> wrong = new LinkedHashSet<>();
   private boolean tied;
   private long tiedSinceMs;
+  private long offsetMs;
+  private boolean moved;
 
   ClockWatch(Group group, GroupClock clock) {
     this.group = group;
@@ -57,6 +61,17 @@ final class ClockWatch {
     tiedSinceMs = tied ? tiedSinceMs : group.nowMs();
     tied = !clock.isEstablished() && votes.size() >= majority;
     offsetsMs().forEach(this::report);
+    moved = !isQuiet();
+    offsetMs = reading().offsetMs();
+  }
+
+  boolean isSettled() {
+    return clock.isEstablished() && !moved;
+  }
+
+  /** False if this node's clock or the group's time has been set since the last step. */
+  boolean isQuiet() {
+    return Math.abs(reading().offsetMs() - offsetMs) <= JITTER_MS;
   }
 
   /** What the fastest of the other nodes' clocks shows now, by its last reply; 0 without any. */
@@ -79,7 +94,8 @@ final class ClockWatch {
 
   /** The peer has read its clock between request and reply. All three times are rounded down. */
   private static Origin originOf(Peer peer, long wallMs) {
-    return new Origin(wallMs - peer.contact().heardMs() - 1, wallMs - peer.contact().askedMs() + 1);
+    return new Origin(
+        wallMs - peer.contact().reportHeardMs() - 1, wallMs - peer.contact().reportAskedMs() + 1);
   }
 
   /** True if an election should wait. TTLs set by a clock that is behind would end early. */

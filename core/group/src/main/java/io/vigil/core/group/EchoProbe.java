@@ -82,6 +82,11 @@ final class EchoProbe implements RespLink.Events {
     return path;
   }
 
+  /** True if {@link #step} has a test to begin or to watch, or a failure to report. */
+  boolean isDue() {
+    return nowMs() >= dueMs || failedOnce;
+  }
+
   /** Slow commands, here or there, are no fault of the path. */
   private long waitedMs(long sinceMs) {
     return TIMEOUT_MS - controls.leftMs(TIMEOUT_MS, Math.max(sinceMs, controls.busyMs(peerId)));

@@ -5,6 +5,7 @@ import static io.vigil.core.group.GroupSites.seconds;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
+import io.vigil.core.consensus.SteadyState;
 import io.vigil.core.consensus.View;
 import io.vigil.core.group.health.Defect;
 import io.vigil.core.group.health.SpareVerdict;
@@ -141,6 +142,28 @@ public final class GroupHealth {
     unfitToLead = current.isUnfitToLead(ownKey());
     review(current.defectOf(ownKey()), nowMs);
     group.sickPrimary.step(current, mayAct);
+  }
+
+  /** See {@link GroupManager#isSettled}. */
+  boolean isSettled() {
+    return verdict.defects().isEmpty()
+        && vitals.flags().isEmpty()
+        && vitals.alarms() == 0
+        && !group.sickPrimary.hasTrouble();
+  }
+
+  boolean isQuiet() {
+    return own.isQuiet();
+  }
+
+  /** Replies cause a step sooner, unless the node is alone. */
+  boolean isStepDue() {
+    return own.hasProbeDue() || group.nowMs() - measuredMs > 2 * SteadyState.REPORT_MS;
+  }
+
+  void stepSkipped() {
+    wellMs = group.nowMs();
+    own.sampleLog();
   }
 
   private Vitals primaryVitals() {

@@ -6,6 +6,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.Objection;
+import io.vigil.core.consensus.Renewal;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
@@ -73,6 +74,51 @@ final class GroupManager implements Manager {
     long untilMs = Math.min(heartbeatMs(), group.watch.leftMs());
     long wakeMs = Math.min(nowMs + untilMs, group.nomination.dueMs());
     wakeAt(wakeMs > nowMs ? wakeMs : nowMs + heartbeatMs(), nowMs);
+  }
+
+  /**
+   * Sites measure their lag by the whole heartbeats, and a short timeout needs steps of its own.
+   */
+  @Override
+  public boolean isSettled() {
+    View view = group.view();
+    return heartbeatMs() == Consensus.TICK_MS
+        && site().isEmpty()
+        && group.self() != null
+        && group.primary() != null
+        && group.consensus().isVoter()
+        && !group.provenance.isApart()
+        && !group.roster.any(peer -> !peer.isMember() || !view.contains(peer.id()))
+        && group.clocks.isSettled()
+        && group.health.isSettled()
+        && group.planned.isSettled();
+  }
+
+  @Override
+  public boolean isQuiet() {
+    return !group.replication.service.isShuttingDown()
+        && !group.planned.isUnderWay()
+        && group.clocks.isQuiet()
+        && group.health.isQuiet();
+  }
+
+  @Override
+  public boolean isStepDue() {
+    return group.health.isStepDue();
+  }
+
+  @Override
+  public void stepSkipped() {
+    group.copy.step();
+    group.health.stepSkipped();
+    group.memory.step.run();
+    group.sharding.review.run();
+  }
+
+  @Override
+  public void renewed(Address from, Renewal renewal) {
+    group.roster.heard(from, renewal.offset());
+    group.identities.renewed(from, renewal.acknowledged());
   }
 
   private void wakeAt(long wakeMs, long nowMs) {
@@ -223,6 +269,7 @@ final class GroupManager implements Manager {
 
   @Override
   public boolean replied(Address from, Status reply) {
+    group.roster.reported(from, reply);
     return group.identities.replied(from, reply) && accepts(reply);
   }
 

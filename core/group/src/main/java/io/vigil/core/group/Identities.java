@@ -93,6 +93,13 @@ final class Identities {
     return true;
   }
 
+  void renewed(Address from, LogPosition acknowledged) {
+    Seen last = seen.get(from);
+    if (last != null && acknowledged.isAfter(last.acknowledged())) {
+      seen.put(from, new Seen(last.status(), last.runId(), acknowledged));
+    }
+  }
+
   /** Why the sender of this reply counts for nothing; null if it does. */
   String objectionToReply(Status reply) {
     Introduction told = Introduction.of(reply);

@@ -56,15 +56,15 @@ public final class OwnCopy {
     if (group.consensus().isServing() || (linked && group.outside.followsOutsider())) {
       currentAtMs = nowMs;
     } else if (linked && group.watch.leader() != null) {
-      follow(group.watch.leader(), nowMs);
+      follow(group.roster.progressOf(group.watch.leader()));
     }
   }
 
-  private void follow(Peer primary, long nowMs) {
+  private void follow(Roster.Progress primary) {
     if (reachGoal() || goalEpoch != group.watch.epoch()) {
       goalEpoch = group.watch.epoch();
-      goalOffset = primary.heartbeat().offset();
-      goalMs = nowMs - primary.silentMs();
+      goalOffset = primary.offset();
+      goalMs = primary.atMs();
       reachGoal();
     }
   }

@@ -20,6 +20,9 @@ final class OwnVitals {
   /** A relay that has redialed takes up to this long to be stuck again. */
   private static final long REDIAL_MS = 1_500;
 
+  private static final long QUIET_MS = 100;
+  private static final long QUIET_DELAY_MS = 10;
+
   final SpeedMonitor speed;
   LongSupplier forwardingDelayMs = () -> 0;
   private final Group group;
@@ -55,10 +58,10 @@ final class OwnVitals {
     }
     measureRate();
     Leadership leadership = group.consensus().leadership();
+    boolean occupied = fitness.isHeldUp() || group.controls().owesAcknowledgement(lastOffset);
+    sampleLog();
     Map<String, Long> lagsMs = leadership == null ? Collections.emptyMap() : lagsMs(leadership);
     long commitDelayMs = leadership == null ? 0 : ageMs(leadership.committedOffset());
-    boolean occupied = fitness.isHeldUp() || group.controls().owesAcknowledgement(lastOffset);
-    lastOffset = group.offset();
     String flags =
         flag(Vitals.DISK_FAILS, fitness.hasDiskError() || (voterFile != null && disk.fails()))
             + flag(Vitals.OCCUPIED, occupied)
@@ -75,6 +78,26 @@ final class OwnVitals {
         paths,
         commitDelayMs,
         lagsMs);
+  }
+
+  /** True while all of this node's figures are far from those that count against it. */
+  boolean isQuiet() {
+    return !fitness.hasDiskError()
+        && !disk.fails()
+        && !fitness.isHeldUp()
+        && !fitness.isPaused()
+        && (group.consensus().isServing() || forwardingDelayMs.getAsLong() < QUIET_MS)
+        && Math.max(fitness.fsyncMs(), speed.fsync().peakMs()) < QUIET_MS
+        && speed.delay().sustainedMs() < QUIET_DELAY_MS;
+  }
+
+  boolean hasProbeDue() {
+    for (EchoProbe probe : probes.values()) {
+      if (probe.isDue()) {
+        return true;
+      }
+    }
+    return disk.isDue() && group.controls().voterFile() != null;
   }
 
   private static String flag(char letter, boolean set) {
@@ -101,13 +124,22 @@ final class OwnVitals {
     }
   }
 
-  private Map<String, Long> lagsMs(Leadership leadership) {
+  /** Call on each tick, since ages are only as exact as these samples. */
+  void sampleLog() {
+    lastOffset = group.offset();
+    Leadership leadership = group.consensus().leadership();
+    if (leadership == null) {
+      return;
+    }
     if (timelineEpoch != leadership.epoch()) {
       timelineEpoch = leadership.epoch();
       timeline = new LogTimeline();
       electedMs = group.nowMs();
     }
     timeline.add(new LogPosition(timelineEpoch, group.offset()), group.nowMs());
+  }
+
+  private Map<String, Long> lagsMs(Leadership leadership) {
     Map<String, Long> lagsMs = new LinkedHashMap<>();
     for (View.Voter voter : group.view().voters()) {
       if (leadership.hasCaughtUp(voter.id())) {

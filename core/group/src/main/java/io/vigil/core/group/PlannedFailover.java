@@ -85,11 +85,26 @@ public final class PlannedFailover {
     return peer != null && peer.isMember() && peer.heartbeat().vitals().has(Vitals.QUARANTINED);
   }
 
+  boolean isUnderWay() {
+    return handOver.isActive() || relay != null;
+  }
+
+  /** False if this node has to hand over once a successor is ready. */
+  boolean isSettled() {
+    boolean failsBack = group.settings.vigilGroupFailback.get();
+    long own = Nomination.preference(group.priority());
+    return !group.view().isRemoved(group.controls().id())
+        && !(group.consensus().isServing()
+            && (failsBack || group.priority() == 0)
+            && group.roster.anyMember(
+                peer -> Nomination.preference(peer.heartbeat().priority()) < own));
+  }
+
   // ---- on request
 
   /** The error reply if no hand-over is possible as far as this node knows; otherwise null. */
   public String obstacle() {
-    if (handOver.isActive() || relay != null) {
+    if (isUnderWay()) {
       return IN_PROGRESS;
     }
     boolean possible =

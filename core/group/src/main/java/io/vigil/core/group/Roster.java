@@ -24,9 +24,16 @@ final class Roster {
   /** When each known node last sent a heartbeat of its own, by voter id. */
   private final Map<String, Long> askedMs = new LinkedHashMap<>();
 
+  /** A peer's log had this length at that time. */
+  record Progress(long offset, long atMs) {}
+
+  /** From each peer's last reply, which in a steady group is newer than the last step. */
+  private final Map<Address, Progress> progress = new LinkedHashMap<>();
+
   private final Set<Address> down = new LinkedHashSet<>();
   private final Set<Address> vanished = new LinkedHashSet<>();
   private List<Peer> peers = List.of();
+  private long refreshedMs;
 
   /** The listed address at which this process has answered itself. */
   private Address found;
@@ -103,6 +110,23 @@ final class Roster {
     }
   }
 
+  void heard(Address from, long offset) {
+    progress.put(from, new Progress(offset, group.nowMs()));
+  }
+
+  void reported(Address from, Status reply) {
+    Heartbeat said = heartbeatOf(reply);
+    if (said != null) {
+      heard(from, said.offset());
+    }
+  }
+
+  /** Only for a peer with a heartbeat. */
+  Progress progressOf(Peer peer) {
+    Progress latest = progress.get(peer.address());
+    return new Progress(latest.offset, Math.max(latest.atMs, refreshedMs - peer.silentMs()));
+  }
+
   /** Parses each reply once, although every step looks at it. */
   @SuppressWarnings("ReferenceEquality")
   Heartbeat heartbeatOf(Status status) {
@@ -139,6 +163,8 @@ final class Roster {
       }
     }
     peers = next;
+    refreshedMs = nowMs;
+    progress.keySet().removeIf(address -> at(address) == null);
     askedMs.keySet().removeIf(id -> !any(peer -> peer.id().equals(id)));
     identify();
     group.provenance.followFork();
@@ -275,7 +301,7 @@ final class Roster {
         isPrimary,
         peer.isReachable(),
         peer.silentMs(),
-        heard.offset(),
+        progressOf(peer).offset(),
         heard.priority(),
         heard.readPort(),
         heard.announced());

@@ -92,6 +92,10 @@ final class SickPrimary {
     }
   }
 
+  boolean hasTrouble() {
+    return verdict.trouble() != Trouble.NONE;
+  }
+
   boolean isQuarantined() {
     return group.nowMs() - slowMs < Fitness.QUARANTINE_MS;
   }

@@ -55,13 +55,26 @@ final class Nodes {
     if (words.contains("silent")) {
       String failure = value(words, "error", "no reply");
       return new Peer(
-          new Contact(address, null, 0, 0, false, false, false, failure, null), null, NOW_MS, 0);
+          new Contact(address, null, 0, 0, 0, 0, false, false, false, failure, null),
+          null,
+          NOW_MS,
+          0);
     }
     long askedMs = words.contains("stale") ? 0 : NOW_MS;
     Status status = status(words);
     return new Peer(
         new Contact(
-            address, status, askedMs, NOW_MS, false, !words.contains("unlinked"), false, "", null),
+            address,
+            status,
+            askedMs,
+            NOW_MS,
+            askedMs,
+            NOW_MS,
+            false,
+            !words.contains("unlinked"),
+            false,
+            "",
+            null),
         Heartbeat.of(status),
         0,
         1);

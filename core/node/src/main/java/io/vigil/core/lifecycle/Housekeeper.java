@@ -116,7 +116,7 @@ public final class Housekeeper {
   }
 
   private void run() {
-    timer = timers.schedule(periodMs(), this::run);
+    timer = timers.scheduleTick(periodMs(), this::run);
     if (paused) {
       return;
     }

@@ -24,6 +24,7 @@ final class ConsensusWiring {
     Runnable apply = () -> consensus.configure(settings.vigilConsistency.is("strong"));
     node.observed.config.afterChange("vigil-consistency", apply);
     apply.run();
+    node.observed.config.follow(consensus.steady::disturb);
   }
 
   private record Files(Settings settings, AppendOnlyFile aof) implements Storage {

@@ -22,7 +22,7 @@ import java.util.Set;
  * is then the {@link Leader} until it learns of a later epoch. {@link State} has the diagram.
  */
 public final class Consensus {
-  /** A node that takes part steps at least this often. */
+  /** A node that takes part steps at least this often, unless it is {@link SteadyState steady}. */
   public static final long TICK_MS = 100;
 
   /** Where the end of this node's log came from. */
@@ -47,6 +47,7 @@ public final class Consensus {
   public final SitePromotion promotion = new SitePromotion(this);
   public final Discards discards = new Discards(this);
   public final LatestSharedState sharedState = new LatestSharedState(this);
+  public final SteadyState steady = new SteadyState(this);
   final ElectionTiming timing;
   private final OwnStalls stalls = new OwnStalls();
   final Availability availability;
@@ -456,6 +457,7 @@ public final class Consensus {
     flag(flags, Status.LONG_LEASE, view.leaseMs() > ReadLease.MIN_MS);
     flags.append(Status.FITS_LEASE).append(manager.flags());
     flag(flags, Status.GRANTED, granted);
+    flag(flags, Status.SETTLED, steady.isSettled());
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
     return new Status(
         voter.id(),
@@ -693,6 +695,7 @@ public final class Consensus {
         state instanceof Leader ? next == follower : next.getClass() != state.getClass(),
         "an illegal change of the consensus state");
     state = next;
+    steady.disturb();
     checkLeader();
   }
 
@@ -860,9 +863,23 @@ public final class Consensus {
       handshakes.tick();
       peers.closeIfIdle();
     }
-    step();
+    if (steady.maySkipStep()) {
+      skipStep();
+    } else {
+      step();
+    }
     if (state instanceof Leader leader) {
       leader.tick();
+    }
+  }
+
+  private void skipStep() {
+    steady.offerToAudit(this::step);
+    if (timer == null) {
+      stalls.running(nowMs(), manager.heartbeatMs());
+      manager.stepSkipped();
+      peers.beat();
+      scheduleTick();
     }
   }
 
@@ -890,6 +907,7 @@ public final class Consensus {
       afterStep.run();
     }
     if (beats) {
+      steady.stepped();
       peers.poll(TICK_MS, state::request);
     }
     if (!takesPart()) {
@@ -897,11 +915,15 @@ public final class Consensus {
       voter.enter(view.group());
       voter.delete();
     } else if (timer == null) {
-      identify();
-      voter.update(position());
-      tickDueMs = nowMs() + TICK_MS;
-      timer = env.timers().schedule(TICK_MS, this::tick);
+      scheduleTick();
     }
+  }
+
+  private void scheduleTick() {
+    identify();
+    voter.update(position());
+    tickDueMs = nowMs() + TICK_MS;
+    timer = env.timers().scheduleTick(TICK_MS, this::tick);
   }
 
   /** Derives from role, view and configuration whether clients are served and the log may grow. */

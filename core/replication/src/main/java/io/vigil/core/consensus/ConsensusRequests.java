@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  *
  * <pre>
  * REPLCONF VOTER status                        replies with this node's status
+ * REPLCONF VOTER RENEW                         replies with a {@link Renewal}, if it is settled
  * REPLCONF VOTER status ELECT id EPOCH n       first votes, if this node has that id
  * REPLCONF VOTER status FOLLOW id AT address   first follows the sender, which was elected
  * REPLCONF VOTER status STATE id               replies with the {@link LatestSharedState}
@@ -66,6 +67,16 @@ public final class ConsensusRequests {
 
   public void voter(Invocation in) {
     requireRunning(in);
+    if (in.count() != 3 || !in.is(2, Renewal.REQUEST)) {
+      withStatus(in);
+    } else if (node.steady.isSettled()) {
+      new Renewal(node.log.offset(), node.voter.acknowledged()).writeTo(in.reply());
+    } else {
+      in.reply().array(0);
+    }
+  }
+
+  private void withStatus(Invocation in) {
     Status sender = Status.parse(in.text(2));
     boolean wantsState = in.count() == 5 && in.is(3, "STATE");
     if (sender == null || (!wantsState && in.count() != 3 && in.count() != 7)) {

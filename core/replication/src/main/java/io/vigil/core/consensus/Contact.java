@@ -8,8 +8,10 @@ import io.vigil.core.resp.Reply;
  * What polling one address has shown so far. Times are monotonic.
  *
  * @param status the last that came from there, however old; null before the first
- * @param askedMs when that status was requested, so it is no older than this
+ * @param askedMs when that status or its last renewal was requested, so it is no older than this
  * @param heardMs when it arrived, or else when the address was first dialed
+ * @param reportAskedMs as {@code askedMs}, but a {@link Renewal} does not count
+ * @param reportHeardMs the same for {@code heardMs}
  * @param isGone true if the process that sent it has ended: it has closed the link and takes no new
  *     one, or another process is loading there
  * @param isMember true if that status is current and comes from another node of this group
@@ -22,6 +24,8 @@ public record Contact(
     Status status,
     long askedMs,
     long heardMs,
+    long reportAskedMs,
+    long reportHeardMs,
     boolean isGone,
     boolean isMember,
     boolean isStranger,

@@ -354,6 +354,25 @@ public final class Leadership {
     return followers.containsKey(id) ? followers.get(id).link().acknowledgedOffset() : 0;
   }
 
+  /** True if this node and all attached ones are voters that are there, and have that offset. */
+  boolean allHave(long offset) {
+    int attached = 0;
+    for (AttachedReplica each : followers.values()) {
+      attached += each.link().isOpen() ? 1 : 0;
+    }
+    for (int i = 0; i < links.length; i++) {
+      ReplicaLink link = links[i];
+      if (i != ownIndex
+          && (link == null
+              || !link.isOpen()
+              || link.acknowledgedOffset() < offset
+              || node.nowMs() - link.lastHeardMs() >= MAX_ACKNOWLEDGEMENT_GAP_MS)) {
+        return false;
+      }
+    }
+    return ownIndex >= 0 && ownOffset >= offset && attached == links.length - 1;
+  }
+
   /** True once a voter has all that was committed when it attached. */
   public boolean hasCaughtUp(String id) {
     return id.equals(node.voter.id())

@@ -165,6 +165,27 @@ public interface Manager {
   /** Runs before each step of {@link Consensus}; during a script it must not change the role. */
   default void step(boolean mayAct) {}
 
+  /** True if the last step has found all in order, and has left nothing under way. */
+  default boolean isSettled() {
+    return false;
+  }
+
+  /** False if this node's own state calls for steps. Each tick asks, so it must be cheap. */
+  default boolean isQuiet() {
+    return false;
+  }
+
+  /** True if routine work waits for a step; see {@link SteadyState}. */
+  default boolean isStepDue() {
+    return true;
+  }
+
+  /** Runs in place of a skipped {@link #step}. */
+  default void stepSkipped() {}
+
+  /** The peer there has renewed the status that {@link #replied} has accepted last. */
+  default void renewed(Address from, Renewal renewal) {}
+
   /** This node has won an election. Its clients are still connected. */
   default void elected() {}
 

@@ -38,6 +38,9 @@ final class Peers {
   /** Precedes the run id in the error with which a loading node answers a heartbeat. */
   static final String PROCESS = "; run_id=";
 
+  /** A peer whose reply takes longer is watched by every step. */
+  private static final long OVERDUE_MS = 3 * Consensus.TICK_MS;
+
   private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
   private final Consensus node;
@@ -56,6 +59,8 @@ final class Peers {
     // These outlast the link; see Contact.
     private Status lastStatus;
     private long heardMs = node.nowMs();
+    private long reportAskedMs;
+    private long reportHeardMs;
     private boolean gone;
     private boolean loading;
     private String failure = "";
@@ -104,9 +109,45 @@ final class Peers {
         if (node.leftMs(policy.silenceMs(), Math.max(askedMs, busyMs)) < 0) {
           timedOut();
         }
-      } else if (sinceMs >= periodMs || !request.equals(lastRequest) || hasNews(own)) {
+      } else if (!request.equals(lastRequest) || hasNews(own)) {
         send(request);
+      } else if (sinceMs >= periodMs) {
+        beat();
       }
+    }
+
+    private void beat() {
+      if (node.steady.isSteady() && !SteadyState.isNewRound(reportAskedMs, node.nowMs())) {
+        askedMs = node.nowMs();
+        link.send(this::renewed, "REPLCONF", "VOTER", Renewal.REQUEST);
+      } else {
+        send(lastRequest);
+      }
+    }
+
+    private void renewed(Reply reply) {
+      Renewal renewal = Renewal.parse(reply);
+      if (renewal != null) {
+        repliedMs = node.nowMs();
+        heardMs = repliedMs;
+        statusAskedMs = askedMs;
+        long delayMs = delay.ms();
+        recordRoundTrip();
+        if (delay.ms() != delayMs && Math.max(delay.ms(), delayMs) > ReadLease.NEAR_MS) {
+          node.steady.inputChanged();
+        }
+        node.manager.renewed(address, renewal);
+      }
+      if (renewal == null || prompted || !node.steady.isSteady()) {
+        send(lastRequest);
+      }
+    }
+
+    private boolean isSettled() {
+      return status != null
+          && status.has(Status.SETTLED)
+          && !prompted
+          && node.nowMs() - statusAskedMs < OVERDUE_MS;
     }
 
     private void timedOut() {
@@ -174,6 +215,7 @@ final class Peers {
       }
       remember(reply);
       recordRoundTrip();
+      node.steady.inputChanged();
       if (!isRoutine(before)) {
         node.stepSoon();
       }
@@ -183,7 +225,12 @@ final class Peers {
     private boolean isRoutine(Status before) {
       return status != null
           && before != null
-          && status.withNote("").equals(before.withNote(""))
+          && status.continues(before)
+          && status.tellsSameAs(before)
+          && (node.steady.isSettled()
+              || (status.position().offset() == before.position().offset()
+                  && status.leaseMs() == before.leaseMs()
+                  && status.survival().equals(before.survival())))
           && (node.isServing() || node.handshakes().isVoting())
           && node.status().has(Status.WITHHOLDS)
           && !node.isElecting()
@@ -215,6 +262,8 @@ final class Peers {
         return;
       }
       lastStatus = status;
+      reportAskedMs = askedMs;
+      reportHeardMs = repliedMs;
       statusAskedMs = askedMs;
       heardMs = repliedMs;
       accepted = node.manager.replied(address, status);
@@ -313,6 +362,24 @@ final class Peers {
     }
   }
 
+  /** The {@link #poll} of a skipped step. */
+  void beat() {
+    for (Peer peer : peers.values()) {
+      if (peer.status != null && peer.link.pendingReplies() == 0) {
+        peer.beat();
+      }
+    }
+  }
+
+  boolean areSettled() {
+    for (Peer peer : peers.values()) {
+      if (!peer.isSettled()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Only a reply counts, so a sender with news or a new one is asked at once. */
   void askedBy(Status sender) {
     boolean known = false;
@@ -369,6 +436,8 @@ final class Peers {
               peer.lastStatus,
               peer.statusAskedMs,
               peer.heardMs,
+              peer.reportAskedMs,
+              peer.reportHeardMs,
               peer.gone,
               peer.hasReplied() && isMember(peer, own),
               peer.lastStatus != null && !(peer.accepted && peer.lastStatus.isRelatedTo(own)),

@@ -20,6 +20,9 @@ final class ReadLease {
   /** A lease must outlast its own commit and the next. The third is for fsyncs and jitter. */
   private static final int ROUND_TRIPS = 3;
 
+  /** Up to this round trip, the lease is the shortest. */
+  static final long NEAR_MS = MIN_MS / (ROUND_TRIPS + 1);
+
   private static final int RENEWALS_PER_LEASE = 4;
   private static final long NOT_RENEWING = Long.MAX_VALUE;
 

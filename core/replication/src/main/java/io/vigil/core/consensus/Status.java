@@ -92,6 +92,9 @@ public record Status(
   /** Its group was forced on a restored node that did not know which group its peers are in. */
   static final char REPLACEMENT = 'p';
 
+  /** See {@link SteadyState}. Releases up to 0.6.0 never say so, and are asked for no renewal. */
+  static final char SETTLED = 'z';
+
   private static final int FIELDS = 9;
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -143,10 +146,6 @@ public record Status(
     return remembered != null;
   }
 
-  Status withNote(String text) {
-    return withNote(text, introduction);
-  }
-
   public Status withNote(String text, String introduced) {
     return new Status(
         id,
@@ -172,7 +171,23 @@ public record Status(
         && has(LEADING) == other.has(LEADING)
         && has(SERVING) == other.has(SERVING)
         && has(REQUESTING) == other.has(REQUESTING)
-        && has(WITHHOLDS) == other.has(WITHHOLDS);
+        && has(WITHHOLDS) == other.has(WITHHOLDS)
+        && has(SETTLED) == other.has(SETTLED);
+  }
+
+  /** True if the sender has done no more since {@code earlier} than to take writes or to settle. */
+  boolean continues(Status earlier) {
+    return id.equals(earlier.id)
+        && nodeId.equals(earlier.nodeId)
+        && group.equals(earlier.group)
+        && promised == earlier.promised
+        && position.epoch() == earlier.position.epoch()
+        && isAmnesic() == earlier.isAmnesic()
+        && (flags.equals(earlier.flags) || otherFlags().equals(earlier.otherFlags()));
+  }
+
+  private String otherFlags() {
+    return flags.replace(String.valueOf(SETTLED), "");
   }
 
   public boolean has(char flag) {

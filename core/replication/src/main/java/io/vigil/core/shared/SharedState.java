@@ -6,6 +6,7 @@ import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.ConfigRewriter;
+import io.vigil.core.consensus.SteadyState;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LibraryStore;
@@ -77,6 +78,10 @@ public final class SharedState implements SharedStore {
 
   /** The stream's offset before the latest record. */
   private long changedAfterOffset = -1;
+
+  private long reviewedChanges;
+  private long reviewedFiles;
+  private long reviewedMs;
 
   /** Null outside a self-managed group. */
   private RelayRecords relayRecords;
@@ -187,8 +192,29 @@ public final class SharedState implements SharedStore {
   }
 
   private void tick() {
-    services.env().timers().schedule(TICK_MS, this::tick);
+    services.env().timers().scheduleTick(TICK_MS, this::tick);
     file.tick();
+    SteadyState group = node.consensus().steady;
+    if (reviewedChanges != entries.configChanges || reviewedFiles != edits.version) {
+      reviewedChanges = entries.configChanges;
+      reviewedFiles = edits.version;
+      group.disturb();
+    }
+    long nowMs = services.env().clock().monotonicMs();
+    if (!group.isSteady() || nowMs - reviewedMs >= SteadyState.REPORT_MS) {
+      reviewedMs = nowMs;
+      review();
+    }
+    if (level != null && !pinned && isIdle()) {
+      level.tick();
+    }
+  }
+
+  private boolean isIdle() {
+    return !data.loading.isActive() && !services.sessions().exclusive().isActive();
+  }
+
+  private void review() {
     if (auth != null) {
       auth.tick(entries.isComplete() && !pinned && !data.loading.isActive());
     }
@@ -197,7 +223,7 @@ public final class SharedState implements SharedStore {
     } else if (node.role.isReplica()) {
       keys.forgetAbsences();
     }
-    if (!data.loading.isActive() && !services.sessions().exclusive().isActive()) {
+    if (isIdle()) {
       if (!pinned && edits.dropOutdated(retired)) {
         match();
       }
@@ -206,9 +232,6 @@ public final class SharedState implements SharedStore {
       }
       proposals.step();
       notices.review();
-      if (level != null && !pinned) {
-        level.tick();
-      }
     }
   }
 

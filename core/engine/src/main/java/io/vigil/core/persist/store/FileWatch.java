@@ -101,7 +101,7 @@ public final class FileWatch {
                 found.owners.forEach(Runnable::run);
                 checkSnapshot(snapshot, found.snapshot);
               }
-              env.timers().schedule(PERIOD_MS, this::check);
+              env.timers().scheduleTick(PERIOD_MS, this::check);
             });
   }
 

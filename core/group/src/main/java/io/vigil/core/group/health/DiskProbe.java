@@ -52,6 +52,10 @@ public final class DiskProbe {
     lastMs = nowMs() - startedMs;
   }
 
+  public boolean isDue() {
+    return nowMs() - startedMs >= PERIOD_MS;
+  }
+
   public boolean fails() {
     return fails;
   }

@@ -790,7 +790,7 @@ public final class PrimarySide {
   // ---- the clockwork
 
   private void tick() {
-    env.timers().schedule(1000, this::tick);
+    env.timers().scheduleTick(1000, this::tick);
     if (!role.isReplica()) {
       tail.mark();
     }

@@ -17,6 +17,7 @@ import io.vigil.core.replication.replica.ReplicaSide.LinkState;
 import io.vigil.core.replication.sync.PayloadReceiver;
 import io.vigil.core.replication.sync.SyncSource;
 import io.vigil.core.resp.Phrase;
+import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.Session;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,9 @@ import java.util.List;
 final class PrimaryLink extends Link implements SyncSource {
   /** The offer of a node that recovers includes its view. */
   private static final int LONGEST_LINE = 8 * 1024;
+
+  private static final byte[] ACK =
+      "$8\r\nREPLCONF\r\n$3\r\nACK\r\n".getBytes(StandardCharsets.ISO_8859_1);
 
   /** Keepalives are replies to acknowledgements, which are sent every second. */
   private static final long KEEPALIVE_OVERDUE_MS = 1_300;
@@ -589,14 +593,24 @@ final class PrimaryLink extends Link implements SyncSource {
     if (isOldPrimary) {
       return;
     }
-    String offset = Long.toString(side.group.acknowledgement());
+    long offset = side.group.acknowledgement();
     long saved = side.savedOffset();
-    List<String> command = new ArrayList<>(List.of("REPLCONF", "ACK", offset));
-    if (saved >= 0) {
-      command.addAll(List.of("FACK", Long.toString(saved)));
+    if (isClosed()) {
+      return;
     }
-    command.addAll(more);
-    send(command.toArray(String[]::new));
+    // At low load there is one for each write, so it is encoded without copies.
+    ReplyWriter out = new ReplyWriter(connection().output());
+    out.array((saved >= 0 ? 5L : 3L) + more.size());
+    out.output().write(ACK);
+    out.bulkInteger(offset);
+    if (saved >= 0) {
+      out.bulk("FACK");
+      out.bulkInteger(saved);
+    }
+    for (int i = 0; i < more.size(); i++) {
+      out.bulk(more.get(i).getBytes(StandardCharsets.UTF_8));
+    }
+    connection().flush();
   }
 
   boolean isHeldUp() {

@@ -930,7 +930,7 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private void tick() {
-    env.timers().schedule(RECONNECT_CHECK_MS, this::tick);
+    env.timers().scheduleTick(RECONNECT_CHECK_MS, this::tick);
     // A donor that is stuck in a save of its own still sends keepalives.
     boolean stuck = donor() != null && link.waitedMs() > settings.replTimeoutSeconds.get() * 1000;
     if (stuck || (link != null && link.isStale(linkPolicy()))) {

@@ -18,6 +18,7 @@ enum ValueCondition {
   IFDEQ(true, true),
   IFDNE(true, false);
 
+  private static final ValueCondition[] ALL = values();
   private static final int DIGEST_CHARS = 16;
   private static final CommandError NO_DIGEST =
       new CommandError("ERR must be exactly 16 hexadecimal characters");
@@ -32,7 +33,7 @@ enum ValueCondition {
 
   /** The condition that a word names, or null. */
   static ValueCondition of(DataInvocation call, int index) {
-    return call.arguments().constant(index, values());
+    return call.arguments().constant(index, ALL);
   }
 
   /** An error if the word at {@code index} cannot be compared with. */

@@ -1,0 +1,43 @@
+package io.vigil.sim;
+
+import io.vigil.core.consensus.Consensus;
+import io.vigil.core.consensus.Controls;
+import io.vigil.core.group.Group;
+import java.util.Arrays;
+import java.util.List;
+
+/** Runs each step that a steady node has skipped, and fails if the step decides anything. */
+final class SkippedStepCheck {
+  static final String VIOLATION = "has skipped a step that had something to decide";
+
+  private SkippedStepCheck() {}
+
+  static void install(SimMachine machine) {
+    OneLineGroup.consensus(machine)
+        .steady
+        .audit(
+            step -> {
+              List<Object> before = decisionsOf(machine);
+              step.run();
+              List<Object> after = decisionsOf(machine);
+              if (!before.equals(after)) {
+                throw new Violation(machine + " " + VIOLATION + ": " + before + " became " + after);
+              }
+            });
+  }
+
+  private static List<Object> decisionsOf(SimMachine machine) {
+    Consensus consensus = OneLineGroup.consensus(machine);
+    Group group = machine.node().group();
+    return Arrays.asList(
+        consensus.steady.isSteady(),
+        consensus.state(),
+        consensus.view(),
+        new Controls(consensus).status().flags(),
+        group.primary(),
+        group.health().problem(),
+        group.health().verdict().outcome(),
+        machine.node().replication().handOver.isActive(),
+        machine.log().size());
+  }
+}

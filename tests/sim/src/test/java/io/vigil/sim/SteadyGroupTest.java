@@ -1,0 +1,132 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.group.Member;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A healthy group skips most of its steps, and notices a change as soon as if it did not. */
+class SteadyGroupTest {
+  private Scenario scenario = new Scenario(1);
+  private OneLineGroup group;
+
+  enum Change {
+    KILL,
+    FREEZE,
+    SHUTDOWN,
+    SLOW_COMMAND,
+    SLOW_DISK,
+    CLOCK,
+    PRIORITY,
+    USER,
+    PAUSE;
+
+    void applyTo(SimMachine node) {
+      switch (this) {
+        case KILL -> node.kill();
+        case FREEZE -> node.pause(1_500);
+        case SHUTDOWN -> node.terminate();
+        case SLOW_COMMAND -> node.compute(1_500);
+        case SLOW_DISK -> node.slowFsync(600);
+        case CLOCK -> node.jumpClock(60_000);
+        case PRIORITY -> node.require("CONFIG", "SET", "replica-priority", "0");
+        case USER -> node.require("ACL", "SETUSER", "app", "on");
+        case PAUSE -> node.require("CLIENT", "PAUSE", "1500");
+      }
+    }
+  }
+
+  private static boolean isSteady(SimMachine node) {
+    return node.isAlive() && OneLineGroup.consensus(node).steady.isSteady();
+  }
+
+  private SimMachine start(String level) {
+    group = OneLineGroup.start(scenario, 3, "vigil-group-durability " + level);
+    awaitSteady();
+    return group.primary();
+  }
+
+  private void awaitSteady() {
+    scenario.await(
+        "a steady group", 30_000, () -> group.nodes().stream().allMatch(SteadyGroupTest::isSteady));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "everysec", "always"})
+  void writesLeaveItSteadyAndItsOffsetsCurrent(String level) {
+    SimMachine primary = start(level);
+    AtomicInteger skipped = new AtomicInteger();
+    Consumer<Runnable> count = step -> skipped.incrementAndGet();
+    group.nodes().forEach(node -> OneLineGroup.consensus(node).steady.audit(count));
+
+    for (int i = 0; i < 40; i++) {
+      group.node(i % 3).require("SET", "key", "value" + i);
+      long offset = primary.node().stream().offset();
+      scenario.run(250);
+      for (SimMachine node : group.nodes()) {
+        assertThat(isSteady(node)).isTrue();
+        assertThat(node.node().group().members()).map(Member::offset).allMatch(at -> at >= offset);
+      }
+    }
+    assertThat(skipped.get()).as("of 300 ticks").isGreaterThan(225);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aChangeOnAnyNodeWakesTheOthers(Change change) {
+    start("always");
+    for (boolean onPrimary : new boolean[] {false, true}) {
+      group.nodes().forEach(SkippedStepCheck::install);
+      scenario.run(350);
+      SimMachine primary = group.primary();
+      SimMachine node = onPrimary ? primary : group.others(primary).getFirst();
+      SimClient writer = primary.connect();
+      change.applyTo(node);
+      writer.send("INCR", "counter");
+      scenario.await(
+          "steps on the other nodes",
+          450,
+          () -> group.others(node).stream().noneMatch(SteadyGroupTest::isSteady));
+
+      scenario.run(2_000);
+      node.slowFsync(0);
+      node.kill().start();
+      awaitSteady();
+      group.primary().call("ACL", "DELUSER", "app");
+      scenario.run(200);
+      awaitSteady();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 330, 660, 990})
+  void theFailureTimeoutHoldsAtAnyTimeBetweenTwoWholeHeartbeats(int phaseMs) {
+    SimMachine primary = start("memory");
+    scenario.run(phaseMs);
+    primary.pause(850);
+    scenario.run(1_500);
+    assertThat(group.primary()).isSameAs(primary);
+
+    awaitSteady();
+    scenario.run(phaseMs);
+    primary.pause(10_000);
+    assertThat(group.awaitSuccessor(primary, 1_300)).isNotSameAs(primary);
+  }
+
+  @Test
+  void theCheckFindsAStepThatShouldHaveRun() {
+    scenario = new Scenario(1, PlantedBug.STEADY_NODE_IGNORES_CHANGES, false);
+    start("memory");
+    scenario.run(450);
+    group.nodes().forEach(SkippedStepCheck::install);
+    group.nodes().forEach(Change.CLOCK::applyTo);
+    assertThatThrownBy(() -> scenario.run(1_000)).hasMessageContaining(SkippedStepCheck.VIOLATION);
+  }
+}
