@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import software.amazon.awssdk.profiles.Profile;
@@ -22,21 +22,55 @@ final class AwsProfile {
   private final String name;
   private final Map<String, String> merged;
   private final boolean namesLocation;
+  private final ProfileFile config;
 
-  AwsProfile(Variables given, Consumer<String> log) {
+  AwsProfile(Variables given, Consumer<String> log) throws IOException {
     this.given = given;
     this.log = log;
     name = given.first("AWS_PROFILE").orElse("default");
     merged = new HashMap<>(given.environment());
     namesLocation =
         given.first("AWS_REGION", "AWS_DEFAULT_REGION", ENDPOINT, S3_ENDPOINT).isPresent();
+    config = read("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION);
+  }
+
+  /** The settings that Vigil 0.6.0 used; empty if it refused to run. */
+  Optional<Variables> former() {
+    if (namesLocation) {
+      return Optional.of(given);
+    }
+    Map<String, String> profile = properties(config);
+    Map<String, String> former = new HashMap<>(given.environment());
+    former.put("AWS_REGION", profile.get("region"));
+    former.put(ENDPOINT, ownEndpoint(profile));
+    return Optional.of(new Variables(former))
+        .filter(
+            each ->
+                each.first("AWS_REGION", ENDPOINT).isPresent() && !profile.containsKey("services"));
+  }
+
+  /** The values in effect of all settings that a profile can supply. */
+  static List<Optional<String>> effect(Variables variables) {
+    return List.of(
+        endpoint(variables),
+        variables.first("AWS_ENDPOINT_URL_STS", ENDPOINT),
+        variables.first("AWS_REGION", "AWS_DEFAULT_REGION"),
+        variables.first("AWS_CA_BUNDLE"),
+        variables.first(S3Route.STYLE));
+  }
+
+  private static Optional<String> endpoint(Variables variables) {
+    return variables.first(S3_ENDPOINT, ENDPOINT);
+  }
+
+  /** Where the bucket is, without any credentials in the URL. */
+  static String place(Variables variables) {
+    return endpoint(variables).map(url -> url.replaceFirst("//.*@", "//")).orElse("Amazon S3");
   }
 
   /** Returns the given variables, and the profile's settings under their variables' names. */
   Variables resolve() throws IOException {
-    ProfileFile config = read("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION);
     Map<String, String> profile = new HashMap<>(properties(config));
-    String formerEndpoint = namesLocation ? null : ownEndpoint(profile);
     profile.putAll(
         properties(
             read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS)));
@@ -50,17 +84,16 @@ final class AwsProfile {
             .first("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
             .orElse(profile.get("ignore_configured_endpoint_urls"));
     if (!Boolean.parseBoolean(ignores) && given.first(ENDPOINT).isEmpty()) {
-      fillEndpoints(config, profile);
+      fillEndpoints(profile);
     }
     Variables resolved = new Variables(merged);
-    String endpoint = resolved.first(S3_ENDPOINT).orElse(null);
-    if (given.first(S3_ENDPOINT, ENDPOINT).isEmpty() && !Objects.equals(endpoint, formerEndpoint)) {
-      warnOfMove(formerEndpoint, endpoint);
-    }
+    former()
+        .filter(old -> !place(old).equals(place(resolved)))
+        .ifPresent(old -> warnOfMove(old, resolved));
     return resolved;
   }
 
-  private void fillEndpoints(ProfileFile config, Map<String, String> profile) throws IOException {
+  private void fillEndpoints(Map<String, String> profile) throws IOException {
     String section = profile.get("services");
     Optional<Profile> found =
         section == null ? Optional.empty() : config.getSection("services", section);
@@ -74,22 +107,17 @@ final class AwsProfile {
     fill(services.getOrDefault("sts.endpoint_url", general), "AWS_ENDPOINT_URL_STS");
   }
 
-  /** The former place is not asked for an archive, since it may be one that the user avoids. */
-  private void warnOfMove(String former, String present) {
+  private void warnOfMove(Variables former, Variables present) {
     log.accept(
         "Warning: with the AWS profile %s, the bucket is at %s. Vigil 0.6.0 and earlier used %s, and an archive there is not moved. To go on with it, set %s. To confirm the new place, name it in %s."
             .formatted(
                 name,
-                describe(present),
-                describe(former),
-                former == null
+                place(present),
+                place(former),
+                endpoint(former).isEmpty()
                     ? "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true"
                     : S3_ENDPOINT + " to that URL",
                 S3_ENDPOINT));
-  }
-
-  private static String describe(String endpoint) {
-    return endpoint == null ? "Amazon S3" : endpoint.replaceFirst("//.*@", "//");
   }
 
   private static String ownEndpoint(Map<String, String> profile) {

@@ -80,14 +80,13 @@ final class S3Store implements Store {
 
   static Store open(String destination, Map<String, String> environment, Consumer<String> log)
       throws IOException {
-    return new S3Store(destination, environment, ATTEMPT_TIMEOUT, log);
+    return FallbackStore.open(
+        new AwsProfile(new Variables(environment), log),
+        variables -> new S3Store(destination, variables, ATTEMPT_TIMEOUT, log),
+        log);
   }
 
-  S3Store(
-      String destination,
-      Map<String, String> environment,
-      Duration attemptTimeout,
-      Consumer<String> log)
+  S3Store(String destination, Variables variables, Duration attemptTimeout, Consumer<String> log)
       throws IOException {
     Matcher parts = DESTINATION.matcher(destination);
     if (!parts.matches()) {
@@ -95,7 +94,6 @@ final class S3Store implements Store {
     }
     bucket = parts.group(1);
     folder = parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
-    Variables variables = new AwsProfile(new Variables(environment), log).resolve();
     S3Settings settings = new S3Settings(variables, attemptTimeout, log);
     List<S3Route> routes = settings.routes(bucket);
     credentials = new S3Credentials(variables, settings);
@@ -136,6 +134,11 @@ final class S3Store implements Store {
     throw first instanceof RefusedException
         ? new RefusedException(message, first.getCause())
         : new IOException(message, first.getCause());
+  }
+
+  /** Throws if the bucket cannot be listed. */
+  boolean hasAny(String prefix) throws IOException {
+    return !listPage(clients().client, prefix, null, 1).contents().isEmpty();
   }
 
   /** Says nothing about the route. An unknown host does: a provider may name only its buckets. */

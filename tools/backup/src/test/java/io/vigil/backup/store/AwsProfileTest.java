@@ -70,6 +70,7 @@ class AwsProfileTest {
     "PROFILE=nested, , own, 0",
     "PROFILE=linked REGION=mine, mine, service, 1",
     "PROFILE=linked ENDPOINT_URL=given, two, given, 0",
+    "PROFILE=linked, two, service, 0",
     "PROFILE=keys, three, , 0"
   })
   void eachSettingIsResolvedByItselfAndANewPlaceIsAnnounced(

@@ -108,7 +108,8 @@ class S3StoreTest extends StoreContract {
   @Test
   void aStalledServerEndsInATimeout() throws IOException {
     proxy.always(Fault.STALL);
-    try (Store hasty = new S3Store(destination, environment, Duration.ofMillis(300), line -> {})) {
+    try (Store hasty =
+        new S3Store(destination, new Variables(environment), Duration.ofMillis(300), line -> {})) {
       assertThatIOException().isThrownBy(() -> hasty.put("object", new byte[24 << 20]));
       assertThatIOException()
           .isThrownBy(() -> hasty.get("object"))
