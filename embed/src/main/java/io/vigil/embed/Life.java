@@ -7,6 +7,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
@@ -254,6 +255,9 @@ final class Life {
     parts = new Parts(transport, served, owner, shutdown, watches);
     if (killed) {
       throw new Ended();
+    }
+    if (served instanceof ServedNode) {
+      DataOrigin.warnIfVersionUnset(log::advise, settings);
     }
     served.start(
         shutdown,

@@ -232,4 +232,13 @@ class VigilServerTest {
       assertThat(client.scriptExists(script)).isFalse();
     }
   }
+
+  @Test
+  void theLogWarnsOfRedis70sRepliesUntilAVersionIsChosen() {
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    VigilServer.builder().log(lines::add).set("vigil-redis-version", "7").start().close();
+    assertThat(lines).noneMatch(line -> line.contains("vigil-redis-version"));
+    VigilServer.builder().log(lines::add).start().close();
+    assertThat(lines).anyMatch(line -> line.contains("# vigil-redis-version is not set"));
+  }
 }

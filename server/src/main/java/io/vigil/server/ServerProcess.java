@@ -7,6 +7,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.Served;
@@ -166,7 +167,7 @@ final class ServerProcess {
     SystemWarnings.backlog(log, settings.tcpBacklog.getInt());
     if (!sentinel) {
       log.warning("Server initialized");
-      SystemWarnings.replyVersion(log, settings);
+      DataOrigin.warnIfVersionUnset(log::warning, settings);
       SystemWarnings.smallMemory(log, host.physicalMemoryBytes());
     }
     Signals.install(interrupt -> onSignal(transport, interrupt), () -> Failure.aborted(log));

@@ -1,8 +1,6 @@
 package io.vigil.server;
 
-import io.vigil.core.config.Settings;
 import io.vigil.core.env.Log;
-import io.vigil.core.persist.store.DataOrigin;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,17 +57,6 @@ final class SystemWarnings {
       return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).strip();
     } catch (IOException ignored) {
       return ""; // Not Linux, or hidden in this container: nothing to warn of.
-    }
-  }
-
-  /** The default reports a later version than the one whose replies it gives. */
-  static void replyVersion(Log log, Settings settings) {
-    if (!settings.vigilRedisVersion.isChosen()) {
-      log.warning(
-          "vigil-redis-version is not set, so this server reports 7.2 but "
-              + DataOrigin.EFFECT
-              + ". Set it to 8 if you come from Valkey or from Redis 7.2 or later, or to 7 to keep"
-              + " these replies.");
     }
   }
 }

@@ -6,6 +6,7 @@ import io.vigil.core.observe.InfoFields;
 import io.vigil.core.observe.InfoText;
 import io.vigil.core.propagation.Position;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The server that a dataset came from, if its replies differ from Redis 7.0's. It is read from the
@@ -74,5 +75,16 @@ public final class DataOrigin {
   private static Optional<String> since72(String server) {
     return Optional.of(server)
         .filter(each -> each.matches("(Redis|Valkey) (7\\.[2-9]|[89]|\\d{2,3})\\.[\\w.-]{1,32}"));
+  }
+
+  /** The default reports a later version than the one whose replies it gives. */
+  public static void warnIfVersionUnset(Consumer<String> warnings, Settings settings) {
+    if (!settings.vigilRedisVersion.isChosen()) {
+      warnings.accept(
+          "vigil-redis-version is not set, so this server reports 7.2 but "
+              + EFFECT
+              + ". Set it to 8 if you come from Valkey or from Redis 7.2 or later, or to 7 to keep"
+              + " these replies.");
+    }
   }
 }
