@@ -52,7 +52,9 @@ final class RestoreCommand {
       throw BackupOptions.mistake("an RDB file holds one moment, so leave out --at and --before");
     }
     if (store != null && options.has("--at") == options.has("--before")) {
-      throw BackupOptions.mistake("restore needs either --at TIME or --before EVENT");
+      throw BackupOptions.mistake(
+          "restore needs either --at TIME or --before EVENT for an archive. For an RDB file, name"
+              + " the file itself");
     }
     // Data are never replaced at a default address.
     if (Stream.of(options.has("--rdb"), options.has("--dir"), options.namesAddress())

@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -185,5 +186,26 @@ class ImportModeTest {
     assertThat(follower.takeText())
         .contains("RESTORE\r\n$1\r\na\r\n$1\r\n0\r\n", "RESTORE\r\n$1\r\nb\r\n$1\r\n1\r\n")
         .doesNotContain("RESTORE-BATCH");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "capa eof, false",
+    "capa eof rdb-only 1, false",
+    "capa eof capa rdb12 rdb-only 1, false",
+    "capa eof capa rdb12, true"
+  })
+  void onlyVigilsReplicasGetAnUnfinishedRestore(String options, boolean served) {
+    String state = "id=restore-1,phase=copying,fence=0";
+    TestClient early = node.connect();
+    TestClient late = node.connect();
+    early.call(("REPLCONF " + options).split(" "));
+    late.call(("REPLCONF " + options).split(" "));
+    early.raw("SYNC");
+    node.run("IMPORT-RUN", "none", state);
+    assertThat(early.isClosed()).isEqualTo(!served);
+    assertThat(late.raw("SYNC").contains("restore has not finished")).isEqualTo(!served);
+    node.run("IMPORT-RUN", state, "none");
+    assertThat(late.raw("SYNC")).doesNotStartWith("-");
   }
 }

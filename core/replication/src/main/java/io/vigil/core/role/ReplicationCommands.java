@@ -181,6 +181,9 @@ public final class ReplicationCommands {
     if (failover.isActive()) {
       throw new CommandError("NOMASTERLINK Can't SYNC while failing over");
     }
+    if (node.service.isRestoring()) {
+      primary.admitDuringRestore(in.session());
+    }
     // A fenced replica lets the one that is about to be promoted catch up.
     boolean betweenVoters =
         node.safeguards().electsPrimary() && primary.of(in.session()).voter() != null;

@@ -278,6 +278,7 @@ public final class ServiceState implements Obstacle.Source {
       boolean wasRestoring = isRestoring();
       importer = clientName;
       if (isRestoring()) {
+        node.primary.restoreBegan();
         node.env
             .log()
             .warning(
@@ -290,7 +291,7 @@ public final class ServiceState implements Obstacle.Source {
     }
   }
 
-  private boolean isRestoring() {
+  boolean isRestoring() {
     return importer != null && importer.startsWith(RESTORE_NAME);
   }
 

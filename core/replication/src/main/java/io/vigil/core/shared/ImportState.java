@@ -20,6 +20,10 @@ public record ImportState(String id, Phase phase, int fence) {
   /** Of INFO replication, since the release that has RESTORE-BATCH. */
   public static final String CLOSED_FIELD = "vigil_import_closed";
 
+  /** Follows the name of a file with a record that {@link #marksRestore}. */
+  public static final String INCOMPLETE_FILE =
+      " was saved during an unfinished restore, so its data are incomplete";
+
   static final String NONE = "none";
   private static final Pattern TEXT =
       Pattern.compile("id=([\\w-]{1,64}),phase=(claimed|copying|cutover|done),fence=(\\d{1,9})");

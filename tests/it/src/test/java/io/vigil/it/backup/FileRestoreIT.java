@@ -46,15 +46,21 @@ class FileRestoreIT {
     }
   }
 
-  private ServerProcess start(int port, Path... files) throws IOException {
+  private List<String> command(int port, Path... files) {
     List<String> command =
         new ArrayList<>(List.of(ServerProcess.script("launch").toString(), "backup", "restore"));
     command.addAll(List.of("--yes", "-p", "" + port, "--spool", folder.toString()));
     for (Path each : files) {
       command.addAll(List.of("--from", each.toString()));
     }
+    return command;
+  }
+
+  private ServerProcess start(int port, Path... files) throws IOException {
     return ServerProcess.run(
-        folder, password == null ? List.of() : List.of("REDISCLI_AUTH=" + password), command);
+        folder,
+        password == null ? List.of() : List.of("REDISCLI_AUTH=" + password),
+        command(port, files));
   }
 
   private String restore(int code, int port, Path... files) throws IOException {
@@ -128,14 +134,15 @@ class FileRestoreIT {
   }
 
   @Test
-  void replicasAndBackupsThatBeginHalfwayKnowIt() throws IOException {
+  void aNewReplicaAndARunningBackupKnowOfARestore() throws IOException {
     try (DataNode primary = DataNode.ours(folder);
         DataNode replica = DataNode.ours(folder);
-        BackupTool backup = new BackupTool(folder);
+        BackupTool backup = new BackupTool(folder).start(primary.port());
         ServerProcess first = halfway(primary.port(), primary.port())) {
       replica.follow(primary);
       awaitClosed(replica.port());
-      assertThat(backup.start(primary.port()).call("verify").expect(1)).contains("unfinished");
+      backup.awaitNow();
+      assertThat(backup.call("verify").expect(1)).contains("unfinished");
       restore(0, replica.port(), file);
       assertWhole(replica.port());
       backup.awaitNow();
@@ -145,6 +152,20 @@ class FileRestoreIT {
       first.signal("CONT");
       assertThat(first.awaitExit()).as(first.output()).isOne();
       assertThat(primary.call("GET", "key:99")).isEqualTo("newer");
+    }
+  }
+
+  @Test
+  void aFileThatIsTooLargeForTheToolNamesTheRemedy() throws IOException {
+    try (DataNode node = DataNode.ours(folder)) {
+      node.call("DEBUG", "POPULATE", "1000", "key", "100000");
+      node.call("SAVE");
+      List<String> command = command(node.port(), node.folder().resolve("dump.rdb"));
+      try (ServerProcess tool = ServerProcess.run(folder, List.of("VIGIL_HEAP=80"), command)) {
+        assertThat(tool.awaitExit()).isOne();
+        assertThat(tool.output())
+            .contains("not enough memory", "VIGIL_HEAP", "Nothing was changed");
+      }
     }
   }
 

@@ -118,8 +118,7 @@ public final class ExportedFile {
   public static void checkField(String file, String name, String value, Consumer<String> warnings)
       throws IOException {
     if (ImportState.marksRestore(SharedRecord.ofField(name, value))) {
-      throw new IOException(
-          file + " was saved during an unfinished restore, so its data are incomplete");
+      throw new IOException(file + ImportState.INCOMPLETE_FILE);
     }
     if (name.equals("aof-base") && (value.equals("1") || AOF_PART.matcher(file).matches())) {
       warnings.accept(

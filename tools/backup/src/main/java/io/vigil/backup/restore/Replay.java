@@ -83,7 +83,10 @@ final class Replay implements Closeable {
   }
 
   private void warned(String warning) {
-    problem = warning;
+    // This summary follows the warning that has the cause.
+    if (!warning.endsWith("AOF loading aborted")) {
+      problem = warning;
+    }
     if (warning.startsWith(Omission.WARNING)) {
       omissions.add("Warning: " + warning);
     }

@@ -26,6 +26,7 @@ public final class CheckRdbMain {
       out.println(Programs.version("vigil-check-rdb"));
       return 0;
     }
-    return new RdbCheck(out, nowMs).run(arguments[0], Path.of(arguments[0])) < 0 ? 1 : 0;
+    RdbCheck check = new RdbCheck(out, nowMs);
+    return check.run(arguments[0], Path.of(arguments[0])) < 0 || check.isHalfRestored() ? 1 : 0;
   }
 }

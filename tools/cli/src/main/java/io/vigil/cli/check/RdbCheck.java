@@ -1,5 +1,6 @@
 package io.vigil.cli.check;
 
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
@@ -7,6 +8,7 @@ import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.search.index.RecordReader;
+import io.vigil.core.shared.ImportState;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.transport.SystemErrors;
 import java.io.IOException;
@@ -27,6 +29,7 @@ final class RdbCheck implements RdbVisitor {
   private long keys;
   private long expires;
   private long expired;
+  private boolean halfRestored;
 
   /** The key whose value is being read, or null. */
   private byte[] key;
@@ -70,9 +73,16 @@ final class RdbCheck implements RdbVisitor {
         reader.isSummed()
             ? "Checksum OK"
             : "RDB file was saved with checksum disabled: no check performed.");
-    say(reader.offset(), "\\o/ RDB looks OK! \\o/");
+    say(
+        reader.offset(),
+        halfRestored ? name + ImportState.INCOMPLETE_FILE : "\\o/ RDB looks OK! \\o/");
     counts();
     return reader.offset();
+  }
+
+  /** That is no fault in the base of an AOF, whose later commands may complete the restore. */
+  boolean isHalfRestored() {
+    return halfRestored;
   }
 
   private void say(long offset, String text) {
@@ -91,6 +101,7 @@ final class RdbCheck implements RdbVisitor {
 
   @Override
   public void aux(String name, String value) {
+    halfRestored |= ImportState.marksRestore(SharedRecord.ofField(name, value));
     say(reader.offset(), "AUX FIELD " + name + " = '" + value + "'");
   }
 

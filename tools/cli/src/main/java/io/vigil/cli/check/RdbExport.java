@@ -1,11 +1,13 @@
 package io.vigil.cli.check;
 
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.persist.store.RdbConverter;
 import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.search.index.RecordReader;
+import io.vigil.core.shared.ImportState;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.transport.SystemErrors;
 import java.io.FileOutputStream;
@@ -89,7 +91,8 @@ final class RdbExport {
           new RdbReader(
               BuiltinTypes.ALL,
               new RdbConverter(
-                  BuiltinTypes.ALL, RecordReader::describe, writer, target, this::report),
+                      BuiltinTypes.ALL, RecordReader::describe, writer, target, this::report)
+                  .onAux(RdbExport::requireWhole),
               Integer.MAX_VALUE,
               true);
       byte[] piece = new byte[64 * 1024];
@@ -102,6 +105,12 @@ final class RdbExport {
       reader.end();
       writer.finish();
       sink.getFD().sync();
+    }
+  }
+
+  private static void requireWhole(String field, String value) {
+    if (ImportState.marksRestore(SharedRecord.ofField(field, value))) {
+      throw new UncheckedIOException(new IOException("it" + ImportState.INCOMPLETE_FILE));
     }
   }
 

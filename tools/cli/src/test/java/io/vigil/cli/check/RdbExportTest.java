@@ -59,4 +59,16 @@ class RdbExportTest {
         .content(ISO_8859_1)
         .startsWith("VALKEY080" + LIBRARY + HASH);
   }
+
+  @Test
+  void aFileFromAnUnfinishedRestoreIsNeitherConvertedNorSound() throws IOException {
+    String field = "\372\27vigil-shared:import:run\42id=restore-1,phase=copying,fence=0";
+    assertThat(export(FILE.replace("VALKEY080", "VALKEY080" + field), "--target valkey-9")).isOne();
+    assertThat(directory.toFile().list()).containsExactly("in");
+    PrintStream out = new PrintStream(messages, true, ISO_8859_1);
+    assertThat(CheckRdbMain.run(out, out, 0, directory.resolve("in").toString())).isOne();
+    assertThat(messages.toString(ISO_8859_1))
+        .containsSubsequence("unfinished restore", "Checking", "unfinished restore")
+        .doesNotContain("looks OK");
+  }
 }

@@ -15,6 +15,7 @@ import io.vigil.core.type.ValueConverter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -33,6 +34,7 @@ public final class RdbConverter implements RdbVisitor {
   private final RdbTarget target;
   private final Consumer<String> unsupported;
   private final RdbEncoder body = new RdbEncoder(true);
+  private BiConsumer<String, String> auxListener = (name, text) -> {};
   private RdbEntry entry;
   private ValueConverter value;
 
@@ -48,6 +50,17 @@ public final class RdbConverter implements RdbVisitor {
     this.writer = writer;
     this.target = target;
     this.unsupported = unsupported;
+  }
+
+  /** Reports the auxiliary fields, which are not copied. */
+  public RdbConverter onAux(BiConsumer<String, String> listener) {
+    auxListener = listener;
+    return this;
+  }
+
+  @Override
+  public void aux(String name, String text) {
+    auxListener.accept(name, text);
   }
 
   @Override

@@ -342,6 +342,23 @@ public final class PrimarySide {
     }
   }
 
+  /** Refuses a client that would serve or store the data of an unfinished restore. */
+  public void admitDuringRestore(Session session) {
+    if (!of(session).followsRestores()) {
+      throw refuse(of(session), "vigil backup restore has not finished");
+    }
+  }
+
+  /** Disconnects such clients. A snapshot that has already begun still has the old data. */
+  public void restoreBegan() {
+    for (Replica each : links()) {
+      if (!each.followsRestores()
+          && (!each.onlyDataFile || each.state == Replica.State.WAITING_FOR_SNAPSHOT)) {
+        each.session().close("a restore has begun");
+      }
+    }
+  }
+
   /** Refuses a standby that is too small, so that it keeps the complete copy that it has. */
   public void requireRoom(Replica replica) {
     String shortage = replica.shortage();

@@ -192,6 +192,11 @@ public final class Replica implements Peer {
     return observes;
   }
 
+  /** False if it would take the data of an unfinished restore for whole, as Redis does. */
+  boolean followsRestores() {
+    return !onlyDataFile && (observes || formats.isVigil());
+  }
+
   /** True for a tool that asks for one file without keys. */
   public boolean wantsOnlyFunctions() {
     return onlyDataFile && wantsNoKeys;
