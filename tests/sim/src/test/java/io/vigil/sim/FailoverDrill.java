@@ -7,9 +7,6 @@ import java.util.TreeSet;
 
 /** One planned failover in a new deployment. The same mode always takes the same steps. */
 final class FailoverDrill {
-  /** The latency between any two machines, so that a step's messages can be caught in flight. */
-  private static final long HOP_MS = 5;
-
   private static final long GRACE_MS = 2_000;
 
   /** The part of the limit in which the final writes must be acknowledged. */
@@ -50,12 +47,21 @@ final class FailoverDrill {
   final Scenario scenario = new Scenario(1);
   private final Mode mode;
   private final long timeoutMs;
+
+  /** The latency between any two machines, so that a step's messages can be caught in flight. */
+  private final long hopMs;
+
   private List<SimMachine> nodes;
   private List<SimMachine> managers = List.of();
   private SentinelGroup sentinels;
   private final SimMachine primary;
 
   FailoverDrill(Mode mode, long timeoutMs) {
+    this(mode, timeoutMs, 5);
+  }
+
+  FailoverDrill(Mode mode, long timeoutMs, long hopMs) {
+    this.hopMs = hopMs;
     this.mode = mode;
     this.timeoutMs = timeoutMs;
     switch (mode) {
@@ -79,7 +85,7 @@ final class FailoverDrill {
     scenario.run(1_000);
     List<SimMachine> all = scenario.machines();
     for (int i = 1; i < all.size(); i++) {
-      scenario.delay(all.subList(0, i), List.of(all.get(i)), HOP_MS, 600_000);
+      scenario.delay(all.subList(0, i), List.of(all.get(i)), hopMs, 600_000);
     }
   }
 
@@ -141,7 +147,7 @@ final class FailoverDrill {
     long startMs = scenario.nowMs();
     SortedSet<Long> stepsMs = new TreeSet<>(List.of(0L));
     scenario.onLog(
-        (machine, line) -> stepsMs.add(((scenario.nowMs() - startMs) / HOP_MS + 1) * HOP_MS));
+        (machine, line) -> stepsMs.add(((scenario.nowMs() - startMs) / hopMs + 1) * hopMs));
     order();
     scenario.run(GRACE_MS);
     Violation.check(!primary.isPrimary() && primaries().size() == 1, "no failover in " + mode);
@@ -164,6 +170,13 @@ final class FailoverDrill {
     };
   }
 
+  /** As when a machine loses power: no connection is closed. */
+  void silence(SimMachine machine) {
+    var others = scenario.machines().stream().filter(each -> each != machine).toList();
+    scenario.partition(List.of(machine), others, 600_000);
+    machine.powerOff();
+  }
+
   /** What is still wrong after the failure timeout plus two seconds; null if nothing is. */
   String problemAtLimit() {
     scenario.run(timeoutMs + GRACE_MS - WRITE_MS);
@@ -182,7 +195,7 @@ final class FailoverDrill {
     for (SimMachine entry : entries(current)) {
       writers.add(entry.connect().send("SET", KEY, "kept", "GET"));
     }
-    scenario.run(WRITE_MS);
+    scenario.run(Math.max(WRITE_MS, 20 * hopMs)); // A forwarded write takes several hops.
     for (SimClient writer : writers) {
       String reply = SimClient.text(writer.read(0));
       if (!reply.startsWith("kept") && !reply.endsWith(" " + current.address() + ":6379")) {

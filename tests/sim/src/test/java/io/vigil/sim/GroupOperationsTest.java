@@ -132,7 +132,8 @@ final class GroupOperationsTest {
     start(3, "");
     node(2).pause(60_000);
     node(1).require("FAILOVER", "TO", "node2", "6379");
-    scenario.run(5_200);
+    scenario.run(2_500);
+    assertThat(node(1).info("master_failover_state")).isEqualTo("no-failover");
 
     node(1).require("SET", "other", "value");
   }

@@ -77,6 +77,77 @@ final class InterruptedFailoverTest {
     assertThat(successor.isPrimary()).isTrue();
   }
 
+  @ParameterizedTest
+  @EnumSource(
+      names = {"SENTINEL_WITH_ONE_REPLICA", "FAILOVER_UNDER_SENTINEL", "FAILOVER_UNMANAGED"})
+  void aSuccessorThatRestartsWithOldDataDoesNotTakeOver(Mode mode) {
+    FailoverDrill drill = new FailoverDrill(mode, 3_000);
+    drill.order();
+    drill.scenario.awaitLog("Trying a partial resynchronization", 2_000);
+    drill.scenario.after(700, drill.scenario.machineAt("10.0.0.2").kill()::start);
+    assertThat(drill.problemAtLimit()).isNull();
+    assertThat(drill.problemAtLimit()).as("after the Sentinel's next attempt").isNull();
+  }
+
+  @Test
+  void aRestartedSuccessorRefusesAPrimaryThatHasNotNoticed() {
+    FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000);
+    String id = drill.primary().info("master_replid");
+    String next = "" + (Long.parseLong(drill.primary().info("master_repl_offset")) + 1);
+    drill.silence(drill.primary());
+    SimMachine successor = drill.scenario.machineAt("10.0.0.2").kill().start();
+    drill.scenario.run(500);
+    assertThat(successor.call("PSYNC", id, next, "FAILOVER")).contains("restarted with less data");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SENTINEL, SUCCESSOR",
+    "SENTINEL_WITH_ONE_REPLICA, SUCCESSOR_AND_SENTINEL",
+    "FAILOVER_UNDER_SENTINEL, SUCCESSOR"
+  })
+  void writesResumeIfTheSuccessorGoesSilentBeforeItCatchesUp(Mode mode, Party party) {
+    Course course = new FailoverDrill(mode, 1_000).rehearse();
+    FailoverDrill drill = new FailoverDrill(mode, 1_000);
+    List<SimMachine> machines = drill.machinesOf(party, course);
+    drill.silence(machines.getFirst());
+    drill.order();
+    drill.scenario.awaitLog("FAILOVER requested", 1_000);
+    machines.stream().skip(1).forEach(drill::silence);
+    assertThat(drill.problemAtLimit()).isNull();
+  }
+
+  @Test
+  void thePrimaryReturnsIfItsOnlyReplicaGoesSilentJustAfterTakingOver() {
+    FailoverDrill drill = new FailoverDrill(Mode.SENTINEL_WITH_ONE_REPLICA, 3_000);
+    drill.order();
+    drill.scenario.awaitLog("Successful partial resynchronization", 2_000);
+    drill.silence(drill.scenario.machineAt("10.0.0.2"));
+    assertThat(drill.problemAtLimit()).isNull();
+  }
+
+  @Test
+  void thePrimaryReturnsIfItsSuccessorRestartsEmptyWithTheLeader() {
+    FailoverDrill drill = new FailoverDrill(Mode.SENTINEL_WITH_LEASES, 3_000);
+    drill.order();
+    drill.scenario.awaitLog("Successful partial resynchronization", 2_000);
+    drill.scenario.run(20);
+    for (String host : List.of("10.0.0.2", "10.0.1.1")) {
+      drill.scenario.after(700, drill.scenario.machineAt(host).kill()::start);
+    }
+    assertThat(drill.problemAtLimit()).isNull();
+  }
+
+  @Test
+  void twoSentinelsOnSlowLinksDoNotKeepSplittingTheirVotes() {
+    FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNDER_SENTINEL, 3_000, 40);
+    drill.order();
+    drill.scenario.run(40);
+    drill.primary().kill();
+    drill.scenario.machineAt("10.0.1.1").kill();
+    assertThat(drill.problemAtLimit()).isNull();
+  }
+
   /** Each step gives two cases, SIGKILL and SIGTERM; every {@code stride}th case runs. */
   private static List<String> problems(Mode mode, long timeoutMs, int stride, Party... parties) {
     FailoverDrill rehearsal = new FailoverDrill(mode, timeoutMs);

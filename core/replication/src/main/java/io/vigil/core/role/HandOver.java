@@ -10,10 +10,12 @@ import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.role.LostSuccessor.Decider;
 import io.vigil.core.session.ClientPause;
+import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * FAILOVER: the role of primary changes hands with no acknowledged write lost.
@@ -27,6 +29,9 @@ public final class HandOver {
   private static final String IN_PROGRESS = Phrase.FAILOVER_RUNS.error(".");
 
   private static final int CHECK_MS = 100;
+
+  /** A working replica or Sentinel may be silent for this long. */
+  private static final int ACK_PERIOD_MS = 1_000;
 
   /** A shorter TIMEOUT leaves no time to drain consumers. */
   private static final int DRAINS_FROM_MS = 1_000;
@@ -55,7 +60,13 @@ public final class HandOver {
   private String host;
   private int port;
   private boolean force;
-  private boolean bySentinel;
+
+  /** The Sentinel that gave the order, or null. */
+  private Session leader;
+
+  /** The link over which the successor acknowledged every write; null if FORCE went on without. */
+  private Replica levelLink;
+
   private long deadlineMs;
   private long pausedMs;
   private long steppedDownMs;
@@ -107,9 +118,9 @@ public final class HandOver {
    */
   public void request(Address target, long timeoutMs) {
     if (target == null) {
-      request(null, 0, false, timeoutMs, false);
+      request(null, 0, false, timeoutMs, null);
     } else {
-      request(target.host(), target.port(), false, timeoutMs, false);
+      request(target.host(), target.port(), false, timeoutMs, null);
     }
   }
 
@@ -138,7 +149,7 @@ public final class HandOver {
 
   /** Begins. {@code host} is null for any replica; {@code timeoutMs} 0 for no limit. */
   void request(
-      String targetHost, int targetPort, boolean byForce, long timeoutMs, boolean sentinel) {
+      String targetHost, int targetPort, boolean byForce, long timeoutMs, Session sentinel) {
     if (isActive()) {
       throw new CommandError(IN_PROGRESS);
     }
@@ -178,7 +189,7 @@ public final class HandOver {
     host = targetHost;
     port = targetPort;
     force = byForce;
-    bySentinel = sentinel;
+    leader = sentinel;
     long limitMs = timeoutMs == 0 && isInGroup() ? GROUP_TIMEOUT_MS : timeoutMs;
     deadlineMs = limitMs == 0 ? Long.MAX_VALUE : node.nowMs() + limitMs;
     waiting = true;
@@ -228,6 +239,10 @@ public final class HandOver {
       abort("Failover target disconnected");
       return;
     }
+    if (!force && waitsInVain()) {
+      abort("Failover target does not reply");
+      return;
+    }
     Leadership leadership = node.consensus().leadership();
     // Replies that still wait for a majority would be lost with the role.
     boolean settled = leadership == null || leadership.committedOffset() == node.stream.offset();
@@ -239,8 +254,25 @@ public final class HandOver {
     }
     Invariant.check(level.acknowledgedOffset() == node.stream.offset(), "a successor lacks writes");
     aimAt(level);
+    levelLink = level;
     node.log().notice("Failover target " + host + ":" + port + " is synced, failing over.");
     handOver();
+  }
+
+  /** A Sentinel that gave the order decides for itself, as long as it lives. */
+  private boolean waitsInVain() {
+    long timeoutMs =
+        isInGroup() ? node.settings.vigilGroupTimeoutMs.get() : node.stall.toldSilenceMs();
+    long sinceMs = node.nowMs() - timeoutMs - ACK_PERIOD_MS;
+    return timeoutMs > 0
+        && pausedMs < sinceMs
+        && (leader == null || leader.lastInteractionMs() < sinceMs)
+        && targets().allMatch(each -> each.lastHeardMs() < sinceMs);
+  }
+
+  private Stream<Replica> targets() {
+    return node.primary.replicas().stream()
+        .filter(each -> host == null || each == find(host, port));
   }
 
   /** False until the group has formed. */
@@ -283,11 +315,7 @@ public final class HandOver {
   }
 
   private Replica levelReplica() {
-    List<HandOverTarget> all =
-        node.primary.replicas().stream()
-            .filter(each -> host == null || each == find(host, port))
-            .map(this::asTarget)
-            .toList();
+    List<HandOverTarget> all = targets().map(this::asTarget).toList();
     return HandOverTarget.choose(all, node.stream.offset(), node.nowMs() - pausedMs)
         .map(HandOverTarget::replica)
         .orElse(null);
@@ -344,6 +372,8 @@ public final class HandOver {
     waiting = false;
     node.role.settle();
     host = null;
+    leader = null;
+    levelLink = null;
     Timer.cancelIfSet(timer);
     timer = null;
     pause().resume(ClientPause.Purpose.FAILOVER);
@@ -360,12 +390,26 @@ public final class HandOver {
     }
   }
 
+  /**
+   * Aborts if the successor may have restarted with less data. An election compares them anyway.
+   */
+  boolean confirmSuccessor() {
+    if (levelLink != null
+        && levelLink.session().isClosing()
+        && !node.safeguards().electsPrimary()) {
+      abort("Failover target disconnected");
+      return false;
+    }
+    return true;
+  }
+
   /** The successor has answered PSYNC; false if the handshake must not go on. */
   boolean answered(boolean accepted) {
     if (!isHandingOver()) {
       return true;
     }
     if (accepted) {
+      boolean bySentinel = leader != null;
       clear();
       node.roleSwitch.handedOver(bySentinel);
       return true;

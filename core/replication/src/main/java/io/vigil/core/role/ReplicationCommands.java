@@ -161,6 +161,10 @@ public final class ReplicationCommands {
     if (!id.equalsIgnoreCase(primary.stream().id())) {
       throw new CommandError("ERR PSYNC FAILOVER replid must match my replid.");
     }
+    boolean behind = in.isInteger(2) && in.integer(2) > primary.stream().offset() + 1;
+    if (behind && replica.silentMs() == Long.MAX_VALUE) {
+      throw new CommandError("ERR PSYNC FAILOVER refused: this node has restarted with less data.");
+    }
     if (node.fence.isActive()) {
       throw new CommandError("ERR PSYNC FAILOVER refused: a Sentinel is choosing a primary.");
     }
@@ -522,7 +526,8 @@ public final class ReplicationCommands {
         throw CommandError.SYNTAX;
       }
     }
-    failover.request(host, (int) port, force, timeoutMs, in.session().isSentinel());
+    failover.request(
+        host, (int) port, force, timeoutMs, in.session().isSentinel() ? in.session() : null);
     in.reply().ok();
   }
 }

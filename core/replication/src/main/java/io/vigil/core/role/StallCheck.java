@@ -103,6 +103,11 @@ public final class StallCheck {
     }
   }
 
+  /** The silence after which a Sentinel may take a node for down; 0 if none has told. */
+  long toldSilenceMs() {
+    return knowsDownAfter() ? stallMs : 0;
+  }
+
   /** Sentinels repeat their down-after, and the shortest recent one stands. */
   private boolean knowsDownAfter() {
     return nowMs() - downAfterToldMs <= 3 * FORGET_MS;

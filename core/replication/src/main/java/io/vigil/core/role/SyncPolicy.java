@@ -61,6 +61,11 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public boolean confirmSuccessor() {
+    return node.handOver.confirmSuccessor();
+  }
+
+  @Override
   public void successorLost(boolean asked, boolean refused) {
     node.handOver.linkFailed(asked, refused);
   }

@@ -329,7 +329,7 @@ final class PrimaryLink extends Link implements SyncSource {
   }
 
   private void sendPsync() {
-    if (phase != Phase.LINES) {
+    if (phase != Phase.LINES || (side.group.asksToTakeOver() && !side.group.confirmSuccessor())) {
       return;
     }
     expected.add(Step.PSYNC);

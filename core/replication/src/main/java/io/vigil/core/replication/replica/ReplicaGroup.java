@@ -31,6 +31,9 @@ public interface ReplicaGroup {
   /** True if the next PSYNC asks its receiver to take over. */
   boolean asksToTakeOver();
 
+  /** Precedes that request; false if the hand-over has ended instead. */
+  boolean confirmSuccessor();
+
   /** The link for that request has failed: after it was {@code asked}, or as a refused dial. */
   void successorLost(boolean asked, boolean refused);
 

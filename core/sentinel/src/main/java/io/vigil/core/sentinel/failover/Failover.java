@@ -90,6 +90,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   /** Until when the primary may hand over; 0 where it does not. */
   private long handoverEndsMs;
 
+  /** The count of connections to the successor at that request, which a restart raises. */
+  private long successorConnection;
+
   /** The primary is yet to be asked to hand over. */
   private boolean triesHandover;
 
@@ -470,7 +473,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       long pauseMs = backoffMs();
       long spreadMs = Math.max(2 * BACKOFF_MS, pauseMs);
       // Random delays often collide again on slow links, so the first in rank gets a head start.
-      long rankedMs = Math.min(rank(), 1) * spreadMs;
+      long rankedMs = Math.min(rank(), 1) * (spreadMs + sentinel.delayMs());
       retryMs =
           nowMs + pauseMs + (failedElections == 1 ? rankedMs : sentinel.rng().nextLong(spreadMs));
       deadline.at(retryMs);
@@ -664,6 +667,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
             .filter(each -> sentinel.names().areSame(each, promoted.address()))
             .findFirst()
             .orElse(promoted.address());
+    successorConnection = promoted.link().connectionCount();
     sendHandover(listed, patienceMs, endsMs);
     sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
     enter(FailoverState.WAIT_PROMOTION, nowMs);
@@ -748,8 +752,13 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
 
   private void awaitHandover(long nowMs, Deadline deadline) {
     boolean late = nowMs >= handoverEndsMs;
-    if (promoted.subjectivelyDown() || (late && !promoted.takesOrders())) {
+    boolean restarted = promoted.link().connectionCount() != successorConnection;
+    if (promoted.subjectivelyDown() || (late && (restarted || !promoted.takesOrders()))) {
       tellNoHandover("its successor is down");
+      if (primary.canHandOver() && primary.report().knowsPositions()) {
+        // It may still wait for a silent successor, with its writes paused.
+        primary.link().send(reply -> {}, primary.command("FAILOVER"), "ABORT");
+      }
       handoverEndsMs = 0;
       promoted = null;
       enter(FailoverState.SELECT_REPLICA, nowMs);

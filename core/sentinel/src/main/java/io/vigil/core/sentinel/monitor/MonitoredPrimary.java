@@ -175,7 +175,7 @@ public final class MonitoredPrimary extends DataNode {
    */
   @Override
   long infoPeriodMs() {
-    boolean changing = failover.isHandingOver() || failover.isLeaderless();
+    boolean changing = failover.isHandingOver() || failover.isLeaderless() || hasLostSuccessor();
     return changing ? Math.min(usualInfoPeriodMs(), CHANGING_INFO_PERIOD_MS) : usualInfoPeriodMs();
   }
 
@@ -405,10 +405,10 @@ public final class MonitoredPrimary extends DataNode {
         || super.isWrong(nowMs, deadline);
   }
 
-  /** It has given up its role for a node that is down now. */
-  private boolean hasLostSuccessor() {
+  /** It has given up its role for a node that is down now, or has restarted with less data. */
+  public boolean hasLostSuccessor() {
     MonitoredReplica successor = reportedSuccessor == null ? null : findReplica(reportedSuccessor);
-    return successor != null && successor.subjectivelyDown;
+    return successor != null && (successor.subjectivelyDown || successor.report.isBehind());
   }
 
   @Override

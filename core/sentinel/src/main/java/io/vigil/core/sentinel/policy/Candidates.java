@@ -67,7 +67,9 @@ public final class Candidates {
   /** Once the replicas are fenced; {@code ordered} is true for an operator's failover. */
   public Selection select(boolean ordered) {
     boolean reachable = group.takesOrders() && !group.replicas().isEmpty();
-    var primary = new Selection.Primary(!ordered && !group.subjectivelyDown(), reachable);
+    var primary =
+        new Selection.Primary(
+            !ordered && !group.subjectivelyDown(), reachable, group.hasLostSuccessor());
     return Selection.of(copies, primary, promotable().map(Contender::of).toList());
   }
 

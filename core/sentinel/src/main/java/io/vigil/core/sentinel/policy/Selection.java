@@ -15,7 +15,7 @@ public enum Selection {
   NO_REPLICA;
 
   /** It never counts as back if the operator wants another primary. */
-  record Primary(boolean isBack, boolean takesOrders) {}
+  record Primary(boolean isBack, boolean takesOrders, boolean lostSuccessor) {}
 
   static Selection of(Copies copies, Primary primary, List<Contender> promotable) {
     List<InfoReport> current =
@@ -30,7 +30,9 @@ public enum Selection {
     if (primary.isBack && current.stream().noneMatch(each -> copies.supersedes(each, old))) {
       return KEEP_PRIMARY;
     }
-    boolean orphan = old.knowsPositions() && !old.isPrimary() && !old.linkUp() && old.isSynced();
+    // The link to a silent successor stays up until repl-timeout.
+    boolean unlinked = !old.linkUp() || primary.lostSuccessor;
+    boolean orphan = old.knowsPositions() && !old.isPrimary() && unlinked && old.isSynced();
     boolean best =
         promotable.stream().min(Contender.NEWEST_PREFERRED).stream()
             .allMatch(rival -> copies.isAhead(old, rival.report()));

@@ -72,7 +72,7 @@ class SelectionTest {
     assertThat(
             Selection.of(
                 copies,
-                new Selection.Primary(facts.contains("back"), facts.contains("obeys")),
+                new Selection.Primary(facts.contains("back"), facts.contains("obeys"), false),
                 promotable))
         .isEqualTo(expected);
   }
