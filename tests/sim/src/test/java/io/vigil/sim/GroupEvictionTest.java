@@ -263,6 +263,7 @@ class GroupEvictionTest {
     primary.require("SET", "\u00ff\0 \r\n", "v");
     IntStream.range(0, 50).forEach(i -> primary.call("GET", "\u00ff\0 \r\n"));
     scenario.run(3_000);
+    group.node(1).require("CONFIG", "SET", "vigil-group-own-view-for", "*");
     try (SimClient replica = group.node(1).connect()) {
       replica.send("READONLY").read();
       assertThat(SimClient.text(replica.send("OBJECT", "FREQ", "\u00ff\0 \r\n").read()))

@@ -122,7 +122,7 @@ final class ShardsConsoleTest {
     assertThat(view(ALL))
         .contains("\"hset\"")
         .doesNotContain("restore", "cluster", "unlink", "\"del\"");
-    assertThat(new RawClient(scenario, groups.primary(1)).call("SLOWLOG GET -1"))
+    assertThat(new RawClient(scenario, groups.primary(1)).call("READONLY", "SLOWLOG GET -1"))
         .doesNotContain("{a}2", "field", " SHARD ");
   }
 
@@ -133,7 +133,7 @@ final class ShardsConsoleTest {
     scenario.run(EXCHANGED_MS);
 
     for (SimMachine node : groups.nodes()) {
-      assertThat(new RawClient(scenario, node).call("SLOWLOG GET -1"))
+      assertThat(new RawClient(scenario, node).call("READONLY", "SLOWLOG GET -1"))
           .contains("AUTH")
           .doesNotContain("HISTORY");
     }

@@ -588,6 +588,13 @@ public final class Settings {
       text("vigil-group-primary-for", "Glide* SE.Redis*");
 
   /**
+   * Glob patterns for the client names or ACL users that get this node's own SLOWLOG, COMMANDLOG
+   * and HOTKEYS instead of the group's. An asterisk matches every client.
+   */
+  public final TextDirective vigilGroupOwnViewFor =
+      text("vigil-group-own-view-for", "redis_exporter");
+
+  /**
    * Whether the primary of a group hands over to a node with a better {@code replica-priority} once
    * that has been in sync for 10 seconds.
    */

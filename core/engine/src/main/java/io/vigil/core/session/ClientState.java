@@ -44,6 +44,7 @@ public abstract class ClientState extends ClientMemory.Share {
   private boolean noTouch;
   private boolean importSource;
   private boolean readOnly;
+  private boolean collectsMetrics;
   boolean onReadPort;
   private boolean canBeRedirected;
   private boolean asking;
@@ -239,6 +240,15 @@ public abstract class ClientState extends ClientMemory.Share {
 
   public final void readOnly(boolean value) {
     readOnly = value;
+  }
+
+  /** True once it has sent INFO ALL, as an agent does that monitors each node by itself. */
+  public final boolean collectsMetrics() {
+    return collectsMetrics;
+  }
+
+  public final void collectsMetrics(boolean value) {
+    collectsMetrics = value;
   }
 
   /** Returns to the mode in which the connection began. */

@@ -28,6 +28,9 @@ public final class Routing {
   /** The same, and a proxy must not repeat it on the next primary. */
   public static final Routing THIS_NODE_ONCE = THIS_NODE.withEffect(Effect.UNRECORDED);
 
+  /** Reports on the commands that have run, so it goes where they do. */
+  public static final Routing DIAGNOSTIC = of(Kind.DIAGNOSTIC).on(Node.BY_VIEW);
+
   /** Reads what all shards share. */
   public static final Routing OWN_SHARD = of(Kind.NODE).on(Node.PRIMARY_IF_ANY);
 
@@ -64,6 +67,8 @@ public final class Routing {
     WAIT(Order.ALONE),
     /** CLIENT UNBLOCK, SCRIPT KILL and FUNCTION KILL, whose subject may be on any shard. */
     INTERRUPT(Order.ALONE),
+    /** SLOWLOG, COMMANDLOG and HOTKEYS, which cover the shards that have a primary. */
+    DIAGNOSTIC(Order.ALONE),
     MULTI(Order.SLOT),
     EXEC(Order.SLOT),
     DISCARD(Order.SLOT),
@@ -130,6 +135,8 @@ public final class Routing {
     BY_DIRECTIVE,
     /** The receiver, unless the client's library would refuse a replica. */
     BY_LIBRARY,
+    /** As {@link #PRIMARY_IF_ANY}, unless the client wants the receiver's own view. */
+    BY_VIEW,
     /** For a proxy's client, that is the primary. */
     RECEIVER,
     /** A proxy's client gets an error. */

@@ -15,6 +15,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.Group;
 import io.vigil.core.link.Dialer;
+import io.vigil.core.observe.Observations;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
@@ -44,6 +45,7 @@ import io.vigil.core.session.Sessions;
 import io.vigil.core.shared.SharedState;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Identity;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -541,6 +543,13 @@ public final class Forwarding
   @Override
   public Route route(Session session, Arguments command) {
     Route route = routes.of(session, command);
+    if (route == Route.EITHER
+        && session.lastCommand().routing().node() == Routing.Node.BY_VIEW
+        && (!relay.carriesDiagnostics()
+            || (session.attachment() != null && session.attachment().isBusy()))) {
+      // A busy client is routed again after its replies, which may change its name or user.
+      return Route.LOCAL;
+    }
     // Until the load ends, this node knows only the users of its configuration.
     boolean needsPrimary =
         route == Route.EITHER
@@ -655,6 +664,13 @@ public final class Forwarding
   /** The shutdown has been given up. */
   public void endDrain() {
     draining = false;
+  }
+
+  /** Adds what this node has forwarded to INFO stats. */
+  public void addStatistics(Observations observed) {
+    observed.info.section(
+        "stats", out -> out.field("vigil_forwarded_commands", relay.forwardedCommands()));
+    observed.onReset(relay::resetStatistics);
   }
 
   /** Adds to INFO clients. */

@@ -59,7 +59,7 @@ final class Routes {
       session.resetReadOnly();
     }
     if (session.isReadOnly() && localReads.includes(session, command, arguments)) {
-      return Route.LOCAL_READ;
+      return asksForHotKeys(session, command) ? Route.EITHER : Route.LOCAL_READ;
     }
     return switch (routing.node()) {
       case PRIMARY ->
@@ -72,6 +72,7 @@ final class Routes {
       case PRIMARY_FOR_CLIENTS -> namesLinks(arguments) ? Route.LOCAL : Route.toPrimary(command);
       case BY_DIRECTIVE -> byDirective(session, command, arguments);
       case BY_LIBRARY -> insistsOnPrimary(session) ? Route.READ : Route.LOCAL;
+      case BY_VIEW -> wantsOwnView(session, command) ? Route.LOCAL : Route.EITHER;
       case RECEIVER, RECEIVER_ONLY -> Route.LOCAL;
     };
   }
@@ -151,6 +152,32 @@ final class Routes {
     return false;
   }
 
+  /** {@code redis-cli --hotkeys} sends READONLY, but only the primary counts every access. */
+  private boolean asksForHotKeys(Session reader, Command command) {
+    return !reader.isOnReadPort()
+        && command.fullName().equals("object|freq")
+        && !isListedForOwnView(reader);
+  }
+
+  /** Cluster clients and monitoring agents ask every node, and add the replies up. */
+  private boolean wantsOwnView(Session session, Command command) {
+    Session client = session.client() == null ? session : session.client();
+    return session.isReadOnly()
+        || session.isClusterClient()
+        // An INFO between HOTKEYS START and STOP must not send them to different nodes.
+        || (client.collectsMetrics() && !command.fullName().startsWith("hotkeys"))
+        || isListedForOwnView(session);
+  }
+
+  private boolean isListedForOwnView(Session session) {
+    return Stream.of(config.settings().vigilGroupOwnViewFor.get().split(" ", -1))
+        .anyMatch(
+            pattern ->
+                Glob.matches(pattern, session.identity().name())
+                    || (session.name() != null
+                        && Glob.matches(pattern, session.name().toString())));
+  }
+
   /** The error for a relayed command that the primary must not run, or null. */
   String objection(Command command, Arguments arguments, boolean fromNode) {
     if (!command.spec().has(CommandFlag.ADMIN)) {
@@ -163,7 +190,7 @@ final class Routes {
           case RECEIVER, BY_LIBRARY -> fromNode;
           case BY_DIRECTIVE ->
               fromNode && command.effect() != Routing.Effect.NONE && !areGroupWide(arguments, 2);
-          case PRIMARY, PRIMARY_IF_ANY, PRIMARY_ONCE_USED, PRIMARY_FOR_CLIENTS -> false;
+          case PRIMARY, PRIMARY_IF_ANY, PRIMARY_ONCE_USED, PRIMARY_FOR_CLIENTS, BY_VIEW -> false;
         };
     return refused
         ? "ERR '" + name + "' concerns a single node: send it to that node, outside MULTI"

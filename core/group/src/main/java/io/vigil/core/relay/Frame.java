@@ -82,7 +82,7 @@ public enum Frame {
    * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
    * lacks the lease, the roll call and resuming without a gap.
    */
-  public static final long REVISION = 4;
+  public static final long REVISION = 5;
 
   /** From this revision on, a router stands in front of the relay. */
   public static final long SHARDS_REVISION = 2;
@@ -95,6 +95,9 @@ public enum Frame {
 
   /** From this revision on, a message crosses the link once, and {@link #RUNNING} is sent. */
   public static final long FEED_REVISION = 4;
+
+  /** From this revision on, the primary runs SLOWLOG, COMMANDLOG and HOTKEYS for other nodes. */
+  public static final long DIAGNOSTICS_REVISION = 5;
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

@@ -98,8 +98,10 @@ public final class Relay implements CommandRunner {
   private boolean isSibling;
   private final ReadFloor readFloor = new ReadFloor();
 
-  /** That of the relay to this process's own shard. */
-  private ReadFloor homeFloor = readFloor;
+  /** The relay to this process's own shard, which counts the commands for all. */
+  private Relay home = this;
+
+  private long forwardedCommands;
 
   /** The process in which a relay runs. */
   public interface Site {
@@ -176,7 +178,7 @@ public final class Relay implements CommandRunner {
   public Relay sibling(Site other) {
     Relay sibling = new Relay(env, sessions, secret, other);
     sibling.isSibling = true;
-    sibling.homeFloor = readFloor;
+    sibling.home = this;
     return sibling;
   }
 
@@ -215,6 +217,7 @@ public final class Relay implements CommandRunner {
       channel.hold(Channel.Hold.WINDOW, command);
     } else if (admits(channel, command)) {
       channel.append(command, session.parser(), route);
+      home.forwardedCommands++;
       if (session.needsAuthentication()) {
         channel.hold(Channel.Hold.ANSWERS, null); // The answer decides how the rest is parsed.
       }
@@ -227,7 +230,8 @@ public final class Relay implements CommandRunner {
    *
    * @param writesLength up to the end of the last {@link Route#WRITE}
    */
-  public boolean offer(Session session, byte[] commands, int offset, int length, int writesLength) {
+  public boolean offer(
+      Session session, byte[] commands, int offset, int length, int writesLength, int count) {
     if (!(session.attachment() instanceof Channel channel)
         || session.isBlocked()
         || session.parser().pendingBytes() > 0
@@ -237,6 +241,7 @@ public final class Relay implements CommandRunner {
       return false;
     }
     channel.append(commands, offset, length, writesLength);
+    home.forwardedCommands += count;
     return true;
   }
 
@@ -386,7 +391,11 @@ public final class Relay implements CommandRunner {
   public RequestStream stream(Session session, Arguments outline) {
     Channel channel = channelOf(session);
     Route route = site.route(session, outline);
-    return route == Route.READ || route == Route.WRITE ? channel.stream(route) : null;
+    if (route != Route.READ && route != Route.WRITE) {
+      return null;
+    }
+    home.forwardedCommands++;
+    return channel.stream(route);
   }
 
   @Override
@@ -559,7 +568,7 @@ public final class Relay implements CommandRunner {
     if (!isSibling) {
       readFloor.delivered(epoch, offset);
     } else {
-      homeFloor.deliveredFromOtherShard();
+      home.readFloor.deliveredFromOtherShard();
     }
   }
 
@@ -577,6 +586,12 @@ public final class Relay implements CommandRunner {
   /** Null unless a primary has accepted the current link. */
   public Welcome welcome() {
     return link == null ? null : link.welcome();
+  }
+
+  /** False without a primary, or with one whose release would refuse this relay's SLOWLOG. */
+  public boolean carriesDiagnostics() {
+    return welcome() != null
+        && (!site.isNode() || welcome().revision() >= Frame.DIAGNOSTICS_REVISION);
   }
 
   /** Call when {@link Site#primary} or {@link Site#awaitsWelcome} may have changed. */
@@ -865,5 +880,13 @@ public final class Relay implements CommandRunner {
 
   public long bufferBytes() {
     return channels.values().stream().mapToLong(Channel::heapBytes).sum();
+  }
+
+  public long forwardedCommands() {
+    return forwardedCommands;
+  }
+
+  public void resetStatistics() {
+    forwardedCommands = 0;
   }
 }

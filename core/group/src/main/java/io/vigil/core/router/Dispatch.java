@@ -229,6 +229,12 @@ final class Dispatch {
           spread && isInSpreadDatabase() ? new SlotSplit(client, request) : null;
       case FLUSHALL -> spread ? new SlotSplit(client, request) : null;
       case SHARED -> new SharedChange(client, request);
+      case DIAGNOSTIC ->
+          spread
+                  && !router.gate.isOutside()
+                  && !router.home.staysOnNode(client.session, queue.words(request))
+              ? new Diagnostics(client, request)
+              : null;
       case WAIT ->
           new Broadcast(client, request, written.isEmpty() ? List.of(router.anyUp()) : written);
       case INTERRUPT ->
@@ -254,7 +260,7 @@ final class Dispatch {
       return router.ownerOf(request.watch.slot);
     }
     return switch (request.kind) {
-      case NODE, LINK -> router.homeBackend;
+      case NODE, DIAGNOSTIC, LINK -> router.homeBackend;
       case ANY, EXEC, DISCARD, UNWATCH, CACHING -> anyShard();
       case SCAN -> router.ownerOf(scansSlots() ? cursorSlot(queue.words(request)) : Request.FIRST);
       default -> router.ownerOf(request.slot);

@@ -115,7 +115,7 @@ public final class Gate {
       return true;
     }
     return switch (request.kind) {
-      case NODE, LINK, ANY, STATE, LOGIN, CLIENT_ID, RESET, REPLY, QUIT -> true;
+      case NODE, DIAGNOSTIC, LINK, ANY, STATE, LOGIN, CLIENT_ID, RESET, REPLY, QUIT -> true;
       case MULTI, EXEC, DISCARD, UNWATCH -> true;
       // These reach only this group: CLIENT LIST and the like, and a first group's remedies.
       case FIRST, INTERRUPT, MONITOR ->

@@ -94,7 +94,8 @@ final class Lane implements Connection, NotRun.Receiver {
     if (exchange instanceof Request request
         && request.plain
         && maySkipSession()
-        && backend.relay.offer(session, command, offset, length, request.writesLength)) {
+        && backend.relay.offer(
+            session, command, offset, length, request.writesLength, request.commands)) {
       offered = true;
     } else {
       unsent.append(command, offset, length);

@@ -139,7 +139,7 @@ public final class Router implements CommandRunner {
       return false;
     }
 
-    /** True for a CONFIG SET with a directive of this node. */
+    /** True for a CONFIG SET with a directive of this node, or a request for its own SLOWLOG. */
     default boolean staysOnNode(Session session, Arguments command) {
       return false;
     }

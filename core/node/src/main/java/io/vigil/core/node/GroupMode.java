@@ -109,6 +109,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
     node.sessions.reserveFor(new ReserveRules(node.services.table()));
     node.observed.info.section("replication", out -> group.writeInfo(out::field));
     node.observed.info.section("clients", out -> forwarding.writeInfo(out::field));
+    forwarding.addStatistics(node.observed);
     node.replication.keepAcrossRoles(
         session -> Forwarding.outlivesRole(session) || SentinelFacade.isDiscovery(session));
     StandaloneMode.bindHellos(node); // Sentinels manage it while it follows an outside primary.

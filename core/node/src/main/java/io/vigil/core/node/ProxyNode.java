@@ -7,7 +7,9 @@ import io.vigil.core.command.common.AclCommands;
 import io.vigil.core.command.common.ClientCommands;
 import io.vigil.core.command.common.ConfigCommands;
 import io.vigil.core.command.common.ConnectionCommands;
+import io.vigil.core.command.common.HotkeyCommands;
 import io.vigil.core.command.common.IntrospectionCommands;
+import io.vigil.core.command.common.LogCommands;
 import io.vigil.core.command.common.PubSubCommands;
 import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.config.Settings;
@@ -58,6 +60,8 @@ public final class ProxyNode {
     table.addAll(IntrospectionCommands.all());
     table.addAll(new MemoryCommands(null).all());
     table.addAll(new DumpCommands(null).all());
+    table.addAll(new LogCommands(null).all());
+    table.add(new HotkeyCommands(null, null, null).hotkeys());
     table.addAll(Scripting.declarations());
     table.add(new ConfigCommands(null, null).config());
     table.add(new SearchConfigCommand(null).spec());

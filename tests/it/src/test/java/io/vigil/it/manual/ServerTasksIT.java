@@ -153,6 +153,7 @@ class ServerTasksIT {
         folder.resolve("client.py"), terminal.steps("docs/any-node.md#sentinel-clients").text());
     assertThat(terminal.run("/usr/bin/python3 client.py")).isEqualTo("1");
 
+    terminal.follow("docs/monitoring.md#slow-commands-and-hot-keys");
     terminal.follow("docs/tools.md#verify");
     terminal.run("lead db1; crash db3");
     terminal.follow("docs/tools.md#status");

@@ -62,6 +62,8 @@ class RollingUpgradeIT {
     awaitProgress("the start");
     int first = group.otherThan(primary);
     upgrade(first);
+    // The older primary would refuse this from a node.
+    assertThat(GroupProcesses.ask(first, "SLOWLOG", "RESET").utf8()).isEqualTo("OK");
     handOver(first);
     upgrade(group.otherThan(first));
     upgrade(primary);

@@ -44,7 +44,7 @@ public final class HotkeyCommands {
   /** The one command of this file. */
   public CommandSpec hotkeys() {
     return command("hotkeys")
-        .routing(Routing.THIS_NODE)
+        .routing(Routing.DIAGNOSTIC)
         .group(CommandGroup.SERVER)
         .since("8.6.0")
         .arity(-2)

@@ -28,7 +28,9 @@ public final class LogCommands {
       new CommandError("ERR count should be greater than or equal to -1");
   private static final CommandError UNKNOWN_TYPE =
       new CommandError("ERR type should be one of the following: slow, large-request, large-reply");
-  private static final int USUAL_COUNT = 10;
+
+  /** How many entries SLOWLOG GET returns by default. */
+  public static final int USUAL_COUNT = 10;
 
   private static final String[] FOR_GET = {"request_policy:all_nodes", "nondeterministic_output"};
   private static final String[] FOR_LENGTH = {
@@ -95,7 +97,7 @@ public final class LogCommands {
 
   private CommandSpec slowLog() {
     return command("slowlog")
-        .routing(Routing.THIS_NODE)
+        .routing(Routing.DIAGNOSTIC)
         .group(CommandGroup.SERVER)
         .since("2.2.12")
         .arity(-2)
@@ -157,7 +159,7 @@ public final class LogCommands {
 
   private CommandSpec commandLog() {
     return command("commandlog")
-        .routing(Routing.THIS_NODE)
+        .routing(Routing.DIAGNOSTIC)
         .group(CommandGroup.SERVER)
         .since("8.1.0")
         .arity(-2)

@@ -15,6 +15,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import io.vigil.core.spec.Routing.Node;
 import java.util.List;
+import java.util.Objects;
 
 /** INFO: what a node tells of itself. */
 public final class StatusCommands {
@@ -51,6 +52,9 @@ public final class StatusCommands {
 
   private String rendered(Invocation in) {
     List<String> sections = in.texts(1);
+    if (sections.stream().anyMatch("all"::equalsIgnoreCase)) {
+      Objects.requireNonNullElse(in.session().client(), in.session()).collectsMetrics(true);
+    }
     String text = observed.info.render(sections);
     return in.session().isClusterClient()
         ? text.replace("_mode:standalone\r", "_mode:cluster\r")

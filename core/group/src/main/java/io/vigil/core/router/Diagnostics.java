@@ -1,0 +1,110 @@
+package io.vigil.core.router;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Numbers;
+import io.vigil.core.command.common.LogCommands;
+import io.vigil.core.resp.ByteQueue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * SLOWLOG, COMMANDLOG or HOTKEYS on all shards. They are needed most in an outage, so a shard
+ * without a primary is left out instead of failing the command.
+ */
+final class Diagnostics extends Fanout {
+  /** In the order of the shards' slots, which is the same on every node. Null until answered. */
+  private final Map<Backend, byte[]> replies = new LinkedHashMap<>();
+
+  private long count = LogCommands.USUAL_COUNT;
+
+  private record Element(byte[] reply, int start, int end) {
+    /** Of a log entry, in which the time follows the id. */
+    long seconds() {
+      return Replies.number(reply, Replies.nextLine(reply, Replies.nextLine(reply, start)));
+    }
+  }
+
+  Diagnostics(RoutedClient client, Request request) {
+    super(client, request);
+    Router router = client.router;
+    router.backends.stream()
+        .filter(Backend::isNeeded)
+        .filter(each -> (router.isNode && each.isHome()) || each.relay.carriesDiagnostics())
+        .sorted(Comparator.comparingInt(each -> each.slots.nextSetBit(0)))
+        .forEach(each -> replies.put(each, null));
+    if (replies.isEmpty()) {
+      replies.put(router.homeBackend, null);
+    }
+  }
+
+  @Override
+  boolean sendParts(Arguments words) {
+    if (words.count() > 2) {
+      count = Numbers.parseLong(words.array(2), words.offset(2), words.length(2), count);
+    }
+    replies.keySet().removeIf(each -> each.hasLeft);
+    for (Backend backend : replies.keySet()) {
+      if (replies.get(backend) == null) {
+        client.lanes.to(backend).send(pieceFor(backend), words);
+      }
+    }
+    return !replies.isEmpty();
+  }
+
+  private Piece pieceFor(Backend backend) {
+    return new Piece() {
+      @Override
+      void take(byte[] reply) {
+        replies.put(backend, keep(reply));
+      }
+
+      @Override
+      boolean failsWith(byte[] error) {
+        return !Replies.isShardDown(error);
+      }
+    };
+  }
+
+  @Override
+  void merge(ByteQueue out) {
+    if (writeError(out, false)) {
+      return;
+    }
+    List<byte[]> all = new ArrayList<>(replies.values());
+    all.removeIf(each -> succeeded && Replies.isError(each));
+    List<byte[]> results =
+        all.stream().filter(each -> "*:+".indexOf(each[0]) >= 0).toList(); // Neither nil nor error.
+    byte[] first = (results.isEmpty() ? all : results).getFirst();
+    if (first[0] == ':') {
+      write(out, ":" + results.stream().mapToLong(each -> Replies.number(each, 0)).sum() + "\r\n");
+    } else if (first[0] == '*' && request.command.spec().name().equals("get")) {
+      List<Element> elements = elementsOf(results);
+      elements = request.is("hotkeys|get") ? elements : newest(elements);
+      write(out, "*" + elements.size() + "\r\n");
+      elements.forEach(each -> out.append(each.reply, each.start, each.end - each.start));
+    } else {
+      out.append(first, 0, first.length);
+    }
+  }
+
+  private List<Element> newest(List<Element> entries) {
+    return entries.stream()
+        .sorted(Comparator.comparingLong(Element::seconds).reversed())
+        .limit(count < 0 ? Long.MAX_VALUE : count)
+        .toList();
+  }
+
+  private static List<Element> elementsOf(List<byte[]> arrays) {
+    List<Element> elements = new ArrayList<>();
+    ReplyScanner scanner = new ReplyScanner();
+    for (byte[] array : arrays) {
+      for (int at = Replies.nextLine(array, 0); at < array.length; at = elements.getLast().end) {
+        elements.add(new Element(array, at, scanner.scan(array, at, array.length)));
+      }
+    }
+    return elements;
+  }
+}
