@@ -456,3 +456,49 @@ tests:
             exp_annotations:
               summary: "bad reports that a shard's keys were given up within the last hour."
               runbook: docs/shards.md#give-up-a-lost-shard
+
+  # Targets that change after ten minutes.
+  - interval: 1m
+    input_series:
+      - {series: 'redis_up{job="pending", instance="a"}', values: 1x9 stale}
+      - {series: 'redis_up{job="crashing", instance="b", pod="p"}', values: 1x9 stale}
+      - {series: 'up{job="crashing", instance="c", pod="p"}', values: _x10 0x60}
+      - {series: 'up{job="crashing", instance="d", pod="foreign"}', values: 0x70}
+      - {series: 'redis_up{job="replaced", instance="e"}', values: 1x9 stale}
+      - {series: 'redis_up{job="replaced", instance="f"}', values: _x11 1x60}
+      - {series: 'redis_up{job="old-name", instance="g"}', values: 1x9 stale}
+      - {series: 'redis_up{job="new-name", instance="g"}', values: _x11 1x60}
+      - {series: 'redis_up{job="drained", instance="h"}', values: 1x9 stale}
+      - {series: 'vigil_shard_is_first{job="drained", instance="h"}', values: 0x9 stale}
+      - {series: 'redis_up{job="shared", instance="i"}', values: 1x9 stale}
+      - {series: 'vigil_group_has_primary{job="shared", instance="i", master_name="gone"}', values: 1x9 stale}
+      - {series: 'redis_up{job="shared", instance="j"}', values: 1x70}
+      - {series: 'vigil_group_has_primary{job="shared", instance="j", master_name="alive"}', values: 1x70}
+      - {series: 'redis_sentinel_master_ckquorum_status{job="shared", instance="k", master_name="unwatched"}', values: 1x9 stale}
+    alert_rule_test:
+      - alertname: VigilDeploymentGone
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: pending}
+            exp_annotations:
+              summary: "No node in the job pending answers scrapes."
+              runbook: docs/troubleshooting.md#bring-back-a-deployment
+          - exp_labels: {severity: critical, job: crashing}
+            exp_annotations:
+              summary: "No node in the job crashing answers scrapes."
+              runbook: docs/troubleshooting.md#bring-back-a-deployment
+          - exp_labels: {severity: critical, job: shared, master_name: gone}
+            exp_annotations:
+              summary: "No node of gone in the job shared answers scrapes."
+              runbook: docs/troubleshooting.md#bring-back-a-deployment
+          - exp_labels: {severity: critical, job: shared, master_name: unwatched}
+            exp_annotations:
+              summary: "No node of unwatched in the job shared answers scrapes."
+              runbook: docs/troubleshooting.md#bring-back-a-deployment
+      - alertname: VigilDown
+        eval_time: 1h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: crashing, instance: c, pod: p}
+            exp_annotations:
+              summary: "c does not answer scrapes."
+              runbook: docs/troubleshooting.md#check-a-silent-node

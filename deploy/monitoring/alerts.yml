@@ -3,13 +3,33 @@
 groups:
   - name: vigil
     rules:
+      # A replaced pod keeps its name, but is a new instance.
       - alert: VigilDown
-        expr: up == 0 and on (job, instance) last_over_time(redis_up[1d])
+        expr: >-
+          (up == 0 and on (job, instance) last_over_time(redis_up[1d]))
+          or (up == 0 and on (job, namespace, pod, endpoint) last_over_time(redis_up{pod!=""}[1d]))
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer scrapes."
           runbook: docs/troubleshooting.md#check-a-silent-node
+
+      # A pending pod is no target at all. Targets that only have a new job name are left out, and so
+      # are further shards: they can be drained, and VigilShardUnreachable reports a lost one.
+      - alert: VigilDeploymentGone
+        expr: >-
+          group by (job, namespace, service, master_name) (
+          (last_over_time(vigil_group_has_primary[7d]) or last_over_time(redis_sentinel_master_ckquorum_status[7d])
+          or on (job, instance) last_over_time(redis_up[7d]))
+          unless on (instance, pod) (vigil_group_has_primary or redis_sentinel_master_ckquorum_status or redis_up)
+          unless on (job, instance) last_over_time(vigil_shard_is_first[7d]) == 0)
+          unless on (job, namespace, service, master_name)
+          (vigil_group_has_primary or redis_sentinel_master_ckquorum_status or redis_up)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node{{ with $labels.master_name }} of {{ . }}{{ end }} in the job {{ $labels.job }} answers scrapes."
+          runbook: docs/troubleshooting.md#bring-back-a-deployment
 
       - alert: VigilPrimaryDown
         expr: max without (master_address, master_status) (redis_sentinel_master_status) == 0
@@ -67,7 +87,7 @@ groups:
           runbook: docs/troubleshooting.md#repair-a-replica
 
       - alert: VigilReplicaLag
-        expr: redis_connected_slave_offset_bytes{slave_state="online"} < on (job, instance) group_left () (redis_master_repl_offset offset 30s)
+        expr: redis_connected_slave_offset_bytes{slave_state="online"} < on (job, instance) group_left () max by (job, instance) (redis_master_repl_offset offset 30s)
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -150,7 +170,7 @@ groups:
           runbook: docs/group-recovery.md#after-a-loss
 
       - alert: VigilStandbyBehind
-        expr: vigil_group_standby_lag_seconds * on (job, instance) group_left (site) vigil_group_active_site > 10
+        expr: vigil_group_standby_lag_seconds * on (job, instance) group_left (site) topk by (job, instance) (1, vigil_group_active_site) > 10
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -245,7 +265,8 @@ groups:
       # A replaced pod is a new instance, and one that is pending is no target at all.
       - alert: VigilBackupMissing
         expr: >-
-          group by (job, namespace, service) (last_over_time(vigil_backup_archive_age_seconds[7d]))
+          group by (job, namespace, service)
+          (last_over_time(vigil_backup_archive_age_seconds[7d]) unless on (instance, pod) vigil_backup_archive_age_seconds)
           unless on (job, namespace, service)
           (vigil_backup_archive_age_seconds or (up == 0 and on (job, instance) last_over_time(vigil_backup_archive_age_seconds[7d])))
         for: 5m

@@ -20,12 +20,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.json.JSONArray;
 import org.json.JSONObject;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The metrics, alert rules and dashboard, against promtool and a real Prometheus. */
 @Tag("slow")
@@ -59,6 +66,62 @@ class PrometheusIT {
   @Test
   void alertRulesPassTheirTests() throws IOException {
     Tool.run(folder, "promtool", "test", "rules", MONITORING.resolve("alerts.test.yml")).expect(0);
+  }
+
+  /**
+   * Plays each rule's test twice in a row, under labels that differ and overlap for some minutes.
+   * Then all targets vanish.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"job=\"j\", instance=\"new-", "job=\"j\", instance=\"", "job=\"k\", instance=\""})
+  void everyRuleFollowsATargetThatIsRenamedAndThenVanishes(String renamed) throws IOException {
+    Path rules = MONITORING.resolve("alerts.yml");
+    Set<String> tested = new HashSet<>(Set.of("VigilDeploymentGone", "VigilBackupMissing"));
+    String absence = "alertname=~'" + String.join("|", tested) + "'";
+    JSONArray tests = new JSONArray();
+    for (String test :
+        Files.readString(MONITORING.resolve("alerts.test.yml")).split("- interval", -1)) {
+      if (!test.contains("instance=\"bad\"")) {
+        continue;
+      }
+      JSONArray series = new JSONArray();
+      String input = test + "series: 'redis_up{instance=\"node\"}', values: 1x30}";
+      for (MatchResult each : matches("series: '(\\w+\\{)instance=\"(.*)', values: (.*)}", input)) {
+        String before = each.group(1) + "job=\"j\", instance=\"" + each.group(2);
+        String after = each.group(1) + "age=\"new\", " + renamed + each.group(2);
+        series.put(Map.of("series", before, "values", each.group(3)));
+        series.put(Map.of("series", after, "values", "_x30 " + each.group(3)));
+      }
+      JSONArray checks = new JSONArray();
+      for (MatchResult each : matches("alertname: (\\w+)\\s+eval_time: (\\d+)m\\s+exp", test)) {
+        tested.add(each.group(1));
+        int minute = 30 + Integer.parseInt(each.group(2));
+        checks.put(fires("age='new', alertname='" + each.group(1) + "'", minute, true));
+      }
+      // Under a new job name, a node that has died leaves its old job without any.
+      checks.put(fires(absence, 55, renamed.contains("\"k\"") && test.contains("stale")));
+      checks.put(fires("alertname='VigilDeploymentGone'", 150, true));
+      checks.put(fires(absence.replace("=~", "!~"), 150, false));
+      tests.put(Map.of("interval", "1m", "input_series", series, "promql_expr_test", checks));
+    }
+    assertThat(matches("- alert: (\\w+)", Files.readString(rules)))
+        .map(each -> each.group(1))
+        .containsExactlyInAnyOrderElementsOf(tested);
+    JSONObject file = new JSONObject(Map.of("rule_files", List.of("" + rules), "tests", tests));
+    Files.writeString(folder.resolve("renamed.yml"), file.toString());
+    Tool.run(folder, "promtool", "test", "rules", "renamed.yml").expect(0);
+  }
+
+  private static List<MatchResult> matches(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().toList();
+  }
+
+  private static Map<String, Object> fires(String labels, int minute, boolean expected) {
+    return Map.of(
+        "expr", "group(ALERTS{alertstate='firing', " + labels + "})",
+        "eval_time", minute + "m",
+        "exp_samples", expected ? List.of(Map.of("labels", "{}", "value", 1)) : List.of());
   }
 
   @Test
@@ -140,7 +203,7 @@ class PrometheusIT {
     // The rules' own tests invent their series, so they would miss a misspelled metric.
     Pattern metric = Pattern.compile("(redis|vigil)_\\w+");
     Files.readAllLines(MONITORING.resolve("alerts.yml")).stream()
-        .filter(line -> line.contains("expr:"))
+        .filter(line -> !line.contains("summary:"))
         .flatMap(line -> metric.matcher(line).results())
         .forEach(name -> awaitData(web, name.group()));
     assertThat(get(web, "/api/v1/rules")).doesNotContain("\"health\":\"err\"");
