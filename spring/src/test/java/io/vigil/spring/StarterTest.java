@@ -9,12 +9,16 @@ import io.vigil.embed.VigilServer;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,14 +26,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Conventions;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.dao.DataAccessException;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.test.util.ReflectionTestUtils;
+import reactor.core.publisher.Mono;
 import redis.clients.jedis.Jedis;
 
 /** Covers docs/spring-boot.md#passwords-and-tls. */
@@ -54,9 +62,12 @@ class StarterTest {
   }
 
   private static String health(ApplicationContext context) {
-    Object health =
-        ReflectionTestUtils.invokeMethod(context.getBean("vigilHealthIndicator"), "health");
-    return health.toString();
+    return health(context, "vigilHealthIndicator");
+  }
+
+  private static String health(ApplicationContext context, String indicator) {
+    Object health = ReflectionTestUtils.invokeMethod(context.getBean(indicator), "health");
+    return String.valueOf(health instanceof Mono<?> later ? later.block() : health);
   }
 
   @ParameterizedTest
@@ -89,6 +100,64 @@ class StarterTest {
         assertThat(direct.get("n")).isEqualTo("4");
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"lettuce, false", "jedis, true"})
+  void healthIsDownWithoutAMajority(String client, boolean primarySurvives, @TempDir Path folder)
+      throws Exception {
+    try (VigilGroup group = VigilGroup.builder().selfManaged().start();
+        URLClassLoader manual = compileDocumentedCheck(folder)) {
+      VigilServer node = primarySurvives ? group.primary() : group.replicas().getFirst();
+      try (var proxied =
+              start(choose(client), "vigil.nodes=" + String.join(",", group.sentinelAddresses()));
+          var direct =
+              new SpringApplication(
+                      new DefaultResourceLoader(manual),
+                      Application.class,
+                      manual.loadClass("Check"))
+                  .run(
+                      "--" + choose(client),
+                      "--spring.data.redis.url=redis://" + node.address(),
+                      "--spring.data.redis.timeout=10s")) {
+        Supplier<List<String>> checks =
+            () ->
+                List.of(
+                    health(direct, "redisHealthIndicator"),
+                    health(proxied, "redisHealthContributor"),
+                    health(proxied));
+        assertThat(direct.containsBean("redisHealthContributor")).isFalse();
+        assertThat(checks.get()).allMatch(each -> each.startsWith("UP"));
+
+        group.servers().stream().filter(each -> each != node).forEach(VigilServer::kill);
+        assertThatThrownBy(
+                () -> direct.getBean(StringRedisTemplate.class).opsForValue().set("k", "v"))
+            .isInstanceOf(DataAccessException.class);
+        assertThat(checks.get()).allMatch(each -> each.startsWith("DOWN"));
+      }
+    }
+  }
+
+  /** The bean of docs/any-node.md#health-checks, with the imports of this version of Boot. */
+  private static URLClassLoader compileDocumentedCheck(Path folder) throws IOException {
+    String source =
+        """
+        import org.springframework.boot.%s.*;
+        import org.springframework.context.annotation.Bean;
+        import org.springframework.data.redis.connection.*;
+        class Check { %s }
+        """
+            .formatted(
+                SpringBootVersion.getVersion().startsWith("3.")
+                    ? "actuate.health"
+                    : "health.contributor",
+                Files.readString(inClone("docs/any-node.md"))
+                    .replaceFirst("(?s).*?```java(.*?)```.*", "$1"));
+    Path file = Files.writeString(folder.resolve("Check.java"), source);
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))
+        .isZero();
+    return new URLClassLoader(
+        new URL[] {folder.toUri().toURL()}, StarterTest.class.getClassLoader());
   }
 
   @Test
