@@ -1,6 +1,7 @@
 // Drives the console of a running `vigil up`. Usage: console.js SCENARIO URL FIRST-PORT SCREENSHOT-DIRECTORY
 const assert = require("node:assert/strict");
 const { execFileSync, execSync, spawn } = require("node:child_process");
+const { once } = require("node:events");
 const { chromium } = require("playwright-core");
 
 const [scenario, url, firstPort, screenshots] = process.argv.slice(2);
@@ -161,6 +162,28 @@ async function selfManaged(page) {
   await capture(page, "self-managed");
   await capture(page, "self-managed-narrow", "dark", { width: 360, height: 700 });
   await seeHistory(page);
+  await weakReplica(page, primary, survivors[0]);
+}
+
+/** A replica first gets a tenth of its time, and then none. */
+async function weakReplica(page, port, viewer) {
+  await openNode(page, viewer);
+  const weak = pid(port);
+  const throttle = spawn("sh", ["-c", `while kill -STOP ${weak}; do sleep 0.3; kill -CONT ${weak}; sleep 0.03; done`], { stdio: "ignore" });
+  try {
+    await see(page, "#problems", "too little CPU");
+    await see(page, `#nodes tr:has-text(":${port}") .state.warn`, "stall");
+    await capture(page, "starved");
+    throttle.kill();
+    await once(throttle, "exit");
+    process.kill(weak, "SIGSTOP");
+    await see(page, ".finding.warn", /at riskNo spare voter.*still serves.*no-voter-majority/);
+    await see(page, ".badge.bad", "Cannot fail over");
+    await capture(page, "no-spare");
+  } finally {
+    throttle.kill();
+    process.kill(weak, "SIGCONT");
+  }
 }
 
 async function shards(page) {

@@ -8,7 +8,17 @@ function reportedLinks({ voter, link, syncedBytes, syncTotalBytes } = {}, { vote
   return { voter: voter ?? vote, site, link, syncedBytes, syncTotalBytes, estimatedLagBytes: lagBytes };
 }
 
-/** Gives each node its shard, and the `facts` and `row` that the doctor has on it. */
+/** The findings that say that a node works badly, even while the others can do without it. */
+const SICKNESSES = ["persistence-failing", "slow-disk", "node-stalls", "new-connections-fail", "large-packets-lost", "slow-link", "commits-stalled", "lag"];
+
+/** What is wrong with a node that replies. Outside this node's group, only the doctor knows. */
+function troubleOf(node, row, doctor) {
+  if (node.state !== "up") return "";
+  const finding = doctor?.findings?.find(({ code, subjects }) => subjects.includes(subjectOf(node, doctor)) && SICKNESSES.includes(code));
+  return [row?.ready === false && "not ready", (node.defect ?? finding?.code)?.replaceAll("-", " ")].filter(Boolean).join(" · ");
+}
+
+/** Gives each node its shard, its `trouble`, and the `facts` and `row` that the doctor has on it. */
 export function joined(status) {
   const { doctor, shards } = status;
   const nodes = status.nodes.map((node) => {
@@ -16,7 +26,7 @@ export function joined(status) {
     const facts = node.state === "down" ? undefined : reported(doctor?.nodes);
     const row = reported(doctor?.overview?.members);
     const shard = shards?.find((each) => each.nodes.includes(node.address))?.name;
-    return { ...(shards && node.voter === undefined && reportedLinks(facts, row)), ...node, shard, facts, row };
+    return { ...(shards && node.voter === undefined && reportedLinks(facts, row)), ...node, shard, facts, row, trouble: troubleOf(node, row, doctor) };
   });
   return { ...status, nodes };
 }

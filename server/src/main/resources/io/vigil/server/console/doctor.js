@@ -11,12 +11,18 @@ export function findingsOn(node, doctor) {
   return (doctor?.findings ?? []).filter(({ subjects }) => subjects.includes(subject) || subjects.includes(`shard ${subject}`));
 }
 
-export const worstTone = (findings) => TONES[findings[0]?.severity];
+/** A finding with a `meaning` is a risk whose code reads like an outage. */
+const toneOf = ({ severity, meaning }) => (meaning ? "warn" : TONES[severity]);
 
-export function findingRow({ severity, code, subjects, message, remedy }) {
+export const worstTone = (findings) => (findings.some((each) => toneOf(each) === "bad") ? "bad" : "warn");
+
+export const labelOf = ({ code, meaning }) => meaning?.split(".")[0].toLowerCase() ?? code;
+
+export function findingRow(finding) {
+  const { severity, code, subjects, message, meaning, remedy } = finding;
   return el(
-    `div.finding.${TONES[severity]}`,
-    el("p", el("span.badge", severity), el("b", code), el("bdi.muted", subjects.join(", "))),
+    `div.finding.${toneOf(finding)}`,
+    el("p", el("span.badge", meaning ? "at risk" : severity), el("b", meaning ?? code), el("bdi.muted", subjects.join(", "), meaning && ` · ${code}`)),
     el("p", message),
     el("p.muted", `Remedy: ${remedy}`),
   );
@@ -24,7 +30,7 @@ export function findingRow({ severity, code, subjects, message, remedy }) {
 
 export function doctorBadge(doctor) {
   const total = doctor?.findings?.length;
-  return total > 0 && el(`span.badge.${TONES[doctor.status]}`, `${total} ${total === 1 ? "finding" : "findings"}`);
+  return total > 0 && el(`span.badge.${worstTone(doctor.findings)}`, `${total} ${total === 1 ? "finding" : "findings"}`);
 }
 
 function gapRow({ subjects, message }) {

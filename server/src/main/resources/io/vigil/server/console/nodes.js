@@ -10,8 +10,7 @@ function name(node) {
 }
 
 function state(node) {
-  const unready = node.state === "up" && node.row?.ready === false;
-  return el(`span.state.${unready ? "warn" : tone(node)}`, [unready && "not ready", linkText(node)].filter(Boolean).join(" · ") || "up");
+  return el(`span.state.${tone(node)}`, [node.trouble, linkText(node)].filter(Boolean).join(" · ") || "up");
 }
 
 /** A column from one of the doctor's facts, which it lacks for a node that it could not read. */

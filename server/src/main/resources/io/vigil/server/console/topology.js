@@ -1,5 +1,5 @@
 import { shardLink } from "./deployment.js";
-import { findingsOn, worstTone } from "./doctor.js";
+import { findingsOn, labelOf, worstTone } from "./doctor.js";
 import { address, byAddress, byId, bytes, el, place, render } from "./view.js";
 
 const SLOTS = 16384;
@@ -31,7 +31,7 @@ export function linkText(node) {
 export function tone(node) {
   if (node.state === "down") return "bad";
   const impaired = node.role === "replica" && (node.link === "down" || node.link === "syncing" || node.lagSeconds > 2);
-  return node.state !== "up" || impaired ? "warn" : "good";
+  return node.state !== "up" || impaired || node.trouble ? "warn" : "good";
 }
 
 /** Gossip says nothing about the replication links of other nodes. */
@@ -41,7 +41,7 @@ const linkTone = (node) => (node.link || node.state !== "up" ? tone(node) : "qui
 const wrappable = (text) => text.split(/(?=:\d+$)/).flatMap((part) => [part, el("wbr")]);
 
 function box(node) {
-  const facts = [node.site, node.role, node.voter && "voter", node.self && "this node", linkText(node)];
+  const facts = [node.site, node.role, node.voter && "voter", node.self && "this node", node.findings.length === 0 && node.trouble, linkText(node)];
   const button = el(
     `button.node.${node.role}.${tone(node)}`,
     el("bdi.address", wrappable(address(node.address))),
@@ -55,7 +55,7 @@ function box(node) {
 }
 
 function flag(findings) {
-  return findings.length > 0 && el(`span.flag.${worstTone(findings)}`, [...new Set(findings.map((each) => each.code))].join(", "));
+  return findings.length > 0 && el(`span.flag.${worstTone(findings)}`, [...new Set(findings.map(labelOf))].join(", "));
 }
 
 /** Takes the nodes that it draws out of `pending`, so a replication cycle ends. */

@@ -148,4 +148,15 @@ final class GroupConsoleTest {
           .returns(RoundTrips.class, Method::getDeclaringClass);
     }
   }
+
+  @Test
+  void aStarvedNodeIsMarkedUntilItRecovers() {
+    SimMachine console = nodes.get(1);
+    nodes.getLast().slowCpu(200);
+    scenario.await("the banner", 20_000, () -> status(console).contains("too little CPU"));
+    assertThat(status(console)).containsPattern("10.0.0.3:6379[^{}]*\"defect\":\"stalling\"");
+    nodes.getLast().slowCpu(0);
+    scenario.run(15_000);
+    assertThat(status(console)).doesNotContain("defect");
+  }
 }

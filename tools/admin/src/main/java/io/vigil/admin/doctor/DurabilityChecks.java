@@ -135,7 +135,10 @@ record DurabilityChecks(Group group, Report report) {
               + left
               + " of "
               + voters
-              + " voters remain, which is no majority.");
+              + " voters remain, which is no majority.",
+          group.primary().isKnown() && group.primary().isPrimary()
+              ? "No spare voter. A majority still serves, so there is nothing to recover."
+              : null);
     }
     for (Member node : voting) {
       if (!node.info.is("vigil_voter_durable", "1") && level(node).equals("always")) {

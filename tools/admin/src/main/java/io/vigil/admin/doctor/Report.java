@@ -25,8 +25,11 @@ public final class Report {
           "Found warnings, but nothing that is known to prevent a failover.",
           "A failover would fail.");
 
-  /** {@code level} is the exit code that it causes. */
-  private record Finding(int level, Check check, String message) {}
+  /**
+   * @param level the exit code that it causes
+   * @param meaning null unless the code could be mistaken for an outage
+   */
+  private record Finding(int level, Check check, String message, String meaning) {}
 
   private final List<Member> members = new ArrayList<>();
   private final Map<Finding, Set<String>> findings = new LinkedHashMap<>();
@@ -76,10 +79,11 @@ public final class Report {
 
   /** Equal findings about several subjects are shown once. */
   void add(boolean critical, Check check, Object subject, String message) {
-    findings
-        .computeIfAbsent(
-            new Finding(critical ? 2 : 1, check, message), any -> new LinkedHashSet<>())
-        .add(subject.toString());
+    add(new Finding(critical ? 2 : 1, check, message, null), subject);
+  }
+
+  private void add(Finding finding, Object subject) {
+    findings.computeIfAbsent(finding, any -> new LinkedHashSet<>()).add(subject.toString());
   }
 
   /** Removes what that check has found about the subject, in favour of a better finding. */
@@ -99,6 +103,10 @@ public final class Report {
 
   void critical(Check check, Object subject, String message) {
     add(true, check, subject, message);
+  }
+
+  void critical(Check check, Object subject, String message, String meaning) {
+    add(new Finding(2, check, message, meaning), subject);
   }
 
   /** A limit of the examination that the user cannot remove. */
@@ -152,6 +160,9 @@ public final class Report {
               + String.join(", ", findings.get(finding)));
       lines.add("  " + finding.message);
       lines.add("  Remedy: " + finding.check.remedy);
+      if (finding.meaning != null) {
+        lines.add("  Meaning: " + finding.meaning);
+      }
     }
     lines.add("");
     notes.forEach(note -> lines.add("Note: " + note));
@@ -244,6 +255,7 @@ public final class Report {
         .put("code", finding.check.code())
         .put("subjects", findings.get(finding))
         .put("message", finding.message)
+        .put("meaning", finding.meaning)
         .put("remedy", finding.check.remedy);
   }
 }

@@ -86,6 +86,18 @@ class GroupOutageTest {
     assertThat(report.text()).contains("If the primary fails, 0 of 3 voters remain");
   }
 
+  @ParameterizedTest
+  @CsvSource({"serving, true", "no-quorum, false"})
+  void onlyAGroupThatServesIsSaidToLackJustASpare(String state, boolean said) {
+    Report report = new Report(false);
+    Member primary =
+        node(IN_GROUP, "role:master", "vigil_voters:3", "vigil_consensus_state:" + state);
+    new DurabilityChecks(groupOf(primary), report).run();
+    assertThat(report.text()).contains("CRITICAL no-voter-majority: orders\n");
+    assertThat(List.of(report.text(), report.json()))
+        .allMatch(each -> each.contains("A majority still serves") == said);
+  }
+
   @Test
   void aRecentLossLeadsToTheRecoveryPageAndAdvisesNoRestart() {
     Report report = new Report(false);

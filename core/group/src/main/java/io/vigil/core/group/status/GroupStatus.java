@@ -115,8 +115,10 @@ public final class GroupStatus implements DeploymentStatus {
     }
     Member primary = members.stream().filter(Member::isPrimary).findFirst().orElse(null);
     List<JsonObject> nodes = new ArrayList<>();
-    members.forEach(
-        each -> nodes.add(activity.describe(describe(each, primary, info), each.address())));
+    for (Member each : members) {
+      JsonObject node = describe(each, primary, info).put("defect", defectOf(each, verdict));
+      nodes.add(activity.describe(node, each.address()));
+    }
     activity.otherShards().forEach(shard -> describe(shard, nodes));
     out.put("mode", "group")
         .putBytes("group", group.name())
@@ -215,6 +217,17 @@ public final class GroupStatus implements DeploymentStatus {
           NodeStatus.node(address.joined(), leads ? "primary" : "replica", state)
               .putBytes("parent", leads || primary == null ? null : primary.joined()));
     }
+  }
+
+  /** Null unless it is sick, or among the reasons why the group cannot lose a node. */
+  private static String defectOf(Member member, SpareVerdict verdict) {
+    boolean lacksSpares = verdict.outcome() == SpareVerdict.Outcome.TOO_FEW_SPARES;
+    return verdict.defects().stream()
+        .filter(each -> each.voter().name().equals(member.address().joined()))
+        .filter(each -> member.isReachable() && (lacksSpares || each.kind().isSickness()))
+        .map(each -> each.kind().code())
+        .findFirst()
+        .orElse(null);
   }
 
   private JsonObject describe(Member member, Member primary, InfoFields info) {
