@@ -36,8 +36,8 @@ public final class ImportMain {
 
       Copies a live server, Sentinel deployment or cluster into an empty group or shards, follows its
       writes, verifies the copy, and cuts over when you type "cutover". URI is redis://HOST:PORT, or
-      rediss://HOST:PORT for TLS, of any one node or Sentinel. FILE is an RDB file, plain or gzipped;
-      give one for each shard.
+      rediss://HOST:PORT for TLS, of any node or Sentinel, or of several: redis://db1:6379,db2:6379.
+      FILE is an RDB file, plain or gzipped; give one for each shard.
 
         --check              only report what an import would do and what it lacks; reads the source once
         --with users         also copy the ACL users, except the default user

@@ -2,6 +2,7 @@ package io.vigil.cli;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.HostChoice;
 import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
@@ -16,6 +17,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * One user's conversation with a server: a connection that is made again when it is gone, what the
@@ -32,6 +34,10 @@ final class CliSession {
   private final boolean interactive;
 
   private TlsClient tls;
+
+  /** The list of {@code -h a,b,c}, from which each new connection chooses; otherwise null. */
+  private Address hosts;
+
   private volatile RedisConnection connection;
   private int wantedDatabase;
   private int database;
@@ -52,6 +58,8 @@ final class CliSession {
     this.format = options.format();
     this.interactive = interactive;
     this.wantedDatabase = options.database;
+    this.hosts =
+        options.socketPath == null && options.host.contains(",") ? options.address() : null;
   }
 
   boolean isConnected() {
@@ -93,6 +101,9 @@ final class CliSession {
    */
   boolean connect(boolean quiet) {
     disconnect();
+    if (hosts != null && !chooseHost(quiet)) {
+      return false;
+    }
     try {
       connection = open();
       askedForHints = false;
@@ -109,6 +120,20 @@ final class CliSession {
     } catch (IOException e) {
       err.println(ioError(e));
       disconnect();
+      return false;
+    }
+  }
+
+  private boolean chooseHost(boolean quiet) {
+    try {
+      Address.Tcp chosen = (Address.Tcp) HostChoice.of(hosts, options.access(Map.of())).reachable();
+      options.host = chosen.host();
+      options.port = chosen.port();
+      return true;
+    } catch (IOException e) {
+      if (!quiet) {
+        err.println("Could not connect to Redis: " + reason(e));
+      }
       return false;
     }
   }
@@ -183,6 +208,7 @@ final class CliSession {
     options.host = host;
     options.port = port;
     options.socketPath = null;
+    hosts = host.contains(",") ? options.address() : null;
     connect(false);
   }
 

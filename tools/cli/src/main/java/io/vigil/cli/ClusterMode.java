@@ -1,6 +1,10 @@
 package io.vigil.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.vigil.admin.client.Address;
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.HostChoice;
 import io.vigil.admin.tool.InputLine;
 import io.vigil.cli.cluster.Access;
 import io.vigil.cli.cluster.ClusterManager;
@@ -35,6 +39,7 @@ record ClusterMode(
     if (options.verbose) {
       cluster.beVerbose();
     }
+    chooseEntry(cluster);
     TlsClient tls = options.tlsClient();
     Access.Connector connector =
         tls == null
@@ -52,5 +57,17 @@ record ClusterMode(
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     new RawFormat(options.elementDelimiter, options.replyDelimiter).appendBare(text, reply);
     return text.toByteArray();
+  }
+
+  /** Replaces a list such as {@code a:7000,b:7000} by its best node. */
+  private void chooseEntry(ClusterOptions cluster) throws IOException {
+    int index = cluster.entryArgument();
+    String text = index < 0 ? "" : new String(cluster.arguments().get(index), UTF_8);
+    // An address from CLUSTER NODES has a comma too, after its bus port.
+    if (text.matches("[^,@]+:\\d+(,[^,@]+:\\d+)+")) {
+      Address list = new Address.Tcp(text, options.port);
+      var chosen = (Address.Tcp) HostChoice.of(list, options.access(Map.of())).reachable();
+      cluster.arguments().set(index, (chosen.host() + ":" + chosen.port()).getBytes(UTF_8));
+    }
   }
 }

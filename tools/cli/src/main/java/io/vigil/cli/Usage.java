@@ -21,6 +21,7 @@ final class Usage {
       """
       Usage: vigil-cli [OPTIONS] [cmd [arg [arg ...]]]
         -h <hostname>      Server to connect to (default: 127.0.0.1).
+                           Of a list such as db1,db2:6380, the first that serves.
         -p <port>          Server port (default: 6379).
         -s <socket>        Unix socket; overrides host and port.
         -a <password>      Password; the environment variable REDISCLI_AUTH keeps it out of the process list.

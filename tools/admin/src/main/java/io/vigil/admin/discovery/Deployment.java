@@ -20,10 +20,9 @@ public record Deployment(
 
   /** Finds the data nodes of the deployment that the node or Sentinel at {@code given} is in. */
   public static Deployment discover(Address given, Access access) throws IOException {
-    Address seed = Discovery.chooseSeed(given, access);
     Deployment result = new Deployment(access, new LinkedHashMap<>(), new LinkedHashMap<>());
     try (Discovery found = new Discovery(access)) {
-      found.explore(seed);
+      Address seed = found.exploreAny(given);
       for (Member member :
           found.members().stream().sorted(Comparator.comparing(Member::toString)).toList()) {
         if (member.isDataNode()) {
@@ -42,7 +41,11 @@ public record Deployment(
     return result;
   }
 
-  private void add(Member node, Member primary) {
+  void add(Member node, Member primary) {
+    if (node.shownRole().equals("waiting")) {
+      unknown.put(node.address, "it has no primary: " + node.info.text("vigil_group_waiting_for"));
+      return;
+    }
     if (!primary.isDataNode() || primary.isReplica()) {
       unknown.put(node.address, "its primary " + primary + " is not available");
       return;

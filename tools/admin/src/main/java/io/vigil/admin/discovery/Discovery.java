@@ -43,20 +43,14 @@ public final class Discovery implements AutoCloseable {
     this.access = access;
   }
 
-  /** Of a list such as {@code -h a,b,c}, the first host that replies, or else the first. */
-  public static Address chooseSeed(Address given, Access access) throws IOException {
-    if (!(given instanceof Address.Tcp tcp) || !tcp.host().contains(",")) {
-      return given;
+  /** Explores from the best node of a list such as {@code -h a,b,c}, and returns that node. */
+  public Address exploreAny(Address given) throws IOException {
+    HostChoice choice = HostChoice.of(given, access);
+    choice.failures().forEach((address, why) -> at(address).failure = why);
+    if (choice.failures().isEmpty()) {
+      explore(choice.address());
     }
-    List<Address> listed = Connector.addresses(given);
-    for (Address address : listed) {
-      Member member = new Member(address).read(access, false);
-      member.close();
-      if (member.isReachable()) {
-        return address;
-      }
-    }
-    return listed.getFirst();
+    return choice.address();
   }
 
   public void explore(Address seed) throws IOException {

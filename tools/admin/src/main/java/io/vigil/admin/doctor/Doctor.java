@@ -30,9 +30,8 @@ public final class Doctor {
    * Examines the deployment that the server, Sentinel or cluster node at {@code given} belongs to.
    */
   public static Report examine(Address given, Access access) throws IOException {
-    Address seed = Discovery.chooseSeed(given, access);
     try (Discovery found = new Discovery(access)) {
-      found.explore(seed);
+      Address seed = found.exploreAny(given);
       Doctor doctor = new Doctor(found, access.insider());
       new CertificateChecks(access, doctor.report).run(found.members());
       List<Group> groups = doctor.groups(found.at(seed));
@@ -52,9 +51,8 @@ public final class Doctor {
 
   /** As {@link #examine}, for an overview of the members. */
   public static Status status(Address given, Access access) throws IOException {
-    Address seed = Discovery.chooseSeed(given, access);
     try (Discovery found = new Discovery(access)) {
-      found.explore(seed);
+      Address seed = found.exploreAny(given);
       Doctor doctor = new Doctor(found, null);
       List<Group> groups = doctor.groups(found.at(seed));
       return new Status(found, groups, doctor.run(found.at(seed), groups));

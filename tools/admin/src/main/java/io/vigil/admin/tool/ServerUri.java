@@ -49,6 +49,10 @@ final class ServerUri {
 
   private static void address(String text, ConnectionOptions options) {
     Matcher parts = ADDRESS.matcher(text);
+    if (text.contains(",") && (!parts.matches() || parts.start(3) < text.lastIndexOf(','))) {
+      options.host = text; // A list as for -h. A single port at its end applies to all hosts.
+      return;
+    }
     if (!parts.matches()) {
       throw new CliExit(
           1, "Invalid address in the URI. Write an IPv6 address in brackets: redis://[::1]:6379");

@@ -72,6 +72,12 @@ public final class ClusterOptions {
     verbose = true;
   }
 
+  /** The index of the argument that may name any node of the cluster; negative if there is none. */
+  public int entryArgument() {
+    int index = command.equals("add-node") ? 1 : 0;
+    return command.equals("create") || index >= arguments.size() ? -1 : index;
+  }
+
   /** The arguments of the command, to be changed by those that standard input adds. */
   public List<byte[]> arguments() {
     return arguments;
