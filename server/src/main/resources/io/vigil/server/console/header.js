@@ -68,7 +68,8 @@ function failoverBadge({ failovers, quorum, obstacle, doctor, shards }, verdict)
 }
 
 function banners({ problem, consensus, obstacle, doctor, shards, nodes }, verdict) {
-  const reasons = (ANSWERS[verdict] && doctor.overview?.reasons) || [];
+  // A node that fails during an examination leaves the doctor unsure, but not the live view.
+  const reasons = (ANSWERS[verdict] && !(obstacle && verdict === "unknown") && doctor.overview?.reasons) || [];
   const unhealthy = problem || consensus?.problem;
   const where = shards ? ` in shard ${nodes.find((node) => node.self)?.shard}` : "";
   return [

@@ -137,7 +137,7 @@ record DurabilityChecks(Group group, Report report) {
               + voters
               + " voters remain, which is no majority.",
           group.primary().isKnown() && group.primary().isPrimary()
-              ? "No spare voter. A majority still serves, so there is nothing to recover."
+              ? "No spare voter. A majority still serves, but one more failure can stop it."
               : null);
     }
     for (Member node : voting) {
