@@ -21,6 +21,21 @@ class TimerHeapTest {
   }
 
   @Test
+  void ticksOfOnePeriodShareTheirDeadline() {
+    long hourMs = 3_600_000;
+    Timer first = timers.scheduleTick(hourMs, () -> {});
+    while (timers.nextDelayMs() == hourMs) {
+      Thread.onSpinWait();
+    }
+    Timer second = timers.scheduleTick(hourMs, () -> {});
+    timers.scheduleTick(2 * hourMs, () -> {});
+    first.cancel();
+    assertThat(timers.nextDelayMs()).isLessThan(hourMs);
+    second.cancel();
+    assertThat(timers.nextDelayMs()).isGreaterThan(hourMs);
+  }
+
+  @Test
   void firesInOrderOfDeadlineThenOfSetting() {
     int[] delaysMs = {30, 10, 20, 10, 0, 30};
     // The heap reads the clock itself, so each deadline is known only to lie between two readings.

@@ -60,6 +60,7 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
 
   private long turn;
   private int lastReadyCount;
+  private final LightLoad load = new LightLoad(System::nanoTime);
 
   /** Null unless io_uring is allowed and has not been tried yet. */
   private Consumer<String> ringLog;
@@ -114,6 +115,9 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
       lastReadyCount += ring.report(action, turn);
     } else {
       lastReadyCount = pollEpoll(action, timeoutMs);
+    }
+    if (load.becomesLight(lastReadyCount) && ring != null) {
+      ring.cancelAll();
     }
     return lastReadyCount;
   }
@@ -214,7 +218,7 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
 
   /** By the owner: {@code key}'s socket keeps sending short requests. */
   void offerToRing(EpollKey key) throws IOException {
-    if (lastReadyCount < BUSY_SOCKETS) {
+    if (lastReadyCount < BUSY_SOCKETS || load.isLight()) {
       return;
     }
     if (ringLog != null) {

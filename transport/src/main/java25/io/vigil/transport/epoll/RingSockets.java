@@ -12,7 +12,7 @@ import java.util.function.IntFunction;
  * Serves a selector's busy sockets through io_uring, which saves two system calls per request.
  *
  * <p>A socket is adopted after a run of short reads. It returns to epoll when it fills a buffer,
- * stops being read, fails or the loop falls idle. So bulk transfers and backpressure work as
+ * stops being read, fails or the load becomes light. So bulk transfers and backpressure work as
  * without io_uring, and input that waits here never exceeds the fixed receive buffers.
  */
 final class RingSockets implements IoUring.Completions {
@@ -249,7 +249,8 @@ final class RingSockets implements IoUring.Completions {
     }
   }
 
-  private void cancelAll() throws IOException {
+  /** Returns all sockets to epoll. */
+  void cancelAll() throws IOException {
     for (int descriptor = 0; descriptor <= highestDescriptor; descriptor++) {
       EpollKey key = keys.apply(descriptor);
       if (key != null && key.receiver() != null) {

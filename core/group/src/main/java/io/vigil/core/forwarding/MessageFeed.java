@@ -136,8 +136,10 @@ final class MessageFeed implements Outlet {
       changed.forEach(each -> each.queueCheckpoint(each == starting));
       changed.clear();
     }
-    open.addAll(unordered);
-    unordered.clear();
+    if (!unordered.isEmpty()) {
+      open.addAll(unordered);
+      unordered.clear();
+    }
   }
 
   /** The logs of messages do not reach far back, so idle subscribers need a recent offset. */
