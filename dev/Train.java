@@ -43,6 +43,9 @@ final class Train {
   /** Enough for the optimizing compiler to reach the common commands. */
   private static final int LOAD_ROUNDS = 4_000;
 
+  /** Enough for what each commit runs to be compiled. */
+  private static final int GROUP_ROUNDS = 3_500;
+
   /** A word of a command, or one in quotes. */
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
 
@@ -133,6 +136,7 @@ final class Train {
           primary = awaitGroupPrimary(server, begun ? primary : 0, 3);
         }
       }
+      serveAsGroup(primary);
       ask(primary, "SHUTDOWN NOW NOSAVE");
       ask(awaitGroupPrimary(server, primary, 2), "SHUTDOWN NOSAVE");
     } catch (IOException e) {
@@ -142,6 +146,16 @@ final class Train {
         ask(port, "SHUTDOWN NOW NOSAVE");
       }
     }
+  }
+
+  /** What a small application sends, at both usual levels, directly and through a replica. */
+  private void serveAsGroup(int primary) throws IOException {
+    int replica = groupPorts.get(groupPorts.getFirst() == primary ? 1 : 0);
+    load(primary, load -> load.runSingly(GROUP_ROUNDS));
+    ask(primary, "CONFIG SET vigil-group-durability memory");
+    load(primary, load -> load.runSingly(GROUP_ROUNDS));
+    load(replica, load -> load.runSingly(GROUP_ROUNDS));
+    load(primary, LOAD_ROUNDS / 10);
   }
 
   /** The port of a node other than {@code former} that writes with {@code online} voters. */
@@ -170,7 +184,15 @@ final class Train {
     }
   }
 
+  private interface Traffic {
+    void send(SampleLoad load) throws IOException;
+  }
+
   private static void load(int port, int rounds) throws IOException {
+    load(port, load -> load.run(rounds));
+  }
+
+  private static void load(int port, Traffic traffic) throws IOException {
     // An interrupt ends a blocked read, so a server that hangs cannot hang the build.
     CompletableFuture<Void> watchdog =
         CompletableFuture.runAsync(
@@ -178,7 +200,7 @@ final class Train {
             CompletableFuture.delayedExecutor(10L * PATIENCE_SECONDS, TimeUnit.SECONDS));
     try (SampleLoad load =
         new SampleLoad(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))) {
-      load.run(rounds);
+      traffic.send(load);
     } finally {
       watchdog.cancel(false);
     }

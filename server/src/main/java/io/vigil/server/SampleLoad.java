@@ -70,12 +70,26 @@ public final class SampleLoad implements AutoCloseable {
     this.server = server;
   }
 
-  /** Each round sends about 100 commands: most in pipelines, some alone. */
-  public void run(int rounds) throws IOException {
+  private void connect() throws IOException {
     while (clients.size() < CLIENTS) {
       clients.add(SocketChannel.open(server));
       replies.add(new BufferedInputStream(Channels.newInputStream(clients.getLast())));
     }
+  }
+
+  /** Each round is a write and a read, and each command waits for its reply. */
+  public void runSingly(int rounds) throws IOException {
+    connect();
+    for (int i = 0; i < 2 * rounds; i++) {
+      String form = i % 2 == 0 ? "SET session:# ? EX 600" : "GET session:#";
+      int client = random.nextInt(CLIENTS);
+      skip(replies.get(client), send(clients.get(client), form, 1));
+    }
+  }
+
+  /** Each round sends about 100 commands: most in pipelines, some alone. */
+  public void run(int rounds) throws IOException {
+    connect();
     int[] sent = new int[CLIENTS];
     for (int round = 0; round < rounds; round++) {
       for (int client = 0; client < CLIENTS; client++) {

@@ -22,6 +22,9 @@ import java.util.function.BooleanSupplier;
  * the real node until all threads have reached a safepoint, which a starved thread does late.
  */
 final class WarmUp {
+  /** Until then, the compilers are busy with the code that the node itself runs. */
+  private static final long START_MS = 25_000;
+
   // Random intervals keep replicas that start together from always probing the CPU together.
   private static final int MIN_CHECK_INTERVAL_MS = 5_000;
   private static final int MAX_CHECK_INTERVAL_MS = 15_000;
@@ -48,8 +51,12 @@ final class WarmUp {
 
   /** Starts the warm-up in the background at the first check that finds an idle replica. */
   void scheduleFor(Timers timers, BooleanSupplier isReplica) {
+    checkAfter(START_MS, timers, isReplica);
+  }
+
+  private void checkAfter(long delayMs, Timers timers, BooleanSupplier isReplica) {
     timers.schedule(
-        ThreadLocalRandom.current().nextInt(MIN_CHECK_INTERVAL_MS, MAX_CHECK_INTERVAL_MS),
+        delayMs + ThreadLocalRandom.current().nextInt(MIN_CHECK_INTERVAL_MS, MAX_CHECK_INTERVAL_MS),
         () -> {
           if (attempted.get()) {
             return;
@@ -57,7 +64,7 @@ final class WarmUp {
           if (isReplica.getAsBoolean() && freeHeapBytes() >= MIN_FREE_HEAP_BYTES) {
             start("vigil-warm-up", this::runIfIdle);
           }
-          scheduleFor(timers, isReplica);
+          checkAfter(0, timers, isReplica);
         });
   }
 
