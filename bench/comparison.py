@@ -45,6 +45,8 @@ class Load(NamedTuple):
     worst_ms: float
     median_ms: float
     replies: float
+    get_p99_ms: float
+    set_p99_ms: float
 
 
 def start(cleanup: ExitStack, build: Build, port: int, *options: object) -> Server:
@@ -69,9 +71,13 @@ def pipelined(server: Server, commands: Iterable[Sequence[object]]) -> list[Any]
 
 
 def cpu_seconds(server: Server) -> float:
+    return process_cpu_seconds(server.pid)
+
+
+def process_cpu_seconds(pid: int) -> float:
     """Of all its threads, without the 10 ms steps of Server.cpu_s."""
     clock = ctypes.c_int()
-    if error := ctypes.CDLL(None).clock_getcpuclockid(server.pid, ctypes.byref(clock)):
+    if error := ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)):
         raise OSError(error, os.strerror(error))
     return time.clock_gettime(clock.value)
 

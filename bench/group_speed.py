@@ -15,7 +15,7 @@ from forwarding import PROXY_PORT, start_proxy
 from servers import CLK, Server
 
 CLIENTS = 50
-OWN_WARM_UP_S = 20
+OWN_WARM_UP_S = 45
 VALKEY_PERSISTENCE = {
     "memory": "--appendonly no --repl-diskless-load swapdb",
     "everysec": "--appendonly yes --appendfsync everysec",

@@ -17,7 +17,8 @@
  * DEPTH  requests that a client sends at once, without a RATE; 1 by default
  * SLOTS  random keys are of the hash slots below this; 16384 by default
  *
- * Prints requests per second, the p99, p99.9, worst and median latency in milliseconds, and the number of replies.
+ * Prints requests per second, the p99, p99.9, worst and median latency in milliseconds, the number of replies,
+ * and the p99 of the GETs and of the other requests.
  * Any error reply ends it with status 1.
  */
 #define _GNU_SOURCE
@@ -54,7 +55,10 @@ struct client {
 
 static long clients, keys, rate, depth;
 static char value[VALUE_BYTES + 1];
-static int64_t started, answered, histogram[BUCKETS];
+static int64_t started;
+static struct latencies {
+  int64_t count, histogram[BUCKETS];
+} replies, lookups, writes;
 
 static void fail(const char *what, const char *detail, size_t length) {
   fprintf(stderr, "load: %s%.*s\n", what, (int)length, detail);
@@ -79,15 +83,15 @@ static int64_t due(int64_t number) { return started + (int64_t)((double)number *
 
 /* ---- latencies, to within 0.4% */
 
-static void record(int64_t nanos) {
+static void record(struct latencies *kind, int64_t nanos) {
   int shift = 63 - BUCKET_BITS - __builtin_clzll(nanos | 1 << BUCKET_BITS);
-  histogram[(shift << BUCKET_BITS) + (nanos >> shift)]++;
-  answered++;
+  kind->histogram[(shift << BUCKET_BITS) + (nanos >> shift)]++;
+  kind->count++;
 }
 
-static double percentile_ms(double fraction) {
+static double percentile_ms(const struct latencies *kind, double fraction) {
   int bucket = 0;
-  for (int64_t seen = histogram[0]; seen < fraction * answered;) seen += histogram[++bucket];
+  for (int64_t seen = kind->histogram[0]; seen < fraction * kind->count;) seen += kind->histogram[++bucket];
   int shift = bucket < 1 << BUCKET_BITS ? 0 : (bucket >> BUCKET_BITS) - 1;
   return ((int64_t)(bucket - (shift << BUCKET_BITS)) << shift) / 1e6;
 }
@@ -154,8 +158,10 @@ static void send_request(struct client *client) {
 
 /* ---- replies. A parser returns the bytes that it has used, or 0 if it needs more. */
 
-static void completed(struct client *client) {
-  record(now() - (rate ? due(client->answered * clients + client->index) : client->sent_at));
+static void completed(struct client *client, struct latencies *kind) {
+  int64_t nanos = now() - (rate ? due(client->answered * clients + client->index) : client->sent_at);
+  record(&replies, nanos);
+  record(kind, nanos);
   client->answered++;
 }
 
@@ -167,7 +173,7 @@ static size_t parse_resp(struct client *client, const char *at, size_t length) {
   if (*at == '$' && at[1] != '-') used += atol(at + 1) + 2;
   if (*at == '*') used += strlen(":1\r\n:1\r\n"); /* WAITAOF without a timeout returns only with its counts */
   if (used > length) return 0;
-  if (work != WAITAOF || *at == '*') completed(client);
+  if (work != WAITAOF || *at == '*') completed(client, *at == '$' ? &lookups : &writes);
   return used;
 }
 
@@ -187,7 +193,7 @@ static size_t parse_frame(struct client *client, const char *at, size_t length) 
   if (type == HEADERS && flags & END_STREAM) {
     if (!client->has_response) fail("etcd refused a Put", "", 0);
     client->has_response = false;
-    completed(client);
+    completed(client, &writes);
   }
   return FRAME_HEADER_BYTES + payload;
 }
@@ -238,7 +244,7 @@ static void run(struct client *all, int epoll, int64_t end) {
   int64_t sent = 0;
   while (!rate && sent < clients) send_request(&all[sent++]);
   /* A closed loop does not wait for the last replies: without other writers, WAITAOF takes up to a second. */
-  while (rate ? answered < sent || due(sent) < end : now() < end || answered == 0) {
+  while (rate ? replies.count < sent || due(sent) < end : now() < end || replies.count == 0) {
     for (int64_t time = now(); rate && due(sent) <= time && due(sent) < end;) send_request(&all[sent++ % clients]);
     struct epoll_event events[256];
     bool more = rate && due(sent) < end;
@@ -299,6 +305,7 @@ int main(int count, char **arguments) {
   started = now();
   if (work >= FILL) fill(all);
   else run(all, epoll, started + (int64_t)(atof(arguments[5]) * SECOND));
-  printf("%f %f %f %f %f %ld\n", 1e9 * answered / (now() - started), percentile_ms(0.99), percentile_ms(0.999), percentile_ms(1),
-         percentile_ms(0.5), (long)answered);
+  printf("%f %f %f %f %f %ld %f %f\n", 1e9 * replies.count / (now() - started), percentile_ms(&replies, 0.99),
+         percentile_ms(&replies, 0.999), percentile_ms(&replies, 1), percentile_ms(&replies, 0.5), (long)replies.count,
+         percentile_ms(&lookups, 0.99), percentile_ms(&writes, 0.99));
 }

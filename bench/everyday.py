@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""What a small application pays for high availability: latency, CPU and memory at a low, steady rate.
+
+The deployments run one after the other: `valkey` is a primary with two replicas and three Sentinels, `memory` and
+`always` are groups at that level, and `proxy` is a group at `memory` behind `vigil proxy`. Each holds 100,000 keys, and
+gets nine GETs to one SET from 32 connections. Latency counts from the time when a request was due. CPU and memory are
+sums over all processes; PSS counts the pages that they share once. Needs gcc.
+"""
+import argparse
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+
+import latency_chart
+from comparison import PORT, ROOT, Build, Load, load, process_cpu_seconds
+from forwarding import PROXY_PORT, start_proxy
+from group_speed import start_group, start_valkey
+
+KEYS, CLIENTS = 100_000, 32
+NAMES = {"valkey": "Valkey with Sentinel", "memory": "Vigil at memory", "always": "Vigil at always", "proxy": "Vigil's proxy"}
+RATES = 100, 500, 2_000, 5_000, 10_000, 20_000, 40_000, 80_000, 160_000
+
+
+def spawn(cleanup: ExitStack, *command: str) -> int:
+    process = cleanup.enter_context(subprocess.Popen(command, stdout=subprocess.DEVNULL))
+    cleanup.callback(process.kill)
+    return process.pid
+
+
+def start_sentinel(cleanup: ExitStack, server: str, port: int) -> int:
+    file = Path(cleanup.enter_context(tempfile.TemporaryDirectory())) / "sentinel.conf"
+    file.write_text(f"bind 127.0.0.1\nport {port}\nsentinel monitor m 127.0.0.1 {PORT} 2\nsentinel down-after-milliseconds m 1000\n")
+    return spawn(cleanup, server, str(file), "--sentinel")
+
+
+def deploy(cleanup: ExitStack, name: str, args: argparse.Namespace) -> tuple[int, list[int]]:
+    """Returns the clients' port and the process ids."""
+    if name == "valkey":
+        server = f"{args.valkey}/valkey-server"
+        nodes = start_valkey(cleanup, Build(name, server, ""), PORT, "memory")
+        others = [start_sentinel(cleanup, server, PORT + 10 + index) for index in range(3)]
+    else:
+        nodes = start_group(cleanup, Build(name, args.server, ""), PORT, "always" if name == "always" else "memory")
+        others = [start_proxy(cleanup, nodes)] if name == "proxy" else []
+    return PROXY_PORT if name == "proxy" else nodes[0].port, [node.proc.pid for node in nodes] + others
+
+
+def megabytes(pids: list[int], field: str) -> float:
+    lines = (line.split() for pid in pids for line in Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines())
+    return sum(int(line[1]) for line in lines if line[0] == field) / 1024
+
+
+def phase(label: str, port: int, pids: list[int], seconds: float, rate: int | None) -> Load | None:
+    """Prints one row. A rate of 0 saturates the deployment, and None leaves it idle."""
+    began, cpu = time.monotonic(), sum(map(process_cpu_seconds, pids))
+    result = None if rate is None else load("reads", port, KEYS, CLIENTS, seconds, rate)
+    if result is None:
+        time.sleep(seconds)
+    share = (sum(map(process_cpu_seconds, pids)) - cpu) / (time.monotonic() - began)
+    cells = ["0", "", "", ""] if result is None else [
+        f"{result.per_second:,.0f}", *(f"{ms:.2f}" for ms in (result.median_ms, result.get_p99_ms, result.set_p99_ms))]
+    memory = (f"{megabytes(pids, field):.0f}" for field in ("Rss:", "Pss:"))
+    print("|", " | ".join([label, *cells, f"{100 * share:.1f}", *memory]), "|", flush=True)
+    return result
+
+
+def sweep(name: str, port: int, pids: list[int], seconds: float) -> Iterator[Load]:
+    """The rates fall from saturation, which has the code compiled as in a node that has run for long."""
+    most = load("reads", port, KEYS, CLIENTS, 4 * seconds).per_second
+    for rate in [0, *(each for each in reversed(RATES) if each < most)]:
+        if result := phase(f"{name}, {'by rate' if rate else 'saturated'}", port, pids, seconds, rate):
+            yield result
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("valkey", help="the directory of valkey-server")
+    parser.add_argument("--only", nargs="+", choices=NAMES, default=list(NAMES))
+    parser.add_argument("--server", default=str(ROOT / "bin/vigil-server"))
+    parser.add_argument("--rate", type=int, default=2_000, help="requests per second")
+    parser.add_argument("--seconds", type=float, default=20, help="of each phase")
+    parser.add_argument("--phases", type=int, default=4, help="under load; Valkey, which has no warm-up, gets at most two")
+    parser.add_argument("--neighbours", type=int, default=0, help="busy processes beside the deployment")
+    parser.add_argument("--chart", type=Path, help="also measures from 100 requests per second to saturation, and draws this SVG file")
+    args = parser.parse_args()
+    if min(args.rate, args.seconds, args.phases) <= 0:
+        parser.error("--rate, --seconds and --phases must be positive")
+
+    print("| Phase | Requests per second | Median, ms | GET's p99 | SET's p99 | CPU, % of a core | RSS, MB | PSS, MB |")
+    print("|---" + "|--:" * 7 + "|")
+    curves = {}
+    for name in args.only:
+        with ExitStack() as cleanup:
+            for _ in range(args.neighbours):
+                spawn(cleanup, sys.executable, "-c", "while True: pass")
+            port, pids = deploy(cleanup, name, args)
+            load("fill", port, KEYS)
+            for index in range(min(args.phases, 2) if name == "valkey" else args.phases):
+                phase(f"{name}, from {index * args.seconds:g} s", port, pids, args.seconds, args.rate)
+            phase(f"{name}, idle", port, pids, args.seconds / 2, None)
+            if args.chart:
+                curves[NAMES[name]] = list(sweep(name, port, pids, args.seconds / 4))
+    if args.chart:
+        args.chart.write_text(latency_chart.draw(curves))
+
+
+if __name__ == "__main__":
+    main()
