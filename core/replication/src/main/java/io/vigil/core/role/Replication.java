@@ -274,6 +274,15 @@ public final class Replication {
     return consensus;
   }
 
+  /** True while this node's group is healthy and unchanged, so that periodic reviews can wait. */
+  public boolean isSteady() {
+    return consensus.steady.isSteady();
+  }
+
+  public void endSteadyState() {
+    consensus.steady.disturb();
+  }
+
   /** True while replies may still wait for this node's fsync, and would be lost with its role. */
   public boolean repliesAwaitFsync() {
     return gate.heldCount() > 0 && aof.owesSync(aof.mark());

@@ -6,7 +6,6 @@ import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.ConfigRewriter;
-import io.vigil.core.consensus.SteadyState;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.store.LibraryStore;
@@ -43,6 +42,7 @@ import java.util.function.Supplier;
  */
 public final class SharedState implements SharedStore {
   private static final long TICK_MS = 100;
+  private static final long STEADY_REVIEW_MS = 1_000;
 
   /** Begins a record without a value, which says that ACL LOAD has just changed an entry. */
   static final String LOADED = Kind.FILES.entry("loaded:");
@@ -194,14 +194,13 @@ public final class SharedState implements SharedStore {
   private void tick() {
     services.env().timers().scheduleTick(TICK_MS, this::tick);
     file.tick();
-    SteadyState group = node.consensus().steady;
     if (reviewedChanges != entries.configChanges || reviewedFiles != edits.version) {
       reviewedChanges = entries.configChanges;
       reviewedFiles = edits.version;
-      group.disturb();
+      node.endSteadyState();
     }
     long nowMs = services.env().clock().monotonicMs();
-    if (!group.isSteady() || nowMs - reviewedMs >= SteadyState.REPORT_MS) {
+    if (!node.isSteady() || nowMs - reviewedMs >= STEADY_REVIEW_MS) {
       reviewedMs = nowMs;
       review();
     }
