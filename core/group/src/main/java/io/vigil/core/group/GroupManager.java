@@ -247,7 +247,9 @@ final class GroupManager implements Manager {
 
   @Override
   public Status annotate(Status own, Status asker) {
-    return own.withNote(heartbeat().encode(), group.identities.introduction(asker));
+    boolean ignores = asker != null && group.provenance.isBystander(asker);
+    Status told = ignores ? own.without(Status.GIVES_WAY) : own;
+    return told.withNote(heartbeat().encode(), group.identities.introduction(asker));
   }
 
   @Override
@@ -265,6 +267,15 @@ final class GroupManager implements Manager {
     return said != null
         && group.founding.mayJoin(peer, said)
         && !group.provenance.isBystander(peer);
+  }
+
+  @Override
+  public boolean competesWith(Status peer) {
+    Heartbeat said = group.roster.heartbeatOf(peer);
+    Introduction told = Introduction.of(peer);
+    return said != null
+        && (told == null || told.name().equals(group.name()))
+        && (said.primary() != null || Manager.super.competesWith(peer));
   }
 
   @Override

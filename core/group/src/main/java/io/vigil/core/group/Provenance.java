@@ -73,8 +73,8 @@ final class Provenance {
    * restore on a machine that has merely inherited a member's address must not reach that group.
    */
   boolean isBystander(Status peer) {
-    if (!isOfAnotherGroup(peer)
-        || group.roster.heartbeatOf(peer).listDigest().equals(group.founding.listDigest())) {
+    Heartbeat said = isOfAnotherGroup(peer) ? group.roster.heartbeatOf(peer) : null;
+    if (said == null || said.listDigest().equals(group.founding.listDigest())) {
       return false;
     }
     Status own = group.controls().status();

@@ -44,6 +44,7 @@ public final class Consensus {
   final Formation formation = new Formation(this);
   final Recovery recovery;
   final ForcedPromotions forced = new ForcedPromotions(this);
+  final RivalGroups rivals = new RivalGroups(this);
   public final SitePromotion promotion = new SitePromotion(this);
   public final Discards discards = new Discards(this);
   public final LatestSharedState sharedState = new LatestSharedState(this);
@@ -455,7 +456,7 @@ public final class Consensus {
     flag(flags, Status.DAMAGED, log.isDamaged());
     flag(flags, Status.REPLACEMENT, view.replacement());
     flag(flags, Status.LONG_LEASE, view.leaseMs() > ReadLease.MIN_MS);
-    flags.append(Status.FITS_LEASE).append(manager.flags());
+    flags.append(Status.FITS_LEASE).append(Status.GIVES_WAY).append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     flag(flags, Status.SETTLED, steady.isSettled());
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);
@@ -646,8 +647,7 @@ public final class Consensus {
   void heardFrom(Status peer) {
     learnOfGroup(peer);
     forced.heard(peer);
-    if (state instanceof Leader
-        && Tenure.afterPromise(view, voter.promised(), peer.promised()) != Tenure.KEPT) {
+    if (state instanceof Leader && Tenure.meeting(view, voter.promised(), peer) != Tenure.KEPT) {
       stepDown("another node is in epoch " + peer.promised());
       refresh();
     }

@@ -96,6 +96,7 @@ public final class ConsensusRequests {
     if (obeys && !node.confirmation.isNeededFor(in.session().identity())) {
       node.forced.heard(sender);
     }
+    node.rivals.askedBy(sender);
     if (!obeys || in.count() == 3 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
       reply(in, sender);
     } else if (wantsState) {

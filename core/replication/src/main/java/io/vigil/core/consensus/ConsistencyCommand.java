@@ -100,6 +100,9 @@ public final class ConsistencyCommand {
     if (node.manager.nominatesItself()) {
       requireBestSurvivor();
     }
+    if (node.rivals.isRivalRunning() && (!node.view().isActive() || node.forced.overruleView())) {
+      throw new CommandError("ERR " + node.rivals.explanation());
+    }
   }
 
   private void switchSite(Invocation in) {

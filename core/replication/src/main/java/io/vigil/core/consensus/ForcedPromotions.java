@@ -76,19 +76,33 @@ record ForcedPromotions(Consensus node) {
   void heard(long promised) {
     if (node.isMember()
         && Tenure.afterPromise(node.view(), node.voter.promised(), promised) == Tenure.OVERRULED) {
-      node.stepDown("the operator has promoted another node");
-      // If the save fails, the promise still holds in this run and the save is retried.
-      node.ballot.promise(Generations.of(promised) << Generations.LOW_BITS, "", saved -> {});
-      node.env
-          .log()
-          .warning(explanation() + ". Until then it neither serves nor elects a primary.");
-      node.refresh();
-      node.stepSoon();
+      giveUp(Generations.of(promised), "the operator has promoted another node");
     }
+  }
+
+  /** Ends this generation without a successor, so that only the operator can start the next. */
+  void overruleOwnView() {
+    long next = Math.max(Generations.of(node.view().epoch()) + 1, Generations.FIRST);
+    if (node.view().sites().exist() && siteOf(next).equals(node.manager.site())) {
+      next++; // A site finishes its own promotions by itself.
+    }
+    giveUp(next, "another group has a primary");
+  }
+
+  private void giveUp(long generation, String reason) {
+    node.stepDown(reason);
+    // If the save fails, the promise still holds in this run and the save is retried.
+    node.ballot.promise(generation << Generations.LOW_BITS, "", saved -> {});
+    node.env.log().warning(explanation() + ". Until then it neither serves nor elects a primary.");
+    node.refresh();
+    node.stepSoon();
   }
 
   /** What a node says while its view is overruled. */
   String explanation() {
+    if (node.rivals.isRivalRunning()) {
+      return node.rivals.explanation();
+    }
     return node.view().sites().exist()
         ? "The site "
             + promotedSite()

@@ -98,8 +98,8 @@ final class Formation {
     String peers =
         replacesUnknownGroup()
             ? "Its former peers will save their data and join it."
-            : "It has no data, so nodes that have those of an earlier group will not join it, and"
-                + " can elect a second primary. Start them only with empty data directories.";
+            : "It has no data, so nodes that have those of an earlier group will not join it. It"
+                + " stops if they elect a primary. Start them only with empty data directories.";
     node.env.log().warning("This node remembers no group, so it starts a new one. " + peers);
     return node.env.entropy().nextId();
   }

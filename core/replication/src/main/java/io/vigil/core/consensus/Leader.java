@@ -54,6 +54,10 @@ final class Leader implements State {
 
   @Override
   public void step() {
+    node.rivals.step();
+    if (!node.isIn(this)) {
+      return;
+    }
     leadership.flush();
     findMissingReplicas();
     if (!node.isIn(this) || !leadership.isViewCommitted() || node.isHandingOver()) {

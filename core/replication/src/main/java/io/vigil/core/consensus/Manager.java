@@ -142,6 +142,11 @@ public interface Manager {
   /** A peer has sent a heartbeat that this node cannot answer yet. */
   default void askedWhileLoading(Status peer) {}
 
+  /** True if that node of another group has or elects a primary for this node's clients. */
+  default boolean competesWith(Status peer) {
+    return peer.has(Status.LEADING) || peer.has(Status.REQUESTING);
+  }
+
   /** A peer has replied. False if this node must neither copy from it nor count it. */
   default boolean replied(Address from, Status reply) {
     return true;

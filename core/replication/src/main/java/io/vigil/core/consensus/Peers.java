@@ -272,6 +272,7 @@ final class Peers {
       if (accepted) {
         node.forced.heard(status);
       }
+      node.rivals.replied(status, accepted);
     }
 
     @Override

@@ -95,6 +95,9 @@ public record Status(
   /** See {@link SteadyState}. Releases up to 0.6.0 never say so, and are asked for no renewal. */
   static final char SETTLED = 'z';
 
+  /** It joins a {@link #REPLACEMENT} of its group, which release 0.6.0 does not. */
+  public static final char GIVES_WAY = 'j';
+
   private static final int FIELDS = 9;
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -147,6 +150,14 @@ public record Status(
   }
 
   public Status withNote(String text, String introduced) {
+    return with(flags, text, introduced);
+  }
+
+  public Status without(char flag) {
+    return with(flags.replace(String.valueOf(flag), ""), note, introduction);
+  }
+
+  private Status with(String letters, String text, String introduced) {
     return new Status(
         id,
         nodeId,
@@ -155,7 +166,7 @@ public record Status(
         promised,
         position,
         leaseMs,
-        flags,
+        letters,
         text,
         introduced,
         remembered,
@@ -203,7 +214,7 @@ public record Status(
     return has(ACTIVE) && has(COMPLETE);
   }
 
-  private boolean holdsFormedView() {
+  boolean holdsFormedView() {
     return has(ACTIVE) && has(FORMED);
   }
 
@@ -219,13 +230,14 @@ public record Status(
         || other.replaces(this);
   }
 
-  private boolean mayShareOrigin(Status other) {
+  boolean mayShareOrigin(Status other) {
     return origin.isEmpty() || other.origin.isEmpty() || origin.equals(other.origin);
   }
 
   /** True if ACCEPT-LOSS has put this node's group in the place of the other's, under a new id. */
   public boolean replaces(Status other) {
     return holdsFormedView()
+        && !Generations.separate(position.epoch(), promised)
         && mayShareOrigin(other)
         && other.yieldsTo(group, position.epoch(), has(REPLACEMENT));
   }

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 public enum Tenure {
   KEPT,
   LATER_EPOCH,
+  SHARED_EPOCH,
   /** See {@link ForcedPromotions}. This also ends a replica's part in its epoch. */
   OVERRULED,
   NO_MAJORITY,
@@ -19,6 +20,14 @@ public enum Tenure {
       return OVERRULED;
     }
     return peerPromise > view.epoch() ? LATER_EPOCH : KEPT;
+  }
+
+  /** Forced promotions that share a generation have different voters, which may pick one epoch. */
+  static Tenure meeting(View view, long ownPromise, Status peer) {
+    boolean leadsToo = peer.has(Status.LEADING) && peer.position().epoch() == view.epoch();
+    return leadsToo && Generations.of(view.epoch()) > 0
+        ? SHARED_EPOCH
+        : afterPromise(view, ownPromise, peer.promised());
   }
 
   public static Tenure hearing(View view, List<String> heardIds) {

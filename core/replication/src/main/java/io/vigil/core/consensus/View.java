@@ -266,6 +266,10 @@ public record View(
         && other.equals(forkId(other));
   }
 
+  boolean isForkOf(String other) {
+    return group.endsWith(other.substring(0, other.length() / 2));
+  }
+
   public boolean isRemoved(String id) {
     return removed.contains(id);
   }

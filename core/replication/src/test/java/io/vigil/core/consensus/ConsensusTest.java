@@ -67,6 +67,16 @@ class ConsensusTest {
     return a.node.leadership().committedOffset();
   }
 
+  @Test
+  void aForcedPrimaryStepsDownForAnotherInItsEpoch() {
+    a.start(null).node.acceptLoss(false);
+    long epoch = a.node.view().epoch();
+    a.node.heardFrom(status("b", epoch, epoch, 100));
+    assertThat(a.node.leadership()).isNotNull();
+    a.node.heardFrom(status("b", epoch, epoch, 100, LEADING));
+    assertThat(a.node.leadership()).isNull();
+  }
+
   // ---- candidate
 
   @Test
