@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,7 +32,7 @@ final class CopiedFileTest {
     if (source.equals("redis")) {
       return ("REDIS0010\376\0\0\6" + KEY + "\6backup\377" + "\0".repeat(8)).getBytes(ISO_8859_1);
     }
-    SimMachine node = source.equals("own") ? own : scenario.server("10.0.9.1");
+    SimMachine node = source.equals("own") ? own : scenario.server("10.0.9.1", "rdbcompression no");
     node.require("SET", KEY, "backup");
     node.require("SAVE");
     return node.disk().contentOf("dump.rdb");
@@ -175,6 +176,39 @@ final class CopiedFileTest {
         .forEach(node -> node.wipe().disk().install("dump.rdb", backup));
     start("prm", 3_000);
     assertAllHold("backup");
+  }
+
+  /** Removes the flag that releases up to 0.6.0 do not write, and the checksum. */
+  private static byte[] asOfEarlierRelease(byte[] file) {
+    String text = new String(file, 0, file.length - 8, ISO_8859_1);
+    String earlier = text.replaceFirst("(,[xsm]*)d(?![0-9a-f]{39})", "$1_");
+    assertThat(earlier).isNotEqualTo(text);
+    return (earlier + "\0".repeat(8)).getBytes(ISO_8859_1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"own", "vigil"})
+  void soDoesAFileOfAnEarlierRelease(String source) {
+    form(false, source, "rdbcompression no");
+    stopAll();
+    first.wipe().disk().install("dump.rdb", asOfEarlierRelease(backup));
+    start("prm", 3_000);
+    assertThat(first.log()).anyMatch(line -> line.contains("has no record"));
+    assertRestored();
+  }
+
+  @Test
+  void anUpgradeOfCrashedNodesWithoutAnyRecordsIsNoRestore() {
+    form(false, "own", "rdbcompression no");
+    stop(managers);
+    first.kill();
+    stop(replicas);
+    for (SimMachine node : nodes) {
+      byte[] file = asOfEarlierRelease(node.disk().contentOf("dump.rdb"));
+      node.wipe().disk().install("dump.rdb", file);
+    }
+    start("prm", 0);
+    assertAllHold("mistake");
   }
 
   @ParameterizedTest

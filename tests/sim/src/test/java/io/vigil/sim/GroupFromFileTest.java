@@ -91,6 +91,40 @@ final class GroupFromFileTest {
     assertAllHold("later");
   }
 
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"always,3,false", "always,1,false", "memory,3,false", "always,3,true"})
+  void eachShardTakesItsFile(String level, int copies, boolean interrupted) {
+    ShardedGroups shards = ShardedGroups.start(scenario, 1, "vigil-group-durability " + level);
+    shards.add();
+    shards.awaitBalanced(2);
+    List.of("a", "b").forEach(key -> shards.primary(0).require("SET", key, "backup"));
+    scenario.run(2_000);
+    List<SimMachine> primaries = List.of(shards.primary(0), shards.primary(1));
+    primaries.forEach(node -> node.require("SAVE"));
+    for (int i = 0; i < 2; i++) {
+      byte[] file = primaries.get(i).disk().contentOf("dump.rdb");
+      shards.shard(i).forEach(node -> node.kill().wipe());
+      shards.shard(i).subList(0, copies).forEach(node -> node.disk().install("dump.rdb", file));
+    }
+    for (SimMachine node : interrupted ? shards.shard(0) : List.<SimMachine>of()) {
+      node.start();
+      scenario.run(500);
+      node.kill();
+    }
+    shards.nodes().forEach(SimMachine::start);
+    scenario.run(12_000);
+    first = shards.shard(0).getFirst();
+    if (interrupted) {
+      assertThat(first.log()).anyMatch(line -> line.contains("run CONSISTENCY ACCEPT-LOSS"));
+      first.require("CONSISTENCY", "ACCEPT-LOSS");
+      scenario.run(3_000);
+    }
+    (level.equals("always") ? shards.nodes() : List.of(first)).forEach(node -> node.kill().start());
+    scenario.run(5_000);
+    assertThat(List.of(first.call("GET", "a"), first.call("GET", "b"))).containsOnly("backup");
+  }
+
   @Test
   void aFileFromAnEarlierGroupAtTheSameAddressesLeavesOnePrimary() {
     form(3, "always", "own");

@@ -44,7 +44,10 @@ public record Position(
   /** The log was cut at damage here, so it may have held more. */
   public static final char TRUNCATED = 't';
 
-  /** RDB files only: the writer keeps a record of its saves, unlike releases up to 0.6.0. */
+  /**
+   * In an RDB file: the writer keeps a record of its saves, unlike releases up to 0.6.0. In a
+   * handshake: the replica knows where its files come from.
+   */
   public static final char RECORDED = 'd';
 
   /** Handshake only: the data come from files, and not from a deployment that has kept running. */

@@ -109,7 +109,12 @@ public final class Consensus {
 
   private Recovery.Own own() {
     return new Recovery.Own(
-        status(), view, voter.group(), voter.isAmnesic(), storage.durability(), manager.site());
+        status(),
+        view,
+        voter.group(),
+        voter.isAmnesic(),
+        formation.recoveryLevel(),
+        manager.site());
   }
 
   // ---- start, configuration and end
@@ -139,6 +144,12 @@ public final class Consensus {
   /** The data are a backup, which was taken with this view. */
   public void restoredFrom(String backupView) {
     formation.restoredFrom(parseOrNone(backupView));
+  }
+
+  /** Before {@link #open}: a lone RDB file is about to become an AOF with {@code keptView}. */
+  public void seededFrom(String backupView, String keptView) {
+    restoredFrom(backupView);
+    storedView = keptView;
   }
 
   /** True if this node took part in strong mode in its last run. */

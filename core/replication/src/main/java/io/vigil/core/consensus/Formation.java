@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.config.Durability;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,6 +80,22 @@ final class Formation {
   /** Whether ACCEPT-LOSS overrules peers of any group. A node that is merely empty does not. */
   boolean replacesUnknownGroup() {
     return node.view().isActive() ? node.view().replacement() : restored || node.log.isIntact();
+  }
+
+  /**
+   * A shard's lone RDB file keeps its view, so the shard does not form anew. Once all those voters
+   * have been replaced, it recovers as at a relaxed level.
+   */
+  Durability recoveryLevel() {
+    Durability level = node.storage.durability();
+    boolean onlyFile =
+        backupView.isActive()
+            && backupView.equals(node.view())
+            && node.manager.nominatesItself()
+            && backupView.count(node::replies) == 0
+            && !node.peers.any(peer -> peer.position().isAfter(node.position()))
+            && node.peers.silent().isEmpty();
+    return onlyFile && level == Durability.ALWAYS ? Durability.EVERYSEC : level;
   }
 
   private boolean isBackupOfPeers() {

@@ -75,7 +75,7 @@ public final class GroupMember {
     seeded = true;
     node.lineage.loaded(position);
     node.stream.resumeAt(position.offset());
-    node.consensus().restoredFrom(formerView);
+    node.consensus().seededFrom(formerView, position.view());
   }
 
   /** The node starts without its damaged files, and runs {@code repaired} once it has data. */
@@ -113,6 +113,7 @@ public final class GroupMember {
       node.stream.resumeAt(0); // The stored offset is added below.
     }
     node.copied.loaded(stored, origin);
+    node.lineage.knowsFiles(origin != Origin.UNKNOWN_FILE);
     if (origin == Origin.EARLIER_RESTORE) {
       node.consensus().restoredFrom("");
     }
@@ -172,6 +173,7 @@ public final class GroupMember {
     Position theirs =
         replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
     Status voter = voterStatus(replica);
+    node.restart.identifyCopy(theirs, replica);
     if (hasOtherLineage(theirs) && kinship(theirs, voter) == Kinship.STRANGER) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }

@@ -1,6 +1,7 @@
 package io.vigil.core.role;
 
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.persist.load.CopiedFile;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
 import io.vigil.core.replication.primary.Replica;
@@ -277,15 +278,23 @@ public final class RestartCheck {
     return true;
   }
 
+  /** Comes before the check of the replica's group, since a copy may be from any. */
+  void identifyCopy(Position theirs, Replica replica) {
+    if (guards(theirs) && !replica.isObserver() && !isBehind()) {
+      node.copied.identifyBy(theirs);
+    }
+  }
+
+  private boolean guards(Position theirs) {
+    return theirs.has(Position.PROTECTED)
+        && !node.role.isReplica()
+        && !node.safeguards().electsPrimary();
+  }
+
   /** A restore outranks what a replica held before it, also after a further restart. */
   private boolean overridesByRestore(Position theirs) {
-    if (!theirs.has(Position.PROTECTED)
-        || node.role.isReplica()
-        || node.safeguards().electsPrimary()) {
+    if (!guards(theirs)) {
       return false;
-    }
-    if (!isBehind()) {
-      node.copied.identifyBy(theirs);
     }
     RestoreId own = node.lineage.restore();
     if (state == State.RESTORED && own.repeats(theirs.restore())) {
@@ -335,6 +344,9 @@ public final class RestartCheck {
                 + " against "
                 + theirs.offset()
                 + "). It serves no data until a replica is promoted.");
+    if (!startedEmpty && !node.settings.appendOnly.get()) {
+      node.log().notice("If its RDB file is a backup, that is not restored." + CopiedFile.ADVICE);
+    }
     pauseClients(WAIT_ALONE_MS);
     // If the offset moved on, the next restart could take these data for the newer ones.
     node.sessions.pause().pause(ClientPause.Purpose.STALE, ClientPause.Mode.WRITE, Long.MAX_VALUE);

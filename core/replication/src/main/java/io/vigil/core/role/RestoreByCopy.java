@@ -28,6 +28,7 @@ final class RestoreByCopy {
   private final Replication node;
   private Origin origin = Origin.OWN_FILES;
   private String loadedId = "";
+  private boolean fromVigil;
   private boolean settled;
 
   RestoreByCopy(Replication node) {
@@ -36,6 +37,7 @@ final class RestoreByCopy {
 
   void loaded(Position stored, Origin source) {
     origin = source;
+    fromVigil = stored != null && !stored.group().isEmpty();
     loadedId = stored == null ? "" : stored.replicationId();
   }
 
@@ -60,13 +62,19 @@ final class RestoreByCopy {
 
   /** A replica with a Vigil group's data shows that another server's file is no upgrade. */
   void identifyBy(Position replica) {
+    // In an upgrade from a release that kept no records, the replicas have none either.
+    boolean isNoUpgrade =
+        fromVigil
+            ? replica.has(Position.RECORDED) && node.lineage.isAfterFullStop()
+            : !replica.replicationId().equals(loadedId);
     if (origin == Origin.UNKNOWN_FILE
         && !node.lineage.hasReplicated()
         && replica.has(Position.COLD)
         && replica.has(Position.ESTABLISHED)
-        && !replica.replicationId().equals(loadedId)
+        && isNoUpgrade
         && !replica.replicationId().equals(node.stream.id())) {
       origin = Origin.COPY;
+      node.lineage.makeProvisional();
       node.lineage.restoring(new RestoreId(node.env.clock().wallMs(), 0, true));
     }
   }

@@ -22,9 +22,10 @@ public final class CopiedFile {
   static final String BESIDE_AOF =
       "The node loads its AOF instead, and its next save overwrites the file.";
   static final String ON_VOTER = "It does not replace the data that other nodes of the group have.";
+  private static final String ON_REPLICA =
+      "This node is a replica, so its primary's data will replace the file.";
 
   private final Env env;
-
   private final SaveRecord record;
   private final boolean managed;
   private boolean usedDirectory;
@@ -35,7 +36,6 @@ public final class CopiedFile {
   /** {@code managed} is true in a cluster, and if Sentinels watched the node in its last run. */
   CopiedFile(Env env, SaveRecord record, boolean managed) {
     this.env = env;
-
     this.record = record;
     this.managed = managed;
   }
@@ -46,18 +46,26 @@ public final class CopiedFile {
     try {
       stamp = record.stamp();
       if (stamp == null) {
-
         return;
       }
       List<Entry> recorded = record.read();
       source = FileSource.of(stamp, recorded, usedDirectory);
       known = FileSource.find(stamp, recorded);
+      if (known != null && isRewritten(known)) {
+        source = FileSource.COPY;
+        known = null;
+      }
       if (!isCopy() && (known == null || recorded.size() > 1)) {
         note(null);
       }
     } catch (IOException e) {
       env.log().notice("Cannot use " + record.path() + ": " + e.getMessage());
     }
+  }
+
+  private boolean isRewritten(Entry entry) {
+    return FileSource.isRewritten(
+        entry.recordedMs(), record.modifiedMs(record.path()), record.modifiedMs(record.rdbPath()));
   }
 
   boolean isCopy() {
@@ -74,7 +82,18 @@ public final class CopiedFile {
   }
 
   /** The node goes on from this file as from one of its own. */
-  void adopt() {
+  void adopt(boolean isReplica) {
+    if (isReplica) {
+      warn(ON_REPLICA);
+    }
+    if (source == FileSource.UNKNOWN) {
+      env.log()
+          .notice(
+              "This node has no record of "
+                  + record.rdbPath()
+                  + ". If that is a backup, it does not replace the data of running nodes."
+                  + ADVICE);
+    }
     if (isCopy()) {
       note(null);
     }
@@ -111,8 +130,8 @@ public final class CopiedFile {
           new Position("", 0, stored.replicationId(), stored.offset(), stored.database(), "")
               .with(Position.EXACT, true);
     }
-    if (guarded && seeds) {
-      warn("This node is a replica, so its primary's data will replace the file.");
+    if (seeds) {
+      warn(ON_REPLICA);
     } else if (guarded && restores) {
       env.log().warning(subject() + "It replaces the other nodes' data if they were stopped too.");
     }
@@ -122,8 +141,11 @@ public final class CopiedFile {
   }
 
   private void note(RestoreId copy) {
+    // A file with another machine's later time would look rewritten at every start.
+    long nowMs = env.clock().wallMs();
+    boolean fromFuture = record.modifiedMs(record.rdbPath()) > nowMs;
     try {
-      record.write(Entry.of(stamp, copy));
+      record.write(Entry.of(stamp, copy, fromFuture ? 0 : nowMs));
     } catch (IOException e) {
       env.log().notice("Cannot write " + record.path() + ": " + e.getMessage());
     }

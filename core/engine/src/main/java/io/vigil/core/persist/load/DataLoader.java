@@ -155,7 +155,7 @@ public final class DataLoader {
           if (restores) {
             file.loaded(position, isReplica, wasPrimary, done);
           } else if (plain) {
-            file.adopt();
+            file.adopt(isReplica);
             done.accept(position, file.ordinaryOrigin());
           } else if (usesRdb && file.isCopy()) {
             file.warn(CopiedFile.ON_VOTER);

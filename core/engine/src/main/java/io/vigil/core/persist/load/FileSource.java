@@ -9,8 +9,10 @@ import java.util.List;
 enum FileSource {
   OWN,
   COPY,
-  /** Another server's file in an unused directory: either a copy or an upgrade from Redis. */
+  /** A file from Redis or an earlier release in an unused directory: a copy or an upgrade. */
   UNKNOWN;
+
+  private static final long RECORDING_MS = 2_000;
 
   /**
    * @param recorded null if there is no usable record
@@ -21,13 +23,22 @@ enum FileSource {
       if (usedDirectory) {
         return OWN;
       }
-      return file.position() == null ? UNKNOWN : file.has(Position.RECORDED) ? COPY : OWN;
+      return file.has(Position.RECORDED) ? COPY : UNKNOWN;
     }
     Entry known = find(file, recorded);
     if (known != null) {
       return known.copy() == null ? OWN : COPY;
     }
     return followsDowngrade(file, recorded) ? OWN : COPY;
+  }
+
+  /**
+   * True if a file with the recorded content was written again, while the record stayed as it was.
+   * Copying the whole directory changes both modification times, or neither.
+   */
+  static boolean isRewritten(long recordedMs, long recordModifiedMs, long fileModifiedMs) {
+    long lagMs = Math.abs(recordModifiedMs - recordedMs);
+    return recordedMs > 0 && lagMs < RECORDING_MS && fileModifiedMs - recordModifiedMs > lagMs;
   }
 
   static Entry find(FileStamp file, List<Entry> recorded) {
@@ -44,7 +55,7 @@ enum FileSource {
     if (file.position() == null || file.has(Position.RECORDED)) {
       return false;
     }
-    Entry last = recorded.isEmpty() ? new Entry("", 0, "", null) : recorded.getLast();
+    Entry last = recorded.isEmpty() ? new Entry("", 0, "", null, 0) : recorded.getLast();
     return file.seconds() >= last.seconds()
         && (last.group().isEmpty()
             ? file.has(Position.MANAGED)

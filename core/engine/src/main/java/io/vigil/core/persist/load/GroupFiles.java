@@ -149,8 +149,12 @@ record GroupFiles(
     Position file =
         stored == null ? new Position("", 0, ReplicationStream.NO_ID, 0, 0, "") : stored;
     boolean hasView = !file.view().isEmpty();
-    if (loader.data().isEmpty() ? !hasView : hasView && settings.vigilShards.isSet()) {
-      return stored; // A shard's view has its slots.
+    if (hasView && settings.vigilShards.isSet()) {
+      node.seeded(stored, file.view());
+      return stored; // A shard's view has its slots, and the id by which the others know it.
+    }
+    if (!hasView && loader.data().isEmpty()) {
+      return stored;
     }
     String history = file.has(Position.EXACT) ? file.replicationId() : copied.digest();
     String lineage = file.group().isEmpty() ? history : file.group();

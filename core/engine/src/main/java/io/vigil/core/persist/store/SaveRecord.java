@@ -21,26 +21,33 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
    * One line of the record.
    *
    * @param copy null for the node's own file; {@link RestoreId#NONE} for a copy that is no restore
+   * @param recordedMs about when this line was written, or 0
    */
-  public record Entry(String digest, long seconds, String group, RestoreId copy) {
-    public static Entry of(FileStamp file, RestoreId copy) {
-      return new Entry(file.digest(), file.seconds(), file.group(), copy);
+  public record Entry(String digest, long seconds, String group, RestoreId copy, long recordedMs) {
+    public static Entry of(FileStamp file, RestoreId copy, long recordedMs) {
+      return new Entry(file.digest(), file.seconds(), file.group(), copy, recordedMs);
     }
 
     private String line() {
-      String text =
-          digest + " " + seconds + " " + group + " " + (copy == null ? OWN : copy.encode());
+      String source = copy == null ? OWN : copy.encode();
+      String text = digest + " " + seconds + " " + group + " " + source + " " + recordedMs;
       return text + " " + StateFile.checksum(text) + "\n";
     }
 
     /** Null for a damaged line. */
     private static Entry parse(String line) {
       String[] fields = line.split(" ", -1);
-      if (fields.length < 5) {
+      if (fields.length < 6) {
         return null;
       }
       RestoreId copy = fields[3].equals(OWN) ? null : RestoreId.parse(fields[3]);
-      Entry entry = new Entry(fields[0], Numbers.longOr(fields[1], 0), fields[2], copy);
+      Entry entry =
+          new Entry(
+              fields[0],
+              Numbers.longOr(fields[1], 0),
+              fields[2],
+              copy,
+              Numbers.longOr(fields[4], 0));
       return entry.line().equals(line + "\n") ? entry : null;
     }
   }
@@ -51,6 +58,11 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
 
   public boolean exists() {
     return disk.exists(path());
+  }
+
+  /** 0 if the disk cannot tell. */
+  public long modifiedMs(String file) {
+    return disk.status(file).modifiedNanos() / 1_000_000;
   }
 
   /** That of the RDB file which is in place now; null if there is none. */
@@ -81,7 +93,8 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
 
   /** Makes a complete, fsynced file the node's RDB file. */
   public void install(String temporaryPath) throws IOException {
-    Entry next = Entry.of(FileStamp.of(disk, types, temporaryPath), null);
+    Entry next =
+        Entry.of(FileStamp.of(disk, types, temporaryPath), null, modifiedMs(temporaryPath));
     announce(next);
     disk.rename(temporaryPath, rdbPath);
     disk.syncDirectory(FileTarget.directoryOf(rdbPath));

@@ -13,6 +13,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FileSourceTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
+    "untouched,                     1000, 1010,  1000,  false",
+    "copied back,                   1000, 1010,  9000,  true",
+    "a copied directory,            1000, 9000,  90000, false",
+    "the same right after the save, 1000, 1500,  1510,  false",
+    "a disk without times,          0,    0,     0,     false"
+  })
+  void noticesAnIdenticalCopy(String name, long recorded, long record, long file, boolean copied) {
+    assertThat(FileSource.isRewritten(recorded, record, file)).as(name).isEqualTo(copied);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
     "the last save,                  last,  50, g, md, saved,  OWN",
     "an earlier save,                other, 40, g, md, saved,  COPY",
     "a later export,                 other, 60, g, md, saved,  COPY",
@@ -24,7 +36,7 @@ class FileSourceTest {
     "a node that never saved,        other, 60, g, md, empty,  COPY",
     "a second start from a copy,     last,  50, g, md, copied, COPY",
     "an upgrade from 0.6.0,          other, 50, g, m,  used,   OWN",
-    "the same without Sentinels,     other, 50, g, s,  new,    OWN",
+    "the same without Sentinels,     other, 50, g, s,  new,    UNKNOWN",
     "a full sync stored by 0.6.0,    other, 50, g, md, used,   OWN",
     "an emptied directory,           other, 50, g, md, new,    COPY",
     "perhaps an upgrade from Redis,  other, 50,  ,   , new,    UNKNOWN"
@@ -42,8 +54,8 @@ class FileSourceTest {
             digest, seconds, flags == null ? null : new Position(group, 0, "", 0, 0, flags));
     List<Entry> recorded =
         switch (directory) {
-          case "saved" -> List.of(new Entry("last", 50, "g", null));
-          case "copied" -> List.of(new Entry("last", 50, "g", RestoreId.NONE));
+          case "saved" -> List.of(new Entry("last", 50, "g", null, 0));
+          case "copied" -> List.of(new Entry("last", 50, "g", RestoreId.NONE, 0));
           case "empty" -> List.of();
           default -> null;
         };

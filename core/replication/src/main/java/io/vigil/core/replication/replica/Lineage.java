@@ -33,6 +33,7 @@ public final class Lineage {
   private boolean established;
   private boolean synced;
   private boolean replicated;
+  private boolean knowsFiles;
   private boolean followsColdPrimary;
   private long epoch;
   private RestoreId restore = RestoreId.NONE;
@@ -160,6 +161,15 @@ public final class Lineage {
 
   public RestoreId restore() {
     return restore;
+  }
+
+  /** True unless this node has started from an RDB file in a directory without any record. */
+  public boolean knowsFiles() {
+    return knowsFiles;
+  }
+
+  public void knowsFiles(boolean value) {
+    knowsFiles = value;
   }
 
   /** True if this run has synchronized with a primary. */
