@@ -181,20 +181,38 @@ final class CopiedFileTest {
   /** Removes the flag that releases up to 0.6.0 do not write, and the checksum. */
   private static byte[] asOfEarlierRelease(byte[] file) {
     String text = new String(file, 0, file.length - 8, ISO_8859_1);
-    String earlier = text.replaceFirst("(,[xsm]*)d(?![0-9a-f]{39})", "$1_");
+    String earlier = text.replaceFirst("(:0:[xsm]*)d(?![0-9a-f]{39})", "$1_");
     assertThat(earlier).isNotEqualTo(text);
     return (earlier + "\0".repeat(8)).getBytes(ISO_8859_1);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"own", "vigil"})
-  void soDoesAFileOfAnEarlierRelease(String source) {
+  @CsvSource({"own,prm", "vigil,prm", "own,pmr", "vigil,pmr", "redis,pmr", "vigil,rpm"})
+  void soDoesAFileOfRedisOrAnEarlierRelease(String source, String order) {
     form(false, source, "rdbcompression no");
     stopAll();
-    first.wipe().disk().install("dump.rdb", asOfEarlierRelease(backup));
-    start("prm", 3_000);
+    first
+        .wipe()
+        .disk()
+        .install("dump.rdb", source.equals("redis") ? backup : asOfEarlierRelease(backup));
+    start(order, 15_000);
     assertThat(first.log()).anyMatch(line -> line.contains("has no record"));
     assertRestored();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 30_000})
+  void besideRunningNodesSuchAFileLeavesOnePrimary(long downMs) {
+    form(false, "own", "");
+    SimMachine other = scenario.server("10.0.9.1", "rdbcompression no");
+    other.require("REPLICAOF", "10.0.9.2", "6379");
+    other.require("REPLICAOF", "NO", "ONE"); // Its epoch is now later than the group's.
+    byte[] file = asOfEarlierRelease(backup(scenario, "own", other));
+    first.kill().wipe().disk().install("dump.rdb", file);
+    scenario.run(downMs);
+    first.start();
+    assertAllHold("mistake");
+    assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
   }
 
   @Test
@@ -244,6 +262,19 @@ final class CopiedFileTest {
     }
     start("prm", 0);
     assertAllHold("mistake");
+    assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
+  }
+
+  @Test
+  void aPlainReplicaWarnsThatItWillNotLast() {
+    first = scenario.server("10.0.0.1");
+    first.require("SET", KEY, "current");
+    SimMachine replica = scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379");
+    replica.kill().disk().install("dump.rdb", backup(scenario, "vigil", null));
+    replica.start();
+    scenario.run(10_000);
+    assertThat(replica.log()).anyMatch(line -> line.contains(COMMAND));
+    assertThat(replica.call("GET", KEY)).isEqualTo("current");
   }
 
   @ParameterizedTest

@@ -123,6 +123,9 @@ public final class GroupMember {
     Safeguards safeguards = node.safeguards();
     safeguards.resume(stored);
     node.lineage.loaded(stored);
+    if (origin == Origin.UNKNOWN_FILE && !node.role.isReplica()) {
+      node.lineage.makeProvisional(); // Or Sentinels would leave it alone, as a second primary.
+    }
     if (restored) {
       node.lineage.makeProvisional();
       node.consensus().restoredFrom(stored.view());
@@ -173,7 +176,6 @@ public final class GroupMember {
     Position theirs =
         replica.position() == null ? ofStockReplica(id, nextOffset) : replica.position();
     Status voter = voterStatus(replica);
-    node.restart.identifyCopy(theirs, replica);
     if (hasOtherLineage(theirs) && kinship(theirs, voter) == Kinship.STRANGER) {
       throw refusal(RefusedSync.OTHER_GROUP, "this node holds the data of another group");
     }

@@ -278,23 +278,15 @@ public final class RestartCheck {
     return true;
   }
 
-  /** Comes before the check of the replica's group, since a copy may be from any. */
-  void identifyCopy(Position theirs, Replica replica) {
-    if (guards(theirs) && !replica.isObserver() && !isBehind()) {
-      node.copied.identifyBy(theirs);
-    }
-  }
-
-  private boolean guards(Position theirs) {
-    return theirs.has(Position.PROTECTED)
-        && !node.role.isReplica()
-        && !node.safeguards().electsPrimary();
-  }
-
   /** A restore outranks what a replica held before it, also after a further restart. */
   private boolean overridesByRestore(Position theirs) {
-    if (!guards(theirs)) {
+    if (!theirs.has(Position.PROTECTED)
+        || node.role.isReplica()
+        || node.safeguards().electsPrimary()) {
       return false;
+    }
+    if (!isBehind()) {
+      node.copied.identifyBy(theirs);
     }
     RestoreId own = node.lineage.restore();
     if (state == State.RESTORED && own.repeats(theirs.restore())) {
@@ -332,7 +324,8 @@ public final class RestartCheck {
   private void fallBehind(Position theirs, String name) {
     state = State.BEHIND;
     node.lineage.join(theirs.group());
-    if (startedEmpty || node.lineage.isStrangerTo(theirs.group())) {
+    boolean foreign = loaded != null && node.lineage.isStrangerTo(loaded.group());
+    if (startedEmpty || foreign || node.lineage.isStrangerTo(theirs.group())) {
       node.lineage.synced(false);
     }
     node.log()

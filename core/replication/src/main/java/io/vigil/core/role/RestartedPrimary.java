@@ -71,7 +71,8 @@ record RestartedPrimary(
       boolean sameId = loaded != null && theirs.replicationId().equals(loaded.replicationId());
       return sameId ? theirs.isAfter(loaded) : !theirs.group().isEmpty();
     }
-    return !loaded.has(Position.SYNCED) || theirs.isAfter(loaded);
+    boolean foreign = theirs.has(Position.ESTABLISHED) && !theirs.group().equals(loaded.group());
+    return foreign || !loaded.has(Position.SYNCED) || theirs.isAfter(loaded);
   }
 
   /** Once clients have written here, either choice loses something. */

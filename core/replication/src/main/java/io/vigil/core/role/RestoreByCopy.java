@@ -64,9 +64,7 @@ final class RestoreByCopy {
   void identifyBy(Position replica) {
     // In an upgrade from a release that kept no records, the replicas have none either.
     boolean isNoUpgrade =
-        fromVigil
-            ? replica.has(Position.RECORDED) && node.lineage.isAfterFullStop()
-            : !replica.replicationId().equals(loadedId);
+        fromVigil ? replica.has(Position.RECORDED) : !replica.replicationId().equals(loadedId);
     if (origin == Origin.UNKNOWN_FILE
         && !node.lineage.hasReplicated()
         && replica.has(Position.COLD)
@@ -74,7 +72,6 @@ final class RestoreByCopy {
         && isNoUpgrade
         && !replica.replicationId().equals(node.stream.id())) {
       origin = Origin.COPY;
-      node.lineage.makeProvisional();
       node.lineage.restoring(new RestoreId(node.env.clock().wallMs(), 0, true));
     }
   }

@@ -62,6 +62,23 @@ class LostFilesIT {
   }
 
   @Test
+  void aCopyOfTheLastSaveIsNoticedButACopiedDirectoryIsNot() throws IOException {
+    String warning = "is not the file that this node last wrote";
+    start("--appendonly", "yes", "--save", "");
+    ask("SAVE");
+    start("--appendonly", "yes", "--save", "");
+    assertThat(server.output()).doesNotContain(warning);
+    stop();
+    shell("cp -a data before; cp before/dump.rdb data");
+    startWithAof();
+    assertThat(server.output()).contains(warning);
+    stop();
+    shell("rm -r data; cp -r before data");
+    startWithAof();
+    assertThat(server.output()).doesNotContain(warning);
+  }
+
+  @Test
   void aWriteThatIsAcknowledgedAfterALossSurvivesAKill() throws IOException {
     startWithAof();
     int keys = 0;

@@ -49,6 +49,10 @@ public final class CopiedFile {
         return;
       }
       List<Entry> recorded = record.read();
+      if (recorded != null && recorded.isEmpty()) {
+        // No file from before the record began can be this node's first save.
+        recorded = List.of(new Entry("", record.modifiedMs(record.path()) / 1000, "", null, 0));
+      }
       source = FileSource.of(stamp, recorded, usedDirectory);
       known = FileSource.find(stamp, recorded);
       if (known != null && isRewritten(known)) {
