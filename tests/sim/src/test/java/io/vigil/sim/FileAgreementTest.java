@@ -147,6 +147,32 @@ class FileAgreementTest {
   }
 
   @Test
+  void aRollbackOfRequirepassInRewrittenFilesOutlastsRestarts() {
+    start("requirepass first-word");
+    rollOut(Way.EDIT, "first-word", "second-word");
+    for (SimMachine node : nodes) {
+      try (SimClient client = node.connect()) {
+        client.call("AUTH", "second-word");
+        assertThat(client.call("CONFIG", "REWRITE")).isEqualTo("OK");
+      }
+    }
+
+    deploy(Way.EDIT, nodes.getFirst(), "second-word", "first-word");
+    deploy(Way.EDIT, nodes.getFirst(), "", "");
+    assertPasswords("default", "second-word");
+    deploy(Way.EDIT, nodes.getLast(), "second-word", "first-word");
+    assertPasswords("default", "first-word");
+  }
+
+  @Test
+  void movingRequirepassIntoAUserLineKeepsThePassword() {
+    start("requirepass first-word");
+    rollOut(Way.EDIT, "requirepass first-word", "user default on >first-word ~* &* +@all");
+
+    assertPasswords("default", "first-word");
+  }
+
+  @Test
   void aCommandThatRepeatsAnEditOutlastsItsFile() {
     SimMachine node = start("timeout 100").node(0);
     deploy(Way.EDIT, node, "timeout 100", "timeout 200");

@@ -34,6 +34,9 @@ final class FileEdits {
   /** A note for each value that the group has ignored: the digest that the other files agree on. */
   private static final String CORRECTION = "correction-";
 
+  /** A note with the digests of requirepass and the default user when the former was edited. */
+  private static final String EDITED_PASSWORD = "edited-password";
+
   private final NodeFile file;
   private final LiveState live;
   private final Settings settings;
@@ -75,8 +78,11 @@ final class FileEdits {
     boolean first = file.digests.isEmpty();
     firstStart = first;
     restoring = first && restoresWithPassword();
+    // Without requirepass, the default user's line has the passwords.
     boolean newPassword =
-        !settings.aclFile.isSet() && (first ? restoring : isEdited(PASSWORD, values.get(PASSWORD)));
+        !settings.aclFile.isSet()
+            && (settings.requirePass.isSet() || !declaresDefaultUser())
+            && (first ? restoring : isEdited(PASSWORD, values.get(PASSWORD)));
     Set<String> names = new TreeSet<>(values.keySet());
     names.addAll(file.digests.keySet());
     for (String name : names) {
@@ -99,6 +105,7 @@ final class FileEdits {
       live.requirePassword(values.get(PASSWORD));
     }
     noteLiveValues(name -> true);
+    preferEditedPassword(newPassword, values.get(PASSWORD));
     pending.keySet().forEach(name -> held.removeIf(FileValues.namesIn(name)::contains));
     if (settings.vigilGroup.isSet()) {
       resumeUsers(NotedUsers.read(file));
@@ -107,6 +114,18 @@ final class FileEdits {
       log.notice("Proposing edits of this node's files: " + String.join(", ", pending.keySet()));
     }
     file.save();
+  }
+
+  /** An edited requirepass overrides the default user's line at later starts too. */
+  private void preferEditedPassword(boolean edited, String hash) {
+    List<String> both = List.of(atStart.get(PASSWORD), atStart.get(LiveState.DEFAULT_USER));
+    if (edited && declaresDefaultUser()) {
+      file.notes.put(EDITED_PASSWORD, both);
+    } else if (!both.equals(file.notes.get(EDITED_PASSWORD))) {
+      file.notes.remove(EDITED_PASSWORD);
+    } else if (inFiles.get(PASSWORD) == null) {
+      inFiles.set(PASSWORD, "#" + hash);
+    }
   }
 
   /** A file that goes back from an ignored value to the agreed one must revert no command. */
