@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.group.Member;
+import io.vigil.core.session.Session;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -118,6 +121,47 @@ class SteadyGroupTest {
     scenario.run(phaseMs);
     primary.pause(10_000);
     assertThat(group.awaitSuccessor(primary, 1_300)).isNotSameAs(primary);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 250, 500, 750})
+  void aPrimarysOwnHeartbeatsCountWhileTheLinksToItAreStuck(int phaseMs) {
+    group = OneLineGroup.start(scenario, 3, "vigil-group-timeout 500");
+    awaitSteady();
+    scenario.run(1_000 + phaseMs);
+    SimMachine primary = group.primary();
+
+    heartbeatLinksTo(primary).forEach(link -> link.connection().pauseReading());
+    assertStaysPrimary(primary);
+  }
+
+  @Test
+  void aPrimarysOwnHeartbeatsCountWhileItCannotBeDialed() {
+    SimMachine primary = start("always");
+    List<String> others = group.others(primary).stream().map(SimMachine::id).toList();
+    scenario.network.failNewConnections(
+        SimNetwork.ways(primary.id(), others, false, true), SimNetwork.DialFailure.RESET);
+
+    heartbeatLinksTo(primary).forEach(link -> link.connection().close("reset"));
+    scenario.run(50);
+    primary.require("CONFIG", "SET", "maxclients", "500"); // It no longer says that it is settled.
+    assertStaysPrimary(primary);
+  }
+
+  private static List<Session> heartbeatLinksTo(SimMachine node) {
+    List<Session> links = new ArrayList<>();
+    node.node().sessions().forEach(links::add);
+    links.removeIf(each -> !each.isGroupPeer() || each.peer() != null);
+    assertThat(links).hasSizeGreaterThanOrEqualTo(2);
+    return links;
+  }
+
+  private void assertStaysPrimary(SimMachine primary) {
+    scenario.run(1_800);
+    for (SimMachine node : group.others(primary)) {
+      assertThat(node.log()).filteredOn(line -> line.contains(" is lost: no reply")).isEmpty();
+    }
+    assertThat(group.primary()).isSameAs(primary);
   }
 
   @Test

@@ -104,7 +104,7 @@ final class Roster {
     dialed |= sender.group().equals(group.view().group());
     boolean counts = !sender.has(Status.LEADING) || group.consensus().handshakes().isVoting();
     for (Peer peer : peers) {
-      if (counts && peer.id().equals(sender.id()) && peer.status().tellsSameAs(sender)) {
+      if (counts && peer.id().equals(sender.id()) && peer.status().hasSameRoleAs(sender)) {
         askedMs.put(sender.id(), group.nowMs());
       }
     }

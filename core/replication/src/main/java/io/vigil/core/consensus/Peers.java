@@ -38,8 +38,8 @@ final class Peers {
   /** Precedes the run id in the error with which a loading node answers a heartbeat. */
   static final String PROCESS = "; run_id=";
 
-  /** A peer whose reply takes longer is watched by every step. */
-  private static final long OVERDUE_MS = 3 * Consensus.TICK_MS;
+  /** Leaves one tick here and one at the peer before a steady group's shortest timeout ends. */
+  private static final long OVERDUE_MS = 250;
 
   private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
@@ -144,10 +144,11 @@ final class Peers {
     }
 
     private boolean isSettled() {
-      return status != null
-          && status.has(Status.SETTLED)
-          && !prompted
-          && node.nowMs() - statusAskedMs < OVERDUE_MS;
+      return !isOverdue() && status.has(Status.SETTLED) && !prompted;
+    }
+
+    private boolean isOverdue() {
+      return status == null || node.nowMs() - statusAskedMs >= OVERDUE_MS;
     }
 
     private void timedOut() {
@@ -370,6 +371,10 @@ final class Peers {
         peer.beat();
       }
     }
+  }
+
+  boolean anyIsOverdue() {
+    return peers.values().stream().anyMatch(Peer::isOverdue);
   }
 
   boolean areSettled() {

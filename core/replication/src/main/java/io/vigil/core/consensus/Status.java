@@ -174,7 +174,12 @@ public record Status(
   }
 
   /** True if the two differ in nothing that a peer should learn before the next heartbeat. */
-  public boolean tellsSameAs(Status other) {
+  boolean tellsSameAs(Status other) {
+    return hasSameRoleAs(other) && has(SETTLED) == other.has(SETTLED);
+  }
+
+  /** True if both show the same node with the same part in the same epoch. */
+  public boolean hasSameRoleAs(Status other) {
     return id.equals(other.id)
         && nodeId.equals(other.nodeId)
         && promised == other.promised
@@ -182,8 +187,7 @@ public record Status(
         && has(LEADING) == other.has(LEADING)
         && has(SERVING) == other.has(SERVING)
         && has(REQUESTING) == other.has(REQUESTING)
-        && has(WITHHOLDS) == other.has(WITHHOLDS)
-        && has(SETTLED) == other.has(SETTLED);
+        && has(WITHHOLDS) == other.has(WITHHOLDS);
   }
 
   /** True if the sender has done no more since {@code earlier} than to take writes or to settle. */

@@ -68,7 +68,8 @@ public final class SteadyState {
   /** Ends each step of a node with heartbeats. */
   void stepped() {
     Status own = node.status();
-    if (!isQuiet(own) || !node.manager.isSettled()) {
+    // A peer that does not reply can still show that it lives, but only by whole heartbeats.
+    if (!isQuiet(own) || !node.manager.isSettled() || node.peers.anyIsOverdue()) {
       disturb();
     }
     status = own;
