@@ -215,6 +215,22 @@ final class CopiedFileTest {
     assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
   }
 
+  @ParameterizedTest
+  @CsvSource({"false,vigil,mistake", "true,vigil,backup", "true,own,mistake", "true,redis,mistake"})
+  void withoutARecordTheLogGivesTheCommand(boolean clustered, String source, String kept) {
+    form(clustered, source, "rdbcompression no");
+    stopAll();
+    nodes.forEach(node -> node.disk().delete("dump.rdb.saved"));
+    first.disk().install("dump.rdb", backup);
+    start("prm", 0);
+    scenario.run(70_000);
+    assertThat(first.log()).anyMatch(line -> line.contains("no record") && line.contains(COMMAND));
+    assertThat(clustered ? nodes : replicas)
+        .filteredOn(SimMachine::isPrimary)
+        .extracting(node -> node.call("GET", KEY))
+        .containsExactly(kept);
+  }
+
   @Test
   void anUpgradeOfCrashedNodesWithoutAnyRecordsIsNoRestore() {
     form(false, "own", "rdbcompression no");

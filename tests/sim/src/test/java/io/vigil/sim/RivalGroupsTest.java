@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static io.vigil.sim.CopiedFileTest.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,98 @@ final class RivalGroupsTest {
     first.require("CONSISTENCY", "ACCEPT-LOSS");
     old.forEach(node -> node.wipe().start());
     assertThat(group.awaitWhole().primary().call("GET", KEY)).isEqualTo("new");
+  }
+
+  private void reuseAddressOf(SimMachine lost) {
+    lost.wipe().config("protected-mode no\nvigil-group " + lost.address() + ":6379\n");
+    scenario.partition(List.of(lost), List.of(first), 5_000);
+    lost.start();
+    scenario.run(15_000);
+    assertThat(serves(lost)).isTrue();
+  }
+
+  @Test
+  void aSurvivorOutlastsAReusedAddressAndAnOldNode() {
+    group = OneLineGroup.start(scenario, 3);
+    first = group.primary();
+    group.nodes().forEach(SimMachine::kill);
+    force(0);
+    reuseAddressOf(group.others(first).getFirst());
+    assertThat(first.call("GET", KEY)).isEqualTo("new");
+    startAndExpectOnePrimary(List.of(first, group.others(first).getLast()));
+    assertThat(first.call("GET", KEY)).isEqualTo("new");
+  }
+
+  @Test
+  void aForcedSiteOutlastsAReusedAddress() {
+    TwoSites sites = TwoSites.start(scenario, 0, 3, 3);
+    String active = sites.awaitSettled();
+    List<SimMachine> lost = sites.in(active);
+    List<SimMachine> standby = sites.in(TwoSites.otherThan(active));
+    lost.forEach(SimMachine::kill);
+    scenario.run(5_000);
+    standby.getFirst().connect().send("CONSISTENCY", "SWITCH", TwoSites.otherThan(active), "FORCE");
+    scenario.run(10_000);
+    first = sites.primary();
+    scenario.partition(lost, standby, 5_000);
+    reuseAddressOf(lost.getFirst());
+    assertThat(first.call("SET", KEY, "new")).isEqualTo("OK");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withAnotherListAMinorityStopsAndAMajorityWarns(boolean majority) {
+    formAndStop(3, "own");
+    List<SimMachine> old = group.others(first);
+    String line =
+        "vigil-group %s:6379 %s:6379 node4.sim:6379\n"
+            .formatted(first.address(), old.getFirst().address());
+    first.config("protected-mode no\n" + line);
+    force(0);
+    if (majority) {
+      group.add(line);
+      scenario.await("a second voter", 10_000, () -> first.info("vigil_voters").equals("2"));
+    }
+    old.forEach(SimMachine::start);
+    scenario.run(10_000);
+    assertThat(serves(first)).isEqualTo(majority);
+    if (majority) {
+      for (SimMachine primary : List.of(first, OneLineGroup.primaryOf(old))) {
+        assertThat(primary.log()).filteredOn(each -> each.contains("stop one group")).hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void aLoneForcedVoterStopsBesideARebuiltMajority() {
+    formAndStop(3, "own");
+    force(0);
+    SimMachine lone = first.kill();
+    group.others(lone).forEach(SimMachine::wipe);
+    first = group.others(lone).getFirst();
+    force(2_000);
+    group.others(lone).getLast().start();
+    scenario.await("a second voter", 10_000, () -> first.info("vigil_voters").equals("2"));
+    startAndExpectOnePrimary(group.nodes());
+    assertThat(lone.call("GET", KEY)).contains("another group");
+  }
+
+  @Test
+  void aProxyChangesSidesOnlyOnceTheOperatorHasChosen() {
+    formAndStop(3, "own");
+    force(0);
+    var addresses = group.nodes().stream().map(each -> new Address(each.address(), 6379)).toList();
+    SimMachine proxy = scenario.proxy("10.0.1.1", addresses, "vigil-group-client-timeout 3000");
+    assertThat(getThrough(proxy)).endsWith("new");
+    startAndExpectOnePrimary(group.nodes());
+    assertThat(getThrough(proxy)).startsWith("-MASTERDOWN").contains("leads another group");
+    first.kill().wipe().start();
+    group.awaitWhole();
+    assertThat(getThrough(proxy)).endsWith("old");
+  }
+
+  private String getThrough(SimMachine proxy) {
+    return new RawClient(scenario, proxy).send("GET " + KEY).read(4_000);
   }
 
   @Test

@@ -275,6 +275,7 @@ final class GroupManager implements Manager {
     Introduction told = Introduction.of(peer);
     return said != null
         && (told == null || told.name().equals(group.name()))
+        && group.provenance.mayBeFormerPeer(peer, said)
         && (said.primary() != null || Manager.super.competesWith(peer));
   }
 

@@ -31,6 +31,9 @@ final class Provenance {
   /** A group that replaces this node's, and has dialed it from a member's address. */
   private String replacement = "";
 
+  /** The last other group that has dialed this node. */
+  private String caller = "";
+
   // Every step asks, and the view rarely changes.
   private View judged = View.NONE;
   private boolean displaced;
@@ -62,6 +65,9 @@ final class Provenance {
   }
 
   void askedBy(Status peer) {
+    if (isOfAnotherGroup(peer)) {
+      caller = peer.group();
+    }
     if (isOfAnotherGroup(peer) && peer.replaces(group.controls().status())) {
       Address address = Address.parse(peer.nodeId());
       replacement = address != null && isStored(group.view(), address) ? peer.group() : replacement;
@@ -81,6 +87,20 @@ final class Provenance {
     return own.replaces(peer)
         ? listed().stream().noneMatch(each -> each.toString().equalsIgnoreCase(peer.nodeId()))
         : peer.replaces(own) && !peer.group().equals(replacement);
+  }
+
+  /**
+   * False if only one address links that other group to this one, as when a lost node's address is
+   * reused. A restored group cannot tell, because it may list just one of its former peers.
+   */
+  boolean mayBeFormerPeer(Status peer, Heartbeat said) {
+    return said.listDigest().equals(group.founding.listDigest())
+        || group.view().replacement()
+        || peer.group().equals(caller)
+        || group.roster.peers().stream()
+            .filter(Peer::replies)
+            .map(Peer::status)
+            .anyMatch(each -> each.group().equals(peer.group()) && !each.id().equals(peer.id()));
   }
 
   private boolean isOfAnotherGroup(Status peer) {

@@ -121,6 +121,12 @@ final class PrimaryFinder {
   String problem(String asker) {
     Map<Address, String> reasons = new LinkedHashMap<>(failures);
     overruledPrimaries().forEach(each -> reasons.put(each, "a forced promotion has overruled it"));
+    for (NodeWatch watch : watches.values()) {
+      NodeReport report = watch.report();
+      if (report != null && report.leads() && !watch.isOfLaterShard && !isOurs(report)) {
+        reasons.put(watch.address, "it leads another group than the one used so far");
+      }
+    }
     return reasons.entrySet().stream()
         .map(each -> "; " + each.getKey() + ": " + each.getValue())
         .collect(

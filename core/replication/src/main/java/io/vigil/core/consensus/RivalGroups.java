@@ -11,6 +11,7 @@ final class RivalGroups {
   /** Both sides ask for missing nodes several times a second. */
   private static final long CURRENT_MS = 1_000;
 
+  private static final long WARNING_MS = 600_000;
   private static final int FULL_SIZE = 3;
 
   /**
@@ -35,6 +36,7 @@ final class RivalGroups {
   private final Consensus node;
   private Status rival;
   private long metMs;
+  private long nextWarningMs = Long.MIN_VALUE;
 
   RivalGroups(Consensus node) {
     this.node = node;
@@ -78,8 +80,15 @@ final class RivalGroups {
 
   /** Only on the primary. The stop is saved and reaches the replicas, like a forced promotion. */
   void step() {
-    if (isRivalRunning() && standing().mustStop()) {
+    if (!isRivalRunning()) {
+      return;
+    }
+    if (standing().mustStop()) {
       node.forced.overruleOwnView();
+    } else if (node.nowMs() >= nextWarningMs) {
+      nextWarningMs = node.nowMs() + WARNING_MS;
+      String advice = " This node keeps serving. If both have the same clients, stop one group.";
+      node.env.log().warning(finding() + advice);
     }
   }
 
@@ -100,11 +109,16 @@ final class RivalGroups {
         rival.mayShareOrigin(node.status()));
   }
 
-  /** Only while {@link #isRivalRunning}. */
-  String explanation() {
+  private String finding() {
     String name = rival.nodeId().replaceAll("[^ -~]", "?");
     return (name.isEmpty() ? "A former peer" : "The node " + name)
-        + " is in another group, which has its own primary. To keep that group's data, move this"
+        + " is in another group, which has its own primary.";
+  }
+
+  /** Only while {@link #isRivalRunning}. */
+  String explanation() {
+    return finding()
+        + " To keep that group's data, move this"
         + " node's data directory away and restart it. To keep this node's data, stop that group's"
         + " nodes, move their data directories away, and run CONSISTENCY ACCEPT-LOSS here";
   }

@@ -29,6 +29,7 @@ public final class CopiedFile {
   private final SaveRecord record;
   private final boolean managed;
   private boolean usedDirectory;
+  private boolean unrecorded;
   private FileSource source = FileSource.OWN;
   private FileStamp stamp;
   private Entry known;
@@ -49,6 +50,7 @@ public final class CopiedFile {
         return;
       }
       List<Entry> recorded = record.read();
+      unrecorded = recorded == null;
       if (recorded != null && recorded.isEmpty()) {
         // No file from before the record began can be this node's first save.
         recorded = List.of(new Entry("", record.modifiedMs(record.path()) / 1000, "", null, 0));
@@ -90,12 +92,12 @@ public final class CopiedFile {
     if (isReplica) {
       warn(ON_REPLICA);
     }
-    if (source == FileSource.UNKNOWN) {
+    if (unrecorded && !isCopy()) {
       env.log()
           .notice(
               "This node has no record of "
                   + record.rdbPath()
-                  + ". If that is a backup, it does not replace the data of running nodes."
+                  + ". If that is a backup, the other nodes may keep their own data."
                   + ADVICE);
     }
     if (isCopy()) {
