@@ -110,6 +110,27 @@ class ShardBalanceTest {
   }
 
   @Test
+  @Tag("slow")
+  void whatAFailedMoveWaitsForStaysCurrent() {
+    groups = ShardedGroups.start(scenario, 3, "repl-timeout 3", "repl-ping-replica-period 1");
+    SimMachine first = groups.primary(0);
+    scenario.partition(groups.shard(1), groups.shard(2), 600_000);
+    first.require("SHARDS", "REMOVE", SECOND);
+    for (int failures = 0; failures < 4; failures++) {
+      groups.awaitStatus("state:moving");
+      groups.awaitStatus("waiting_for:another attempt");
+    }
+
+    SimMachine source = groups.primary(1);
+    groups.shard(1).stream().filter(each -> each != source).findFirst().orElseThrow().kill();
+    scenario.run(3_000);
+    for (int i = 0; i < 30; i++) {
+      assertThat(groups.status()).contains("waiting_for:all nodes of the shard " + SECOND);
+      scenario.run(100);
+    }
+  }
+
+  @Test
   void aShardThatHasRepliedIsNoLongerBlamed() {
     start(1).require("SHARDS", "PAUSE");
     groups.add().forEach(node -> node.slowCpu(50));

@@ -32,6 +32,7 @@ final class Backoff {
   void succeeded(BitSet slots) {
     mostSlots = Math.min(MOST_SLOTS, 2 * mostSlots);
     delayMs = FIRST_MS;
+    retryAtMs = Long.MIN_VALUE;
     aside.keySet().removeIf(slots::get);
   }
 
@@ -54,6 +55,15 @@ final class Backoff {
     BitSet slots = new BitSet();
     aside.forEach((slot, each) -> slots.set(slot, nowMs < each.untilMs));
     return slots;
+  }
+
+  /** When the first of those slots may move again; {@link Long#MAX_VALUE} if there is none. */
+  long nextReturnMs(long nowMs) {
+    return aside.values().stream()
+        .mapToLong(Aside::untilMs)
+        .filter(each -> each > nowMs)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   /** Names one of those slots; empty if there is none. */

@@ -65,7 +65,7 @@ final class Planning {
     return "all nodes of the shard " + shard + " to be online";
   }
 
-  /** Why the last look has left slots where they should not be; otherwise empty. */
+  /** Why the last look or move has left slots where they should not be; otherwise empty. */
   String waitingFor() {
     return obstacle;
   }
@@ -83,10 +83,6 @@ final class Planning {
     return plan == null ? 0 : plan.slots().cardinality();
   }
 
-  boolean mayRetry() {
-    return backoff.isDue(node.nowMs());
-  }
-
   void succeeded(BitSet slots) {
     backoff.succeeded(slots);
     lastFailure = "";
@@ -94,15 +90,20 @@ final class Planning {
     restedMs = Long.MIN_VALUE;
   }
 
-  void failed(BitSet slots, int culprit, String reason) {
-    backoff.failed(slots, culprit, reason, node.nowMs());
-    lastFailure = reason;
+  void failed(BitSet slots, ShardLink source) {
+    lastFailure = source.report.failure();
+    backoff.failed(slots, source.report.failedSlot(), lastFailure, node.nowMs());
+    obstacle =
+        "another attempt to move slots from "
+            + source.name()
+            + (lastFailure.isEmpty() ? "" : " (see last_failure in SHARDS STATUS)");
     plan = null;
     restedMs = Long.MIN_VALUE;
   }
 
   /** Gives up a plan that cannot go on now. */
-  void discard() {
+  void discard(String reason) {
+    obstacle = reason;
     plan = null;
     restedMs = node.nowMs() + FIRST_REST_MS;
   }
@@ -119,7 +120,9 @@ final class Planning {
       return plan;
     }
     boolean needed = isOffShare(map) || isUneven(map);
-    wantsSizes = needed && (wantsSizes || node.nowMs() >= restedMs || hasChanged(map));
+    // A failure says nothing about another layout, such as one without the drain or without a node.
+    boolean backsOff = !backoff.isDue(node.nowMs()) && layout(map).equals(layout);
+    wantsSizes = needed && !backsOff && (wantsSizes || node.nowMs() >= restedMs || hasChanged(map));
     if (!needed) {
       obstacle = "";
       tooLarge = "";
@@ -154,7 +157,7 @@ final class Planning {
       rest.clear(slot);
     }
     if (slots.isEmpty()) {
-      discard();
+      discard("");
     } else if (rest.isEmpty()) {
       plan = null;
     }
@@ -165,7 +168,7 @@ final class Planning {
 
   private void look(ShardMap map) {
     restMs = hasChanged(map) ? FIRST_REST_MS : Math.min(MOST_REST_MS, 2 * restMs);
-    restedMs = node.nowMs() + restMs;
+    restedMs = Math.min(node.nowMs() + restMs, backoff.nextReturnMs(node.nowMs()));
     layout = layout(map);
     fills = fills(map);
     sizes = new long[KeySlot.COUNT];

@@ -109,12 +109,8 @@ final class Rebalancer {
         Shares.keepAsTheyAre(node, all);
       }
     } else {
-      String failure = move.source.report.failure();
-      waitingFor =
-          "another attempt to move slots from "
-              + move.source.name()
-              + (failure.isEmpty() ? "" : " (see last_failure in SHARDS STATUS)");
-      planning.failed(move.slots, move.source.report.failedSlot(), failure);
+      planning.failed(move.slots, move.source);
+      waitingFor = planning.waitingFor();
     }
     move = null;
   }
@@ -170,7 +166,7 @@ final class Rebalancer {
           planning.isDue(map) ? "the operator: moves are paused. SHARDS RESUME continues them" : "";
     } else if (node.replication.service.isInImportMode()) {
       waitingFor = planning.isDue(map) ? "the end of the import" : "";
-    } else if (planning.mayRetry()) {
+    } else {
       Planner.Plan plan = planning.next(map);
       waitingFor = planning.waitingFor();
       if (plan != null) {
@@ -184,7 +180,7 @@ final class Rebalancer {
     ShardLink target = coordinator.links.get(plan.target());
     if (!source.report.fit() || !target.report.fit()) {
       waitingFor = Planning.offline((source.report.fit() ? target : source).name());
-      planning.discard();
+      planning.discard(waitingFor);
       return;
     }
     if (source.report.outdated()) {
