@@ -163,6 +163,17 @@ async function selfManaged(page) {
   await capture(page, "self-managed-narrow", "dark", { width: 360, height: 700 });
   await seeHistory(page);
   await weakReplica(page, primary, survivors[0]);
+  await failingDisk(page, primary);
+}
+
+/** The node and the doctor both know of it, but one banner is enough. */
+async function failingDisk(page, port) {
+  execFileSync("prlimit", ["--pid", pid(port), "--fsize=1:"]);
+  write(port);
+  await openNode(page, port);
+  await see(page, "#problems", "It cannot write to its disk");
+  await polls(page, 2);
+  assert.equal((await page.locator("#problems").textContent()).match(/cannot write to its disk/g).length, 1);
 }
 
 /** A replica first gets a tenth of its time, and then none. */

@@ -71,9 +71,11 @@ function banners({ problem, consensus, obstacle, doctor, shards, nodes }, verdic
   // A node that fails during an examination leaves the doctor unsure, but not the live view.
   const reasons = (ANSWERS[verdict] && !(obstacle && verdict === "unknown") && doctor.overview?.reasons) || [];
   const unhealthy = problem || consensus?.problem;
+  // The doctor writes "db1:6379: It cannot …" where the node itself writes "db1:6379 cannot …".
+  const isRepeated = (reasons.length > 0 ? reasons : [obstacle]).some((each) => each?.replace(": It ", " ").includes(unhealthy));
   const where = shards ? ` in shard ${nodes.find((node) => node.self)?.shard}` : "";
   return [
-    unhealthy && el("p.banner", `${shards ? "This node is unhealthy" : "Unhealthy"}: ${unhealthy}`),
+    unhealthy && !isRepeated && el("p.banner", `${shards ? "This node is unhealthy" : "Unhealthy"}: ${unhealthy}`),
     reasons.length > 0
       ? el("div.banner", el("b", `Can lose a node now: ${ANSWERS[verdict]}`), reasons.map((each) => el("p", each)))
       : obstacle && el("p.banner", `A failover${where} would fail. ${obstacle}.`),
