@@ -52,12 +52,14 @@ class GroupDiagnosticsTest {
   @Test
   void whoeverMonitorsEachNodeGetsItsOwnLog() {
     SimMachine replica = replicaAfterOneLargeRequest();
-    for (String first : List.of("READONLY", "CLIENT SETNAME redis_exporter", "info all")) {
+    for (String first :
+        List.of("READONLY", "CLIENT SETNAME redis_exporter", "info all", "info everything")) {
       RawClient client = new RawClient(scenario, replica);
       client.call(first);
       assertThat(client.call(LENGTH)).as(first).isEqualTo(":0");
       assertThat(call(replica, first, LENGTH)).as("pipelined " + first).endsWith(" :0");
     }
+    assertThat(call(replica, "INFO ALL", "RESET", LENGTH)).endsWith(" :1");
     replica.require("CONFIG", "SET", "vigil-group-own-view-for", "other def*");
     assertThat(call(replica, LENGTH)).isEqualTo(":0");
     replica.require("CONFIG", "SET", "vigil-group-own-view-for", "");
@@ -76,6 +78,38 @@ class GroupDiagnosticsTest {
     assertThat(client.call(LENGTH, "HOTKEYS GET")).isEqualTo(":0 $-1");
     assertThat(client.call("READONLY", "OBJECT FREQ popular")).startsWith("+OK :");
     assertThat(call(primary, LENGTH)).isEqualTo(":1");
+  }
+
+  @Test
+  void aDiagnosticInFlightOutlastsTheMajority() {
+    SimMachine replica = replicaAfterOneLargeRequest();
+    RawClient client = new RawClient(scenario, replica);
+    RawClient reader = new RawClient(scenario, replica);
+    client.call("SELECT 1", "INCR n");
+    group.nodes().forEach(node -> scenario.partition(List.of(node), group.others(node), 3_000));
+    reader.send("READONLY", "OBJECT FREQ popular", "OBJECT FREQ none", "STRLEN popular");
+
+    assertThat(client.send(LENGTH, "HOTKEYS GET", "INCR n").read(2_900)).isEqualTo(":0 $-1");
+    assertThat(reader.read(1)).matches("\\+OK :\\d+ \\$-1 :100000");
+    assertThat(client.send("INCR n").read(5_000)).isEqualTo(":2 :3");
+  }
+
+  @Test
+  void aScriptMayStartAndStopHotKeysOnEachNode() {
+    SimMachine replica = replicaAfterOneLargeRequest();
+    String start = "HOTKEYS START METRICS 1 NET";
+    for (SimMachine node : group.nodes()) {
+      assertThat(call(node, start, start)).matches("\\+OK -ERR .* in progress");
+    }
+    call(replica, "STRLEN popular");
+    for (SimMachine node : group.nodes()) {
+      assertThat(call(node, "HOTKEYS STOP", "HOTKEYS STOP", "HOTKEYS GET"))
+          .startsWith("+OK $-1 *1")
+          .contains("popular");
+    }
+    call(group.primary(), start);
+    assertThat(call(replica, start + " COUNT 3", "HOTKEYS STOP")).endsWith("in progress +OK");
+    assertThat(call(group.primary(), "HOTKEYS STOP")).isEqualTo("$-1");
   }
 
   @Test
@@ -117,5 +151,22 @@ class GroupDiagnosticsTest {
     scenario.run(1_000);
     assertThat(call(first, LENGTH)).isEqualTo(":1");
     assertThat(call(entries.getLast(), LENGTH)).isEqualTo(":1");
+    String omitted = "$20 vigil-omitted-shards $41 10.1.2.1:6379 10.1.2.2:6379 10.1.2.3:6379";
+    for (SimMachine node : List.of(first, entries.getLast())) {
+      assertThat(call(node, "COMMANDLOG GET 2 large-request"))
+          .startsWith("*2 ")
+          .containsSubsequence("older", omitted);
+      assertThat(call(node, "COMMANDLOG GET 1 large-request")).doesNotContain(omitted);
+      assertThat(call(node, "HOTKEYS GET")).endsWith(omitted);
+    }
+
+    SimMachine survivor =
+        groups.shard(0).stream().filter(each -> each != first).findFirst().orElseThrow();
+    scenario.partition(
+        List.of(survivor),
+        groups.shard(0).stream().filter(each -> each != survivor).toList(),
+        60_000);
+    assertThat(new RawClient(scenario, survivor).send("SLOWLOG GET").read(3_000))
+        .containsSubsequence("vigil-omitted-shards", "10.1.1.1", "10.1.2.1");
   }
 }

@@ -254,6 +254,7 @@ public abstract class ClientState extends ClientMemory.Share {
   /** Returns to the mode in which the connection began. */
   public final void resetReadOnly() {
     readOnly = onReadPort;
+    collectsMetrics = false;
   }
 
   /** True if it has connected to the {@code vigil-group-read-port}. */

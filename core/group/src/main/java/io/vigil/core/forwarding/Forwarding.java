@@ -45,7 +45,6 @@ import io.vigil.core.session.Sessions;
 import io.vigil.core.shared.SharedState;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Identity;
-import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -257,7 +256,7 @@ public final class Forwarding
   /** An operator can still look at this node, or abort its shutdown. */
   private void runWhileDraining(Session session, Arguments command) {
     switch (routes.of(session, command)) {
-      case LOCAL, PROBE, EITHER -> core.run(session, command);
+      case LOCAL, PROBE, EITHER, DIAGNOSTIC -> core.run(session, command);
       default -> session.dismiss("shutdown");
     }
   }
@@ -543,11 +542,7 @@ public final class Forwarding
   @Override
   public Route route(Session session, Arguments command) {
     Route route = routes.of(session, command);
-    if (route == Route.EITHER
-        && session.lastCommand().routing().node() == Routing.Node.BY_VIEW
-        && (!relay.carriesDiagnostics()
-            || (session.attachment() != null && session.attachment().isBusy()))) {
-      // A busy client is routed again after its replies, which may change its name or user.
+    if (route == Route.DIAGNOSTIC && !relay.carriesDiagnostics()) {
       return Route.LOCAL;
     }
     // Until the load ends, this node knows only the users of its configuration.

@@ -7,7 +7,6 @@ import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Suspicion;
-import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
@@ -191,7 +190,7 @@ final class OwnClients {
       session.attach(null);
       node.relay.warnOfStop(session);
       node.relay.close(session, Suspicion.OBJECTION);
-    } else if (from == null || !readAgain(session, journal.input(), from.done())) {
+    } else if (from == null || !Channel.readAgain(session, journal.input(), from.done())) {
       session.attach(null);
       node.relay.close(session, "its commands cannot be read again");
     } else if (journal.routed != null) {
@@ -208,15 +207,6 @@ final class OwnClients {
           from.messagesFrom(),
           journal.attempts);
     }
-  }
-
-  /** Puts {@code input} from {@code position} on before all that the session has yet to run. */
-  private static boolean readAgain(Session session, ByteQueue input, long position) {
-    if (session.input().postponed() != null) {
-      input.appendCommand(session.input().postponed(), null);
-    }
-    int length = (int) (input.end() - position);
-    return session.input().readAgain(input.array(), input.indexOf(position), length);
   }
 
   private void close(Session session, String reason) {
@@ -268,7 +258,7 @@ final class OwnClients {
     if (objection == null) {
       objection = node.restore(session, from);
     }
-    if (objection == null && !readAgain(session, channel.input(), from.keepFrom())) {
+    if (objection == null && !Channel.readAgain(session, channel.input(), from.keepFrom())) {
       objection = "its command was too large to keep";
     }
     if (objection != null) {

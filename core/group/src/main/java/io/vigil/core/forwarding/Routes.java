@@ -59,7 +59,7 @@ final class Routes {
       session.resetReadOnly();
     }
     if (session.isReadOnly() && localReads.includes(session, command, arguments)) {
-      return asksForHotKeys(session, command) ? Route.EITHER : Route.LOCAL_READ;
+      return asksForHotKeys(session, command) ? Route.DIAGNOSTIC : Route.LOCAL_READ;
     }
     return switch (routing.node()) {
       case PRIMARY ->
@@ -72,7 +72,7 @@ final class Routes {
       case PRIMARY_FOR_CLIENTS -> namesLinks(arguments) ? Route.LOCAL : Route.toPrimary(command);
       case BY_DIRECTIVE -> byDirective(session, command, arguments);
       case BY_LIBRARY -> insistsOnPrimary(session) ? Route.READ : Route.LOCAL;
-      case BY_VIEW -> wantsOwnView(session, command) ? Route.LOCAL : Route.EITHER;
+      case BY_VIEW -> wantsOwnView(session, command) ? Route.LOCAL : Route.DIAGNOSTIC;
       case RECEIVER, RECEIVER_ONLY -> Route.LOCAL;
     };
   }

@@ -88,6 +88,7 @@ public final class Channel implements Attachment {
   private long writesEnd;
 
   private long unrepeatableEnd;
+  private long diagnosticsEnd;
 
   /** Since when the first unanswered command has waited. */
   private long waitingSinceMs = NOT_WAITING;
@@ -271,6 +272,8 @@ public final class Channel implements Attachment {
     if (route == Route.WRITE || route == Route.UNREPEATABLE) {
       writesEnd = input.end();
       unrepeatableEnd = route == Route.UNREPEATABLE ? writesEnd : unrepeatableEnd;
+    } else if (route == Route.DIAGNOSTIC) {
+      diagnosticsEnd = input.end();
     }
   }
 
@@ -315,6 +318,44 @@ public final class Channel implements Attachment {
       hold = Hold.NONE;
       session.input().resume();
     }
+  }
+
+  /** True if there are unanswered commands, and all are {@link Route#DIAGNOSTIC}. */
+  boolean awaitsDiagnostics() {
+    return diagnosticsEnd > done && diagnosticsEnd == input.end();
+  }
+
+  boolean hasStrandedDiagnostics() {
+    return link == null
+        && awaitsDiagnostics()
+        && state.isPlain()
+        && !isTorn()
+        && !hasDroppedInput()
+        && !session.isClosing();
+  }
+
+  /** Returns the unanswered commands to the session, which routes them again. */
+  void takeBack() {
+    if (!readAgain(session, input, done)) {
+      relay.close(this, "its commands cannot be read again");
+      return;
+    }
+    relay.remove(this);
+    done = input.end();
+    keepFrom = done;
+    input.restartAt(done);
+    attempts.clear();
+    waitingSinceMs = NOT_WAITING;
+    hold = Hold.NONE;
+  }
+
+  /** Puts {@code input} from {@code position} on before all that the session has yet to run. */
+  public static boolean readAgain(Session session, ByteQueue input, long position) {
+    if (session.input().postponed() != null) {
+      input.appendCommand(session.input().postponed(), null);
+    }
+    int length = (int) (input.end() - position);
+    return session.input().readAgain(input.array(), input.indexOf(position), length);
   }
 
   /** Answers every unanswered command with an error. */

@@ -203,6 +203,12 @@ public final class Relay implements CommandRunner {
   public void run(Session session, Arguments command) {
     Channel channel = channelOf(session);
     Route route = isSpool(session, command) ? Route.READ : site.route(session, command);
+    if (channel.awaitsDiagnostics() != (route == Route.DIAGNOSTIC) && channel.isBusy()) {
+      // Diagnostics travel alone, so that they can be taken back. Earlier replies may also change
+      // the client's name or user, and with them the route.
+      channel.hold(Channel.Hold.ANSWERS, command);
+      return;
+    }
     if (prefersLocal(channel, route)) {
       if (channel.isBusy()) {
         channel.hold(Channel.Hold.ANSWERS, command);
@@ -302,7 +308,7 @@ public final class Relay implements CommandRunner {
               && (primary == null
                   || failure != null
                   || (route == Route.PROBE && !channel.isForwarded()));
-      case READ, WRITE, UNREPEATABLE -> false;
+      case DIAGNOSTIC, READ, WRITE, UNREPEATABLE -> false;
     };
   }
 
@@ -684,6 +690,7 @@ public final class Relay implements CommandRunner {
     redialMs = FIRST_REDIAL_MS;
     unavailableSinceMs = AVAILABLE;
     updateWindow();
+    channels().stream().filter(Channel::hasStrandedDiagnostics).forEach(Channel::takeBack);
     channels().forEach(channel -> open(channel, known));
     link.begin();
     link.send(Frame.RESUMED);
@@ -773,7 +780,9 @@ public final class Relay implements CommandRunner {
     updateWindow();
     boolean timedOut = hasTimedOut();
     for (Channel channel : channels()) {
-      if (channel.link == null && channel.isAbandoned()) {
+      if (channel.hasStrandedDiagnostics()) {
+        channel.takeBack();
+      } else if (channel.link == null && channel.isAbandoned()) {
         close(channel, Channel.ABANDONED);
       } else if (timedOut) {
         giveUp(channel);

@@ -14,6 +14,8 @@ public enum Route {
   PROBE,
   /** On the primary, or in this process while there is none. It must not change data. */
   EITHER,
+  /** On the primary, apart from other commands, and routed again if the primary is lost first. */
+  DIAGNOSTIC,
   /** On the primary. It changes no data, so it may be refused even after it has been sent. */
   READ,
   /** On the primary, which records its reply if it has an effect. */

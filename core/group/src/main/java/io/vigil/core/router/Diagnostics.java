@@ -9,12 +9,15 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * SLOWLOG, COMMANDLOG or HOTKEYS on all shards. They are needed most in an outage, so a shard
- * without a primary is left out instead of failing the command.
+ * without a primary is left out instead of failing the command, and a GET names it.
  */
 final class Diagnostics extends Fanout {
+  private static final String OMITTED = "vigil-omitted-shards";
+
   /** In the order of the shards' slots, which is the same on every node. Null until answered. */
   private final Map<Backend, byte[]> replies = new LinkedHashMap<>();
 
@@ -81,13 +84,60 @@ final class Diagnostics extends Fanout {
     if (first[0] == ':') {
       write(out, ":" + results.stream().mapToLong(each -> Replies.number(each, 0)).sum() + "\r\n");
     } else if (first[0] == '*' && request.command.spec().name().equals("get")) {
-      List<Element> elements = elementsOf(results);
-      elements = request.is("hotkeys|get") ? elements : newest(elements);
-      write(out, "*" + elements.size() + "\r\n");
-      elements.forEach(each -> out.append(each.reply, each.start, each.end - each.start));
+      if (request.is("hotkeys|get")) {
+        writeReports(out, elementsOf(results), omittedShards());
+      } else {
+        writeEntries(out, newest(elementsOf(results)), omittedShards());
+      }
     } else {
       out.append(first, 0, first.length);
     }
+  }
+
+  private String omittedShards() {
+    return client.router.backends.stream()
+        .filter(each -> each.isNeeded() && !hasPrimarysReply(each))
+        .map(each -> each.shard.name())
+        .sorted()
+        .collect(Collectors.joining(", "));
+  }
+
+  private boolean hasPrimarysReply(Backend backend) {
+    byte[] reply = replies.get(backend);
+    return reply != null
+        && !Replies.isError(reply)
+        && (!backend.isHome() || client.router.home.serves() || backend.relay.carriesDiagnostics());
+  }
+
+  private static void writeReports(ByteQueue out, List<Element> reports, String omitted) {
+    write(out, "*" + reports.size() + "\r\n");
+    for (Element report : reports) {
+      char type = (char) report.reply[report.start];
+      int added = omitted.isEmpty() ? 0 : type == '%' ? 1 : 2;
+      write(out, type + Long.toString(Replies.number(report.reply, report.start) + added) + "\r\n");
+      int fields = Replies.nextLine(report.reply, report.start);
+      out.append(report.reply, fields, report.end - fields);
+      write(out, omitted.isEmpty() ? "" : bulk(OMITTED) + bulk(omitted));
+    }
+  }
+
+  /** The notice has the form of the oldest possible entry, and never displaces the newest. */
+  private void writeEntries(ByteQueue out, List<Element> entries, String omitted) {
+    boolean isFull = entries.size() == count;
+    boolean hasNotice = !omitted.isEmpty() && (!isFull || count > 1);
+    int shown = entries.size() - (hasNotice && isFull ? 1 : 0);
+    write(out, "*" + (shown + (hasNotice ? 1 : 0)) + "\r\n");
+    entries
+        .subList(0, shown)
+        .forEach(each -> out.append(each.reply, each.start, each.end - each.start));
+    if (hasNotice) {
+      write(out, "*6\r\n:0\r\n:0\r\n:0\r\n*2\r\n" + bulk(OMITTED) + bulk(omitted));
+      write(out, bulk("0.0.0.0:0") + bulk("")); // Libraries parse the client's address.
+    }
+  }
+
+  private static String bulk(String text) {
+    return "$" + text.length() + "\r\n" + text + "\r\n";
   }
 
   private List<Element> newest(List<Element> entries) {

@@ -17,6 +17,8 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** HOTKEYS: which keys take the time and the traffic, from START to STOP. */
@@ -31,6 +33,14 @@ public final class HotkeyCommands {
   private final Supplier<BitSet> ownSlots;
   private HotkeySession session;
   private Timer end;
+
+  /**
+   * The nodes through which the session was started, and not yet stopped. A script that starts and
+   * stops tracking on each node of a group reaches the primary every time.
+   */
+  private final Set<String> starters = new TreeSet<>();
+
+  private HotkeySession.Options options;
 
   /**
    * @param ownSlots those of this node; null where it is in no cluster
@@ -90,15 +100,33 @@ public final class HotkeyCommands {
 
   private void start(Invocation in) {
     if (isActive()) {
-      throw new CommandError("ERR hotkey tracking session already in progress");
+      if (starters.contains(entryNode(in)) || !new Words(in).options().equals(options)) {
+        throw new CommandError("ERR hotkey tracking session already in progress");
+      }
+      starters.add(entryNode(in));
+      in.reply().ok();
+      return;
     }
-    HotkeySession.Options options = new Words(in).options();
+    options = new Words(in).options();
+    starters.clear();
+    starters.add(entryNode(in));
     session = new HotkeySession(options, env, new Rng(env.entropy().nextLong()));
     meters.set(session, true);
     if (options.seconds() > 0) {
-      end = env.timers().schedule(options.seconds() * 1000L, this::end);
+      end =
+          env.timers()
+              .schedule(
+                  options.seconds() * 1000L,
+                  () -> {
+                    starters.clear();
+                    end();
+                  });
     }
     in.reply().ok();
+  }
+
+  private static String entryNode(Invocation in) {
+    return in.session().isRelayed() ? in.session().connection().localAddress() : "";
   }
 
   private void end() {
@@ -227,11 +255,16 @@ public final class HotkeyCommands {
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {
-              if (!isActive()) {
+              boolean isStarter = starters.remove(entryNode(in));
+              if (isActive()) {
+                end();
+                if (!isStarter) {
+                  starters.clear();
+                }
+              } else if (!isStarter) {
                 in.reply().nil();
                 return;
               }
-              end();
               in.reply().ok();
             });
   }

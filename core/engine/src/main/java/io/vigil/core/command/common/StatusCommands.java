@@ -52,7 +52,8 @@ public final class StatusCommands {
 
   private String rendered(Invocation in) {
     List<String> sections = in.texts(1);
-    if (sections.stream().anyMatch("all"::equalsIgnoreCase)) {
+    if (sections.stream()
+        .anyMatch(each -> each.equalsIgnoreCase("all") || each.equalsIgnoreCase("everything"))) {
       Objects.requireNonNullElse(in.session().client(), in.session()).collectsMetrics(true);
     }
     String text = observed.info.render(sections);
