@@ -174,6 +174,7 @@ async function failingDisk(page, port) {
   await see(page, "#problems", "It cannot write to its disk");
   await polls(page, 2);
   assert.equal((await page.locator("#problems").textContent()).match(/cannot write to its disk/g).length, 1);
+  execFileSync("prlimit", ["--pid", pid(port), "--fsize=unlimited:"]);
 }
 
 /** A replica first gets a tenth of its time, and then none. */
