@@ -33,6 +33,7 @@ final class SickWorld {
     };
     scenario.print("plan", List.of(config));
     OneLineGroup group = OneLineGroup.start(scenario, size, config);
+    SkippedStepCheck.sometimesAwaitSteady(scenario, group.nodes());
     if (new AvailabilityCheck(scenario, group.nodes(), sickness).run()) {
       counts.kills++;
     } else {

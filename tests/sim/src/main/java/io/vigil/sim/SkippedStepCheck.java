@@ -10,6 +10,8 @@ import java.util.List;
 final class SkippedStepCheck {
   static final String VIOLATION = "has skipped a step that had something to decide";
 
+  private static final long SETTLE_MS = 6_000;
+
   private SkippedStepCheck() {}
 
   static void install(SimMachine machine) {
@@ -24,6 +26,17 @@ final class SkippedStepCheck {
                 throw new Violation(machine + " " + VIOLATION + ": " + before + " became " + after);
               }
             });
+  }
+
+  /**
+   * Most runs begin their faults too soon for a steady group, so every fifth seed waits for one.
+   */
+  static void sometimesAwaitSteady(Scenario scenario, List<SimMachine> nodes) {
+    if (scenario.seed % 5 == 0) {
+      scenario.runUntil(
+          SETTLE_MS,
+          () -> nodes.stream().allMatch(each -> OneLineGroup.consensus(each).steady.isSteady()));
+    }
   }
 
   private static List<Object> decisionsOf(SimMachine machine) {

@@ -109,6 +109,9 @@ final class StrongWorld {
     if (plan.mode() == Mode.SWITCHED_OFF_AND_ON || plan.mode() == Mode.SWITCHED_ON) {
       switchMode(true);
     }
+    if (plan.group() && !forming) {
+      SkippedStepCheck.sometimesAwaitSteady(scenario, deployment.servers());
+    }
     plan.rounds().forEach(this::runRound);
     if (steady != null) {
       steady.finish(GROUP_RECOVERY_MS);
