@@ -231,6 +231,27 @@ final class CopiedFileTest {
         .containsExactly(kept);
   }
 
+  @ParameterizedTest
+  @CsvSource({"prm,operator", "mrp,operator", "prm,sentinel"})
+  void aForeignFileWithoutARecordMakesNoSecondPrimary(String order, String releasedBy) {
+    form(false, "vigil", "rdbcompression no");
+    stopAll();
+    nodes.forEach(node -> node.disk().delete("dump.rdb.saved"));
+    first.disk().install("dump.rdb", backup);
+    start(order, 0);
+    scenario.await("a failover", 70_000, () -> replicas.stream().anyMatch(SimMachine::isPrimary));
+    scenario.run(40_000);
+    assertThat(first.call("SET", "lock", "1", "NX")).contains("MASTERDOWN");
+
+    if (releasedBy.equals("operator")) {
+      first.require("REPLICAOF", "NO", "ONE");
+    } else {
+      first.require("REPLCONF", "GROUP", first.node().replication().lineage.establishedGroup());
+    }
+    scenario.run(15_000);
+    assertThat(first.call("GET", KEY)).isEqualTo("backup");
+  }
+
   @Test
   void anUpgradeOfCrashedNodesWithoutAnyRecordsIsNoRestore() {
     form(false, "own", "rdbcompression no");

@@ -59,6 +59,7 @@ public final class RestartCheck {
   private State state = State.LOADING;
   private Position loaded;
   private boolean startedEmpty;
+  private boolean disputed;
   private long startedMs;
   private long changesAtStart;
   private int expected = -1;
@@ -154,6 +155,34 @@ public final class RestartCheck {
   private boolean isInService() {
     boolean founder = node.lineage.establishedGroup().equals(drawnGroup) && startedEmpty;
     return founder || (uptimeMs() >= WAIT_MANAGED_MS && changes.getAsLong() != changesAtStart);
+  }
+
+  /**
+   * Sentinels of another group expect their own node here, and will promote a replica. Unless this
+   * node's own Sentinels turn up, its file is a copy and it would be a second primary.
+   */
+  void claimedByOtherGroup() {
+    if (isPending()
+        && node.persistence.state().fileMayBeForeign
+        && node.primary.replicaCount() == 0) {
+      stop();
+      state = State.BEHIND;
+      disputed = true;
+      node.log()
+          .warning(
+              "The Sentinels that watch this address belong to another group than its RDB file, so"
+                  + " this node serves no data. Send it REPLICAOF to join them, or REPLICAOF NO"
+                  + " ONE to serve the file apart from them."
+                  + CopiedFile.ADVICE);
+    }
+  }
+
+  void claimedByOwnGroup() {
+    node.persistence.state().fileMayBeForeign = false;
+    if (disputed && isBehind() && ahead.isEmpty()) {
+      await(WAIT_ALONE_MS);
+    }
+    disputed = false;
   }
 
   void replicaAttached() {

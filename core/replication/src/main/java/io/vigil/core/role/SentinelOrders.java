@@ -70,8 +70,10 @@ record SentinelOrders(Replication node) {
       throw CommandError.SYNTAX;
     }
     if (!unknown && node.lineage.isStrangerTo(group)) {
+      node.restart.claimedByOtherGroup();
       throw new CommandError("ERR This node holds the data of another group");
     }
+    node.restart.claimedByOwnGroup();
     in.session().markSentinel();
     node.lineage.sentinelIntroduced();
     RestartCheck restart = node.restart;

@@ -74,6 +74,11 @@ public final class CopiedFile {
         entry.recordedMs(), record.modifiedMs(record.path()), record.modifiedMs(record.rdbPath()));
   }
 
+  /** As at the first start after an upgrade, since releases up to 0.6.0 kept no record. */
+  boolean mayBeForeign() {
+    return managed && unrecorded;
+  }
+
   boolean isCopy() {
     return source == FileSource.COPY;
   }

@@ -146,6 +146,7 @@ public final class DataLoader {
     file.examine(owner.isVoter());
     boolean usesRdb = !settings.vigilGroup.isSet() && !settings.appendOnly.get();
     boolean plain = usesRdb && !owner.isVoter();
+    persistence.state().fileMayBeForeign = plain && file.mayBeForeign();
     boolean restores = plain && file.mayMeetSafeguards();
     if (restores) {
       loading.ownFiles(false);

@@ -20,6 +20,9 @@ public final class SaveState {
   /** {@code rdb_saves}. */
   public long saves;
 
+  /** True while nothing shows that the RDB file from which this managed node started is its own. */
+  public boolean fileMayBeForeign;
+
   /** {@code rdb_last_load_keys_loaded}. */
   public long keysLoaded;
 

@@ -119,6 +119,10 @@ public final class NodeIdentity {
     }
     if (isStranger()) {
       logStranger(report);
+      if (report.isPrimary && checked) {
+        // It refuses, but learns that it may have been started from another deployment's file.
+        node.link.send(refusal -> {}, node.command("REPLCONF"), "GROUP", group.groupId);
+      }
     } else if (checked) {
       memberRunId = report.runId;
       introduce(report);
