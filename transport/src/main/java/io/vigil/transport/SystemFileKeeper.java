@@ -125,7 +125,8 @@ final class SystemFileKeeper implements FileKeeper {
             String change = isInUse(path, file) ? changeOf(file) : null;
             boolean confirmed = change != null && file.suspected;
             file.suspected = change != null;
-            if (confirmed) {
+            // An owner is told only once, so its directory must be back by then.
+            if (confirmed && (file.onLoss == null || Files.isDirectory(directory))) {
               losses.add(attempt(file.name, change, () -> restore(path, file, owners)));
             }
           }

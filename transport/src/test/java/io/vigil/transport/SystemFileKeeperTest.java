@@ -60,6 +60,17 @@ class SystemFileKeeperTest {
   }
 
   @Test
+  void anOwnerWaitsForADirectoryThatVanishesAfterItsFile() throws IOException {
+    Path lock = Files.createFile(folder.resolve("lock"));
+    disk.keeper().watch("lock", () -> {});
+    Files.delete(lock);
+    assertThat(check()).isEmpty();
+    Files.move(folder, parent.resolve("moved"));
+    assertThat(checkTwice()).contains(new Loss("lock", "deleted or moved", null));
+    assertThat(folder).isDirectory();
+  }
+
+  @Test
   void ownChangesAndTouchesAreNoLoss() throws IOException {
     Files.setLastModifiedTime(folder.resolve("vote"), FileTime.fromMillis(0));
     assertThat(checkTwice()).isEmpty();
