@@ -15,6 +15,7 @@ public enum Phrase {
   LOGIN_NEEDED("operation not permitted"),
   TOO_MANY_CLIENTS("max number of clients"),
   BAD_PAYLOAD("DUMP payload version"),
+  AOF_ABORTED("AOF loading aborted"),
   FAILOVER_RUNS("FAILOVER already in progress"),
   NO_SUCH_TARGET("FAILOVER target HOST and PORT"),
   SETSLOT_ON_REPLICA("Please use SETSLOT only with masters."),

@@ -17,6 +17,7 @@ import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.schema.Omission;
 import io.vigil.core.shared.ImportState;
@@ -84,7 +85,7 @@ final class Replay implements Closeable {
 
   private void warned(String warning) {
     // This summary follows the warning that has the cause.
-    if (!warning.endsWith("AOF loading aborted")) {
+    if (!Phrase.AOF_ABORTED.isIn(warning)) {
       problem = warning;
     }
     if (warning.startsWith(Omission.WARNING)) {

@@ -17,6 +17,7 @@ import io.vigil.core.propagation.Position;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.resp.Phrase;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.Sessions;
 import java.io.IOException;
@@ -430,7 +431,8 @@ public final class AofLoad {
             + (isOldStyle() ? "preamble of the AOF" : "base")
             + " file "
             + segment.name()
-            + ", AOF loading aborted",
+            + ", "
+            + Phrase.AOF_ABORTED.text,
         !isOldStyle() && RdbDamage.explains(e, env, files.path(segment.name())));
   }
 
