@@ -242,6 +242,10 @@ final class CopiedFileTest {
     scenario.await("a failover", 70_000, () -> replicas.stream().anyMatch(SimMachine::isPrimary));
     scenario.run(40_000);
     assertThat(first.call("SET", "lock", "1", "NX")).contains("MASTERDOWN");
+    stop(List.of(first));
+    first.start();
+    scenario.run(15_000);
+    assertThat(first.call("SET", "lock", "1", "NX")).contains("MASTERDOWN");
 
     if (releasedBy.equals("operator")) {
       first.require("REPLICAOF", "NO", "ONE");
@@ -250,6 +254,7 @@ final class CopiedFileTest {
     }
     scenario.run(15_000);
     assertThat(first.call("GET", KEY)).isEqualTo("backup");
+    assertThat(first.disk().exists("dump.rdb.disputed")).isFalse();
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.ByteString;
 import io.vigil.core.persist.store.RestoreBatchCommand;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.session.Session;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -192,10 +194,16 @@ class ImportModeTest {
   @CsvSource({
     "capa eof, false",
     "capa eof rdb-only 1, false",
-    "capa eof capa rdb12 rdb-only 1, false",
-    "capa eof capa rdb12, true"
+    "capa eof capa rdb12 capa CURRENT rdb-only 1, false",
+    "capa eof capa rdb12 capa OLDER, false",
+    "capa eof capa rdb12 capa CURRENT, true"
   })
-  void onlyVigilsReplicasGetAnUnfinishedRestore(String options, boolean served) {
+  void onlyCurrentReplicasGetAnUnfinishedRestore(String form, boolean served) {
+    Position empty = new Position("", 0, "0".repeat(40), 0, 0, "").with(Position.EMPTY, true);
+    String options =
+        form.replace("OLDER", SyncOffer.CAPABILITY + empty.encode())
+            .replace(
+                "CURRENT", SyncOffer.CAPABILITY + empty.with(Position.RECORDED, true).encode());
     String state = "id=restore-1,phase=copying,fence=0";
     TestClient early = node.connect();
     TestClient late = node.connect();

@@ -1,5 +1,6 @@
 package io.vigil.core.role;
 
+import io.vigil.core.env.Disk;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.load.CopiedFile;
 import io.vigil.core.propagation.Position;
@@ -81,10 +82,14 @@ public final class RestartCheck {
     startedEmpty = node.data.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
     startedMs = node.nowMs();
     changesAtStart = changes.getAsLong();
+    disputed = node.env.disk().exists(disputePath());
     if (node.role.isReplica() || node.env.plantedBug().skipsRestartCheck()) {
       state = State.DONE;
     } else if (restored) {
       state = State.RESTORED;
+    } else if (disputed && !startedEmpty) {
+      refuseForeignFile();
+      return;
     } else if (node.repair.isPending()) {
       state = State.BEHIND;
       node.log()
@@ -96,6 +101,7 @@ public final class RestartCheck {
     } else {
       state = State.UNCHECKED;
     }
+    recordDispute(false);
   }
 
   boolean isLoading() {
@@ -165,16 +171,37 @@ public final class RestartCheck {
     if (isPending()
         && node.persistence.state().fileMayBeForeign
         && node.primary.replicaCount() == 0) {
-      stop();
-      state = State.BEHIND;
-      disputed = true;
-      node.log()
-          .warning(
-              "The Sentinels that watch this address belong to another group than its RDB file, so"
-                  + " this node serves no data. Send it REPLICAOF to join them, or REPLICAOF NO"
-                  + " ONE to serve the file apart from them."
-                  + CopiedFile.ADVICE);
+      refuseForeignFile();
     }
+  }
+
+  private void refuseForeignFile() {
+    stop();
+    state = State.BEHIND;
+    recordDispute(true);
+    node.log()
+        .warning(
+            "The Sentinels that watch this address belong to another group than its RDB file, so"
+                + " this node serves no data. Send it REPLICAOF to join them, or REPLICAOF NO"
+                + " ONE to serve the file apart from them."
+                + CopiedFile.ADVICE);
+  }
+
+  /** The next run has a record of the RDB file, and would otherwise take it for its own. */
+  private void recordDispute(boolean open) {
+    if (disputed != open) {
+      disputed = open;
+      String path = disputePath();
+      Disk disk = node.env.disk();
+      node.env.offloadOrWarn(
+          "dispute",
+          "Cannot update " + path,
+          open ? () -> disk.replace(path, path + ".tmp", new byte[0]) : () -> disk.delete(path));
+    }
+  }
+
+  private String disputePath() {
+    return node.settings.dbFilename.get() + ".disputed";
   }
 
   void claimedByOwnGroup() {
@@ -182,7 +209,7 @@ public final class RestartCheck {
     if (disputed && isBehind() && ahead.isEmpty()) {
       await(WAIT_ALONE_MS);
     }
-    disputed = false;
+    recordDispute(false);
   }
 
   void replicaAttached() {
@@ -241,6 +268,7 @@ public final class RestartCheck {
   private void finish(State next) {
     stop();
     state = next;
+    recordDispute(false);
     ahead.clear();
     if (!node.role.isReplica()) {
       node.copied.served();

@@ -344,7 +344,7 @@ public final class PrimarySide {
 
   /** Refuses a client that would serve or store the data of an unfinished restore. */
   public void admitDuringRestore(Session session) {
-    if (!of(session).followsRestores()) {
+    if (!of(session).followsRestores(settings.vigilGroup.isSet())) {
       throw refuse(of(session), "vigil backup restore has not finished");
     }
   }
@@ -352,7 +352,7 @@ public final class PrimarySide {
   /** Disconnects such clients. A snapshot that has already begun still has the old data. */
   public void restoreBegan() {
     for (Replica each : links()) {
-      if (!each.followsRestores()
+      if (!each.followsRestores(settings.vigilGroup.isSet())
           && (!each.onlyDataFile || each.state == Replica.State.WAITING_FOR_SNAPSHOT)) {
         each.session().close("a restore has begun");
       }

@@ -192,9 +192,13 @@ public final class Replica implements Peer {
     return observes;
   }
 
-  /** False if it would take the data of an unfinished restore for whole, as Redis does. */
-  boolean followsRestores() {
-    return !onlyDataFile && (observes || formats.isVigil());
+  /**
+   * False if it would take the data of an unfinished restore for whole, as Redis does, and releases
+   * up to 0.6.0 do outside a group.
+   */
+  boolean followsRestores(boolean inGroup) {
+    boolean isCurrent = position != null && position.has(Position.RECORDED);
+    return !onlyDataFile && (observes || isCurrent || (inGroup && voter != null));
   }
 
   /** True for a tool that asks for one file without keys. */

@@ -570,7 +570,7 @@ public final class ReplicaSide implements SyncTarget {
         .announced()
         .with(Position.PROTECTED, isProtected)
         .with(Position.RETURNING, heldId != null)
-        .with(Position.RECORDED, lineage.knowsFiles())
+        .with(Position.RECORDED, lineage.knowsFiles() || lineage.hasReplicated())
         .with(Position.COLD, !lineage.hasReplicated())
         .with(Position.VERIFIED, syncPermit != null)
         .with(Position.CANDIDATE, settings.replicaPriority.getInt() != 0 || syncPermit != null)
