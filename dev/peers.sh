@@ -18,7 +18,7 @@ set_up_packages() {
         PATH+=:$packages/${package%%=*}/bin ;;
       npm) install_locally "$package" npm install --silent --no-audit --no-fund --save-exact --prefix "$packages" || status=1 ;;
       maven) install_locally "$package=$(sha256sum < "$package/pom.xml" | cut -c1-12)" dev/fetch-suite maven || status=1 ;;
-      sid) install_locally "$package" dev/fetch-suite sid || status=1 ;;
+      tarball) install_locally "$package" dev/fetch-suite tarball || status=1 ;;
       release) dev/release "$package" >&2 || status=1 ;;
       suite) "$package/fetch" ".build/${package##*/}" > /dev/null || status=1 ;;
       *) echo "dev/packages: unknown source '$source' for $package" >&2; exit 2 ;;
