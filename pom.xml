@@ -40,6 +40,7 @@
     <module>tests/it</module>
     <module>tests/boot4</module>
     <module>tests/stress</module>
+    <module>tests/mutants</module>
     <module>bench/micro</module>
   </modules>
 
@@ -64,6 +65,7 @@
     <archunit.version>1.5.0</archunit.version>
     <jcstress.version>0.16</jcstress.version>
     <jmh.version>1.37</jmh.version>
+    <pitest.version>1.30.2</pitest.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <redisson.version>4.7.0</redisson.version>
