@@ -11,6 +11,8 @@ import io.vigil.core.env.Log;
 import io.vigil.core.env.Network;
 import io.vigil.core.env.Offload;
 import io.vigil.core.env.Timers;
+import io.vigil.core.session.Session;
+import io.vigil.core.session.Sessions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,6 +43,8 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   private long order;
   private int mostTurns = Integer.MAX_VALUE;
   private int exitStatus = -1;
+  private boolean holdsJobs;
+  private String bootId = "";
   long dataLimitBytes = 1L << 30;
   private Runnable gate = () -> {};
 
@@ -116,7 +120,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   /** Runs what is due now: timers and jobs, until there is nothing left. */
   public void runTurns() {
     for (int turn = 0; turn < mostTurns; turn++) {
-      if (!jobs.isEmpty()) {
+      if (!jobs.isEmpty() && !holdsJobs) {
         jobs.poll().action.run();
       } else if (!timers.isEmpty() && timers.peek().dueNanos <= nowNanos) {
         timers.poll().action.run();
@@ -125,6 +129,33 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
         return;
       }
     }
+  }
+
+  /** While set, background jobs wait, as on a disk that hangs. */
+  public void holdJobs(boolean value) {
+    holdsJobs = value;
+  }
+
+  public int pendingTimers() {
+    return timers.size();
+  }
+
+  /** Connects a client to a component that is tested without a node. */
+  public Session newSession(Sessions sessions, Connection carrier) {
+    TestClient client = new TestClient(this, "127.0.0.1:50000");
+    client.carrier = carrier;
+    Session session = sessions.open(client);
+    client.connect(session);
+    return session;
+  }
+
+  public void bootId(String value) {
+    bootId = value;
+  }
+
+  @Override
+  public String bootId() {
+    return bootId;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vigil.core.node;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
+import io.vigil.core.env.IoError;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.resp.ReplyReader;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +24,8 @@ public final class TestClient implements Connection {
   private int keepAliveSeconds;
   private boolean writtenFirst;
   private int flushes;
+  private IoError error = IoError.OTHER;
+  Connection carrier;
 
   TestClient(ManualEnv world, String address) {
     this.world = world;
@@ -162,6 +165,22 @@ public final class TestClient implements Connection {
       events.closed("peer");
       world.runTurns();
     }
+  }
+
+  /** The connection, or the attempt to make it, ends with that error. */
+  public void fail(IoError cause) {
+    error = cause;
+    hangUp();
+  }
+
+  @Override
+  public IoError error() {
+    return error;
+  }
+
+  @Override
+  public Connection carrier() {
+    return carrier;
   }
 
   public boolean isClosed() {
