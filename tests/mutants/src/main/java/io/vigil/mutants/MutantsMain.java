@@ -1,8 +1,6 @@
 package io.vigil.mutants;
 
 import io.vigil.mutants.Trial.Verdict;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +25,9 @@ import java.util.stream.Stream;
  */
 public final class MutantsMain {
   private static final Path DIRECTORY = Path.of("target/mutants");
+
+  /** Only this module's tests read files by relative paths. */
+  private static final Path TEST_DIRECTORY = Path.of("core/node");
 
   private final long endMs = System.currentTimeMillis() + 60_000 * Long.getLong("minutes");
   private final Pit pit = new Pit();
@@ -74,7 +75,7 @@ public final class MutantsMain {
     Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
     long limitMs = Math.round(1000 * Double.parseDouble(System.getProperty("seconds")));
     int tried = 0;
-    try (Worker worker = new Worker(DIRECTORY)) {
+    try (Worker worker = new Worker(DIRECTORY, TEST_DIRECTORY)) {
       Trial trial = new Trial(pit, worker, tests);
       do {
         Mutant mutant = sample.get(tried++);
@@ -101,7 +102,7 @@ public final class MutantsMain {
         DIRECTORY.resolve("traces/" + Integer.toHexString((probed + excluded).hashCode()));
     Files.createDirectories(directory);
     List<TestTrace> tests = new ArrayList<>();
-    try (Worker worker = new Worker(DIRECTORY)) {
+    try (Worker worker = new Worker(DIRECTORY, TEST_DIRECTORY)) {
       String chosen = "(?=[^$]*Test$).*/(" + System.getProperty("tests") + ")";
       for (String name : classesIn("test-classes", chosen)) {
         Path file =
@@ -115,10 +116,7 @@ public final class MutantsMain {
           System.err.println("left out: the failing tests of " + name + "; see " + worker.log());
         }
         if (Files.exists(file)) {
-          var in = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file)));
-          while (in.available() > 0) {
-            tests.add(TestTrace.read(name, in));
-          }
+          tests.addAll(TestTrace.readAll(name, file));
         }
       }
     }

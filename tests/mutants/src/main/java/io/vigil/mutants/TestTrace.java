@@ -1,10 +1,16 @@
 package io.vigil.mutants;
 
+import java.io.ByteArrayInputStream;
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** What the probes recorded while one test passed. */
 final class TestTrace {
@@ -45,7 +51,16 @@ final class TestTrace {
     }
   }
 
-  static TestTrace read(String testClass, DataInput in) throws IOException {
+  static List<TestTrace> readAll(String testClass, Path file) throws IOException {
+    var in = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file)));
+    List<TestTrace> traces = new ArrayList<>();
+    while (in.available() > 0) {
+      traces.add(read(testClass, in));
+    }
+    return traces;
+  }
+
+  private static TestTrace read(String testClass, DataInput in) throws IOException {
     TestTrace trace = new TestTrace(testClass, in.readUTF(), in.readLong(), new long[in.readInt()]);
     byte[] bytes = new byte[trace.sites.length * Long.BYTES];
     in.readFully(bytes);

@@ -25,9 +25,12 @@ final class Worker implements AutoCloseable {
   private static final long TRACE_MS = 600_000;
 
   private final Path directory;
+  private final Path testDirectory;
   private Process process;
 
-  Worker(Path directory) {
+  /** Keeps its files in {@code directory}, and runs the tests in {@code testDirectory}. */
+  Worker(Path directory, Path testDirectory) {
+    this.testDirectory = testDirectory;
     this.directory = directory.toAbsolutePath();
   }
 
@@ -74,7 +77,7 @@ final class Worker implements AutoCloseable {
       }
       LockSupport.parkNanos(Math.min(polls, 20) * 200_000L);
     }
-    return Boolean.parseBoolean(process.inputReader().readLine()) ? Reply.PASSED : Reply.FAILED;
+    return Reply.valueOf(process.inputReader().readLine());
   }
 
   private long cpuMs() {
@@ -105,8 +108,7 @@ final class Worker implements AutoCloseable {
             "-Xlog:disable",
             "--class-path=" + System.getProperty("java.class.path"),
             WorkerMain.class.getName())
-        // Tests find the manual two levels above their working directory.
-        .directory(directory.toFile())
+        .directory(testDirectory.toFile())
         .redirectError(Redirect.appendTo(log().toFile()))
         .start();
   }

@@ -29,7 +29,7 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** The JVM that runs the tests. It answers each line from {@link Worker} with true or false. */
+/** The JVM that runs the tests. It answers each line from {@link Worker} with a reply. */
 public final class WorkerMain {
   private static Instrumentation instrumentation;
 
@@ -64,7 +64,7 @@ public final class WorkerMain {
             junit.execute(request().selectors(selectUniqueId(fields[2])).build(), results);
         default -> throw new IllegalArgumentException(line);
       }
-      replies.println(!results.failed);
+      replies.println(results.failed ? Worker.Reply.FAILED : Worker.Reply.PASSED);
     }
     System.exit(0);
   }
