@@ -36,7 +36,7 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
   private final List<TestClient> outgoing = new ArrayList<>();
   private final List<TestClient> probes = new ArrayList<>();
   private String lastSource;
-  private final Rng random = new Rng(7);
+  private final Rng random;
   private long nowNanos = 1_000_000_000L;
   private long wallMicros = 1_700_000_000_000_000L;
   private long lookNanos;
@@ -60,6 +60,15 @@ public final class ManualEnv implements Clock, Timers, Log, Host, Network, Offlo
       this.order = order;
       this.action = action;
     }
+  }
+
+  public ManualEnv() {
+    this(7);
+  }
+
+  /** Nodes that meet need different seeds, or they draw the same ids. */
+  public ManualEnv(long seed) {
+    random = new Rng(seed);
   }
 
   /** The environment, with {@code disk} for files; null when the test uses none. */

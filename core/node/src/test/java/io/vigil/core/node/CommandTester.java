@@ -21,7 +21,7 @@ import java.util.List;
  * }</pre>
  */
 public final class CommandTester {
-  private final ManualEnv world = new ManualEnv();
+  private final ManualEnv world;
   private final MemoryDisk disk;
   private final ConfigRegistry config;
   private final Node node;
@@ -47,6 +47,12 @@ public final class CommandTester {
   }
 
   CommandTester(String options, MemoryDisk disk, long dataLimitBytes, DataTypes types) {
+    this(new ManualEnv(), options, disk, dataLimitBytes, types);
+  }
+
+  CommandTester(
+      ManualEnv world, String options, MemoryDisk disk, long dataLimitBytes, DataTypes types) {
+    this.world = world;
     world.dataLimitBytes = dataLimitBytes;
     this.disk = disk;
     Env env = world.env(disk);
