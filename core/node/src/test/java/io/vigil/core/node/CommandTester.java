@@ -50,7 +50,7 @@ public final class CommandTester {
     this(new ManualEnv(), options, disk, dataLimitBytes, types);
   }
 
-  CommandTester(
+  public CommandTester(
       ManualEnv world, String options, MemoryDisk disk, long dataLimitBytes, DataTypes types) {
     this.world = world;
     world.dataLimitBytes = dataLimitBytes;
