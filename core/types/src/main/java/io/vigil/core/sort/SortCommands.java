@@ -136,6 +136,7 @@ public final class SortCommands {
   /** The words behind the key. */
   private static final class Options {
     final List<SortPattern> gets = new ArrayList<>();
+    final List<byte[]> fields = new ArrayList<>();
     boolean descending;
     boolean alpha;
     boolean unsorted;
@@ -161,14 +162,14 @@ public final class SortCommands {
       } else if (mayStore && call.is(i, "STORE") && left >= 1) {
         options.target = ++i;
       } else if (call.is(i, "BY") && left >= 1) {
-        options.by = new SortPattern(call.arguments().copy(++i));
+        options.by = new SortPattern(call.arguments().copy(++i), options.fields);
         // Without a star every element has the same weight, and nothing is sorted from here on.
         options.unsorted |= !options.by.hasStar();
         if (options.by.hasStar()) {
           requireAccess(call, "BY", options.by);
         }
       } else if (call.is(i, "GET") && left >= 1) {
-        options.gets.add(new SortPattern(call.arguments().copy(++i)));
+        options.gets.add(new SortPattern(call.arguments().copy(++i), options.fields));
         requireAccess(call, "GET", options.gets.getLast());
       } else {
         throw CommandError.SYNTAX;
@@ -183,7 +184,8 @@ public final class SortCommands {
       if (words.is(i, "STORE")) {
         i++;
       } else if ((words.is(i, "BY") || words.is(i, "GET"))
-          && !new SortPattern(words.copy(++i)).staysInSlot(KeySlot.of(words, 1))) {
+          && !new SortPattern(words.copy(++i), new ArrayList<>())
+              .staysInSlot(KeySlot.of(words, 1))) {
         return false;
       }
     }

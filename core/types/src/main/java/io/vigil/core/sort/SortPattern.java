@@ -6,6 +6,7 @@ import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.type.hash.HashValues;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Where SORT takes from what belongs to an element, for BY and GET:
@@ -29,7 +30,10 @@ final class SortPattern {
   private final int suffixEnd;
   private final byte[] field;
 
-  SortPattern(byte[] pattern) {
+  /** The fields of all patterns of the command, which expire together. */
+  private final List<byte[]> commandFields;
+
+  SortPattern(byte[] pattern, List<byte[]> commandFields) {
     this.pattern = pattern;
     int end = textEnd(pattern);
     self = end == 1 && pattern[0] == '#';
@@ -37,6 +41,10 @@ final class SortPattern {
     int arrow = star == NONE ? NONE : arrow(pattern, star + 1, end);
     suffixEnd = arrow == NONE ? pattern.length : arrow;
     field = arrow == NONE ? null : Arrays.copyOfRange(pattern, arrow + 2, pattern.length);
+    this.commandFields = commandFields;
+    if (field != null) {
+      commandFields.add(field);
+    }
   }
 
   /** Where a text ends for C: at its first zero byte. */
@@ -117,8 +125,11 @@ final class SortPattern {
    */
   private Item fieldOf(DataInvocation call, long record) {
     HashValues hashes = HashValues.of(call.database());
-    long hash = hashes.expire(record, field, 0, field.length);
-    return hash == 0 ? null : hashes.get(hash, field, 0, field.length);
+    if (hashes.isExpired(record, field)) {
+      hashes.expire(record, commandFields);
+      return null;
+    }
+    return hashes.get(record, field, 0, field.length);
   }
 
   /** The record that an element leads to, or 0 where there is none or it is of another type. */

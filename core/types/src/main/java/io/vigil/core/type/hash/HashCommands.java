@@ -63,11 +63,11 @@ final class HashCommands {
     if (record == 0 || hashes.earliestDeadlineMs(record) >= call.nowMs()) {
       return record;
     }
-    Arguments words = call.arguments();
-    for (int i = firstField; i < end && record != 0; i += step) {
-      record = hashes.expire(record, words.array(i), words.offset(i), words.length(i));
+    List<byte[]> fields = new ArrayList<>();
+    for (int i = firstField; i < end; i += step) {
+      fields.add(call.arguments().copy(i));
     }
-    return record;
+    return hashes.expire(record, fields);
   }
 
   static void changed(DataInvocation call, String event, long changes) {

@@ -36,9 +36,7 @@ final class HashDocuments implements DocumentType {
 
       @Override
       public boolean isExpired(Database database, long record) {
-        HashValues hashes = HashValues.of(database);
-        return hashes.get(record, field, 0, field.length) == null
-            && hashes.stored(record, field) != null;
+        return HashValues.of(database).isExpired(record, field);
       }
 
       @Override

@@ -1,6 +1,7 @@
 package io.vigil.core.type.hash;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Rng;
 import io.vigil.core.keyspace.CollectionValues;
 import io.vigil.core.keyspace.Database;
@@ -18,7 +19,6 @@ import io.vigil.core.keyspace.ScanPage;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.structure.Listpack;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -433,18 +433,29 @@ public final class HashValues extends CollectionValues implements Expiry.Fields 
   }
 
   /**
-   * Removes a field that is due and reports it, where the mode lets it; to be called before a field
-   * of a record is changed. Returns where the record is now, 0 when that was the last field.
+   * Removes those of the fields that have expired, if the mode allows it. Call this before changing
+   * them. They are reported together, because each report indexes the whole hash.
+   *
+   * @return the record's new address, or 0 if no field is left
    */
-  public long expire(long record, byte[] field, int offset, int length) {
+  public long expire(long record, List<byte[]> fields) {
     ExpiryMode mode = database.keyspace().expiryMode();
-    boolean may = mode == ExpiryMode.DELETE || mode == ExpiryMode.HIDE_UNLESS_WRITTEN;
-    if (!may
-        || !mayHaveDeadlines(record)
-        || !isDue(storedDeadlineMs(record, field, offset, length))) {
+    if (mode != ExpiryMode.DELETE && mode != ExpiryMode.HIDE_UNLESS_WRITTEN) {
       return record;
     }
-    return removeExpired(record, List.of(Arrays.copyOfRange(field, offset, offset + length)));
+    List<byte[]> expired =
+        fields.stream()
+            .filter(field -> isExpired(record, field))
+            .map(ByteString::wrap)
+            .distinct()
+            .map(ByteString::array)
+            .toList();
+    return expired.isEmpty() ? record : removeExpired(record, expired);
+  }
+
+  /** True if the field has expired but is still stored. */
+  public boolean isExpired(long record, byte[] field) {
+    return mayHaveDeadlines(record) && isDue(storedDeadlineMs(record, field, 0, field.length));
   }
 
   /** Removes fields of a record whose time has come. Returns where it is now. */

@@ -6,14 +6,18 @@ import static io.vigil.core.spec.ArgumentSpec.oneOf;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** JSON.SET, JSON.MSET and JSON.MERGE. */
 final class JsonSetCommands {
@@ -118,6 +122,17 @@ final class JsonSetCommands {
       bytes += plan(request, document, index, values.getLast()).addedBytes();
     }
     request.budget.requireRoom(bytes);
+    // Each report indexes the whole document, so it follows the last change.
+    Set<ByteString> written = new LinkedHashSet<>();
+    try {
+      applyTriplets(call, values, written);
+    } finally {
+      written.forEach(key -> call.modified(key.array()));
+    }
+  }
+
+  private static void applyTriplets(
+      DataInvocation call, List<JsonParser.Parsed> values, Set<ByteString> written) {
     Request again = Request.ofSeveralKeys(call);
     for (int index = 1; index < call.count(); index += 3) {
       // Planned again, because an earlier triplet may have changed the same document.
@@ -135,11 +150,10 @@ final class JsonSetCommands {
       }
       if (assignment.changesAnything()) {
         assignment.apply();
-        request.changed("json.mset", index);
-      } else {
-        call.modified(index);
-        call.dirty(1);
+        call.event(NotifyClass.MODULE, "json.mset", index);
       }
+      call.dirty(1);
+      written.add(ByteString.copyOf(call.arguments(), index));
     }
     call.reply().ok();
   }
