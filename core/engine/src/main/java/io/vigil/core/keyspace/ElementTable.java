@@ -20,6 +20,9 @@ import java.util.function.BooleanSupplier;
  * segments as those of keys are. Their access clock is not used.
  */
 public class ElementTable extends Structure {
+  /** On a shard, {@link #scan} leaves these bits of a cursor zero, so that they can hold a tag. */
+  public static final long SHARD_TAG_MASK = 0xffff;
+
   private static final long[] NONE_PRESERVED = {};
   private static final long UNITS_PER_MOVED = 4;
 
@@ -108,6 +111,7 @@ public class ElementTable extends Structure {
     long buckets = Math.max(1, count) * 10L;
     long[] seen = {0};
     long hashCursor = cursor << 16;
+    long reserved = contents.keyspace.isSharded() ? SHARD_TAG_MASK << 16 : 0;
     do {
       hashCursor =
           table.step(
@@ -117,7 +121,7 @@ public class ElementTable extends Structure {
                 visitor.visit(element);
               });
       buckets--;
-    } while (hashCursor != 0 && buckets > 0 && seen[0] < count);
+    } while ((hashCursor != 0 && buckets > 0 && seen[0] < count) || (hashCursor & reserved) != 0);
     return hashCursor >>> 16;
   }
 

@@ -31,7 +31,8 @@ public final class ScanPage {
   }
 
   private static long prefixOf(Records records, Item name) {
-    return records.hash(name.array(), name.offset(), (int) name.length()) >>> DROPPED_BITS;
+    long hash = records.hash(name.array(), name.offset(), (int) name.length());
+    return (hash >>> DROPPED_BITS) & ~ElementTable.SHARD_TAG_MASK;
   }
 
   public boolean contains(Item name) {

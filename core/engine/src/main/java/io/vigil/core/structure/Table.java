@@ -25,9 +25,9 @@ import java.util.Arrays;
  * two; siblings that would fill less than half of one merge. Nothing ever stops to rehash: the most
  * work of one insertion is one split.
  *
- * <p>Buckets stand in the order of hashes, so a cursor is a hash: {@link #step} visits at least
- * every key whose hash lies between the cursor and the one it returns, however the table grew or
- * shrank since the cursor was given.
+ * <p>Buckets stand in the order of hashes, so a cursor is a hash: {@link #step} visits exactly the
+ * keys whose hash lies between the cursor and the one it returns, however the table grew or shrank
+ * since the cursor was given.
  *
  * <p>Deadlines: an entry has a bit, and another one for deadlines inside of its element; of a
  * segment the earliest deadline of its entries is known, or an earlier moment.
@@ -676,9 +676,9 @@ public final class Table {
   // ---- Walking ----
 
   /**
-   * Visits every element whose hash lies in [cursor, returned cursor), and perhaps some that lie
-   * before. One step visits one bucket. Start with 0; 0 is returned at the end. The low 16 bits of
-   * a cursor are zero.
+   * Visits exactly the elements whose hash lies in [cursor, returned cursor), which is at most one
+   * bucket. Start with 0; 0 is returned at the end. The low 16 bits of a cursor are ignored, and
+   * zero in the result.
    */
   public long step(long cursor, Visitor visitor) {
     int place = place(cursor);
@@ -691,16 +691,30 @@ public final class Table {
     long bucket = block + home * 64L;
     int buckets = Segment.bucketsOf(segment);
     boolean stashed = (pages.getLong(bucket) & MARK) != 0;
-    visitLine(segment, bucket, home, visitor);
+    // After a resize the cursor can lie inside a bucket, whose first part has been visited.
+    long from = cursor >>> 16 << 16;
+    boolean inside =
+        from != firstHashOf(place)
+            && Segment.homeOf(segment, Segment.tagOf(segment, from - 1)) == home;
+    Visitor ahead = inside ? startingAt(from, visitor) : visitor;
+    visitLine(segment, bucket, home, ahead);
     if (buckets > 1) {
-      visitLine(segment, block + (home + 1 < buckets ? home + 1 : 0) * 64L, home, visitor);
+      visitLine(segment, block + (home + 1 < buckets ? home + 1 : 0) * 64L, home, ahead);
     }
     if (stashed) {
       for (int line = 0; line < Segment.stashLinesOf(segment); line++) {
-        visitLine(segment, block + (buckets + line) * 64L, home, visitor);
+        visitLine(segment, block + (buckets + line) * 64L, home, ahead);
       }
     }
     return Segment.firstHashOf(segment, firstHashOf(place), home + 1);
+  }
+
+  private Visitor startingAt(long hash, Visitor visitor) {
+    return element -> {
+      if (Long.compareUnsigned(elements.hash(element), hash) >= 0) {
+        visitor.visit(element);
+      }
+    };
   }
 
   private void visitLine(long segment, long line, int home, Visitor visitor) {

@@ -95,7 +95,7 @@ class TableTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void aWalkSeesAllThatStays(long seed) {
+  void aWalkSeesAllThatStaysAndNothingTwice(long seed) {
     Rng rng = new Rng(seed);
     int stay = 3000;
     int passing = 20_000;
@@ -114,7 +114,14 @@ class TableTest {
     long cursor = 0;
     do {
       long before = cursor;
-      cursor = table.step(cursor, element -> seen.set((int) allocator.pages().getLong(element)));
+      cursor =
+          table.step(
+              cursor,
+              element -> {
+                int number = (int) allocator.pages().getLong(element);
+                assertThat(seen.get(number)).as("a repeat").isFalse();
+                seen.set(number);
+              });
       assertThat(cursor == 0 || Long.compareUnsigned(cursor, before) > 0).isTrue();
       assertThat(cursor & 0xffff).isZero();
       for (int n = 0; n < 25; n++) {

@@ -124,6 +124,11 @@ public final class Group {
     return memory;
   }
 
+  /** Empty before the group has formed. */
+  public String id() {
+    return consensus().view().group();
+  }
+
   /** The name by which Sentinel clients ask for this group. */
   public String name() {
     return settings.vigilGroupName.get();

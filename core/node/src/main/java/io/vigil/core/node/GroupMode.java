@@ -138,6 +138,11 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   }
 
   @Override
+  public String groupId() {
+    return group.id();
+  }
+
+  @Override
   public void primaryNoted(String note) {
     eviction.primaryNoted(note);
   }

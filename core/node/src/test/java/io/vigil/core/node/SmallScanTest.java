@@ -52,7 +52,7 @@ class SmallScanTest {
     while (!cursor.equals("0")) {
       cursor = step(command, cursor);
     }
-    assertThat(seen).containsAll(names);
+    assertThat(seen).containsAll(names).doesNotHaveDuplicates();
   }
 
   @ParameterizedTest

@@ -109,6 +109,18 @@ class ShardKeyspaceTest {
   }
 
   @Test
+  void aScanRepeatsNoKeyWhileALargeSlotShrinks() {
+    List<String> keys = fill(spread, "{tag}", 10_000);
+    List<String> found = new ArrayList<>();
+    long cursor = scan(spread, 0, found);
+    keys.stream().skip(100).forEach(key -> spread.delete(Ascii.bytes(key), 0, key.length()));
+    while (cursor != 0) {
+      cursor = scan(spread, cursor, found);
+    }
+    assertThat(found).containsAll(keys.subList(0, 100)).doesNotHaveDuplicates();
+  }
+
+  @Test
   void anotherNodeStartsTheSlotOver() {
     List<String> keys = fill(spread, "{tag}", 10_000);
     Database other = keyspace(2).database(SPREAD);

@@ -28,6 +28,11 @@ public interface ServerRole {
     return 0;
   }
 
+  /** The id of a self-managed group that has formed; otherwise empty. */
+  default String groupId() {
+    return "";
+  }
+
   /** False if other shards hold, or may hold, some of the keys. */
   default boolean holdsAllKeys() {
     return true;

@@ -3,6 +3,7 @@ package io.vigil.core.command.data;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Glob;
 import io.vigil.core.base.RedisVersion.Message;
+import io.vigil.core.keyspace.ElementTable;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemVisitor;
 import io.vigil.core.resp.ReplyWriter;
@@ -22,16 +23,20 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
   /** A table's cursor has this many bits. With a tag, it is still exact as a double. */
   private static final int CURSOR_BITS = 48;
 
+  private static final long EPOCH_TAG_MASK = -1L << CURSOR_BITS;
   private static final int TAGS = 31;
 
   /**
    * The cursor at {@code index}. Each node orders its tables differently, so in a self-managed
-   * group, where a connection outlives its primary, a cursor of another epoch starts over.
+   * group, where a connection outlives its primary, a cursor of another epoch or shard starts over.
    */
   public static long cursor(DataInvocation call, int index) {
     long cursor = parseCursor(call, index);
     long tag = tag(call);
-    return tag == 0 ? cursor : (cursor ^ tag) >>> CURSOR_BITS == 0 ? cursor ^ tag : 0;
+    if (call.keyspace().isSharded()) {
+      return (cursor & (EPOCH_TAG_MASK | ElementTable.SHARD_TAG_MASK)) == tag ? cursor ^ tag : 0;
+    }
+    return tag == 0 || (cursor & EPOCH_TAG_MASK) == tag ? cursor ^ tag : 0;
   }
 
   /** Writes the cursor with which to continue. */
@@ -62,6 +67,11 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
 
   private static long tag(DataInvocation call) {
     long epoch = call.services().role().groupEpoch();
+    if (call.keyspace().isSharded()) {
+      // Shards often have equal epochs. The high bits stay zero, so that a node of 0.6.0 starts
+      // over.
+      return (call.services().role().groupId().hashCode() + epoch) & ElementTable.SHARD_TAG_MASK;
+    }
     return epoch == 0 ? 0 : (epoch % TAGS + 1) << CURSOR_BITS;
   }
 
