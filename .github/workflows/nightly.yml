@@ -11,7 +11,7 @@ permissions:
 jobs:
   all:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
@@ -24,7 +24,7 @@ jobs:
           - install
           - redis-suite sentinel-suite cluster-suite
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v5.0.0
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -32,7 +32,9 @@ jobs:
       - name: Run as root, which the tests of installations need
         run: sudo --preserve-env env "PATH=$PATH" ./vigil test --all ${{ matrix.kinds }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        run: sudo chmod -R a+rX target/tests
+      - if: failure()
+        uses: actions/upload-artifact@v4.6.2
         with:
           name: test-logs-${{ strategy.job-index }}
           path: target/tests
@@ -45,12 +47,12 @@ jobs:
       matrix:
         command: [dev/new-seeds 60, ./mvnw verify]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v5.0.0
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v5.0.0
         with:
           distribution: temurin
-          java-version: "25"
+          java-version: "25.0.5"
           cache: maven
       - run: ${{ matrix.command }}

@@ -46,7 +46,9 @@ def parse_options() -> argparse.Namespace:
 def make_plan(options: argparse.Namespace) -> plan.Plan:
     tier = "all" if options.all else "extended" if options.extended else "fast"
     isolated = subprocess.call([plan.ISOLATE, "true"], stderr=subprocess.DEVNULL) == 0
-    return plan.Plan(tier, frozenset(["fast"] if options.without_peers else options.missing), isolated)
+    # CI skips nothing, so a missing package fails exactly the jobs that use it.
+    missing = [] if os.environ.get("CI") else options.missing
+    return plan.Plan(tier, frozenset(["fast"] if options.without_peers else missing), isolated)
 
 
 def choose_jobs(options: argparse.Namespace, tests: plan.Plan) -> list[Job]:
@@ -150,9 +152,6 @@ def main() -> int:
     if options.list:
         print(*(f"{job.kind:15} {job.name}" for job in jobs), sep="\n")
         return 0
-    if options.missing and os.environ.get("CI"):
-        print("a peer is missing, which is a failure in CI; the lines above say how to get it", Count(failed=1), sep="\n")
-        return 1
 
     lock_clone()
     started = time.monotonic()
@@ -179,7 +178,8 @@ def main() -> int:
     if not tests.isolated and tests.tier != "fast":
         notes.append("dev/isolate cannot make a network namespace here, so tests that use ports ran one at a time")
     if options.missing:
-        notes.append("tests whose peer is missing were skipped; the first lines of this run say how to get it")
+        outcome = "were skipped" if tests.missing else "fail"
+        notes.append(f"tests whose peer is missing {outcome}; the first lines of this run say how to get it")
     notes.append(f"{minutes(time.monotonic() - started)} in all, {minutes(built - started)} of it for the build")
     return 1 if report(jobs, notes).failed else 0
 

@@ -94,10 +94,10 @@ class RunnerTest(unittest.TestCase):
         self.assertEqual(main.report([job], []), Count(0, 0, 1))
         self.assertIn("skipped: unit/sort", sys.stdout.getvalue())
 
-    def test_a_missing_peer_fails_in_ci(self):
-        with patch.dict("os.environ", CI="true"), patch("sys.argv", ["main.py", "--missing=fast"]):
-            self.assertEqual(main.main(), 1)
-        self.assertIn("0 passed, 1 failed", sys.stdout.getvalue())
+    def test_a_missing_peer_skips_no_job_in_ci(self):
+        for ci, skipped in [("true", set()), ("", {"slow"})]:
+            with patch.dict("os.environ", CI=ci), patch("sys.argv", ["main.py", "--all", "--missing=slow"]):
+                self.assertEqual(main.make_plan(main.parse_options()).missing, skipped)
 
     def test_only_jobs_that_passed_with_the_same_inputs_and_conditions_are_resumed(self):
         file, old, new = Path(self.folder, "passed.json"), {"pom.xml": inputs.File("a")}, {"pom.xml": inputs.File("b")}

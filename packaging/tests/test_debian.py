@@ -69,7 +69,7 @@ class DebianTest(InstallTest):
         )
 
     def test_lintian_finds_nothing_but_the_overrides(self):
-        run("lintian", "--allow-root", "--fail-on=error,warning", artifact("*.deb"))
+        run("lintian", "--allow-root", "--profile=debian", "--fail-on=error,warning", artifact("*.deb"))
         self.assertIn("\\-\\-cluster", self.admin.run("zcat", "/usr/share/man/man1/vigil-cli.1.gz"))
 
     def test_the_sample_starts_a_group_node_that_waits_for_its_peers(self) -> None:
