@@ -62,6 +62,9 @@ public final class SnapshotRun {
   private IOException failure;
   private boolean over;
 
+  /** Only the jobs use this, since the next may begin before the core learns of a failure. */
+  private boolean lastJobFailed;
+
   /** How a snapshot ended; called once, in the core. */
   @FunctionalInterface
   public interface Done {
@@ -155,7 +158,12 @@ public final class SnapshotRun {
         .submit(
             lane,
             () -> {
+              if (lastJobFailed) {
+                throw new IOException("an earlier write failed");
+              }
+              lastJobFailed = true;
               job.run();
+              lastJobFailed = false;
               return target.endJob();
             },
             (delivery, problem) -> jobDone(image, delivery, problem));
