@@ -104,6 +104,8 @@ final class Increment implements AofSink {
   /** Everything to the device, now. */
   void finish() throws IOException {
     write();
+    env.offload().await(LANE); // The kernel reports a failed fsync only once, perhaps to a job.
+
     if (failure != null) {
       throw new IOException(failure.getMessage(), failure);
     }
