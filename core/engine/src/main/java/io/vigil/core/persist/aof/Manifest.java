@@ -286,7 +286,8 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
   }
 
   private static String quoted(String name) {
-    boolean plain = name.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"' && c != '\\');
+    boolean plain =
+        name.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"' && c != '\\' && c != '\'');
     return plain ? name : Quote.of(name);
   }
 }

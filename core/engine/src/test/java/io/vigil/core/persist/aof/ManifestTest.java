@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestTest {
   private static final String NAME = "appendonly.aof";
@@ -70,6 +71,13 @@ class ManifestTest {
         "file a seq x type b/            | 1 | Invalid AOF manifest file format",
         "file a file b type b/           | 1 | Invalid AOF manifest file format",
         "file 'a seq 1 type b/           | 1 | Invalid AOF manifest file format",
+        "file a seq 1 type b odd/        | 1 | Invalid AOF manifest file format",
+        "name a seq 1 type b/            | 1 | Invalid AOF manifest file format",
+        "file a seq 1 kind b/            | 1 | Invalid AOF manifest file format",
+        "file a seq 1 type b file b/     | 1 | Invalid AOF manifest file format",
+        "file \\a seq 1 type b/          | 1 | File can't be a path, just a filename",
+        "file a seq 1 type b size 0 parts 1/  | 1 | The sealed backup has no valid 'crc32c'",
+        "file a seq 1 type b size 0 crc32c 0/ | 1 | The sealed backup has no valid 'parts'",
         "file a seq 1 type x/            | 1 | Unknown AOF file type",
         "file a\\b seq 1 type b/         | 1 | File can't be a path, just a filename",
         "file a seq 1 type b/file b seq 2 type b/ | 2 | Found duplicate base file information",
@@ -86,5 +94,18 @@ class ManifestTest {
   void aLineHasALimit() {
     String line = "file " + "a".repeat(1024) + " seq 1 type b\n";
     assertThrows(ManifestException.class, () -> Manifest.parse(line));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a\"b", "a\u007fb", "a b", "it's"})
+  void aNameWithOneSpecialCharacterIsQuoted(String name) throws ManifestException {
+    Manifest manifest = Manifest.EMPTY.withNextIncrement(name).withoutSeals();
+    assertEquals(manifest, Manifest.parse(manifest.text() + "# no line end"));
+    assertEquals("file \"", manifest.text().substring(0, 6));
+  }
+
+  @Test
+  void anAbsolutePathIsRefused() {
+    assertThrows(ManifestException.class, () -> Manifest.parse("file /a seq 1 type b\n"));
   }
 }
