@@ -85,8 +85,11 @@ final class DirectoryChanges {
   private void unlink(String path) throws IOException {
     if (env.disk().exists(path)) {
       DiskFile held = env.disk().open(path);
-      env.disk().delete(path);
-      writer.closeLater(held);
+      try {
+        env.disk().delete(path);
+      } finally {
+        writer.closeLater(held);
+      }
     }
   }
 }
