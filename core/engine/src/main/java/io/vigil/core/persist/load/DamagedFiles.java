@@ -100,12 +100,15 @@ public final class DamagedFiles {
             });
   }
 
-  private List<String> aofNames() {
+  private List<String> aofNames() throws IOException {
     try {
       return env.disk().list(aof.directory()).stream()
           .filter(name -> name.equals(aof.fileName()) || name.startsWith(aof.fileName() + "."))
           .toList();
     } catch (IOException e) {
+      if (settings.appendOnly.get() && env.disk().exists(aof.directory())) {
+        throw e; // The next load would fail in the same way.
+      }
       env.log().verbose("Cannot list " + aof.directory() + ": " + e.getMessage());
       return List.of();
     }
@@ -116,9 +119,10 @@ public final class DamagedFiles {
     env.offload().await(LANE);
     ReplacedFiles aside = new ReplacedFiles(env);
     try {
+      List<String> names = aofNames();
       byte[] note = (aside.directory() + "\n").getBytes(StandardCharsets.ISO_8859_1);
       env.disk().replace(marker(), marker() + ".tmp", note);
-      for (String name : aofNames()) {
+      for (String name : names) {
         aside.move(aof.path(name));
       }
       aside.move(aof.fileName());
