@@ -418,6 +418,8 @@ public final class Node {
   }
 
   private void bindPersistence() {
+    // Keys that are loaded before the first command need a time of last use too.
+    keyspace.setWallMs(services.clock().wallMs());
     persistence.onStep(
         nanos -> {
           observed.steps.add(StepTimes.Kind.SNAPSHOT, nanos);
