@@ -25,5 +25,9 @@ class AofChangeTest {
     FileStatus now = new FileStatus(identity, size, time);
     assertThat(AofChange.ofOpenFile(BEFORE, now, 100, 120)).isEqualTo(open);
     assertThat(AofChange.ofClosedFile(BEFORE, now)).isEqualTo(closed);
+    // Without an earlier status, only a missing file or a wrong length is evidence.
+    assertThat(AofChange.ofClosedFile(FileStatus.UNKNOWN, now))
+        .isEqualTo(AofChange.ofOpenFile(FileStatus.UNKNOWN, now, 0, 200))
+        .isEqualTo(identity.equals("missing") ? AofChange.GONE : AofChange.NONE);
   }
 }
