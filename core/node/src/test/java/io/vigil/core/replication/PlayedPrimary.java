@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 
 /** For tests of a replica of ours whose primary is played by the test, byte for byte. */
-abstract class PlayedPrimary {
+public abstract class PlayedPrimary {
   static final String ID = "a".repeat(40);
   static final String OTHER_ID = "b".repeat(40);
   static final String MARK = "m".repeat(40);
@@ -53,16 +53,16 @@ abstract class PlayedPrimary {
     assertThat(tester.text("REPLICAOF", "10.0.0.1", "7000")).isEqualTo("+OK\r\n");
   }
 
-  static String snapshot(String... keysAndValues) {
+  public static String snapshot(String... keysAndValues) {
     return snapshot(keysAndValues.length / 2, keysAndValues);
   }
 
   /** {@code keysTold}: what the payload says of the number of its keys. */
-  static String snapshot(long keysTold, String... keysAndValues) {
+  public static String snapshot(long keysTold, String... keysAndValues) {
     return snapshot(Map.of("repl-stream-db", "0"), keysTold, keysAndValues);
   }
 
-  static String snapshot(Map<String, String> facts, long keysTold, String... keysAndValues) {
+  public static String snapshot(Map<String, String> facts, long keysTold, String... keysAndValues) {
     try {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       RdbWriter writer = new RdbWriter(out::write, true, true, RdbFormat.WRITTEN_VERSION);
