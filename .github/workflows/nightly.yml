@@ -45,7 +45,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [dev/new-seeds 60, ./mvnw verify]
+        command: [dev/new-seeds 60, ./mvnw verify -Pcoverage]
     steps:
       - uses: actions/checkout@v5.0.0
         with:
@@ -56,3 +56,37 @@ jobs:
           java-version: "25.0.5"
           cache: maven
       - run: ${{ matrix.command }}
+      - if: contains(matrix.command, 'coverage')
+        uses: actions/upload-artifact@v4.6.2
+        with:
+          name: coverage
+          path: target/coverage
+
+  mutants:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        scope: [changed, commands, data]
+    steps:
+      - uses: actions/checkout@v5.0.0
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v5.0.0
+        with:
+          distribution: temurin
+          java-version: "25.0.5"
+          cache: maven
+      - name: Report the survivors, the coverage and the share that is caught
+        shell: bash
+        env:
+          SCOPE: ${{ matrix.scope }}
+        run: |
+          if [ "$SCOPE" = changed ]; then
+            yesterday=$(git rev-list -1 --first-parent --before=yesterday HEAD)
+            SCOPE=changed=${yesterday:-HEAD}
+          fi
+          dev/mutants --minutes 60 "$SCOPE" | tee "$RUNNER_TEMP/mutants"
+          sed '/^CAUGHT/d; s/^/    /' "$RUNNER_TEMP/mutants" >> "$GITHUB_STEP_SUMMARY"
