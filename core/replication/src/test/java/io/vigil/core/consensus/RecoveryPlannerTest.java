@@ -32,6 +32,26 @@ class RecoveryPlannerTest {
           EVERYSEC, a:7/amnesic, b:0/wiped, , AWAITS_NODES
           EVERYSEC, a:7/amnesic, b:0/partial/damaged/had20 c:0/wiped, , NEEDS_DAMAGED_FILES
           EVERYSEC, a:20/amnesic, b:0/partial/damaged/had20 c:0/wiped, , SKIPS_EPOCHS a b c2
+          # Damaged files are needed unless a majority has its own, or all nodes reply.
+          EVERYSEC, a:7/amnesic, b:7/amnesic c:0/partial/damaged/had20, , LOSES_DATA b c a
+          EVERYSEC, a:20/amnesic, b:0/partial/damaged/had20, , NEEDS_DAMAGED_FILES
+          EVERYSEC, a:0/partial/damaged/had20, b:0/wiped c:0/wiped, , NEEDS_DAMAGED_FILES
+          # A voter has acknowledged more than any node holds.
+          EVERYSEC, a:9/resigned, b:10/partial c:10/partial, , LOSES_DATA b c a
+          # The best copy is an amnesic voter's, is of a later epoch, or belongs to another group.
+          EVERYSEC, a:9/amnesic, b:7 c:7, , LOSSLESS b c a
+          EVERYSEC, a:9/forced, b:7/amnesic, , LOSSLESS b a
+          EVERYSEC, a:9, b:9 d:20/foreign/amnesic, , NOT_NEEDED
+          # Only the holder of the best copy can vouch for it, and only a voter can stand.
+          EVERYSEC, a:9/amnesic, b:7/resigned, , AWAITS_NODES
+          EVERYSEC, d:9/resigned, b:7/amnesic c:7/amnesic, , LEFT_TO_ANOTHER_NODE
+          # Voters are replaced only if each has a successor.
+          EVERYSEC, a:7/amnesic, b:0/wiped d:0/wiped, , AWAITS_NODES
+          EVERYSEC, a:7/amnesic, b:7/amnesic c:7/amnesic, , LOSES_DATA b c a
+          # Saved users decide only among empty voters.
+          EVERYSEC, a:7/amnesic, b:7/had20, , LOSES_DATA b a
+          MEMORY, a:0/partial/had20, b:0/partial/had20 c:0/partial, , LOSES_DATA b c a
+          MEMORY, a:0/partial/amnesic, b:0/partial/amnesic d:0/partial/had20, , LOSES_DATA b a
           MEMORY, a:0/partial/amnesic, b:0/partial/had20, , LEFT_TO_ANOTHER_NODE
           MEMORY, a:0/wiped, b:0/wiped c:0/wiped, , SKIPS_EPOCHS b2 c2 a2
           MEMORY, a:0/wiped, b:0/wiped, c, AWAITS_NODES

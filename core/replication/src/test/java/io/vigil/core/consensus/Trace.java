@@ -1,9 +1,11 @@
 package io.vigil.core.consensus;
 
+import static io.vigil.core.consensus.ConsensusState.SERVING;
+import static io.vigil.core.consensus.Status.LEADING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.command.common.Invocation;
+import io.vigil.core.base.Generations;
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.link.Dialer;
@@ -11,20 +13,15 @@ import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
-import io.vigil.core.node.TestClient;
-import io.vigil.core.propagation.Position;
-import io.vigil.core.resp.Reply;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Identity;
-import io.vigil.core.spec.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -34,28 +31,58 @@ import java.util.stream.Collectors;
 final class Trace {
   static final String GROUP = id("f");
   static final String VOTER_FILE = "a.voter";
+  static final View VIEW = view(1, 1, "a b c");
+
+  /**
+   * In the first generation that a forced promotion can begin. With two sites, it is the east's.
+   */
+  static final long FORCED_EPOCH = (Generations.FIRST << Generations.LOW_BITS) + 1;
+
+  private final Map<String, PlayedPeer> peers = new LinkedHashMap<>();
 
   final ManualEnv world = new ManualEnv();
   final FakeLog log = new FakeLog();
-  final FakeStorage storage = new FakeStorage();
+  final FakeStorage storage = new FakeStorage(world, this::endOfLog);
   final FakeManager manager = new FakeManager();
+  final Sessions sessions = new Sessions(new Settings(world), world, world, world);
+  final PlayedPeer b = peer("b");
+  final PlayedPeer c = peer("c");
   final MemoryDisk disk;
   final Consensus node;
+  final Controls controls;
 
   private final List<String> lines = new ArrayList<>();
-  private final Map<String, TestClient> connections = new LinkedHashMap<>();
-  private final List<TestClient> connecting = new ArrayList<>();
+  private final Map<String, FakeReplica> replicas = new LinkedHashMap<>();
+
+  Trace() {
+    this(diskWithPromise(1));
+  }
 
   Trace(MemoryDisk disk) {
+    this(disk, trace -> trace.manager);
+  }
+
+  Trace(MemoryDisk disk, Function<Trace, Manager> managedBy) {
     this.disk = disk;
-    node =
-        new Consensus(
-            world.env(disk),
-            log,
-            storage,
-            manager,
-            new Sessions(new Settings(world), world, world, world));
+    node = new Consensus(world.env(disk), log, storage, managedBy.apply(this), sessions);
+    controls = new Controls(node);
     node.configure(true);
+  }
+
+  /** A node of a group after a reboot at that level: it has its votes, but may have lost writes. */
+  static Trace rebooted(Durability level) {
+    Trace before = new Trace().inGroup();
+    before.storage.durability = level;
+    Trace after = new Trace(before.follow().disk.copy()).inGroup();
+    after.storage.durability = level;
+    return after;
+  }
+
+  /** Before the start: the node has heartbeats, and saves its votes in the background. */
+  Trace inGroup() {
+    manager.selfManaged = true;
+    manager.keepsMembersInView = true;
+    return this;
   }
 
   /** A disk on which {@code a} has promised {@code epoch} and acknowledged offset 100. */
@@ -68,11 +95,70 @@ final class Trace {
 
   /** Starts with voters a, b and c at epoch 1, offset 100; a null source starts a primary. */
   Trace start(String source) {
+    return start(source, VIEW);
+  }
+
+  Trace start(String source, View view) {
     log.source = source == null ? null : address(source);
-    log.offset = 100;
-    node.open(view(1, 1, "a b c").encode(), log.offset, false);
+    log.offset = view.isActive() ? 100 : 0;
+    manager.site = view.sites().siteOf(id("a"));
+    node.open(view.encode(), log.offset, false);
     node.start();
     return this;
+  }
+
+  /** Starts as a replica of c, which leads epoch 1. Both peers reply. */
+  Trace follow() {
+    b.up();
+    start("c").handshake(c.up().with(LEADING).status());
+    actions();
+    return this;
+  }
+
+  /** Wins epoch 2, whose marker ends at offset 110. Both peers reply; neither replicates yet. */
+  Trace win(View view) {
+    b.up();
+    c.up();
+    start(null, view).node.nominate();
+    assertThat(actions()).contains("begin epoch 2 with a new history");
+    return this;
+  }
+
+  /** Wins, and serves 300 ms later. Both peers acknowledge every entry. */
+  Trace lead() {
+    return lead(VIEW);
+  }
+
+  Trace lead(View view) {
+    win(view);
+    replicateTo(b);
+    replicateTo(c);
+    run(300);
+    expectState(SERVING);
+    actions();
+    return this;
+  }
+
+  PlayedPeer peer(String name) {
+    return peers.computeIfAbsent(name, PlayedPeer::new);
+  }
+
+  FakeReplica replica(String name) {
+    return replicas.get(name);
+  }
+
+  private LogPosition endOfLog() {
+    return new LogPosition(node.view().epoch(), log.offset);
+  }
+
+  /** The east has a, b and c, and the west d and e. The nodes of the active site vote. */
+  static View twoSites(String active) {
+    List<Sites.Member> members =
+        view(1, 1, "a b c d e").voters().stream()
+            .map(each -> new Sites.Member(each, VIEW.contains(each.id()) ? "east" : "west"))
+            .toList();
+    Sites sites = new Sites(active, active, 0, members);
+    return VIEW.withVoters(sites.nodesOf(active)).withSites(sites);
   }
 
   static String id(String name) {
@@ -116,13 +202,24 @@ final class Trace {
     settle();
   }
 
+  /** Like {@link #pass}, but the peers that are up reply meanwhile. */
+  void run(long ms) {
+    settle();
+    long endMs = world.monotonicMs() + ms;
+    while (world.monotonicMs() < endMs) {
+      pass(Math.min(endMs - world.monotonicMs(), 100 - world.monotonicMs() % 100));
+    }
+  }
+
+  void nominate() {
+    node.nominate();
+    settle();
+  }
+
   /** A peer replies to the node's pending request. */
   void reply(Status status) {
     settle();
-    String text = status.encode();
-    connections
-        .get(status.id().substring(0, 1))
-        .sendRaw("$" + text.length() + "\r\n" + text + "\r\n");
+    peer(status.id().substring(0, 1)).reply(status);
     settle();
   }
 
@@ -146,7 +243,14 @@ final class Trace {
   FakeReplica attach(Status status) {
     FakeReplica replica = new FakeReplica(status.id().substring(0, 1));
     assertThat(node.handshakes().admit(status, replica, Identity.ANYTHING)).isEmpty();
+    replicas.put(replica.name, replica);
     return replica;
+  }
+
+  /** Attaches a replica that acknowledges every entry. */
+  void replicateTo(PlayedPeer peer) {
+    attach(peer.status()).keepsUp = true;
+    settle();
   }
 
   /** One entry is added to the log, by a client or by the source. */
@@ -176,25 +280,63 @@ final class Trace {
     assertThat(node.state()).isEqualTo(expected);
   }
 
-  private void settle() {
-    world.runTurns();
-    node.beforeOutput();
-    world.runTurns();
-    while (!connecting.isEmpty()) {
-      connecting.removeFirst().accept();
-    }
-    connections.forEach(this::readRequests);
+  /** Takes what {@link #expectLocally} would assert. */
+  List<String> actions() {
+    settle();
+    List<String> local = lines.stream().filter(line -> !line.contains(" <- ")).toList();
+    lines.clear();
+    return local;
   }
 
-  private void readRequests(String peer, TestClient connection) {
-    while (connection.next() instanceof Reply.Array request) {
-      List<String> args =
-          request.elements().stream().map(each -> ((Reply.Bulk) each).text()).toList();
-      lines.add(peer + " <- " + (args.size() == 3 ? "STATUS" : args.get(3) + " " + args.get(6)));
+  boolean reports(char flag) {
+    return node.status().has(flag);
+  }
+
+  boolean leads() {
+    settle();
+    return node.leadership() != null;
+  }
+
+  long promised() {
+    settle();
+    return node.status().promised();
+  }
+
+  long timesLogged(String text) {
+    return world.logged().stream().filter(line -> line.contains(text)).count();
+  }
+
+  Map<String, String> info() {
+    Map<String, String> fields = new LinkedHashMap<>();
+    ConsensusInfo.write(node, (name, value) -> fields.put(name, value.toString()));
+    return fields;
+  }
+
+  /** Delivers all that is due without moving the clock. */
+  void settle() {
+    boolean active = true;
+    for (int round = 0; active; round++) {
+      if (round == 100) {
+        throw new AssertionError("an endless exchange: " + lines);
+      }
+      world.runTurns();
+      node.beforeOutput();
+      world.runTurns();
+      active = false;
+      for (PlayedPeer peer : List.copyOf(peers.values())) {
+        active |= peer.exchange(lines::add);
+      }
+      for (FakeReplica replica : replicas.values()) {
+        if (replica.open && replica.keepsUp) {
+          active |= replica.acknowledged < log.offset;
+          replica.send(log.offset);
+        }
+      }
     }
   }
 
   final class FakeReplica implements ReplicaLink {
+    boolean keepsUp;
     private final String name;
     private boolean open = true;
     private long acknowledged;
@@ -205,11 +347,16 @@ final class Trace {
     }
 
     void acknowledge(long offset) {
+      keepsUp = false;
+      send(offset);
+      settle();
+    }
+
+    private void send(long offset) {
       boolean first = acknowledged == 0;
       acknowledged = offset;
       heardMs = world.monotonicMs();
       node.acknowledged(first);
-      settle();
     }
 
     @Override
@@ -243,6 +390,24 @@ final class Trace {
     Address source;
     boolean linked;
     boolean sealed;
+    boolean intact = true;
+    boolean damaged;
+    boolean transferring;
+    boolean busy;
+    boolean inDoubt;
+    boolean sourceSilent;
+    boolean refusedByPeer;
+    int reconnects;
+    List<Address> attached = List.of();
+
+    // The last arguments of followWinner and beginEpoch.
+    boolean hasServed;
+    boolean founds;
+
+    @Override
+    public boolean isRefusedByPeer() {
+      return refusedByPeer;
+    }
 
     @Override
     public long offset() {
@@ -251,12 +416,12 @@ final class Trace {
 
     @Override
     public boolean isDamaged() {
-      return false;
+      return damaged;
     }
 
     @Override
     public boolean isIntact() {
-      return true;
+      return intact;
     }
 
     @Override
@@ -271,12 +436,12 @@ final class Trace {
 
     @Override
     public boolean isSourceResponsive() {
-      return linked;
+      return linked && !sourceSilent;
     }
 
     @Override
     public boolean isTransferring() {
-      return false;
+      return transferring;
     }
 
     @Override
@@ -289,6 +454,7 @@ final class Trace {
 
     @Override
     public void reconnect() {
+      reconnects++;
       if (linked) {
         lines.add("drop link");
       }
@@ -297,19 +463,25 @@ final class Trace {
 
     @Override
     public void followWinner(Address winner, boolean hasServed) {
+      this.hasServed = hasServed;
       replicateFrom(winner);
     }
 
     @Override
     public void beginEpoch(long epoch, boolean newHistory, boolean founds) {
+      this.founds = founds;
       lines.add("begin epoch " + epoch + (newHistory ? " with a new history" : ""));
     }
 
     @Override
-    public void fork() {}
+    public void fork() {
+      lines.add("fork");
+    }
 
     @Override
-    public void disown() {}
+    public void disown() {
+      lines.add("disown");
+    }
 
     @Override
     public void finishPromotion() {
@@ -351,16 +523,18 @@ final class Trace {
 
     @Override
     public boolean isBusy() {
-      return false;
+      return busy;
     }
 
     @Override
     public boolean isInDoubt() {
-      return false;
+      return inDoubt;
     }
 
     @Override
-    public void endRestartCheck() {}
+    public void endRestartCheck() {
+      inDoubt = false;
+    }
 
     @Override
     public void abandonOutput(String reason) {
@@ -368,185 +542,21 @@ final class Trace {
     }
 
     @Override
-    public void holdReplyUntilCommit() {}
+    public void holdReplyUntilCommit() {
+      lines.add("hold reply");
+    }
 
     @Override
     public List<Address> replicas() {
-      return List.of();
+      return attached;
     }
 
     @Override
     public RespLink connect(Address peer, LinkPolicy policy, RespLink.Events events) {
       Dialer dialer = new Dialer(world.env(null), null, false);
       RespLink link = RespLink.connect(dialer, peer, policy, events);
-      connections.put(peer.host(), world.outgoing().getLast());
-      connecting.add(world.outgoing().getLast());
+      peer(peer.host()).dialed(world.outgoing().getLast());
       return link;
     }
-  }
-
-  final class FakeStorage implements Storage {
-    boolean fsynced = true;
-
-    /** What is on disk unless all is {@link #fsynced}. */
-    Position stored;
-
-    @Override
-    public String voterFile() {
-      return VOTER_FILE;
-    }
-
-    @Override
-    public boolean isAppendOnly() {
-      return true;
-    }
-
-    @Override
-    public boolean fsyncsAlways() {
-      return true;
-    }
-
-    @Override
-    public Durability durability() {
-      return Durability.ALWAYS;
-    }
-
-    @Override
-    public boolean isComplete() {
-      return true;
-    }
-
-    @Override
-    public boolean isWritten() {
-      return true;
-    }
-
-    @Override
-    public Position writtenPosition() {
-      return durablePosition();
-    }
-
-    @Override
-    public boolean isDurable() {
-      return fsynced;
-    }
-
-    @Override
-    public Position durablePosition() {
-      return fsynced ? new Position(GROUP, node.view().epoch(), GROUP, log.offset, 0, "") : stored;
-    }
-
-    @Override
-    public long fsyncMs() {
-      return 0;
-    }
-
-    @Override
-    public boolean force() {
-      return fsynced;
-    }
-
-    @Override
-    public boolean forceLater(Consumer<Boolean> then) {
-      throw new AssertionError("only a group saves in the background");
-    }
-  }
-
-  /** Neither Sentinels nor a cluster: a fixed list of nodes. */
-  static final class FakeManager implements Manager {
-    boolean needsAnnouncements;
-    boolean keepsMembersInView;
-    String objectionToForming;
-
-    @Override
-    public List<Address> peers() {
-      return List.of(address("b"), address("c"));
-    }
-
-    @Override
-    public boolean knowsAllPeers() {
-      return true;
-    }
-
-    @Override
-    public String ownName() {
-      return ownAddress().toString();
-    }
-
-    @Override
-    public Address addressOf(String name) {
-      return Address.parse(name);
-    }
-
-    @Override
-    public boolean needsAnnouncements() {
-      return needsAnnouncements;
-    }
-
-    @Override
-    public Refusal refusal(String reason) {
-      return Refusal.elsewhere("DOWN " + reason);
-    }
-
-    @Override
-    public Consumer<Invocation> requestHandler(Consensus node) {
-      throw new UnsupportedOperationException("a trace sends no commands");
-    }
-
-    @Override
-    public String nodeId() {
-      return "";
-    }
-
-    @Override
-    public String origin() {
-      return "";
-    }
-
-    @Override
-    public Address ownAddress() {
-      return address("a");
-    }
-
-    @Override
-    public boolean needsGroup() {
-      return true;
-    }
-
-    @Override
-    public Optional<Objection> objectionToForming(boolean requested) {
-      return Optional.ofNullable(objectionToForming).map(text -> () -> text);
-    }
-
-    @Override
-    public boolean mayDissolve() {
-      return true;
-    }
-
-    @Override
-    public boolean namesThisNode() {
-      return false;
-    }
-
-    @Override
-    public boolean hasLeft(String name) {
-      return false;
-    }
-
-    @Override
-    public boolean keepsMembersInView() {
-      return keepsMembersInView;
-    }
-
-    @Override
-    public String initialSlots() {
-      return "";
-    }
-
-    @Override
-    public void takeOver() {}
-
-    @Override
-    public void review() {}
   }
 }
