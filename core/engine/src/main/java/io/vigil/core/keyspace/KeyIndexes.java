@@ -37,6 +37,9 @@ public interface KeyIndexes {
   /** A key has been written, deleted or loaded. This moves no record. */
   void changed(byte[] key, int offset, int length);
 
+  /** As {@link #changed}, when only TTLs have changed. */
+  void expiryChanged(byte[] key, int offset, int length);
+
   /** The work of all updates so far, in units of about 50 ns. */
   long workUnits();
 

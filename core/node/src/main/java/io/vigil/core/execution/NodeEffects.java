@@ -80,6 +80,15 @@ public final class NodeEffects implements EffectSink, Effects {
   }
 
   @Override
+  public void expiryChanged(int database, byte[] key, int offset, int length) {
+    if (database == 0 && keyspace.hasIndexes()) {
+      keyspace.indexes().expiryChanged(key, offset, length);
+    }
+    localDeadlines.written(database, key, offset, length);
+    touched(database, key, offset, length);
+  }
+
+  @Override
   public void touched(int database, byte[] key, int offset, int length) {
     watches.touch(database, key, offset, length, this);
     if (!tracking.isIdle()) {

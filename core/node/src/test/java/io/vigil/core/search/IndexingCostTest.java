@@ -39,7 +39,7 @@ class IndexingCostTest {
     "1, HSET h a 2 b 2 c 2",
     "1, HSETEX h EX 9 FIELDS 2 a 2 b 2",
     "1, HSETEX h KEEPTTL FIELDS 2 a 2 b 2",
-    "1, HEXPIRE h 9 FIELDS 3 a b c",
+    "0, HEXPIRE h 9 FIELDS 3 a b c",
     "1, HGETDEL h FIELDS 3 a b c",
     "1, HDEL h x y z",
     "1, HGETEX h PERSIST FIELDS 3 x y z",
@@ -51,6 +51,23 @@ class IndexingCostTest {
     double once = work("HSET h a 3");
     assertThat(Math.round(work(command) / once)).isEqualTo(passes);
     tester.node().keyspace().verify();
+  }
+
+  @Test
+  void replayingKeptTtlsDoesNotIndexForEachField() {
+    CommandTester primary = new CommandTester("appendonly yes");
+    primary.run("FT.CREATE", "i", "SCHEMA", "t", "TEXT");
+    StringBuilder command = new StringBuilder("HSETEX h KEEPTTL FIELDS 21 t " + TEXT);
+    for (int i = 0; i < 20; i++) {
+      primary.run("HSETEX", "h", "EX", "" + (100 - i), "FIELDS", "1", "f" + i, "1");
+      command.append(" f").append(i).append(" 2");
+    }
+    primary.world().advanceMs(200);
+    assertThat(primary.text(command.toString().split(" "))).isEqualTo(":1\r\n");
+    CommandTester replayed = new CommandTester("appendonly yes", primary.disk().copy());
+    long once = work("HSET h a 3");
+    assertThat(replayed.node().keyspace().indexes().workUnits()).isBetween(once, 3 * once);
+    replayed.node().keyspace().verify();
   }
 
   @Test

@@ -677,6 +677,13 @@ public final class DataInvocation extends Invocation {
     modified(databaseIndex(), words.array(index), words.offset(index), words.length(index));
   }
 
+  /** As {@link #modified(int)}, when only the TTLs of fields have changed. */
+  public void expiryChanged(int index) {
+    Arguments words = arguments();
+    sink.expiryChanged(
+        databaseIndex(), words.array(index), words.offset(index), words.length(index));
+  }
+
   /** The key at argument {@code index} is unchanged, but WATCH and tracking must react. */
   public void touched(int index) {
     Arguments words = arguments();

@@ -13,6 +13,11 @@ public interface EffectSink extends Watches.Keys {
   /** A key was changed or removed. */
   void modified(int database, byte[] key, int offset, int length);
 
+  /** As {@link #modified}, when only TTLs have changed. */
+  default void expiryChanged(int database, byte[] key, int offset, int length) {
+    modified(database, key, offset, length);
+  }
+
   /** As {@link #modified} for clients, although the key is unchanged. */
   void touched(int database, byte[] key, int offset, int length);
 

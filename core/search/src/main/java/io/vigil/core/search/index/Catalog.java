@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -173,13 +174,23 @@ public final class Catalog implements KeyIndexes {
 
   @Override
   public void changed(byte[] key, int offset, int length) {
+    forEachCovering(key, offset, length, SearchIndex::update);
+  }
+
+  @Override
+  public void expiryChanged(byte[] key, int offset, int length) {
+    forEachCovering(key, offset, length, SearchIndex::updateExpiry);
+  }
+
+  private void forEachCovering(
+      byte[] key, int offset, int length, BiConsumer<SearchIndex, byte[]> update) {
     for (int n = prefixLengths.previousSetBit(length);
         n >= 0;
         n = prefixLengths.previousSetBit(n - 1)) {
       for (SearchIndex index :
           byPrefix.getOrDefault(new String(key, offset, n, ISO_8859_1), List.of())) {
         workUnits -= index.workUnits();
-        index.update(Arrays.copyOfRange(key, offset, offset + length));
+        update.accept(index, Arrays.copyOfRange(key, offset, offset + length));
         workUnits += index.workUnits();
       }
     }

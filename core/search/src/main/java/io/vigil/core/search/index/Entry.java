@@ -113,4 +113,10 @@ public final class Entry {
         && numberField(index) == other.numberField(index)
         && number(index) == other.number(index);
   }
+
+  /** The earliest expiry time of the key or a field; {@link Long#MAX_VALUE} without a TTL. */
+  long expiryMs() {
+    int last = numberCount() - 1;
+    return last >= 0 && numberField(last) == EXPIRY ? number(last) : Long.MAX_VALUE;
+  }
 }

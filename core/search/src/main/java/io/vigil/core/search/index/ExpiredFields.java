@@ -44,12 +44,8 @@ public final class ExpiredFields {
 
   /** 0 unless the document's earliest expiry time has passed. */
   private long recordIfDue(int document) {
-    Entry entry = index.documents.entry(document);
-    int last = entry.numberCount() - 1;
     boolean isDue =
-        last >= 0
-            && entry.numberField(last) == Entry.EXPIRY
-            && entry.number(last) < index.database().keyspace().wallMs();
+        index.documents.entry(document).expiryMs() < index.database().keyspace().wallMs();
     return isDue ? index.record(index.documents.key(document)) : 0;
   }
 }

@@ -221,6 +221,18 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
     }
   }
 
+  /**
+   * An entry has only the earliest expiry time, which most changes of a field's TTL leave as is.
+   */
+  void updateExpiry(byte[] key) {
+    int document = build.isComplete() ? documents.keys.find(key) : -1;
+    if (document < 0
+        || documents.entry(document).expiryMs()
+            != database().expiry().earliestDeadlineMs(record(key))) {
+      update(key);
+    }
+  }
+
   /** Brings a covered key up to date, which is idempotent. False if there is no memory for it. */
   boolean tryUpdate(byte[] key) {
     int document = documents.keys.find(key);

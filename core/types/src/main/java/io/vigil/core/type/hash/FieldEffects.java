@@ -9,9 +9,9 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.NotifyClass;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What a command has done to single fields, for events and for replicas.
@@ -99,7 +99,9 @@ final class FieldEffects {
     if (!changed.isEmpty()) {
       propagateDeadline(call, changed, deadlineMs);
       String event = deadlineMs == Database.NO_DEADLINE ? "hpersist" : "hexpire";
-      HashCommands.changed(call, event, changed.size());
+      call.expiryChanged(1);
+      call.event(NotifyClass.HASH, event, 1);
+      call.dirty(changed.size());
     }
     if (!removed.isEmpty() && !isThere) {
       call.event(NotifyClass.GENERIC, "del", 1);
@@ -111,7 +113,8 @@ final class FieldEffects {
    * they are told that these are still there.
    */
   static void propagateKept(DataInvocation call, long record, FieldArguments fields) {
-    Map<Long, List<byte[]>> byDeadline = new LinkedHashMap<>();
+    // Earliest first, so that a replica indexes the hash for only one of them.
+    Map<Long, List<byte[]>> byDeadline = new TreeMap<>();
     for (int i = fields.first(); i < fields.end(); i += fields.step()) {
       long deadlineMs = HashValues.of(call.database()).deadlineMs(record, call.arguments(), i);
       if (deadlineMs >= 0) {

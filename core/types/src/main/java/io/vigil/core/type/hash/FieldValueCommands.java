@@ -285,18 +285,14 @@ final class FieldValueCommands {
     }
     call.preventPropagation();
     call.alsoPropagate(effect.toArray(byte[][]::new));
-    call.event(NotifyClass.HASH, "hset", 1);
-    call.dirty(fields.count());
+    HashCommands.changed(call, "hset", fields.count());
     if (expiry instanceof Expiry.At at) {
       FieldEffects effects = new FieldEffects(call);
       for (int i = fields.first(); i < fields.end(); i += 2) {
         effects.changed(i);
       }
       effects.tell(at.deadlineMs, true);
-      return;
-    }
-    call.modified(1);
-    if (expiry instanceof Expiry.Kept) {
+    } else if (expiry instanceof Expiry.Kept) {
       FieldEffects.propagateKept(call, current, fields);
     }
   }
