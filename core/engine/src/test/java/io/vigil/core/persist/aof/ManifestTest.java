@@ -78,6 +78,8 @@ class ManifestTest {
         "file \\a seq 1 type b/          | 1 | File can't be a path, just a filename",
         "file a seq 1 type b size 0 parts 1/  | 1 | The sealed backup has no valid 'crc32c'",
         "file a seq 1 type b size 0 crc32c 0/ | 1 | The sealed backup has no valid 'parts'",
+        "file a seq 1 type b size 0 crc32c 0 parts 2/ | 0 | The manifest of the sealed backup is"
+            + " incomplete",
         "file a seq 1 type x/            | 1 | Unknown AOF file type",
         "file a\\b seq 1 type b/         | 1 | File can't be a path, just a filename",
         "file a seq 1 type b/file b seq 2 type b/ | 2 | Found duplicate base file information",

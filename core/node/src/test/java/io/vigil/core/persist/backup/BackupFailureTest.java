@@ -62,8 +62,11 @@ class BackupFailureTest {
 
   @Test
   void abortingAPendingBackupLeavesTheOtherSnapshotAlone() throws IOException {
-    node.runAlone("BGSAVE");
     node.runAlone("BACKUP", "START");
+    node.run("FLUSHALL");
+    assertThat(state()).isEqualTo("pending");
+    assertThat(node.disk.openFiles()).isEmpty();
+    node.runAlone("BGSAVE");
     node.run("BACKUP", "ABORT");
     assertFailed("aborted");
     assertThat(node.disk.exists("dump.rdb")).isTrue();

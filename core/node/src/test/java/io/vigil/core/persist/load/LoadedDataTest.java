@@ -9,13 +9,16 @@ import static io.vigil.core.node.StorageTester.POSITION;
 import static io.vigil.core.node.StorageTester.started;
 import static io.vigil.core.node.TestClient.encode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.RdbFiles;
 import io.vigil.core.node.StorageTester;
 import io.vigil.core.node.StrictDisk;
+import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.LoadState;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.rdb.RdbException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -230,5 +233,39 @@ class LoadedDataTest {
     node.disk.fail("append .*");
     node.run("DEBUG", "LOADAOF");
     assertThat(node.world.exitStatus()).isOne();
+  }
+
+  @Test
+  void skippingChecksumsAppliesToBothKindsOfFile() {
+    String damaged = withKey("saved").replace("saved", "sated");
+    for (String options : List.of("", AOF)) {
+      StorageTester node =
+          new StorageTester(options, Map.of("dump.rdb", damaged, "appendonly.aof", damaged));
+      node.persistence.skipsChecksums = true;
+      assertThat(node.load().get("key")).isEqualTo("sated");
+    }
+  }
+
+  @Test
+  void aTornTransactionLeavesThePositionExact() {
+    String file = withKey("v", POSITION) + encode("MULTI") + encode("DEL", "key");
+    assertThat(started(AOF, Map.of("appendonly.aof", file)).position).isEqualTo(POSITION);
+  }
+
+  @Test
+  void aDiscardedLoadReturnsItsMemory() {
+    StorageTester node = started("");
+    long before = node.node.keyspace().memory().usedBytes();
+    String file =
+        RdbFiles.of(
+            writer ->
+                List.of("whole", "torn")
+                    .forEach(key -> RdbFiles.list(writer, key, 200, "v".repeat(500))));
+    DataSet.Loading loading = node.data.loadBeside();
+    assertThatThrownBy(() -> RdbFiles.read(file.substring(0, file.length() - 100), loading))
+        .isInstanceOf(RdbException.class);
+    loading.discard();
+    node.node.keyspace().reclaimStep(Long.MAX_VALUE);
+    assertThat(node.node.keyspace().memory().usedBytes()).isEqualTo(before);
   }
 }

@@ -21,6 +21,7 @@ import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.session.Session;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -160,6 +161,7 @@ class RestoreCommandsTest {
     assertThat(node.run("RESTORE-BATCH", "key", entry(TEXT, node.world.wallMs() + 5000), "b", good))
         .isEqualTo("+OK");
     assertThat(node.data.size()).isEqualTo(2).isEqualTo(node.persistence.state().changes);
+    assertThat(node.disk.text(INCREMENT)).doesNotContain("RESTORE-BATCH");
     assertALaterReplayAgrees();
   }
 
@@ -241,7 +243,9 @@ class RestoreCommandsTest {
             });
     serialized.writeTo(parts::write);
     parts.finish(key);
-    assertThat(node.run("DUMP", "key")).isEqualTo(node.run("DUMP", "source"));
+    assertThat(node.run("DUMP", "key"))
+        .isEqualTo(node.run("DUMP", "source"))
+        .hasSizeGreaterThan(bytes);
     assertThat(node.data.size()).isEqualTo(2);
     assertThat(node.disk.text(INCREMENT).split("RESTORE-PARTS", -1)).hasSize(2);
     assertALaterReplayAgrees();
@@ -284,5 +288,33 @@ class RestoreCommandsTest {
   private long usedBytes() {
     node.node.keyspace().reclaimStep(Long.MAX_VALUE);
     return node.node.keyspace().memory().usedBytes();
+  }
+
+  @Test
+  void aPayloadThatIsNotStoredReturnsItsMemory() {
+    long before = usedBytes();
+    for (int announced : new int[] {200, 201}) {
+      String list =
+          payload(
+              out -> {
+                out.octet(1);
+                out.length(announced);
+                Collections.nCopies(200, "v".repeat(500)).forEach(out::string);
+              });
+      assertThat(node.run("RESTORE", "expired", "1", list, "ABSTTL"))
+          .startsWith(announced == 200 ? "+OK" : "-ERR Bad data");
+      assertThat(usedBytes()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void onlyAPrimaryMayOmitTheChecksum() {
+    String body = TEXT.substring(0, TEXT.length() - 8);
+    node.run("RESTORE", "of a client", "0", body + "\0".repeat(8));
+    node.session.becomePrimary(() -> {});
+    node.run("RESTORE", "omitted", "0", body + "\0".repeat(8));
+    node.run("RESTORE", "wrong", "0", body + "\1".repeat(8));
+    assertThat(Stream.of("of a client", "omitted", "wrong").map(node::get))
+        .containsExactly(null, "12", null);
   }
 }

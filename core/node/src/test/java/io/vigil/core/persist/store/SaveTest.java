@@ -8,7 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.RdbFiles;
 import io.vigil.core.node.StorageTester;
+import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -212,5 +216,39 @@ class SaveTest {
             "", Map.of("dump.rdb", new String(persistence.fileWithoutKeys(functions), ISO_8859_1)));
     assertThat(reader.data.isEmpty()).isTrue();
     assertThat(reader.run("FCALL", "f", "0")).startsWith(functions ? ":1" : "-ERR");
+  }
+
+  @Test
+  void eachDatabaseIsAnnouncedOnceWithItsSize() throws RdbException {
+    node.run("MSET", "a", "1", "b", "2");
+    node.run("SELECT", "15");
+    node.run("SETEX", "c", "100", "3");
+    node.run("SAVE");
+    List<String> sizes = new ArrayList<>();
+    RdbFiles.read(
+        saved(),
+        new RdbVisitor() {
+          @Override
+          public void sizes(int database, long keys, long expires) {
+            sizes.add("db" + database + ":keys=" + keys + ",expires=" + expires);
+          }
+
+          @Override
+          public ValueVisitor entry(RdbEntry entry) {
+            assertThat(List.of(entry.idleSeconds(), (long) entry.frequency()))
+                .as("no policy needs them")
+                .containsOnly(RdbEntry.NONE);
+            return ValueVisitor.SKIP;
+          }
+        });
+    assertThat(sizes).containsExactly("db0:keys=2,expires=0", "db15:keys=1,expires=1");
+  }
+
+  @Test
+  void evenAnEmptyFileIsPutInPlaceDurably() throws IOException {
+    node.disk.createDirectory("directory");
+    new FileTarget(node.disk, "temp-1", "directory/file").finish();
+    assertThat(node.disk.afterPowerCut()).containsEntry("directory/file", "");
+    assertThat(FileTarget.directoryOf("/file")).isEqualTo("/");
   }
 }

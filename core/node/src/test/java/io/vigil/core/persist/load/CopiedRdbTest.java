@@ -1,0 +1,186 @@
+package io.vigil.core.persist.load;
+
+import static io.vigil.core.node.RdbFiles.withKey;
+import static io.vigil.core.node.StorageTester.AOF;
+import static io.vigil.core.node.StorageTester.POSITION;
+import static io.vigil.core.node.StorageTester.started;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.node.RdbFiles;
+import io.vigil.core.node.StorageTester;
+import io.vigil.core.node.StrictDisk;
+import io.vigil.core.persist.load.DataLoader.Origin;
+import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A start tells the RDB file that the node saved from one that somebody has put in its place. */
+class CopiedRdbTest {
+  private static final String RECORD = "dump.rdb.saved";
+  private static final String NOTICED = "is not the file that this node last wrote";
+  private static final String REPLACES = "It replaces the other nodes' data";
+  private static final Position TAKEN = POSITION.with(Position.RECORDED, true);
+
+  private final StrictDisk disk = new StrictDisk();
+  private long elapsedMs;
+  private boolean replica;
+  private boolean voter;
+
+  private StorageTester start() {
+    StorageTester node = new StorageTester("", disk, 1 << 30);
+    node.world.passMs(elapsedMs);
+    disk.nowMs = node.world.wallMs();
+    node.replica = replica;
+    node.voter = voter;
+    return node.load();
+  }
+
+  private void saveUnderSentinels() {
+    disk.put("dump.rdb.member", "");
+    start().run("SAVE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true", "false, false"})
+  void aCopyOnAPrimaryIsOneRestoreForTenMinutes(boolean watched, boolean takenUnderSentinels) {
+    if (watched) {
+      saveUnderSentinels();
+    }
+    disk.put("dump.rdb", withKey("copy", TAKEN.with(Position.MANAGED, takenUnderSentinels)));
+    StorageTester node = start();
+    RestoreId id = node.position.restore();
+    assertThat(id.timeMs()).isEqualTo(node.world.wallMs());
+    assertThat(node.origin).isEqualTo(Origin.COPY);
+    assertThat(node.position.group()).isEmpty();
+    assertThat(node.position.offset()).isZero();
+    assertThat(node.position.has(Position.SYNCED)).isTrue();
+    assertThat(node.position.has(Position.MANAGED))
+        .isEqualTo(node.log().contains(REPLACES))
+        .isEqualTo(watched || takenUnderSentinels);
+    elapsedMs = 599_999;
+    replica = true;
+    assertThat(start().position).isEqualTo(node.position.with(Position.MANAGED, watched));
+    elapsedMs++;
+    replica = false;
+    node = start();
+    assertThat(node.origin).isEqualTo(Origin.OWN_FILES);
+    assertThat(node.position.restore()).isEqualTo(RestoreId.NONE);
+    assertThat(node.log()).doesNotContain(NOTICED);
+  }
+
+  @Test
+  void aCopyOnAReplicaOnlySparesItAFullSync() {
+    saveUnderSentinels();
+    replica = true;
+    Map.of(
+            withKey("v", TAKEN),
+            TAKEN.offset(),
+            withKey("v", TAKEN.with(Position.EXACT, false)),
+            0L,
+            withKey("v"),
+            0L)
+        .forEach(
+            (file, offset) -> {
+              disk.put("dump.rdb", file);
+              StorageTester node = start();
+              assertThat(node.origin).isEqualTo(Origin.COPY);
+              assertThat(node.position.offset()).isEqualTo(offset);
+              assertThat(node.position.has(Position.SYNCED)).isFalse();
+              assertThat(node.log()).contains("This node is a replica");
+            });
+    disk.put("dump.rdb.handover", "");
+    disk.put("dump.rdb", withKey("on the former primary"));
+    assertThat(start().log()).contains(REPLACES);
+  }
+
+  @Test
+  void aCopyOnAVoterRestoresNothing() {
+    voter = true;
+    disk.put("dump.rdb", withKey("own", TAKEN));
+    assertThat(start().origin).isEqualTo(Origin.OWN_FILES);
+    disk.put("dump.rdb", withKey("copy", TAKEN.withRestore(new RestoreId(1, 2, true))));
+    assertThat(start().position).isEqualTo(POSITION);
+    disk.put("dump.rdb", withKey("of Redis"));
+    StorageTester node = start();
+    assertThat(node.origin).isEqualTo(Origin.COPY);
+    assertThat(node.log()).contains(CopiedFile.ON_VOTER);
+  }
+
+  @Test
+  void aLoneServerAdoptsAnyFile() {
+    disk.put("dump.rdb", withKey("of Redis"));
+    StorageTester node = start();
+    assertThat(node.origin).isEqualTo(Origin.UNKNOWN_FILE);
+    assertThat(node.log()).contains("has no record");
+    assertThat(node.persistence.state().fileMayBeForeign).isFalse();
+    assertThat(start().log()).doesNotContain("has no record");
+    disk.put("dump.rdb", withKey("copy", TAKEN));
+    assertThat(start().origin).isEqualTo(Origin.OWN_FILES);
+    disk.put("dump.rdb.member", "");
+    assertThat(start().origin).isEqualTo(Origin.OWN_FILES);
+  }
+
+  @Test
+  void aDamagedRecordIsNoEvidenceAndIsWrittenAgain() {
+    saveUnderSentinels();
+    for (String damaged : List.of("junk", "0" + disk.text(RECORD))) {
+      disk.put(RECORD, damaged);
+      StorageTester node = start();
+      assertThat(node.origin).isEqualTo(Origin.OWN_FILES);
+      assertThat(node.persistence.state().fileMayBeForeign).isTrue();
+      assertThat(start().persistence.state().fileMayBeForeign).isFalse();
+    }
+  }
+
+  @Test
+  void theLastSaveIsACopyIfItIsPutBackLater() {
+    saveUnderSentinels();
+    disk.nowMs += 5000;
+    disk.put("dump.rdb", disk.text("dump.rdb"));
+    StorageTester node = start();
+    assertThat(node.origin).isEqualTo(Origin.COPY);
+    elapsedMs = 1000;
+    assertThat(start().position).as("a time in the future counts once").isEqualTo(node.position);
+  }
+
+  @Test
+  void filesThatDifferOnlyFarFromTheirStartAreToldApart() {
+    disk.put("dump.rdb.member", "");
+    disk.put("dump.rdb", withKey("v".repeat(20_000) + 1));
+    start();
+    disk.put("dump.rdb", withKey("v".repeat(20_000) + 2));
+    assertThat(start().origin).isEqualTo(Origin.COPY);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, COPY", "0, OWN_FILES"})
+  void aFileOfAnEarlierReleaseIsOwnUnlessItPrecedesTheRecord(int laterSeconds, Origin expected) {
+    StorageTester node = start();
+    node.loader.damagedFiles().recordManaged(true);
+    node.world.runTurns();
+    disk.put(
+        "dump.rdb",
+        RdbFiles.of(
+            writer -> {
+              writer.aux("redis-ver", "7.2.4");
+              writer.aux("ctime", "" + (disk.nowMs / 1000 + laterSeconds));
+              writer.aux(Position.RDB_FIELD, POSITION.with(Position.MANAGED, true).encode());
+            }));
+    assertThat(start().origin).isEqualTo(expected);
+  }
+
+  @Test
+  void aCopyBesideAnAofIsReportedAndNotLoaded() {
+    StorageTester node = started(AOF);
+    node.disk.put("dump.rdb", withKey("copy"));
+    node = started(AOF, node.disk.files());
+    assertThat(node.log()).contains(CopiedFile.BESIDE_AOF);
+    assertThat(node.origin).isEqualTo(Origin.OWN_FILES);
+    node.run("SAVE");
+    assertThat(started(AOF, node.disk.afterPowerCut()).log()).doesNotContain(NOTICED);
+  }
+}
