@@ -42,7 +42,7 @@ record MessageDispatcher(
     if (sender != null && sender.isPeer()) {
       claims.learnEpochs(sender, header);
       sender.progress(header.offset(), header.marks());
-      failover.heard(sender, message);
+      failover.heard(link, sender, message);
       greetings.heard(sender, link);
     }
     if (!message.type().isGreeting() && !isOther(sender)) {

@@ -81,6 +81,9 @@ public record BusMessage(Type type, Header header, Body body) {
   /** The sender is a member of a shard with {@code vigil-consistency strong}. */
   public static final int STRONG = 1 << 22;
 
+  /** The sender is a replica that has begun no manual failover since its start. */
+  public static final int NO_HANDOVER = 1 << 23;
+
   /**
    * Who speaks, and how it is.
    *

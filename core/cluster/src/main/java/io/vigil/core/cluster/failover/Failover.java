@@ -152,11 +152,15 @@ public final class Failover implements MembershipListener {
   // ---- incoming messages
 
   /** Called for each message of a peer. */
-  public void heard(ClusterNode sender, BusMessage message) {
+  public void heard(BusLink link, ClusterNode sender, BusMessage message) {
     if (context.myself().primary() == sender && message.header().has(BusMessage.PAUSED)) {
       handover.stoppedAt(message.header().offset());
     }
     elections.heard(sender, message);
+    // Only on its current link is that ordered with the replica's later requests.
+    if (message.header().has(BusMessage.NO_HANDOVER) && link == bus.inbound(sender)) {
+      handover.disowned(sender);
+    }
   }
 
   public void pinged(ClusterNode sender, Header header) {

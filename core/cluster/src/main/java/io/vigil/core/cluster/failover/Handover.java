@@ -62,6 +62,11 @@ final class Handover {
   private boolean ready;
   private boolean forced;
   private BusLink requestLink;
+  private boolean everBegun;
+
+  // At the replica: which primary it last sent NO_HANDOVER, and when.
+  private ClusterNode released;
+  private long releasedMs;
 
   Handover(ClusterContext context, Failover failover) {
     this.context = context;
@@ -112,6 +117,7 @@ final class Handover {
 
   /** This replica is to take over; {@code forced} without asking the primary to stop. */
   void begin(boolean forced) {
+    everBegun = true;
     deadlineMs = context.nowMs() + context.settings().clusterManualFailoverTimeoutMs.get();
     attempt(forced);
   }
@@ -146,7 +152,16 @@ final class Handover {
 
   /** The primary has stopped at {@code offset}. */
   void stoppedAt(long offset) {
-    if (!isActive() || ready || lastOffset != -1) {
+    ClusterNode primary = context.myself().primary();
+    if (!everBegun && primary.has(BusMessage.READS_POSITION)) {
+      // The primary may be waiting for this node's previous process.
+      released = primary;
+      releasedMs = context.nowMs();
+      failover.gossip.greet(
+          failover.bus.outbound(primary), BusMessage.Type.PONG, BusMessage.NO_HANDOVER);
+    }
+    boolean mayHaveResumed = primary == released && context.nowMs() - releasedMs < RETRY_DELAY_MS;
+    if (!isActive() || ready || lastOffset != -1 || mayHaveResumed) {
       return;
     }
     lastOffset = offset;
@@ -180,9 +195,24 @@ final class Handover {
     context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     context.log().warning("Manual failover requested by replica " + replica + ".");
     if (hasPaused()) {
-      failover.gossip.greet(link, BusMessage.Type.PING);
+      announcePause(link);
     } else {
       announceOncePaused(replica);
+    }
+  }
+
+  /** The other primaries then ping this shard's nodes more often. */
+  private void announcePause(BusLink toSuccessor) {
+    failover.gossip.greet(toSuccessor, BusMessage.Type.PING);
+    failover.gossip.announce(context.map().primaries());
+  }
+
+  /** A successor that has restarted as a replica has saved no win, and counts no old vote. */
+  void disowned(ClusterNode replica) {
+    if (replica == successor) {
+      context.log().warning("Manual failover aborted: the replica has restarted.");
+      failover.elections.forget(replica);
+      end();
     }
   }
 
@@ -194,7 +224,7 @@ final class Handover {
   private void announceOncePaused(ClusterNode replica) {
     BusLink link = successor == replica ? failover.bus.outbound(replica) : null;
     if (link != null && hasPaused()) {
-      failover.gossip.greet(link, BusMessage.Type.PING);
+      announcePause(link);
     } else if (link != null && isActive()) {
       context.schedule(1, () -> announceOncePaused(replica));
     }

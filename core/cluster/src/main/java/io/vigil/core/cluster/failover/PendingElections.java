@@ -61,7 +61,9 @@ final class PendingElections {
     }
   }
 
-  /** {@code replica} starts a manual failover, so it has not won any earlier election. */
+  /**
+   * {@code replica} starts or disowns a manual failover, so it has not won any earlier election.
+   */
   void forget(ClusterNode replica) {
     deadlines.remove(replica);
   }

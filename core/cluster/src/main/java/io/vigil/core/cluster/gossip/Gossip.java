@@ -72,6 +72,10 @@ public final class Gossip {
 
   /** Sends a ping, a pong or a meet; nothing where there is no link. */
   public void greet(BusLink link, Type type) {
+    greet(link, type, 0);
+  }
+
+  public void greet(BusLink link, Type type, int extraMarks) {
     if (link == null) {
       return;
     }
@@ -81,7 +85,7 @@ public final class Gossip {
     }
     Greeting greeting = new Greeting(rumours(), extensions(link.node()));
     int marks = listener.get().isFencedFor(link.node()) ? MARKS | BusMessage.FENCED : MARKS;
-    bus.send(link, outbox.message(type, marks, greeting));
+    bus.send(link, outbox.message(type, marks | extraMarks, greeting));
   }
 
   /** Sends a pong that nobody asked for: something about this node is new. */

@@ -3,6 +3,7 @@ package io.vigil.core.cluster.gossip;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusLink;
+import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.bus.BusMessage.Type;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
@@ -26,6 +27,7 @@ public final class Heartbeat {
 
   private static final int PRIMARY_PING_MS = 1000;
   private static final int PING_SPACING_MS = 25;
+  private static final int HANDOVER_PING_MS = 250;
 
   private final ClusterContext context;
   private final Bus bus;
@@ -137,7 +139,17 @@ public final class Heartbeat {
     boolean bothVote = node.slotCount() > 0 && context.myself().slotCount() > 0;
     long intervalMs = Math.max(PRIMARY_PING_MS, (long) PING_SPACING_MS * context.map().count());
     return nowMs - node.pongReceivedMs() > context.timeoutMs() / 2
-        || (bothVote && nowMs - node.dataReceivedMs() > intervalMs);
+        || (bothVote && nowMs - node.dataReceivedMs() > intervalMs)
+        || (watchesHandover(node) && nowMs - node.dataReceivedMs() > HANDOVER_PING_MS);
+  }
+
+  /** A shard takes no writes during a manual failover, so the voters watch all of its nodes. */
+  private boolean watchesHandover(ClusterNode node) {
+    ClusterNode primary = node.shardPrimary();
+    return context.myself().slotCount() > 0
+        && primary != null
+        && primary.has(BusMessage.PAUSED)
+        && !primary.isDoubted();
   }
 
   /** Pings a node, or wonders why it does not answer; true when it is suspected now. */
