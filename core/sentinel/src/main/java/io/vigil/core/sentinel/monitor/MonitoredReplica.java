@@ -8,6 +8,9 @@ import java.util.Objects;
 
 /** A replica of a monitored primary, or the instance that is being promoted in its place. */
 public final class MonitoredReplica extends DataNode {
+  /** Time for a leader's order to show in a replica's INFO. */
+  private static final long ORDER_MS = 500;
+
   private final MonitoredPrimary primary;
 
   /** How far this replica is on its way to the new primary during a failover. */
@@ -21,6 +24,7 @@ public final class MonitoredReplica extends DataNode {
   private Reconfiguration reconfiguration = Reconfiguration.NONE;
   private long broughtBackMs = Long.MIN_VALUE / 2;
   private long reconfigurationSentMs;
+  private String reconfiguredRunId;
 
   private long lostElectionMs = Long.MIN_VALUE / 2;
 
@@ -29,6 +33,7 @@ public final class MonitoredReplica extends DataNode {
   int reportedPrimaryPort;
   private long reportedPrimarySinceMs;
   private boolean wasReplica;
+  private boolean hasFollowedPrimary;
   boolean linkUp;
   int priority = 100;
   long offset;
@@ -91,7 +96,9 @@ public final class MonitoredReplica extends DataNode {
   @Override
   long infoPeriodMs() {
     long calmMs = sentinel.timings().infoPeriodMs();
-    if (primary.failover.isAwaiting(this)) {
+    boolean mayNeedOrder =
+        isLeftBehind() && sentinel.nowMs() - reportedPrimarySinceMs < 4 * ORDER_MS;
+    if (primary.failover.isAwaiting(this) || mayNeedOrder) {
       return Math.min(calmMs, 100);
     }
     boolean watchClosely =
@@ -221,6 +228,7 @@ public final class MonitoredReplica extends DataNode {
       return;
     }
     wasReplica = true;
+    hasFollowedPrimary |= follows(primary.address);
     if (!follows(primary.address)) {
       redirectWhenAstray(nowMs);
     } else if (fenceEpoch != 0
@@ -283,10 +291,33 @@ public final class MonitoredReplica extends DataNode {
     }
   }
 
+  /** It has missed a failover, unlike a replica that the operator has pointed elsewhere since. */
+  private boolean isLeftBehind() {
+    return wasReplica
+        && !hasFollowedPrimary
+        && report.knowsPositions()
+        && primary.formerPrimaries.contains(
+            new Address(String.valueOf(reportedPrimaryHost), reportedPrimaryPort));
+  }
+
+  /** Its data come from the primary anyway, so a direct link can lose none. */
+  private boolean isChained() {
+    return primary.replicas().stream()
+        .anyMatch(
+            via ->
+                follows(via.address)
+                    && via.linkUp
+                    && !via.reportedPrimary
+                    && via.follows(primary.address));
+  }
+
   private void redirectWhenAstray(long nowMs) {
     long againMs = primary.options.failoverTimeoutMs();
     // The wait is for a leader that reconfigures the replicas one by one.
     long patienceMs = primary.failover.isLeaderless() ? 0 : againMs;
+    if (isLeftBehind() && isChained()) {
+      patienceMs = Math.min(patienceMs, ORDER_MS);
+    }
     if (bringBack(reportedPrimarySinceMs, patienceMs, againMs, nowMs)) {
       sentinel.events().notice("+fix-slave-config", this, "");
     }
@@ -329,6 +360,12 @@ public final class MonitoredReplica extends DataNode {
     if (target == null) {
       return;
     }
+    if (isReconfiguring()
+        && !follows(target.address)
+        && !Objects.equals(runId, reconfiguredRunId)) {
+      reconfiguration = Reconfiguration.NONE; // The order was lost in a restart.
+      primary.step();
+    }
     if (reconfiguration == Reconfiguration.SENT && follows(target.address)) {
       reconfiguration = Reconfiguration.IN_PROGRESS;
       sentinel.events().notice("+slave-reconf-inprog", this, "");
@@ -353,6 +390,7 @@ public final class MonitoredReplica extends DataNode {
     }
     reconfiguration = Reconfiguration.SENT;
     reconfigurationSentMs = nowMs;
+    reconfiguredRunId = runId;
     sentinel.events().notice(event, this, "");
     return true;
   }
