@@ -129,7 +129,7 @@ final class RivalGroupsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void withAnotherListAMinorityStopsAndAMajorityWarns(boolean majority) {
+  void withAnotherListAnEmptyGroupStops(boolean majority) {
     formAndStop(3, "own");
     List<SimMachine> old = group.others(first);
     String line =
@@ -141,14 +141,90 @@ final class RivalGroupsTest {
       group.add(line);
       scenario.await("a second voter", 10_000, () -> first.info("vigil_voters").equals("2"));
     }
-    old.forEach(SimMachine::start);
-    scenario.run(10_000);
-    assertThat(serves(first)).isEqualTo(majority);
-    if (majority) {
-      for (SimMachine primary : List.of(first, OneLineGroup.primaryOf(old))) {
-        assertThat(primary.log()).filteredOn(each -> each.contains("stop one group")).hasSize(1);
-      }
+    startAndExpectOnePrimary(group.nodes());
+    assertThat(first.call("GET", KEY)).contains("another group");
+  }
+
+  /** Restores the backup on {@code first}, and starts the listed nodes that are new. */
+  private void rebuildAs(String numbers) {
+    String line = "vigil-group" + numbers.replaceAll("\\d", " node$0.sim:6379") + "\n";
+    first.config("protected-mode no\n" + line);
+    preload();
+    force(0);
+    while (numbers.contains("" + (group.nodes().size() + 1))) {
+      group.add(line);
     }
+    scenario.run(5_000);
+    assertThat(first.info("vigil_voters")).isNotEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"own,false", "redis,true"})
+  void aRebuiltGroupStopsWhenItsFoundersFormerPeersReturn(String source, boolean restarts) {
+    formAndStop(3, source);
+    List<SimMachine> old = group.others(first);
+    rebuildAs((group.nodes().indexOf(first) + 1) + "45");
+    if (restarts) {
+      group.awaitSuccessor(first.kill(), 10_000);
+      first.start();
+      group.awaitWhole();
+    }
+    startAndExpectOnePrimary(group.nodes());
+    assertThat(first.call("GET", KEY)).contains("another group");
+
+    old.forEach(SimMachine::kill);
+    scenario.run(2_000);
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    assertThat(group.awaitWhole().primary().call("GET", KEY)).isEqualTo("new");
+  }
+
+  @Test
+  void aRebuiltGroupStopsForTheGroupThatWroteItsFile() {
+    formAndStop(3, "own");
+    List<SimMachine> nodes = new ArrayList<>(group.others(first));
+    first = group.add("").kill().wipe();
+    rebuildAs((group.nodes().indexOf(nodes.getFirst()) + 1) + "45");
+    nodes.addAll(group.nodes().subList(3, 5));
+    startAndExpectOnePrimary(nodes);
+    assertThat(first.call("GET", KEY)).contains("another group");
+  }
+
+  @Test
+  void formerPeersThatARebuiltGroupListsStillGiveWay() {
+    formAndStop(3, "redis");
+    int index = group.nodes().indexOf(first);
+    rebuildAs((index + 1) + "4" + ((index + 1) % 3 + 1));
+    startAndExpectOnePrimary(group.nodes());
+    assertThat(first.call("GET", KEY)).isEqualTo("new");
+  }
+
+  @Test
+  void aRebuiltGroupOutlastsAReusedAddress() {
+    formAndStop(3, "own");
+    rebuildAs((group.nodes().indexOf(first) + 1) + "45");
+    scenario.partition(List.of(group.node(4)), List.of(group.node(3)), 5_000);
+    reuseAddressOf(group.node(4).kill());
+    assertThat(first.call("GET", KEY)).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void besideARunningGroupOrAfterADayBothServeAndWarn(boolean running) {
+    formAndStop(3, "redis");
+    List<SimMachine> old = group.others(first);
+    if (running) {
+      old.forEach(SimMachine::start);
+      scenario.run(5_000);
+    }
+    rebuildAs((group.nodes().indexOf(first) + 1) + "45");
+    if (!running) {
+      group.nodes().forEach(node -> node.jumpClock(Duration.ofDays(2).toMillis()));
+      old.forEach(SimMachine::start);
+    }
+    scenario.run(10_000);
+    assertThat(first.call("GET", KEY)).isEqualTo("new");
+    assertThat(old.getFirst().call("GET", KEY)).isEqualTo("old");
+    assertThat(first.log()).anyMatch(line -> line.contains("stop one group"));
   }
 
   @Test

@@ -280,6 +280,12 @@ final class GroupManager implements Manager {
   }
 
   @Override
+  public boolean hasOtherList(Status peer) {
+    Heartbeat said = group.roster.heartbeatOf(peer);
+    return said != null && !said.listDigest().equals(group.founding.listDigest());
+  }
+
+  @Override
   public boolean replied(Address from, Status reply) {
     group.roster.reported(from, reply);
     return group.identities.replied(from, reply) && accepts(reply);

@@ -96,7 +96,7 @@ public final class ConsensusRequests {
     if (obeys && !node.confirmation.isNeededFor(in.session().identity())) {
       node.forced.heard(sender);
     }
-    node.rivals.askedBy(sender);
+    node.rivals.askedBy(sender, in.session().identity().mayActAsSentinel());
     if (!obeys || in.count() == 3 || !in.text(4).equals(own.id()) || !sender.isRelatedTo(own)) {
       reply(in, sender);
     } else if (wantsState) {

@@ -118,7 +118,9 @@ final class Formation {
             : "It has no data, so nodes that have those of an earlier group will not join it. It"
                 + " stops if they elect a primary. Start them only with empty data directories.";
     node.env.log().warning("This node remembers no group, so it starts a new one. " + peers);
-    return node.env.entropy().nextId();
+    String group = node.env.entropy().nextId();
+    node.rivals.founding(group, backupView.group());
+    return group;
   }
 
   Snapshot snapshot() {

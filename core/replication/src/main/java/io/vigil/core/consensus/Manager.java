@@ -147,6 +147,11 @@ public interface Manager {
     return peer.has(Status.LEADING) || peer.has(Status.REQUESTING);
   }
 
+  /** True if that node lists other members, so that its majority need not overlap this one's. */
+  default boolean hasOtherList(Status peer) {
+    return false;
+  }
+
   /** A peer has replied. False if this node must neither copy from it nor count it. */
   default boolean replied(Address from, Status reply) {
     return true;
