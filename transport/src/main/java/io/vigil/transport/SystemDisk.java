@@ -102,7 +102,8 @@ public final class SystemDisk implements Disk, Closeable {
       long modified = file.lastModifiedTime().to(TimeUnit.NANOSECONDS);
       return file.fileKey() == null
           ? FileStatus.UNKNOWN
-          : new FileStatus(file.fileKey(), file.size(), modified);
+          : new FileStatus(
+              file.fileKey(), file.size(), modified, file.creationTime().to(TimeUnit.NANOSECONDS));
     } catch (IOException e) {
       boolean missing = e instanceof NoSuchFileException;
       for (Path above = path(path).getParent();

@@ -210,7 +210,7 @@ final class CopiedFileTest {
     byte[] file = asOfEarlierRelease(backup(scenario, "own", other));
     first.kill().wipe().disk().install("dump.rdb", file);
     scenario.run(downMs);
-    first.start();
+    assertNeverServed(first.start());
     assertAllHold("mistake");
     assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
   }
@@ -307,16 +307,36 @@ final class CopiedFileTest {
     assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
   }
 
-  @Test
-  void aPlainReplicaWarnsThatItWillNotLast() {
-    first = scenario.server("10.0.0.1");
+  @ParameterizedTest
+  @CsvSource({"vigil,0", "redis,0", "redis,7000"})
+  void aPlainReplicaServesItOnlyWithoutItsPrimary(String source, long ranMs) {
+    first = scenario.server("10.0.0.1", "repl-diskless-sync-delay 5");
     first.require("SET", KEY, "current");
     SimMachine replica = scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379");
-    replica.kill().disk().install("dump.rdb", backup(scenario, "vigil", null));
-    replica.start();
-    scenario.run(10_000);
-    assertThat(replica.log()).anyMatch(line -> line.contains(COMMAND));
+    scenario.run(ranMs);
+    backup = backup(scenario, source, null);
+    replica.kill().disk().install("dump.rdb", backup);
+    assertThat(replica.start().call("GET", KEY)).startsWith("LOADING");
+    assertNeverServed(replica);
     assertThat(replica.call("GET", KEY)).isEqualTo("current");
+
+    first.kill();
+    replica.kill().disk().install("dump.rdb", backup);
+    replica.start();
+    scenario.run(50);
+    assertThat(replica.call("GET", KEY)).isEqualTo("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"redis,0,0", "redis,0,30000", "vigil,0,0", "redis,1,0"})
+  void inAnEmptiedDirectoryBesideRunningNodesItIsNeverServed(
+      String source, int index, long downMs) {
+    form(false, source, "repl-diskless-sync-delay 3");
+    SimMachine node = nodes.get(index).kill().wipe();
+    scenario.run(downMs);
+    node.disk().install("dump.rdb", backup);
+    assertNeverServed(node.start());
+    assertAllHold("mistake");
   }
 
   @ParameterizedTest

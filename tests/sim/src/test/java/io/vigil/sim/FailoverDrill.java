@@ -41,6 +41,13 @@ final class FailoverDrill {
     SUCCESSOR_AND_SENTINEL
   }
 
+  enum Stop {
+    KILL,
+    TERMINATE,
+    SILENCE,
+    RESTART
+  }
+
   /** What an undisturbed failover does: when any process acts, and which node takes over. */
   record Course(List<Long> stepsMs, int successor) {}
 
@@ -168,6 +175,15 @@ final class FailoverDrill {
       case SUCCESSOR_AND_SENTINEL ->
           sentinels == null ? List.of() : List.of(successor, managers.getFirst());
     };
+  }
+
+  void stop(SimMachine machine, Stop how) {
+    switch (how) {
+      case KILL -> machine.kill();
+      case TERMINATE -> machine.terminate();
+      case SILENCE -> silence(machine);
+      case RESTART -> scenario.after(700, machine.kill()::start);
+    }
   }
 
   /** As when a machine loses power: no connection is closed. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.sim.FailoverDrill.Course;
 import io.vigil.sim.FailoverDrill.Mode;
 import io.vigil.sim.FailoverDrill.Party;
+import io.vigil.sim.FailoverDrill.Stop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -148,24 +149,101 @@ final class InterruptedFailoverTest {
     assertThat(drill.problemAtLimit()).isNull();
   }
 
-  /** Each step gives two cases, SIGKILL and SIGTERM; every {@code stride}th case runs. */
+  @Tag("extended")
+  @ParameterizedTest
+  @CsvSource({
+    "CLUSTER, SUCCESSOR, SILENCE, 15000",
+    "CLUSTER, PRIMARY, SILENCE, 15000",
+    "CLUSTER, SUCCESSOR, RESTART, 1500",
+    "CLUSTER_WITH_ONE_REPLICA, SUCCESSOR, RESTART, 1500",
+    "CLUSTER_STRONG, SUCCESSOR, RESTART, 1500",
+    "SENTINEL, OTHER_REPLICA, RESTART, 1000",
+    "FAILOVER_UNDER_SENTINEL, OTHER_REPLICA, RESTART, 1000"
+  })
+  void aNodeGoesSilentOrRestarts(Mode mode, Party party, Stop how, long timeoutMs) {
+    assertThat(problems(mode, timeoutMs, 1, List.of(how), party)).isEmpty();
+  }
+
+  /** Plain replication, at the moment when the successor has been promoted but not yet heard. */
+  private static FailoverDrill withReplyInFlight() {
+    FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000, 40);
+    drill.order();
+    drill.scenario.awaitLog("MASTER MODE enabled", 2_000);
+    return drill;
+  }
+
+  @Test
+  void aRestartedPrimaryFollowsASuccessorThatHasTakenOver() {
+    FailoverDrill drill = withReplyInFlight();
+    SimClient writer = drill.primary().kill().start().connect().send("SET", "lock", "1");
+    assertThat(drill.problemAtLimit()).isNull();
+    assertThat(SimClient.text(writer.read(0))).contains("READONLY");
+    assertThat(drill.primary().disk().exists("dump.rdb.successor")).isFalse();
+  }
+
+  @Test
+  void aRestartedPrimaryLeadsAgainIfItsSuccessorWasNeverAsked() {
+    FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000, 40);
+    SimMachine old = drill.primary();
+    old.require("SAVE");
+    drill.order();
+    drill.scenario.await("the record", 2_000, () -> old.disk().exists("dump.rdb.successor"));
+    old.kill().start();
+    assertThat(drill.problemAtLimit()).isNull();
+    assertThat(old.isPrimary()).isTrue();
+  }
+
+  @Test
+  void aLostReplyMakesNoSecondPrimary() {
+    FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000, 40);
+    SimMachine successor = drill.scenario.machineAt("10.0.0.2");
+    drill.primary().require("CONFIG", "SET", "repl-timeout", "3");
+    drill.order();
+    drill.scenario.awaitLog("Trying a partial resynchronization", 2_000);
+    successor.pause(6_000);
+    drill.scenario.run(6_000);
+    assertThat(drill.problemAtLimit()).isNull();
+    assertThat(successor.isPrimary()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FAILOVER ABORT", "REPLICAOF NO ONE"})
+  void onlyTheOperatorCanRuleOutASilentSuccessor(String command) {
+    FailoverDrill drill = withReplyInFlight();
+    drill.silence(drill.scenario.machineAt("10.0.0.2"));
+    SimMachine old = drill.primary().kill().start();
+    drill.scenario.awaitLog("The failover target 10.0.0.2:6379 does not reply", 3_000);
+    drill.scenario.run(130_000);
+    assertThat(old.isPrimary()).isFalse();
+    old.require(command.split(" "));
+    assertThat(old.call("SET", "lock", "1")).isEqualTo("OK");
+  }
+
   private static List<String> problems(Mode mode, long timeoutMs, int stride, Party... parties) {
+    return problems(mode, timeoutMs, stride, List.of(Stop.KILL, Stop.TERMINATE), parties);
+  }
+
+  /** Each step gives one case for each way to stop; every {@code stride}th case runs. */
+  private static List<String> problems(
+      Mode mode, long timeoutMs, int stride, List<Stop> stops, Party... parties) {
     FailoverDrill rehearsal = new FailoverDrill(mode, timeoutMs);
     Course course = rehearsal.rehearse();
     List<String> problems = new ArrayList<>();
     for (Party party : parties) {
-      int cases = rehearsal.machinesOf(party, course).isEmpty() ? 0 : 2 * course.stepsMs().size();
+      int cases =
+          rehearsal.machinesOf(party, course).isEmpty()
+              ? 0
+              : stops.size() * course.stepsMs().size();
       for (int i = 0; i < cases; i += stride) {
-        long stepMs = course.stepsMs().get(i / 2);
-        boolean kills = i % 2 == 0;
+        long stepMs = course.stepsMs().get(i / stops.size());
+        Stop how = stops.get(i % stops.size());
         FailoverDrill drill = new FailoverDrill(mode, timeoutMs);
         drill.order();
         drill.scenario.run(stepMs);
-        drill.machinesOf(party, course).forEach(kills ? SimMachine::kill : SimMachine::terminate);
+        drill.machinesOf(party, course).forEach(machine -> drill.stop(machine, how));
         String problem = drill.problemAtLimit();
         if (problem != null) {
-          String signal = kills ? "SIGKILL" : "SIGTERM";
-          problems.add("%s to %s at %d ms: %s".formatted(signal, party, stepMs, problem));
+          problems.add("%s of %s at %d ms: %s".formatted(how, party, stepMs, problem));
         }
       }
     }

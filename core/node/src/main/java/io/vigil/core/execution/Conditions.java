@@ -129,6 +129,11 @@ public interface Conditions extends ScriptConditions {
     return false;
   }
 
+  /** It is stale only until its first sync has replaced a copied file. */
+  default boolean replacesCopiedFile() {
+    return false;
+  }
+
   /** Why an import keeps this client from the data, or null. */
   default Refusal importRefusal(Session session) {
     return null;

@@ -380,7 +380,7 @@ public final class Guards implements Guard {
       return NO_RECENT_COPY;
     }
     if (!has(flags, STALE) && conditions.isStale()) {
-      return PRIMARY_DOWN;
+      return conditions.replacesCopiedFile() ? IS_LOADING : PRIMARY_DOWN;
     }
     boolean refused =
         (!has(flags, LOADING) && conditions.isLoading())

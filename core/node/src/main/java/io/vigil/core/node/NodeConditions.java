@@ -173,6 +173,11 @@ final class NodeConditions implements Conditions {
   }
 
   @Override
+  public boolean replacesCopiedFile() {
+    return service.replacesCopiedFile();
+  }
+
+  @Override
   public Refusal importRefusal(Session session) {
     return service.importRefusal(session);
   }

@@ -66,6 +66,11 @@ public final class CommandTester {
     client = connect();
     node.start(() -> {});
     world.runTurns();
+    if (node.replication().restart.wireName().equals("unchecked")
+        && node.sessions().pause().isActive()) {
+      // A primary with another server's file first waits for Sentinels.
+      world.advanceMs(node.sessions().pause().remainingMs());
+    }
   }
 
   /** Sets {@code notify-keyspace-events}. */

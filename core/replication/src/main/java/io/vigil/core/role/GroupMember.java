@@ -135,6 +135,7 @@ public final class GroupMember {
     safeguards.start(stored, restored);
     node.consensus().start();
     node.backlogFile.load(stored);
+    node.handOver.resume(restored);
   }
 
   /** Closes the clients that a demotion would answer with UNBLOCKED. */

@@ -6,6 +6,8 @@ import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.role.LostSuccessor.Decider;
@@ -14,6 +16,7 @@ import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -29,6 +32,11 @@ public final class HandOver {
   private static final String IN_PROGRESS = Phrase.FAILOVER_RUNS.error(".");
 
   private static final int CHECK_MS = 100;
+
+  /** A hung disk may be the reason for the failover, and must not prevent it. */
+  private static final int RECORD_WAIT_MS = 500;
+
+  private static final int WARN_EVERY_MS = 60_000;
 
   /** A working replica or Sentinel may be silent for this long. */
   private static final int ACK_PERIOD_MS = 1_000;
@@ -71,6 +79,16 @@ public final class HandOver {
   private long pausedMs;
   private long steppedDownMs;
   private boolean successorAsked;
+  private HandOverRecord record;
+
+  /** The record is in a file, because nobody else would demote this node after a restart. */
+  private boolean recorded;
+
+  private boolean recording;
+
+  /** The hand-over began before this node's restart. */
+  private boolean resumed;
+
   private Timer timer;
 
   HandOver(Replication node) {
@@ -333,8 +351,74 @@ public final class HandOver {
   private void handOver() {
     waiting = false;
     successorAsked = false;
+    record = new HandOverRecord(new Address(host, port), node.lineage.announced());
+    if (decider() == Decider.NOBODY) {
+      recorded = true;
+      recording = true;
+      file().write(record.encode());
+      file().afterChanges(() -> recording = false);
+    }
+    stepDown();
+  }
+
+  private void stepDown() {
     steppedDownMs = node.nowMs();
-    node.role.follow(Cause.HAND_OVER, new Address(host, port));
+    if (recorded) {
+      timer = node.env.timers().schedule(2 * ACK_PERIOD_MS, this::warnOfSilence);
+    }
+    node.role.follow(Cause.HAND_OVER, record.successor());
+  }
+
+  private void warnOfSilence() {
+    node.log()
+        .warning(
+            "The failover target "
+                + record.successor()
+                + " does not reply. It may be the primary now, so writes stay paused here. Once you"
+                + " are sure that it is down, send FAILOVER ABORT to this node.");
+    timer = node.env.timers().schedule(WARN_EVERY_MS, this::warnOfSilence);
+  }
+
+  /** At the start: continues a hand-over that the last run left open, unless a restore ends it. */
+  void resume(boolean restored) {
+    String text = file().read();
+    if (text == null) {
+      return;
+    }
+    record = HandOverRecord.parse(text);
+    if (record == null || restored || node.role.isReplica() || node.lineage.isManaged()) {
+      file().delete();
+      return;
+    }
+    host = record.successor().host();
+    port = record.successor().port();
+    node.log()
+        .warning(
+            "This node stopped during FAILOVER. Writes wait until it knows whether "
+                + record.successor()
+                + " has taken over.");
+    recorded = true;
+    resumed = true;
+    successorAsked = true;
+    pause().pause(ClientPause.Purpose.FAILOVER, ClientPause.Mode.WRITE, Long.MAX_VALUE);
+    stepDown();
+  }
+
+  /** A script that restarts a node and sets its role knows nothing of a resumed hand-over. */
+  boolean yieldsToOperator() {
+    return resumed;
+  }
+
+  /** REPLICAOF has been carried out. */
+  void roleSet() {
+    if (resumed) {
+      clear();
+      node.roleSwitch.cancel();
+    }
+  }
+
+  private MarkerFile file() {
+    return new MarkerFile(node.env, node.settings.dbFilename.get() + ".successor");
   }
 
   /** A Sentinel has decided on the roles: a hand-over in progress ends where it is. */
@@ -369,6 +453,11 @@ public final class HandOver {
   }
 
   private void clear() {
+    if (recorded) {
+      file().delete();
+    }
+    recorded = false;
+    resumed = false;
     waiting = false;
     node.role.settle();
     host = null;
@@ -382,25 +471,45 @@ public final class HandOver {
   /** The connection to the successor has ended without a reply to PSYNC. */
   void linkFailed(boolean asked, boolean refused) {
     successorAsked |= asked;
-    Decider outside = node.lineage.isWatched() ? Decider.SENTINELS : Decider.NOBODY;
-    Decider decider = node.safeguards().electsPrimary() ? Decider.VOTERS : outside;
-    var lost = new LostSuccessor(decider, successorAsked, refused, node.nowMs() - steppedDownMs);
+    var lost = new LostSuccessor(decider(), successorAsked, refused, node.nowMs() - steppedDownMs);
     if (lost.verdict() == LostSuccessor.Verdict.LEAD_AGAIN) {
       abort("Failover target is unreachable");
     }
   }
 
+  private Decider decider() {
+    Decider outside = node.lineage.isWatched() ? Decider.SENTINELS : Decider.NOBODY;
+    return node.safeguards().electsPrimary() ? Decider.VOTERS : outside;
+  }
+
+  /**
+   * The reply to PSYNC FAILOVER was lost. A promoted successor would refuse a second one, so a
+   * plain PSYNC asks for the outcome.
+   */
+  private boolean asksForOutcome() {
+    return isHandingOver() && successorAsked && decider() != Decider.VOTERS;
+  }
+
   /**
    * Aborts if the successor may have restarted with less data. An election compares them anyway.
    */
-  boolean confirmSuccessor() {
-    if (levelLink != null
+  void confirmSuccessor(Consumer<Boolean> send) {
+    if (!isHandingOver() || asksForOutcome()) {
+      send.accept(false);
+    } else if (recording && node.nowMs() - steppedDownMs < RECORD_WAIT_MS) {
+      node.env.timers().schedule(1, () -> confirmSuccessor(send));
+    } else if (levelLink != null
         && levelLink.session().isClosing()
-        && !node.safeguards().electsPrimary()) {
+        && decider() != Decider.VOTERS) {
       abort("Failover target disconnected");
-      return false;
+    } else {
+      send.accept(true);
     }
-    return true;
+  }
+
+  /** Whether this reply to PSYNC confirms its sender as this node's primary. */
+  boolean showsPrimary(boolean accepted, SyncOffer offer) {
+    return asksForOutcome() ? record.isCompletedBy(offer) : accepted;
   }
 
   /** The successor has answered PSYNC; false if the handshake must not go on. */
@@ -410,6 +519,12 @@ public final class HandOver {
     }
     if (accepted) {
       boolean bySentinel = leader != null;
+      if (recorded) {
+        node.log()
+            .notice(
+                "FAILOVER is complete. Run CONFIG REWRITE on both nodes, or a restart brings back"
+                    + " the configured role.");
+      }
       clear();
       node.roleSwitch.handedOver(bySentinel);
       return true;

@@ -148,6 +148,7 @@ public final class NodeRole implements Role {
     if (wasPrimary) {
       node.fitness.reset();
       node.replica.demoted();
+      node.copied.demoted();
       node.restart.restoreLoadedId();
     }
     node.restart.roleChanged();

@@ -254,7 +254,7 @@ public final class ReplicationCommands {
     }
     in.session().markSentReplicaOf();
     boolean bySentinel = in.session().isSentinel();
-    if (failover.isActive() && !bySentinel) {
+    if (failover.isActive() && !bySentinel && !failover.yieldsToOperator()) {
       throw new CommandError("ERR REPLICAOF not allowed while failing over.");
     }
     if (in.is(1, "NO") && in.is(2, "ONE")) {
@@ -265,6 +265,7 @@ public final class ReplicationCommands {
       } else {
         role.lead(Cause.OPERATOR_PROMOTION, 0);
       }
+      failover.roleSet();
       if (wasReplica) {
         env.log().notice("MASTER MODE enabled (user request from '" + lineOf(in.session()) + "')");
       }
@@ -282,7 +283,9 @@ public final class ReplicationCommands {
     Address source = new Address(host, (int) port);
     node.safeguards().beforeReplicaOf(source, bySentinel);
     Cause cause = bySentinel ? Cause.SENTINEL_REPLICAOF : Cause.OPERATOR_REPLICAOF;
-    if (!role.follow(cause, source)) {
+    boolean changed = role.follow(cause, source);
+    failover.roleSet();
+    if (!changed) {
       env.log()
           .notice(
               "REPLICAOF would result into synchronization with the master we are already connected"

@@ -1,6 +1,5 @@
 package io.vigil.core.role;
 
-import io.vigil.core.env.Disk;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.load.CopiedFile;
 import io.vigil.core.propagation.Position;
@@ -50,6 +49,8 @@ public final class RestartCheck {
 
   private final Replication node;
   private final LongSupplier changes;
+  private final FileDispute dispute;
+  private final long createdMs;
 
   /** Replicas that were found not to be ahead: what they hold later comes from this run. */
   private final Set<String> cleared = new HashSet<>();
@@ -60,7 +61,6 @@ public final class RestartCheck {
   private State state = State.LOADING;
   private Position loaded;
   private boolean startedEmpty;
-  private boolean disputed;
   private long startedMs;
   private long changesAtStart;
   private int expected = -1;
@@ -73,6 +73,8 @@ public final class RestartCheck {
   RestartCheck(Replication node, LongSupplier changes) {
     this.node = node;
     this.changes = changes;
+    this.dispute = new FileDispute(node);
+    this.createdMs = node.nowMs();
   }
 
   void start(Position stored, boolean restored) {
@@ -82,12 +84,12 @@ public final class RestartCheck {
     startedEmpty = node.data.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
     startedMs = node.nowMs();
     changesAtStart = changes.getAsLong();
-    disputed = node.env.disk().exists(disputePath());
+    dispute.load();
     if (node.role.isReplica() || node.env.plantedBug().skipsRestartCheck()) {
       state = State.DONE;
     } else if (restored) {
       state = State.RESTORED;
-    } else if (disputed && !startedEmpty) {
+    } else if (dispute.isOpen() && !startedEmpty) {
       refuseForeignFile();
       return;
     } else if (node.repair.isPending()) {
@@ -101,7 +103,8 @@ public final class RestartCheck {
     } else {
       state = State.UNCHECKED;
     }
-    recordDispute(false);
+    dispute.close();
+    node.copied.holdClients(startedMs - createdMs);
   }
 
   boolean isLoading() {
@@ -178,7 +181,7 @@ public final class RestartCheck {
   private void refuseForeignFile() {
     stop();
     state = State.BEHIND;
-    recordDispute(true);
+    dispute.open();
     node.log()
         .warning(
             "The Sentinels that watch this address belong to another group than its RDB file, so"
@@ -187,29 +190,12 @@ public final class RestartCheck {
                 + CopiedFile.ADVICE);
   }
 
-  /** The next run has a record of the RDB file, and would otherwise take it for its own. */
-  private void recordDispute(boolean open) {
-    if (disputed != open) {
-      disputed = open;
-      String path = disputePath();
-      Disk disk = node.env.disk();
-      node.env.offloadOrWarn(
-          "dispute",
-          "Cannot update " + path,
-          open ? () -> disk.replace(path, path + ".tmp", new byte[0]) : () -> disk.delete(path));
-    }
-  }
-
-  private String disputePath() {
-    return node.settings.dbFilename.get() + ".disputed";
-  }
-
   void claimedByOwnGroup() {
     node.persistence.state().fileMayBeForeign = false;
-    if (disputed && isBehind() && ahead.isEmpty()) {
+    if (dispute.isOpen() && isBehind() && ahead.isEmpty()) {
       await(WAIT_ALONE_MS);
     }
-    recordDispute(false);
+    dispute.close();
   }
 
   void replicaAttached() {
@@ -255,6 +241,7 @@ public final class RestartCheck {
                     return;
                   }
                   node.log().warning(reason + ": serving the data that this node loaded.");
+                  node.copied.warnIfProvisional();
                   // A manager that arrives late may still know of replicas to wait for.
                   finish(expected < 0 && !isBehind() ? State.UNCHECKED : State.SERVING);
                 });
@@ -268,7 +255,7 @@ public final class RestartCheck {
   private void finish(State next) {
     stop();
     state = next;
-    recordDispute(false);
+    dispute.close();
     ahead.clear();
     if (!node.role.isReplica()) {
       node.copied.served();

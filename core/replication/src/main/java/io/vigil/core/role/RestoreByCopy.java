@@ -4,6 +4,7 @@ import io.vigil.core.persist.load.CopiedFile;
 import io.vigil.core.persist.load.DataLoader.Origin;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
+import io.vigil.core.session.ClientPause;
 
 /**
  * Data from an RDB file that somebody has copied into place. They replace the other nodes' data
@@ -25,11 +26,19 @@ final class RestoreByCopy {
     }
   }
 
+  /** Running Sentinels and replicas dial a missing node at least once a second. */
+  private static final long DISCOVERY_MS = 1_200;
+
   private final Replication node;
   private Origin origin = Origin.OWN_FILES;
   private String loadedId = "";
   private boolean fromVigil;
   private boolean settled;
+
+  /** This replica's data come from a file that its primary will replace. */
+  private boolean doomed;
+
+  private boolean primaryReplies;
 
   RestoreByCopy(Replication node) {
     this.node = node;
@@ -39,6 +48,38 @@ final class RestoreByCopy {
     origin = source;
     fromVigil = stored != null && !stored.group().isEmpty();
     loadedId = stored == null ? "" : stored.replicationId();
+    // A replica's own file, as after an upgrade, says where its replication stopped.
+    boolean foreign =
+        source == Origin.UNKNOWN_FILE && (stored == null || !stored.has(Position.EXACT));
+    doomed = node.role.isReplica() && (source == Origin.COPY || foreign);
+  }
+
+  /** At the start, clients wait briefly for a sign of other nodes whose data would win. */
+  void holdClients(long listenedMs) {
+    boolean mayLose = !node.role.isReplica() && (origin == Origin.UNKNOWN_FILE || isUndecided());
+    long leftMs = doomed || node.lineage.isWatched() ? DISCOVERY_MS : DISCOVERY_MS - listenedMs;
+    if ((doomed || mayLose) && leftMs > 0 && !node.data.isEmpty()) {
+      node.restart.pauseClients(leftMs);
+    }
+  }
+
+  void demoted() {
+    boolean unserved =
+        node.restart.isBehind() || node.sessions.pause().isActive(ClientPause.Purpose.RESTART);
+    doomed = origin == Origin.UNKNOWN_FILE && unserved && !node.stall.isChecking();
+    primaryReplies = true;
+  }
+
+  void primaryReplies(boolean replies) {
+    primaryReplies = replies;
+    if (doomed) {
+      node.restart.resumeClients();
+    }
+  }
+
+  /** Only a replica whose primary is unreachable serves such a file, as Redis does. */
+  boolean awaitsReplacement() {
+    return doomed && primaryReplies && !node.lineage.hasReplicated();
   }
 
   /** True until a primary's data have replaced or continued the copy. */
@@ -48,11 +89,22 @@ final class RestoreByCopy {
 
   /** True if a replica must not serve these data, not even as stale. */
   boolean isWithheld() {
-    return isHeld() && !settled && node.lineage.wasManaged();
+    return awaitsReplacement() || (isHeld() && !settled && node.lineage.wasManaged());
   }
 
   boolean isUndecided() {
     return isHeld() && !settled && !node.lineage.restore().equals(RestoreId.NONE);
+  }
+
+  /** After {@code cp -p} over it, the node's last save looks just as it does after chown. */
+  void warnIfProvisional() {
+    if (origin == Origin.OWN_FILES && !node.settings.appendOnly.get() && !node.data.isEmpty()) {
+      node.log()
+          .warning(
+              "The RDB file counts as this node's own, so a replica with newer data can still"
+                  + " replace it. If you put it there as a backup, stop this node and copy it again"
+                  + " without preserving its modification time.");
+    }
   }
 
   /** The primary has begun to serve. */

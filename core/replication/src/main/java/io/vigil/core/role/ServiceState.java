@@ -247,6 +247,11 @@ public final class ServiceState implements Obstacle.Source {
             || node.copied.isWithheld());
   }
 
+  /** This replica is stale only because its first sync has yet to replace a copied file. */
+  public boolean replacesCopiedFile() {
+    return node.copied.awaitsReplacement() && node.settings.replicaServeStaleData.get();
+  }
+
   /** The brief pauses of a role change or a slot migration do not count. */
   private boolean isPaused() {
     ClientPause pause = node.sessions.pause();

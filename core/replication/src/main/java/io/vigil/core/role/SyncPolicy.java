@@ -7,6 +7,7 @@ import io.vigil.core.consensus.View;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.replica.ReplicaGroup;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** What the role's owner decides for the replication link. */
 record SyncPolicy(Replication node) implements ReplicaGroup {
@@ -56,13 +57,25 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
-  public boolean asksToTakeOver() {
+  public boolean isHandingOver() {
     return node.role.isHandingOver();
   }
 
   @Override
-  public boolean confirmSuccessor() {
-    return node.handOver.confirmSuccessor();
+  public void confirmSuccessor(Consumer<Boolean> send) {
+    node.handOver.confirmSuccessor(send);
+  }
+
+  @Override
+  public void offered(SyncOffer offer) {
+    if (node.handOver.showsPrimary(false, offer)) {
+      psyncAnswered(true, offer);
+    }
+  }
+
+  @Override
+  public void primaryReplies(boolean replies) {
+    node.copied.primaryReplies(replies);
   }
 
   @Override
@@ -71,11 +84,12 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
-  public boolean psyncAnswered(boolean accepted) {
-    if (accepted) {
+  public boolean psyncAnswered(boolean accepted, SyncOffer offer) {
+    boolean isPrimary = node.handOver.showsPrimary(accepted, offer);
+    if (isPrimary) {
       node.role.primaryConfirmed();
     }
-    return node.handOver.answered(accepted);
+    return node.handOver.answered(isPrimary);
   }
 
   @Override

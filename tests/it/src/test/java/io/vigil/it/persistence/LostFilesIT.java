@@ -1,6 +1,7 @@
 package io.vigil.it.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vigil.it.Await;
 import io.vigil.it.Client;
@@ -75,6 +76,26 @@ class LostFilesIT {
     stop();
     shell("rm -r data; cp -r before data");
     startWithAof();
+    assertThat(server.output()).doesNotContain(warning);
+  }
+
+  @Test
+  void aReplacementWithTheOldTimeIsNoticedButChownAndAMovedDirectoryAreNot() throws IOException {
+    assumeTrue(shell("stat -c %W .").strip().matches("[1-9]\\d*"), "no creation times here");
+    String warning = "is not the file that this node last wrote";
+    start("--appendonly", "yes", "--save", "");
+    ask("SAVE");
+    stop();
+    shell("chown $(id -u) data/dump.rdb; ln data/dump.rdb link");
+    start("--appendonly", "yes", "--save", "");
+    assertThat(server.output()).doesNotContain(warning);
+    stop();
+    shell("cp -p data/dump.rdb backup; mv backup data/dump.rdb");
+    start("--appendonly", "yes", "--save", "");
+    assertThat(server.output()).contains(warning);
+    stop();
+    shell("mv data before; cp -a before data");
+    start("--appendonly", "yes", "--save", "");
     assertThat(server.output()).doesNotContain(warning);
   }
 

@@ -71,7 +71,7 @@ public final class CopiedFile {
 
   private boolean isRewritten(Entry entry) {
     return FileSource.isRewritten(
-        entry.recordedMs(), record.modifiedMs(record.path()), record.modifiedMs(record.rdbPath()));
+        entry.recordedMs(), record.modifiedMs(record.path()), record.rdbWrittenMs());
   }
 
   /** As at the first start after an upgrade, since releases up to 0.6.0 kept no record. */
@@ -93,10 +93,7 @@ public final class CopiedFile {
   }
 
   /** The node goes on from this file as from one of its own. */
-  void adopt(boolean isReplica) {
-    if (isReplica) {
-      warn(ON_REPLICA);
-    }
+  void adopt() {
     if (unrecorded && !isCopy()) {
       env.log()
           .notice(

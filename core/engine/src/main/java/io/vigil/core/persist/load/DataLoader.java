@@ -147,7 +147,7 @@ public final class DataLoader {
     boolean usesRdb = !settings.vigilGroup.isSet() && !settings.appendOnly.get();
     boolean plain = usesRdb && !owner.isVoter();
     persistence.state().fileMayBeForeign = plain && file.mayBeForeign();
-    boolean restores = plain && file.mayMeetSafeguards();
+    boolean restores = plain && (isReplica ? file.isCopy() : file.mayMeetSafeguards());
     if (restores) {
       loading.ownFiles(false);
     }
@@ -156,7 +156,7 @@ public final class DataLoader {
           if (restores) {
             file.loaded(position, isReplica, wasPrimary, done);
           } else if (plain) {
-            file.adopt(isReplica);
+            file.adopt();
             done.accept(position, file.ordinaryOrigin());
           } else if (usesRdb && file.isCopy()) {
             file.warn(CopiedFile.ON_VOTER);

@@ -65,6 +65,19 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
     return disk.status(file).modifiedNanos() / 1_000_000;
   }
 
+  /**
+   * A copy can keep its original's modification time, but not its creation time. That counts unless
+   * this record is such a copy too, as in a moved directory.
+   */
+  public long rdbWrittenMs() {
+    boolean moved = createdMs(path()) > modifiedMs(path());
+    return Math.max(modifiedMs(rdbPath), moved ? 0 : createdMs(rdbPath));
+  }
+
+  private long createdMs(String file) {
+    return disk.status(file).createdNanos() / 1_000_000;
+  }
+
   /** That of the RDB file which is in place now; null if there is none. */
   public FileStamp stamp() throws IOException {
     return disk.exists(rdbPath) ? FileStamp.of(disk, types, rdbPath) : null;

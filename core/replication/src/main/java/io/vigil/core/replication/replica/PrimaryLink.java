@@ -63,6 +63,7 @@ final class PrimaryLink extends Link implements SyncSource {
   private long initialOffset = -1;
   private boolean isOldPrimary;
   private boolean needsOthers;
+  private boolean replied;
   private boolean getsKeepalives;
   private RedialCheck redialCheck;
 
@@ -231,6 +232,7 @@ final class PrimaryLink extends Link implements SyncSource {
       fail(false);
     } else if (expected.peek() == Step.PSYNC && text.startsWith(SyncOffer.PREFIX)) {
       offer = SyncOffer.parse(text);
+      side.group.offered(offer);
     } else if (expected.peek() == Step.PSYNC && text.equals(SyncOffer.SENDS_KEEPALIVES)) {
       getsKeepalives = true;
     } else {
@@ -239,6 +241,8 @@ final class PrimaryLink extends Link implements SyncSource {
   }
 
   private void reply(Step step, String text) {
+    replied = true;
+    side.group.primaryReplies(true);
     boolean error = text.startsWith("-");
     switch (step) {
       case PING -> pinged(text);
@@ -317,7 +321,7 @@ final class PrimaryLink extends Link implements SyncSource {
     if (rewind != null) {
       command.addAll(List.of("capa", rewind));
     }
-    if (!side.group.asksToTakeOver() && side.donors().isAvailable()) {
+    if (!side.group.isHandingOver() && side.donors().isAvailable()) {
       command.addAll(List.of("capa", SyncOffer.DONOR_CAPABILITY));
     }
     if (side.space.loadsDiskless()) {
@@ -329,7 +333,15 @@ final class PrimaryLink extends Link implements SyncSource {
   }
 
   private void sendPsync() {
-    if (phase != Phase.LINES || (side.group.asksToTakeOver() && !side.group.confirmSuccessor())) {
+    if (phase == Phase.LINES && side.group.isHandingOver()) {
+      side.group.confirmSuccessor(this::sendPsync);
+    } else {
+      sendPsync(false);
+    }
+  }
+
+  private void sendPsync(boolean failover) {
+    if (phase != Phase.LINES) {
       return;
     }
     expected.add(Step.PSYNC);
@@ -342,7 +354,7 @@ final class PrimaryLink extends Link implements SyncSource {
     } else {
       log().notice("Partial resynchronization not possible (no cached master)");
     }
-    if (side.group.asksToTakeOver()) {
+    if (failover) {
       send("PSYNC", knownId, from, "FAILOVER");
     } else {
       send("PSYNC", knownId, from);
@@ -354,7 +366,7 @@ final class PrimaryLink extends Link implements SyncSource {
 
   private void psyncAnswered(String text) {
     boolean accepted = text.startsWith("+FULLRESYNC") || text.startsWith("+CONTINUE");
-    if (!side.group.psyncAnswered(accepted)) {
+    if (!side.group.psyncAnswered(accepted, offer)) {
       return;
     }
     boolean diverged = side.rewind().isRequest(text);
@@ -518,6 +530,10 @@ final class PrimaryLink extends Link implements SyncSource {
     return !needsOthers && (wasOpened() || error() == IoError.TLS);
   }
 
+  boolean hasReplied() {
+    return replied;
+  }
+
   boolean awaitsPsyncReply() {
     return expected.contains(Step.PSYNC);
   }
@@ -657,7 +673,7 @@ final class PrimaryLink extends Link implements SyncSource {
       return KEEPALIVE_OVERDUE_MS
           + (getsKeepalives ? 0 : side.settings.replPingReplicaPeriodSeconds.getInt() * 1000L);
     }
-    boolean handsOver = expected.peek() == Step.PSYNC && side.group.asksToTakeOver();
+    boolean handsOver = expected.peek() == Step.PSYNC && side.group.isHandingOver();
     return phase == Phase.LINES && !expected.isEmpty() && !handsOver ? REPLY_OVERDUE_MS : UNLIMITED;
   }
 

@@ -2,6 +2,7 @@ package io.vigil.core.replication.replica;
 
 import io.vigil.core.replication.SyncOffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The decisions that a replica's link leaves to the owner of the node's role. */
 public interface ReplicaGroup {
@@ -28,17 +29,23 @@ public interface ReplicaGroup {
   /** What a voter says about itself in a new link's handshake; else null. */
   String voterStatus();
 
-  /** True if the next PSYNC asks its receiver to take over. */
-  boolean asksToTakeOver();
+  /** True while this former primary waits for its successor's reply to PSYNC. */
+  boolean isHandingOver();
 
-  /** Precedes that request; false if the hand-over has ended instead. */
-  boolean confirmSuccessor();
+  /** Unless the hand-over ends instead, tells {@code send} whether PSYNC gets FAILOVER. */
+  void confirmSuccessor(Consumer<Boolean> send);
+
+  /** The offer precedes the reply to PSYNC, by seconds if that is a full sync. */
+  void offered(SyncOffer offer);
+
+  /** The primary has sent a line of the handshake, or a link has ended without any. */
+  void primaryReplies(boolean replies);
 
   /** The link for that request has failed: after it was {@code asked}, or as a refused dial. */
   void successorLost(boolean asked, boolean refused);
 
   /** False if the handshake must not go on. */
-  boolean psyncAnswered(boolean accepted);
+  boolean psyncAnswered(boolean accepted, SyncOffer offer);
 
   /** {@code offer} is null for a primary that sent none. */
   boolean mayCopy(SyncOffer offer, boolean fullSync);

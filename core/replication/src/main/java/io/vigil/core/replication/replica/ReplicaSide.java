@@ -704,6 +704,7 @@ public final class ReplicaSide implements SyncTarget {
     boolean wasConnected = state == LinkState.CONNECTED;
     PrimaryLink old = link;
     turnedAway = !wasConnected && old.foundSource();
+    group.primaryReplies(old.hasReplied());
     database = old.database();
     link = null;
     state = LinkState.CONNECT;
@@ -713,7 +714,7 @@ public final class ReplicaSide implements SyncTarget {
       heardMs = old.lastHeardMs();
       downSinceMs = nowMs();
     }
-    if (group.asksToTakeOver()) {
+    if (group.isHandingOver()) {
       group.successorLost(old.awaitsPsyncReply(), old.wasRefused());
     }
     if (!holds.isEmpty() || !role.isReplica()) {

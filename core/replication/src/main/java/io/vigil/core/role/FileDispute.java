@@ -1,0 +1,42 @@
+package io.vigil.core.role;
+
+import io.vigil.core.persist.store.MarkerFile;
+
+/**
+ * Remembers that this node's Sentinels belong to another group than its RDB file. The next run has
+ * a record of that file, and would otherwise take it for its own.
+ */
+final class FileDispute {
+  private final Replication node;
+  private boolean open;
+
+  FileDispute(Replication node) {
+    this.node = node;
+  }
+
+  void load() {
+    open = node.env.disk().exists(file().path());
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+
+  void open() {
+    if (!open) {
+      open = true;
+      file().write("");
+    }
+  }
+
+  void close() {
+    if (open) {
+      open = false;
+      file().delete();
+    }
+  }
+
+  private MarkerFile file() {
+    return new MarkerFile(node.env, node.settings.dbFilename.get() + ".disputed");
+  }
+}
