@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.node.ReplicationTester;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.propagation.RestoreId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -392,5 +393,58 @@ class RestartCheckTest {
     node = node.restart();
     assertThat(node.call("REPLCONF GROUP " + OTHER_GROUP)).contains("another group");
     assertState("waiting");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"REPLCONF GROUP ?", "REPLICAOF NO ONE"})
+  void anUnrecordedFileThatTheSentinelsDisownIsNotServedUntil(String command) {
+    node.disk.remove("dump.rdb.saved");
+    node.disk.put(
+        "dump.rdb",
+        snapshot(
+            Map.of(Position.RDB_FIELD, position(0, ID, 1, SYNCED, MANAGED).encode()),
+            1,
+            "k",
+            "old"));
+    node = node.restart();
+    node.call("REPLCONF GROUP " + OTHER_GROUP);
+    node.pass(3_000);
+    assertState("behind");
+    node = node.restart();
+    assertState("behind");
+    node.call(command);
+    node.pass(2_000);
+    assertThat(node.call("GET k")).isEqualTo("$3 old");
+    node = node.restart();
+    assertState("waiting");
+  }
+
+  @Test
+  void aPreloadedBackupReplacesTheReplicasDataOnlyOnce() {
+    String backup = snapshot("k", "backup");
+    node.disk.put("/backup/old.rdb", backup);
+    node = node.restart("preload-file rdb:/backup/old.rdb");
+    assertThat(node.call("GET k")).isEqualTo("$6 backup");
+    assertThat(psync(7001, ahead)).contains("+FULLRESYNC");
+    assertThat(node.info("vigil_group_id")).isEqualTo(GROUP);
+    RestoreId first = node.node.replica().lineage().restore();
+
+    // The node loses its disk, and starts with the same configuration.
+    node.disk.files().keySet().forEach(node.disk::remove);
+    node.disk.put("/backup/old.rdb", backup);
+    node = node.restart("preload-file rdb:/backup/old.rdb");
+    Position restored =
+        ahead.withRestore(new RestoreId(first.timeMs() - 1_000, first.fingerprint(), false));
+    assertThat(psync(7001, restored)).startsWith(STALE);
+    assertThat(node.node.replica().lineage().restore()).isEqualTo(RestoreId.NONE);
+  }
+
+  @Test
+  void aPositionInADatabaseThatNoLongerExistsIsComparedButNotContinued() {
+    node.call("SELECT 1", "SET k v", "DEL k", "SAVE");
+    long offset = node.offset();
+    node = node.restart(REPLICA, "databases 1");
+    assertThat(node.handshake()).isEqualTo("PSYNC ? -1");
+    assertThat(node.claim().offset()).isEqualTo(offset);
   }
 }

@@ -197,4 +197,26 @@ class SentinelOrdersTest {
       assertThat(node.info("vigil_group_id")).hasSize(config.isEmpty() ? 40 : 0);
     }
   }
+
+  @Test
+  void inStrongModeReplicaOfNeitherDemotesNorPromotesAVoter() {
+    String strong = "vigil-consistency strong\nappendonly yes\nappendfsync always";
+    node = new ReplicationTester(strong);
+    node.client("CONSISTENCY ACCEPT-LOSS");
+    node.pass(6_000);
+    assertThat(node.call("SET k v", "REPLICAOF NO ONE")).isEqualTo("+OK +OK");
+    assertThat(node.call("REPLICAOF h 1")).contains("not allowed on the elected primary");
+    assertThat(node.call(FENCE)).contains("elect their primary");
+
+    node = node.restart(strong, REPLICA, "replica-read-only no");
+    assertThat(node.call("REPLICAOF NO ONE")).contains("could lose acknowledged writes");
+    assertThat(node.call("REPLICAOF h 1")).as("it copies only a later log").isEqualTo("+OK");
+    assertThat(node.call("SET k w")).startsWith("-READONLY");
+    node.handshake();
+    node.answer("+FULLRESYNC " + ID + " 0");
+    assertThat(node.link().isClosed()).isTrue();
+    assertThat(node.logged("Synchronization refused under strong consistency")).isOne();
+    node.configure("vigil-consistency async");
+    assertThat(node.call("REPLICAOF NO ONE", "GET k")).isEqualTo("+OK $1 v");
+  }
 }

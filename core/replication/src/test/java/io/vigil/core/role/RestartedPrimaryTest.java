@@ -45,4 +45,42 @@ class RestartedPrimaryTest {
     assertThat(primary.judge(new Position("group", 1, "old", theirs, 0, flags)))
         .isEqualTo(expected);
   }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      textBlock =
+          """
+          # case, file's group, file's flags, replica's group, its id, offset and flags, stranger, ahead
+          has this run's history,           g,  s,  g,  new,   10, spc,   false, false
+          is empty beside loaded keys,      g,  s,  g,  old,   10, spcz,  false, true
+          has a copy that the file lacks,   g,  '', g,  old,   5,  spc,   false, true
+          is in another established group,  g,  s,  h,  other, 5,  spce,  false, true
+          has only a provisional group,     g,  s,  h,  other, 5,  spc,   false, false
+          is behind in the same group,      g,  s,  g,  old,   5,  spce,  false, false
+          continues a Redis file,           '', s,  '', old,   10, spc,   false, true
+          is level with a Redis file,       '', s,  g,  old,   9,  spc,   false, false
+          has a group after a Redis file,   '', s,  g,  other, 5,  spc,   false, true
+          is unrelated to a Redis file,     '', s,  '', other, 10, spc,   false, false
+          returns to a verified node,       g,  s,  h,  other, 5,  spcvr, true,  true
+          is new to a verified node,        g,  s,  h,  other, 10, spcv,  true,  false
+          returns to an unverified node,    g,  s,  h,  other, 10, spcr,  true,  false
+          """)
+  void offsetsAreComparedOnlyWithinOneHistory(
+      String replica,
+      String fileGroup,
+      String fileFlags,
+      String group,
+      String id,
+      long offset,
+      String flags,
+      boolean stranger,
+      boolean ahead) {
+    Position loaded = new Position(fileGroup, 1, "old", 9, 0, fileFlags);
+    var primary =
+        new RestartedPrimary(State.WAITING, loaded, "new", false, false, true, 0, stranger);
+    assertThat(primary.judge(new Position(group, 1, id, offset, 0, flags)))
+        .as("a replica that " + replica)
+        .isEqualTo(
+            ahead ? RestartedPrimary.Verdict.GIVE_WAY : RestartedPrimary.Verdict.NOTHING_TO_KEEP);
+  }
 }

@@ -333,4 +333,64 @@ class PrimaryLinkTest {
     assertThat(node.info("vigil_synced")).isEqualTo("0");
     assertThat(node.handshake()).isEqualTo("PSYNC ? -1");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "+yes, true",
+    "+no, false",
+    "150 a, true",
+    "151 a, false",
+    "151 b, true",
+    "x a, false"
+  })
+  void afterAnOutageASilentLinkIsReplacedUnlessThatCostsAFullSync(String reply, boolean replaced) {
+    TestClient silent = node.link();
+    PrimaryLink link = node.node.replica().link();
+    link.onOutageEnded();
+    link.onOutageEnded();
+    assertThat(node.dials()).isEqualTo(2);
+    TestClient check = node.link();
+    check.accept();
+    assertThat(ReplicationTester.arguments(check)).matches("REPLCONF REDIAL \\w+ FROM 101");
+    if (reply.startsWith("+")) {
+      node.answer(reply);
+    } else {
+      // Redis is asked for its offset and replication id instead.
+      String[] fields = reply.split(" ", -1);
+      String info =
+          "# Replication\nrepl_backlog_size:100\nmaster_repl_offset:"
+              + fields[0]
+              + "\nmaster_replid:"
+              + fields[1].repeat(40);
+      node.answer("-ERR Unrecognized REPLCONF option");
+      node.answer("$" + info.length() + "\r\n" + info);
+    }
+    assertThat(check.isClosed()).isTrue();
+    assertThat(node.dials()).isEqualTo(replaced ? 3 : 2);
+    assertThat(silent.isReadingPaused()).isEqualTo(replaced);
+    assertThat(silent.isClosed()).as("the primary keeps the backlog for it").isFalse();
+    node.pass(1_000);
+    assertThat(silent.isClosed()).isEqualTo(replaced);
+  }
+
+  @Test
+  void aLinkThatRecoversOrEndsMeanwhileIsNotReplacedAgain() {
+    TestClient silent = node.link();
+    node.node.replica().link().onOutageEnded();
+    node.link().accept();
+    node.pass(1);
+    say(silent, "PING");
+    node.answer("+yes");
+    assertThat(node.info("master_link_status")).isEqualTo("up");
+    node.node.replica().link().onOutageEnded();
+    TestClient check = node.link();
+    silent.hangUp();
+    assertThat(check.isClosed()).isTrue();
+    assertThat(node.call("CLIENT LIST TYPE master")).isEqualTo("$0");
+    node.node.replica().link().onOutageEnded();
+    node.handshake();
+    node.node.replica().link().onOutageEnded();
+    assertThat(node.logged("reachable again after a network outage")).isEqualTo(2);
+    assertThat(node.handshake()).startsWith("PSYNC");
+  }
 }
