@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -110,6 +111,20 @@ class ShardLossTest {
     assertThat(answer.isFinalAfter(fact.equals("early") ? 5 : 4)).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"in, '', 0-19", "out, 10-19, 0-9"})
+  void aLedgerInDoubtKeepsItsImportButNotItsExport(
+      String direction, String stored, String granted) {
+    ShardReport doubted = report("0-9/m:" + direction + ":other:a:10-19?" + stored);
+    assertThat(Reconciler.nextGrant(List.of(doubted, report("100-16383?"))))
+        .contains(new Reconciler.Grant(doubted, slots(granted)));
+  }
+
+  @Test
+  void slotsOnTheirWayAreNotGivenOut() {
+    assertThat(Reconciler.nextGrant(List.of(report("0-9/m:out:other:a:10-19")))).isEmpty();
+  }
+
   private static List<Address> addresses(String hosts) {
     return Stream.of(hosts.split(" ")).map(host -> new Address(host, 1)).toList();
   }
@@ -121,7 +136,7 @@ class ShardLossTest {
   private static ShardReport report(String text) {
     String[] parts = text.split("\\?", -1);
     boolean settled = parts.length == 1;
-    SlotLedger ledger = new SlotLedger("", slots(parts[0]), List.of());
+    SlotLedger ledger = SlotLedger.parse(parts[0].replace('-', ','));
     BitSet stored = slots(settled ? "" : parts[1]);
     return new ShardReport(
         text, List.of(), 1, ledger, settled, true, "", "", "", "", null, null, stored, -1, null,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.base.SlotRanges;
 import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
@@ -14,6 +15,8 @@ import io.vigil.core.type.builtin.BuiltinTypes;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SlotSizesTest {
   private static final int TAG = KeySlot.of(Ascii.bytes("t"), 0, 1);
@@ -101,5 +104,38 @@ class SlotSizesTest {
     sizes.refresh(owned);
 
     assertThat(sizes.isComplete()).isFalse();
+  }
+
+  @Test
+  void smallChangesAreMeasuredSlowlyAndAfterARestAndNoChangeNotAtAll() {
+    fill("{t}", 10_000);
+    sizes.refresh(owned);
+    env.advanceMs(9);
+    assertThat(sizes.isComplete()).as("the first walk hurries").isTrue();
+    set("small", 1);
+    sizes.refresh(owned);
+    assertThat(env.pendingTimers()).isZero();
+    env.advanceMs(1_000);
+    sizes.refresh(owned);
+    env.advanceMs(9);
+    set("large", 1 << 20);
+    sizes.refresh(owned);
+    assertThat(sizes.isComplete()).isTrue();
+    assertThat(env.pendingTimers()).as("one slow walk").isEqualTo(1);
+    env.advanceMs(2_000);
+    sizes.refresh(owned);
+    env.advanceMs(9);
+    assertThat(env.pendingTimers()).as("after a large change it hurries").isZero();
+    env.advanceMs(60_000);
+    sizes.refresh(owned);
+    assertThat(env.pendingTimers()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"x{t}y, tag {t}", "x{}y, key x{}y", "xy}, key xy}"})
+  void theLargestSlotIsNamedByItsHashTagOrKey(String key, String name) {
+    set(key, 1);
+    sizes.refresh(owned);
+    assertThat(SizeReport.of(sizes, SlotRanges.parse("0-16383")).largest()).isEqualTo(name);
   }
 }

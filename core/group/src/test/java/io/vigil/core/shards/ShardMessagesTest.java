@@ -1,0 +1,105 @@
+package io.vigil.core.shards;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.base.Latin1;
+import io.vigil.core.base.SlotRanges;
+import io.vigil.core.cluster.strong.SlotLedger;
+import io.vigil.core.resp.Fields.Malformed;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ShardMessagesTest {
+  private static ShardReport report(boolean flags) {
+    var ledger = SlotLedger.parse("0.0@0,1/move:in:group:node:50,59");
+    var load = new ShardHost.Load(1000, 300, 100, 4, 5, flags);
+    var keys = new TreeMap<>(Map.of("one", "key", "other", "its key"));
+    var sites = new SiteReport("east", flags, 3, "west");
+    var nodes = List.of(new Address("b", 6379));
+    BitSet stored = SlotRanges.parse("70-79");
+    return new ShardReport(
+        "id", nodes, 2, ledger, flags, flags, "digest", "map", "", "full", load, keys, stored, 7,
+        null, false, 9, sites);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReportSurvivesEncodingAndIgnoresLaterFields(boolean flags) throws Malformed {
+    byte[] bytes = report(flags).encode();
+    assertThat(ShardReport.decode(Arrays.copyOf(bytes, bytes.length + 1))).isEqualTo(report(flags));
+    assertThat(report(flags).isBusy())
+        .as("only a settled ledger's transfers count")
+        .isEqualTo(flags);
+  }
+
+  @Test
+  void aReportMayEndOnlyWhereThoseOfReleases040And050Do() {
+    byte[] bytes = report(true).encode();
+    List<ShardReport> older = new ArrayList<>();
+    for (int length = 0; length < bytes.length; length++) {
+      try {
+        older.add(ShardReport.decode(Arrays.copyOf(bytes, length)));
+      } catch (Malformed cut) {
+        assertThat(cut).hasMessageContaining("cut short");
+      }
+    }
+    assertThat(older).extracting(ShardReport::outdated).containsExactly(true, false);
+    long[] sizes = new long[3];
+    older.getFirst().sizes().copyTo(sizes, report(true).ledger().owned());
+    assertThat(sizes).as("the spread database's 200 bytes").containsExactly(100, 100, 0);
+    assertThat(older.getLast().sites()).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b:6379, b:port", "70-79, 79-70", "@0, @2", "move:, move-"})
+  void aDamagedFieldMakesAReportMalformed(String field, String damaged) {
+    String text = new String(report(true).encode(), ISO_8859_1).replace(field, damaged);
+    assertThatThrownBy(() -> ShardReport.decode(Latin1.bytes(text))).isInstanceOf(Malformed.class);
+  }
+
+  @Test
+  void theFactsOfAMoveSurviveEncodingAndRelease040SendsNone() {
+    MoveFacts facts = new MoveFacts(7, true, "east/west", "west");
+    List<String> words = facts.words();
+    assertThat(MoveFacts.parse(words.getFirst(), words.getLast())).isEqualTo(facts);
+    assertThat(MoveFacts.parse("STRONG", words.getLast()))
+        .isEqualTo(new MoveFacts(0, false, "", ""));
+  }
+
+  @Test
+  void changesApplyOnlyToTheirBaseAndAWholeStateToAny() throws Malformed {
+    CopiedState old =
+        CopiedState.of(
+            1, 0, new TreeMap<>(Map.of("kept", "1", "gone", "1", "set", "1")), List.of());
+    CopiedState next =
+        CopiedState.of(2, 0, new TreeMap<>(Map.of("kept", "1", "set", "2")), List.of());
+    assertThat(old.valuesAfter(next.changesFrom(old))).isEqualTo(next.values());
+    assertThat(old.valuesAfter(next.changesFrom(null))).isEqualTo(next.values());
+    assertThat(next.valuesAfter(next.changesFrom(old))).isNull();
+  }
+
+  @Test
+  void scriptsAndLibrariesCountInTheDigestByNameAsInEarlierReleases() {
+    Function<String, String> digest =
+        source ->
+            CopiedState.of(
+                    0,
+                    0,
+                    new TreeMap<>(Map.of("script:sha", source, "library:sha", source)),
+                    List.of())
+                .digest();
+    assertThat(digest.apply("return 1")).isEqualTo(digest.apply(""));
+  }
+}
