@@ -107,14 +107,16 @@ final class Coordinator {
     Map<String, String> keys = new TreeMap<>();
     List<Shard> shards = new ArrayList<>();
     for (Shard shard : map.shards()) {
-      ShardReport report = links.get(shard.id()).report;
+      ShardLink link = links.get(shard.id());
+      ShardReport report = link.report;
       if (report != null && admission.recall(ShardMap.parse(report.map()))) {
         return true;
       }
       if (report != null) {
         node.generations.record(report);
       }
-      boolean same = report == null || shard.consistsOf(report.nodes());
+      // A silent shard may have called from new addresses since its last report.
+      boolean same = !link.problem.isEmpty() || shard.consistsOf(report.nodes());
       shards.add(same ? shard : new Shard(shard.id(), report.nodes(), shard.leaving()));
       keys.putAll(report == null ? new TreeMap<>() : report.voterKeys());
     }
