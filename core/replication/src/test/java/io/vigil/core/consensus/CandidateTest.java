@@ -481,4 +481,29 @@ class CandidateTest {
     a.expectState(SERVING);
     assertThat(a.node.problem()).isEmpty();
   }
+
+  @Test
+  void aLaggingEventLoopLengthensAnAttempt() {
+    a.follow();
+    for (int tick = 0; tick < 2; tick++) {
+      a.world.passMs(100 + 500);
+      a.settle();
+    }
+    assertThat(a.node.timing.attemptMs()).isEqualTo(4 * 500);
+  }
+
+  @Test
+  void theBestRankedNodeStandsAtOnce() {
+    assertThat(a.controls.turnMs(0)).isEqualTo(0);
+    assertThat(a.controls.turnMs(1)).isGreaterThanOrEqualTo(200);
+  }
+
+  @Test
+  void aCandidateWhoseLogReachesItsEpochHasLostIt() {
+    b.up().votes = false;
+    a.start("c").nominate();
+    a.node.received(VIEW.inEpoch(2).encode());
+    a.settle();
+    assertThat(a.reports(REQUESTING)).isFalse();
+  }
 }

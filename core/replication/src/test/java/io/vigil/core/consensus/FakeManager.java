@@ -26,6 +26,7 @@ final class FakeManager implements Manager {
   boolean remembersGroup;
   boolean apart;
   boolean mayOverrule;
+  boolean otherList;
   boolean settled;
   boolean quiet = true;
   boolean stepDue;
@@ -252,5 +253,10 @@ final class FakeManager implements Manager {
   @Override
   public void stop() {
     events.add("stop");
+  }
+
+  @Override
+  public boolean hasOtherList(Status peer) {
+    return otherList;
   }
 }

@@ -414,4 +414,23 @@ class LeaderTest {
     a.run(100);
     a.expectState(strong ? SERVING : OFF);
   }
+
+  @Test
+  void theOpenLinkOfAHostThatLostPowerDoesNotKeepItsSuccessorOut() {
+    a.lead().replica("c").keepsUp = false;
+    a.run(100);
+    a.replicateTo(c.wiped());
+    a.run(100);
+    a.expectLocally("append view 2 [a b]", "append view 3 [a b c]");
+    assertThat(a.node.view().contains(c.id)).isTrue();
+  }
+
+  @Test
+  void votersChangeOnlyOnceTheEpochIsEstablished() {
+    a.win(VIEW).replicateTo(b);
+    a.replicateTo(a.peer("d"));
+    a.expectLocally();
+    a.run(300);
+    a.expectLocally("append view 2 [a b c d]");
+  }
 }

@@ -495,4 +495,30 @@ class ParticipationTest {
     a.settle();
     assertThat(ran).containsExactly("saved");
   }
+
+  @Test
+  void aFormerPrimaryDialsTheVotersOfItsView() {
+    a.node.configure(false);
+    a.manager.peers = List.of();
+    assertThat(a.start(null, view(1, 1, "b c")).node.peerAddresses())
+        .containsExactly(address("b"), address("c"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(chars = {ACTIVE, FORMED})
+  void aRequestFromANodeWithoutAFormedViewDelaysNoGroup(char missing) {
+    a = founder();
+    a.manager.knowsAllPeers = false;
+    new Caller(a.start(null, View.NONE)).voter(a.peer("d").without(missing), "");
+    assertThat(a.leads()).isTrue();
+  }
+
+  @Test
+  void halfOfTheNodesAreNoIntactMajority() {
+    a = founder().start("c", View.NONE);
+    a.manager.peers = List.of(address("d"));
+    a.log.replicateFrom(null);
+    a.run(1_000);
+    assertThat(a.node.problem()).contains("no reply from [d:6379]");
+  }
 }

@@ -261,4 +261,27 @@ class RecoveryTest {
     assertThat(a.node.view().voters()).hasSize(sameGroup ? 2 : 3);
     assertThat(a.node.view().loss().epoch()).isEqualTo(sameGroup ? 2 : 0);
   }
+
+  @Test
+  void noVoterIsReplacedWhileAnotherNodeIsSilent() {
+    a.manager.peers = List.of(address("d"));
+    a.b.up().wiped();
+    a.c.up().wiped();
+    a.start(null).settle();
+    skip(500_000);
+    assertThat(a.controls.recoverers()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGroupThatHasLostEveryViewRestartsOnceAllNodesKnowTheirAddress(boolean known) {
+    a = new Trace().inGroup();
+    a.storage.durability = MEMORY;
+    a.log.intact = false;
+    a.b.up().wiped();
+    a.c.up().wiped().nodeId = known ? "c:6379" : "";
+    a.start(null, View.NONE).nominate();
+    assertThat(a.leads()).isEqualTo(known);
+    assertThat(a.controls.rememberedGroup()).isEqualTo(GROUP);
+  }
 }

@@ -726,4 +726,35 @@ class VoterStateTest {
     world.runTurns();
     assertNeedsLogUpTo(100);
   }
+
+  @Test
+  void aPromiseAfterARestartKeepsTheMarksPosition() {
+    join(ALWAYS);
+    acknowledge(120);
+    voter = load(disk, view, 120);
+    assertThat(promise(2)).isTrue();
+    assertNeedsLogUpTo(120);
+  }
+
+  @Test
+  void aRiseToAlwaysAcknowledgesNothingUntilItIsSaved() {
+    join(EVERYSEC);
+    storage.durability = ALWAYS;
+    storage.forceFails = true;
+    assertThat(voter.update(end)).isFalse();
+    storage.forceFails = false;
+    disk.failWrites(FULL);
+    assertThat(voter.update(end)).isFalse();
+    disk.failWrites(null);
+    world.advanceMs(1_000);
+    assertThat(acknowledge(110)).isEqualTo(110);
+    assertNeedsLogUpTo(110);
+  }
+
+  @Test
+  void fieldsThatALaterReleaseAppendsToADurableFileAreIgnored() {
+    join(ALWAYS);
+    putFile(new String(disk.bytes(VOTER_FILE), StandardCharsets.ISO_8859_1).strip() + " later\n");
+    assertNeedsLogUpTo(100);
+  }
 }

@@ -454,4 +454,16 @@ class HeldRepliesTest {
       world.advanceMs(5);
     }
   }
+
+  @Test
+  void aFlushInsideACommandDoesNotLetItsReplyEscape() {
+    command(client, WRITE, "1");
+    gate.begin(client);
+    execute(WRITE);
+    gate.beforeOutput();
+    print(client, "2");
+    gate.end();
+    commit(10);
+    assertThat(received(client)).isEqualTo("1");
+  }
 }
