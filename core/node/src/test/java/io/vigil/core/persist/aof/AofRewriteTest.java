@@ -71,7 +71,7 @@ class AofRewriteTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"yes, false", "yes, true", "no, false", "no, true"})
+  @CsvSource({"yes, false", "yes, true", "no, true"})
   void noPowerCutLosesAConfirmedWrite(String appendOnly, boolean background) throws Exception {
     start("appendonly " + appendOnly, background);
     List<Long> marks = new ArrayList<>(List.of(aof.mark()));

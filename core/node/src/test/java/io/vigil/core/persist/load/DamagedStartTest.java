@@ -139,6 +139,7 @@ class DamagedStartTest {
         assertThat(node.log()).contains(StrictDisk.ERROR);
         node = started(AOF, node.disk.files());
       }
+      assertThat(node.disk.text(INCREMENT)).doesNotEndWith("*3");
       assertThat(node.get("key")).isEqualTo("later");
     }
   }
