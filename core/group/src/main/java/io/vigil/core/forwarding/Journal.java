@@ -85,6 +85,9 @@ final class Journal implements Bypass {
   private long openEndInSession;
   private long openedMs;
 
+  /** That command has written no reply whose release would show that it has committed. */
+  private boolean openIsSilent;
+
   /** That command is an XREAD with {@code $}, which is still kept as it was sent. */
   private boolean unresolved;
 
@@ -153,11 +156,14 @@ final class Journal implements Bypass {
       return;
     }
     boolean replayed = false;
+    long waitedMs = 0;
     long busyPeriods = owner.busyPeriods();
+    long outputBefore = session.connection().written().writtenBytes();
     if (replay == null) {
       Replay.runOrRefuse(owner.core, session, command);
     } else {
       replayed = replay.isMuted(end);
+      waitedMs = replay.blocked().waitedMs();
       replay = replay.run(owner.core, session, command);
     }
     stateIsStale = state.has(ConnectionState.SILENT) || mayChangeState(session.lastCommand());
@@ -166,7 +172,10 @@ final class Journal implements Bypass {
         || session.inTransaction()
         || state.has(ConnectionState.SILENT)
         || !input.isEmpty()) {
-      keep(command, end);
+      keep(command, end, waitedMs);
+      openIsSilent =
+          state.has(ConnectionState.SILENT)
+              && session.connection().written().writtenBytes() == outputBefore;
       replayedEnd = replayed ? input.end() : replayedEnd;
       if (owner.busyPeriods() - busyPeriods >= Suspicion.STOPPED_REPORTS) {
         stoppingEnd = input.end();
@@ -206,7 +215,8 @@ final class Journal implements Bypass {
     return true;
   }
 
-  private void keep(Arguments command, long end) {
+  /** {@code waitedMs} is for how long the command has blocked on earlier primaries. */
+  private void keep(Arguments command, long end, long waitedMs) {
     if (session.peer() != null
         || session.isClosing()
         || session.blockedReason() == BlockedReason.POSTPONED
@@ -222,7 +232,7 @@ final class Journal implements Bypass {
     openFrom = input.end();
     openEndInSession = end;
     if (session.isBlocked()) {
-      openedMs = owner.nowMs();
+      openedMs = owner.nowMs() - waitedMs;
     }
     long bytes = command.totalBytes();
     if (bytes <= MemoryBudget.SMALL_BYTES || owner.hasRoomFor(bytes + input.size())) {
@@ -269,7 +279,6 @@ final class Journal implements Bypass {
 
   /** Takes account of the last command, which has finished. */
   private void settle() {
-    boolean silent = state.has(ConnectionState.SILENT);
     if (stateIsStale) {
       stateIsStale = false;
       state = state.updatedFrom(session);
@@ -281,7 +290,7 @@ final class Journal implements Bypass {
           input.end(),
           keepFrom,
           session.connection().written().writtenBytes(),
-          silent ? owner.offset() : 0,
+          openIsSilent ? owner.offset() : 0,
           session.effectOffset(),
           state);
     }
@@ -299,9 +308,10 @@ final class Journal implements Bypass {
   private void trim(long committed) {
     OutputBuffer output = session.connection().written();
     long released = output.consumedBytes() + output.sendableBytes();
+    // Output behind a silent command leaves only once that command has committed.
     while (!answered.isEmpty()
-        && answered.output(0) <= released
-        && answered.needs(0) <= committed) {
+        && (answered.output(0) < released
+            || (answered.output(0) == released && answered.needs(0) <= committed))) {
       pass();
     }
     dropMessagesBefore(released);
