@@ -179,10 +179,11 @@ public final class StrongShard implements OwnershipPolicy, LedgerKeeper {
 
   @Override
   public void reset() {
-    if (isActive()) {
+    boolean wasActive = isActive();
+    leave(); // First, because a primary that steps down takes its ledger's id again.
+    if (wasActive) {
       map.myself().shardId(context.env().entropy().nextId());
     }
-    leave();
   }
 
   @Override
