@@ -30,6 +30,7 @@ class OrderGuardTest {
     String sender = fact.equals("stranger") ? "x" : "first";
     assertThat(guard.mayGive(sender, slots("0-4"), !fact.equals("leaderless"))).isEqualTo(gives);
     assertThat(guard.mayTake(sender, "own", slots("10-14"))).isEqualTo(takes);
+    assertThat(guard.takesGrantFrom(sender)).isEqualTo(grant || fact.equals("outdated"));
     assertThat(guard.takesGrantFrom(sender) && guard.isStillAt(7)).isEqualTo(grant);
   }
 

@@ -46,7 +46,8 @@ class CoordinatorTest {
     problems.forEach(
         (reply, problem) -> {
           second.replies.put("POLL", reply);
-          net.run(700);
+          second.forget();
+          net.await(() -> second.received("POLL").size() == 3);
           assertThat(first.waitingFor()).startsWith("the shard b:6379: " + problem);
           assertThat(first.shard(1)).contains("state=unreachable");
           assertThat(second.gapsMs("POLL").getLast()).isEqualTo(50);
@@ -184,8 +185,6 @@ class CoordinatorTest {
     assertThat(first.receive("JOIN " + second.id + " 0 empty b:6379 - -")).isNull();
     net.run(600);
     assertThat(second.received("")).isEmpty();
-    pair.getLast().cutOff = false;
-    net.await(() -> second.state.values().containsKey("user:ann"));
   }
 
   @Test

@@ -35,6 +35,10 @@ class JoiningTest {
     net.run(700);
     assertThat(first.received("")).containsOnly("JOIN " + shard.id() + " 0 empty b:6379 - -");
     assertThat(first.gapsMs("JOIN").getLast()).isEqualTo(Joining.REPEAT_MS);
+    int calls = first.received("JOIN").size();
+    first.order(shard, "POLL", "-");
+    first.order(shard, "POLL", "-");
+    assertThat(first.received("JOIN")).as("other events bring no call forward").hasSize(calls);
     assertThat(shard.call("INFO replication"))
         .contains(
             "vigil_shard_is_first:0",

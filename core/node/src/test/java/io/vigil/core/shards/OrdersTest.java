@@ -265,6 +265,15 @@ class OrdersTest {
   }
 
   @Test
+  void anExportToASilentTargetTimesOut() {
+    shard = net.start("b", "repl-timeout 1").following(first);
+    first.replies.put("ESTABLISH", PlayedShard.SILENCE);
+    first.order(shard, "MOVE", first.id + " 9000-9001");
+    net.run(1_020);
+    assertThat(poll().failure()).isEqualTo("The target timed out");
+  }
+
+  @Test
   void aPauseCancelsAMoveExceptInItsLastStep() {
     start();
     first.holdSlotsOf(shard, "15000-16383");
@@ -353,9 +362,12 @@ class OrdersTest {
   }
 
   @Test
-  void anImportFromAShardThatIsGivenUpCompletes() {
+  void anImportFromAShardThatIsGivenUpCompletesButNotDuringAClientPause() {
     start();
+    shard.call("CLIENT PAUSE 100 WRITE");
     shard.owning("8192-16383", net.play("c", "").undecided(true, "0-9"));
+    assertThat(shard.served()).isEqualTo("8192-16383");
+    net.run(300);
     assertThat(shard.served()).isEqualTo("0-9,8192-16383");
   }
 

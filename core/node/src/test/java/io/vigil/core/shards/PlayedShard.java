@@ -66,6 +66,7 @@ public final class PlayedShard {
   String failure = "";
 
   int failedSlot = -1;
+  Runnable afterMove = () -> {};
 
   private final ShardNet net;
   private final List<TestClient> links = new ArrayList<>();
@@ -341,6 +342,7 @@ public final class PlayedShard {
     owned.andNot(moving);
     version++;
     move = "";
+    afterMove.run();
     return moveStep("FAILOVER-GRANTED");
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.SlotRanges;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -217,7 +218,7 @@ class RebalancerTest {
     net.run(500);
     assertThat(second.slots()).isEqualTo("16383-16383");
     assertThat(first.status("cannot_move")).isEqualTo("slot 16383: a huge key");
-    net.run(2_500);
+
     assertThat(first.waitingFor())
         .startsWith("another attempt to move slot 16383")
         .endsWith("cancels the drain");
@@ -299,6 +300,31 @@ class RebalancerTest {
     assertThat(first.call("SHARDS REMOVE b:6379", "SHARDS RESUME")).isEqualTo("+OK +OK");
     net.await(second.owned::isEmpty);
     assertThat(second.received("MOVE").getFirst()).endsWith(cache.id + " 16352-16383");
+  }
+
+  @Test
+  @Tag("extended")
+  void aPlanEndsWhenItsTargetFillsUp() {
+    PlayedShard third = startWithThirdShard();
+    first.call("SHARDS PAUSE", "CONFIG SET maxmemory 16kb");
+    Arrays.fill(second.slotBytes, 16380, 16384, 50 * MIB);
+    second.afterMove = () -> third.slotBytes[6000] = ROOM;
+    first.call("SHARDS REMOVE b:6379", "SHARDS RESUME");
+    net.run(2_000);
+    assertThat(moves()).containsExactly("16383-16383");
+    assertThat(first.waitingFor()).startsWith("free memory");
+  }
+
+  @Test
+  @Tag("extended")
+  void aSecondDrainBeginsWhileTheFirstShardStillClosesItsClients() {
+    PlayedShard third = startWithThirdShard();
+    first.call("SHARDS REMOVE b:6379");
+    net.await(second.owned::isEmpty);
+    first.call("SHARDS REMOVE c:6379");
+    net.run(500);
+    assertThat(third.slots()).isEmpty();
+    net.await(() -> !first.map().spread());
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.vigil.core.node.TestClient;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.router.ShardMap;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the first group lets shards into its map and out of it. */
@@ -53,6 +54,7 @@ class ShardMapChangesTest {
             "vigil_shards_keys:1",
             "vigil_shards_count:1");
     assertThat(first.announced().slots()).isEqualTo("0-16383");
+    assertThat(first.call("SHARDS AWAIT")).isEqualTo("+OK");
   }
 
   @Test
@@ -137,6 +139,21 @@ class ShardMapChangesTest {
     assertThat(first.receive("JOIN " + first.id() + " 0 empty a:6379 - -").asText())
         .contains("a new group at");
     assertThat(first.map()).isEqualTo(map);
+  }
+
+  @Test
+  void aShardThatHasNotBeenPolledYetCanBeShownDrainedAndGivenUp() {
+    ShardNode first = net.start("a").alone();
+    first
+        .nodeLink()
+        .arrives(
+            TestClient.encode("REPLCONF", "SHARD", "JOIN " + second.id + " 0 empty c:6379 - -"));
+    String pipeline = "SHARDS STATUS\r\nSHARDS REMOVE c:6379\r\nSHARDS ACCEPT-LOSS c:6379";
+    assertThat(first.call(pipeline))
+        .contains("c:6379,primary=,state=unreachable,slots=0")
+        .endsWith("+OK +OK");
+    net.run(200);
+    assertThat(first.call("SHARDS STATUS")).contains("shards:1", "spread:0");
   }
 
   @Test
@@ -231,6 +248,7 @@ class ShardMapChangesTest {
   }
 
   @Test
+  @Tag("extended")
   void aWholeShardThatRestartsAtANewAddressServesItsKeysAgain() {
     ShardNode first = net.start("a").alone();
     first.call("SET a 1");

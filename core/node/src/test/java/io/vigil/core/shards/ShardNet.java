@@ -67,12 +67,12 @@ public final class ShardNet {
 
   public void run(long ms) {
     played.values().forEach(PlayedShard::announce);
-    deliver();
+    deliver(2);
     for (long left = ms; left > 0; left -= STEP_MS) {
       long stepMs = Math.min(left, STEP_MS);
       nowMs += stepMs;
       nodes.values().forEach(node -> node.tester.world().advanceMs(stepMs));
-      deliver();
+      deliver(1);
     }
   }
 
@@ -86,9 +86,10 @@ public final class ShardNet {
     }
   }
 
-  private void deliver() {
+  /** Runs at least so many rounds, and two more after any traffic. */
+  private void deliver(int rounds) {
     // The end of a turn may start an fsync, which releases output in the next.
-    for (int round = 0, quiet = 0; quiet < 2; round++) {
+    for (int round = 0, left = rounds; left > 0; round++) {
       if (round > 500) {
         throw new AssertionError("the nodes exchange messages without a pause");
       }
@@ -109,7 +110,7 @@ public final class ShardNet {
       for (PlayedShard shard : played.values()) {
         busy |= shard.serve();
       }
-      quiet = busy ? 0 : quiet + 1;
+      left = busy ? 2 : left - 1;
     }
   }
 

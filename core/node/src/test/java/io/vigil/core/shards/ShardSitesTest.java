@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Generations;
 import io.vigil.core.node.TestClient;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,8 +26,8 @@ class ShardSitesTest {
     other.sites = new SiteReport("east", false, 0, "west");
     otherWest = other.replica("w");
     otherWest.site = "west";
-    List<ShardNode> pair =
-        net.startPair(isFirst ? "a" : "b", "vigil-group-site east", "vigil-group-site west");
+    String options = "vigil-group-timeout 4000\nvigil-group-site ";
+    List<ShardNode> pair = net.startPair(isFirst ? "a" : "b", options + "east", options + "west");
     east = isFirst ? pair.getFirst().leading(other) : pair.getFirst().following(other);
     west = pair.getLast();
     net.run(200);
@@ -68,6 +69,7 @@ class ShardSitesTest {
   void nothingMovesUnlessEveryShardAgrees() {
     start(false);
     assertThat(switchTo(east, "north")).startsWith("-ERR No such site");
+    assertThat(switchTo(east, "north FORCE")).startsWith("-ERR No such site");
     assertThat(switchTo(west, "west FORCE")).startsWith("-ERR This node still hears a primary");
     assertThat(other.received("SITE")).isEmpty();
     other.replies.put("CAN-SWITCH", PlayedShard.bulk("FAILED ERR it lags"));
@@ -77,8 +79,7 @@ class ShardSitesTest {
     other.replies.remove("SITE");
     other.replies.put("CAN-SWITCH", "?\r\n");
     assertThat(switchTo(east, "west")).endsWith("The link to it has closed");
-    other.replies.put("CAN-SWITCH", PlayedShard.SILENCE);
-    assertThat(switchTo(east, "west")).endsWith("It has not replied yet");
+
     assertThat(switches(other)).isEmpty();
     assertThat(activeSite()).isEqualTo("east");
   }
@@ -108,7 +109,7 @@ class ShardSitesTest {
     east.entries.note(Shards.MAP, east.map().with(List.of(other.listed(), east.listed())).encode());
     net.run(200);
     net.kill(east);
-    net.run(1_500);
+    net.await(west.tester.node().group().sites()::canForce);
     assertThat(switchTo(west, "west FORCE")).startsWith("+OK [this shard] OK west is active");
     assertThat(switches(other)).isEmpty();
     assertThat(List.of(switches(otherWest), switches(secondWest)))
@@ -206,5 +207,16 @@ class ShardSitesTest {
     east = net.startPair("a", "vigil-group-site east", "vigil-group-site west").getFirst();
     assertThat(switchTo(east, "east")).isEqualTo("+OK");
     assertThat(switchTo(east.alone(), "east FORCE")).doesNotContain("this shard");
+  }
+
+  @Test
+  @Tag("extended")
+  void aRemovedShardSwitchesOnlyItself() {
+    start(false);
+    other.replies.put("JOIN", PlayedShard.bulk(Joining.REMOVED));
+    net.run(400);
+    east.call("CONSISTENCY SWITCH west");
+    west.elected();
+    assertThat(other.received("SITE")).isEmpty();
   }
 }

@@ -171,6 +171,7 @@ class SlotGuardTest {
         .isEqualTo("+OK +OK +OK :1 +OK *0 :2 :2");
     assertThat(onLane("SELECT 1", "WATCH a b", "MULTI", "SPUBLISH a m", "INCR a", "EXEC"))
         .isEqualTo("*2 :0 :3");
+    assertThat(onLane(script(null, "select 1", "incr a"))).isEqualTo(":4");
   }
 
   @Test
@@ -246,6 +247,14 @@ class SlotGuardTest {
     other.endHold(false);
     assertThat(clients.stream().map(node::call).toList())
         .containsExactly(":2", ":2", ":4", ":1", "+OK");
+  }
+
+  @Test
+  void losingSlotZeroAbortsItsWatchers() {
+    startFirst();
+    TestClient watcher = node.lane().send("WATCH", "");
+    node.owning("1-8191", other.undecided(false, "0-0"));
+    assertThat(last(watcher, "MULTI", "EXEC")).isEqualTo("*-1");
   }
 
   @Test
