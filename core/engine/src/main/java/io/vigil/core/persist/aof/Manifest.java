@@ -140,7 +140,9 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
 
   /** Reads a line; pairs of words that are not known are those of a later version. */
   private static Segment segment(String line) {
-    List<String> words = SplitArguments.of(line);
+    // Releases up to 0.6.0 did not quote a name with an apostrophe.
+    boolean bareApostrophe = line.matches("file [^ \"']+'[^\"]*");
+    List<String> words = bareApostrophe ? List.of(line.split(" ", -1)) : SplitArguments.of(line);
     check(words != null && words.size() >= 6 && words.size() % 2 == 0, INVALID);
     String name = "";
     long sequence = 0;

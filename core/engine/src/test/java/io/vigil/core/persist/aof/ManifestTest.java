@@ -107,6 +107,11 @@ class ManifestTest {
   }
 
   @Test
+  void anEarlierReleasesUnquotedApostropheIsPartOfTheName() throws ManifestException {
+    assertEquals("it's.aof", Manifest.parse("file it's.aof seq 1 type b\n").base().name());
+  }
+
+  @Test
   void anAbsolutePathIsRefused() {
     assertThrows(ManifestException.class, () -> Manifest.parse("file /a seq 1 type b\n"));
   }
