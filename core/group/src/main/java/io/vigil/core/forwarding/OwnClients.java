@@ -268,7 +268,6 @@ final class OwnClients {
       node.relay.close(channel, objection);
       return;
     }
-    node.relay.remove(channel);
     Replay replay = Replay.of(from, session.input().finishedBytes());
     resume(new Journal(this, session, replay, channel.attempts()), from);
   }
