@@ -197,7 +197,8 @@ final class FieldValueCommands {
       call.expiredAtOnce(0, 1);
       return hashes.record();
     }
-    if (hashes.deadlineMs(record, words, field) == deadlineMs) {
+    if (deadlineMs == Database.NO_DEADLINE
+        && hashes.deadlineMs(record, words, field) == deadlineMs) {
       return record;
     }
     effects.changed(field);
@@ -285,7 +286,8 @@ final class FieldValueCommands {
     }
     call.preventPropagation();
     call.alsoPropagate(effect.toArray(byte[][]::new));
-    HashCommands.changed(call, "hset", fields.count());
+    // A field that also gets a TTL is counted once, below.
+    HashCommands.changed(call, "hset", expiry instanceof Expiry.At ? 0 : fields.count());
     if (expiry instanceof Expiry.At at) {
       FieldEffects effects = new FieldEffects(call);
       for (int i = fields.first(); i < fields.end(); i += 2) {

@@ -248,7 +248,7 @@ final class ListCommands {
     long count = lists.count(record);
     first = Math.max(0, first < 0 ? first + count : first);
     last = Math.min(count - 1, last < 0 ? last + count : last);
-    boolean empty = first > last || first >= count;
+    boolean empty = first > last;
     long before = empty ? count : first;
     long after = empty ? 0 : count - 1 - last;
     if (after > 0) {
@@ -277,6 +277,12 @@ final class ListCommands {
 
   static void remove(DataInvocation call) {
     long wanted = signedCount(call, 2);
+    if (wanted == Long.MIN_VALUE && !call.origin().mustObey()) {
+      // This count means all matches. In the effects of 0.6.0, it means the last element only.
+      wanted = 0;
+      Arguments sent = call.arguments();
+      call.rewrite(sent.copy(0), sent.copy(1), new byte[] {'0'}, sent.copy(3));
+    }
     long record = lookupWrite(call, 1);
     if (record == 0) {
       call.reply().integer(0);

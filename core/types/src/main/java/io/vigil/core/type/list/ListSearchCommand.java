@@ -126,7 +126,7 @@ final class ListSearchCommand {
             }
             reply.integer(index);
           }
-          boolean enough = many && options.count > 0 && search.told >= options.count;
+          boolean enough = options.count > 0 && search.told >= options.count;
           return !enough && (options.maxLength == 0 || search.looked < options.maxLength);
         });
     if (many) {

@@ -605,7 +605,7 @@ final class StreamReadCommands {
     Streams.EntryReply out = new Streams.EntryReply(call.reply());
     ReplyWriter.Deferred answer = call.reply().deferred();
     long told = 0;
-    StreamId id = after.isMax() ? null : consumer.pendingFrom(after.next());
+    StreamId id = consumer.pendingFrom(after.next());
     while (id != null && left.allowsEntry()) {
       if (out.entry(to.stream, id)) {
         to.group.isPending(id);

@@ -207,8 +207,9 @@ public final class BitCommands {
     if (bit != 0 && bit != 1) {
       throw new CommandError("ERR The bit argument must be 1 or 0.");
     }
-    long record = call.database().lookupRead(call.arguments(), 1);
-    if (!call.redisVersion().validatesStrictly() && call.require(record, ValueType.STRING) == 0) {
+    boolean strict = call.redisVersion().validatesStrictly();
+    long record = strict ? 0 : call.database().lookupRead(call.arguments(), 1);
+    if (!strict && call.require(record, ValueType.STRING) == 0) {
       call.reply().integer(-bit);
       return;
     }
@@ -219,6 +220,7 @@ public final class BitCommands {
     boolean inBits = call.count() > 5 && BitScan.inBits(call, 5);
     boolean hasEnd = call.count() > 4;
     long end = hasEnd ? call.integer(4) : -1;
+    record = strict ? call.database().lookupRead(call.arguments(), 1) : record;
     if (record == 0) {
       call.reply().integer(-bit);
       return;

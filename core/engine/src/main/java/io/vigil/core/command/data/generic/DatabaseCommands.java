@@ -84,8 +84,8 @@ public final class DatabaseCommands {
       call.modifiedDatabase(i, -1);
     }
     call.allKeysChanged();
-    call.keyspace().flushAll();
-    call.dirty(call.flushedEverything() ? 0 : 1);
+    long removed = call.keyspace().flushAll();
+    call.dirty(call.flushedEverything() ? 0 : removed);
     call.forcePropagation();
     call.reply().ok();
   }

@@ -362,7 +362,7 @@ public final class DebugCommands {
   }
 
   private static long positive(DataInvocation call, int index) {
-    long value = call.integer(index);
+    long value = call.integer(index, CommandError.OUT_OF_RANGE);
     if (value < 0) {
       throw CommandError.OUT_OF_RANGE;
     }

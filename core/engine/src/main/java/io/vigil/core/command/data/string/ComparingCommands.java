@@ -67,7 +67,11 @@ public final class ComparingCommands {
     if (call.count() != 2 && call.count() != 4) {
       throw call.wrongArity();
     }
-    long record = call.database().lookupWrite(call.arguments(), 1);
+    Arguments words = call.arguments();
+    long record =
+        call.count() == 2
+            ? call.database().lookupWrite(words, 1)
+            : call.database().lookupRead(words, 1);
     if (record == 0) {
       call.reply().integer(0);
       return;

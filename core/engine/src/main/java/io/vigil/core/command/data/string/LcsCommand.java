@@ -51,8 +51,10 @@ public final class LcsCommand {
           .handler((DataInvocation call) -> run(call));
 
   static void run(DataInvocation call) {
-    long firstRecord = string(call, 1);
-    long secondRecord = string(call, 2);
+    long firstRecord = call.database().lookupRead(call.arguments(), 1);
+    long secondRecord = call.database().lookupRead(call.arguments(), 2);
+    requireString(call, firstRecord);
+    requireString(call, secondRecord);
     Options options = Options.of(call);
     if (options.lengthOnly && options.withIndexes) {
       throw new CommandError("ERR If you want both the length and indexes, please just use IDX.");
@@ -74,12 +76,10 @@ public final class LcsCommand {
   }
 
   /** The record of a string, 0 for a missing key. */
-  private static long string(DataInvocation call, int index) {
-    long record = call.database().lookupRead(call.arguments(), index);
+  private static void requireString(DataInvocation call, long record) {
     if (record != 0 && !call.isString(record)) {
       throw new CommandError("ERR The specified keys must contain string values");
     }
-    return record;
   }
 
   private static long length(DataInvocation call, long record) {
@@ -214,9 +214,6 @@ public final class LcsCommand {
         int length = 0;
         while (length < left && first[i - 1 - length] == second[j - 1 - length]) {
           length++;
-          if (i == length || j == length) {
-            break;
-          }
         }
         if (length > 0) {
           i -= length;

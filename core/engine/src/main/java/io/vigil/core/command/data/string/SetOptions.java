@@ -140,6 +140,8 @@ final class SetOptions {
   /** True if the conditions allow to replace what is in {@code record}, 0 for nothing. */
   boolean areMet(DataInvocation call, long record) {
     if (condition != null && record != 0) {
+      // A comparison counts as a hit, but a missing key is no miss.
+      call.keyspace().stats().hits++;
       call.requireString(record);
       condition.check(call, conditionIndex);
     }
