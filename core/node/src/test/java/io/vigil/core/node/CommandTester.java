@@ -114,6 +114,18 @@ public final class CommandTester {
     return client.raw(words);
   }
 
+  /** Runs the commands of a {@link Template}, which must not fail, and returns the last reply. */
+  public String runAll(String template) {
+    String reply = "";
+    for (String[] command : Template.commands(template)) {
+      reply = text(command);
+      if (reply.startsWith("-")) {
+        throw new AssertionError(command[0] + ": " + reply);
+      }
+    }
+    return reply;
+  }
+
   /** Another client, over loopback. */
   public TestClient connect() {
     return connectFrom("127.0.0.1:" + nextPort++);

@@ -8,17 +8,21 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A primary and a writable replica, compared as {@code vigil-cli --verify} does. */
-final class ComparedPair {
+public final class ComparedPair {
   static final String ALL_BUCKETS = "\377".repeat(KeyPrint.BUCKETS / 8);
 
   final CommandTester primary;
   final CommandTester replica;
   final TestClient toPrimary;
   final TestClient toReplica;
-  private final TestClient link;
-  private final TestClient accepted;
 
-  ComparedPair(CommandTester primary, CommandTester replica) {
+  /** The replica's end of the replication link. */
+  public final TestClient link;
+
+  /** The primary's end. */
+  public final TestClient accepted;
+
+  public ComparedPair(CommandTester primary, CommandTester replica) {
     this.primary = primary;
     this.replica = replica;
     primary.configure("repl-diskless-sync-delay", "0");

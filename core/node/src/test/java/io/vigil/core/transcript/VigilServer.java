@@ -1,0 +1,158 @@
+package io.vigil.core.transcript;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.keyspace.KeyspaceStats;
+import io.vigil.core.node.CommandTester;
+import io.vigil.core.node.ComparedPair;
+import io.vigil.core.node.TestClient;
+import io.vigil.core.persist.aof.CommandsTarget;
+import io.vigil.core.persist.store.FileTarget;
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.replication.verify.Fingerprints;
+import io.vigil.core.replication.verify.KeyPrint;
+import io.vigil.core.resp.Reply;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A node in this process, with a replica that receives its effects late. */
+final class VigilServer implements Server {
+  private static final String OPTIONS =
+      "enable-debug-command yes\nsave \"\"\ndatabases 3\nrepl-timeout 100000\n";
+
+  private final CommandTester primary;
+  private final CommandTester replica;
+  private final ComparedPair pair;
+  private final List<TestClient> clients;
+  private final List<String> unsent = new ArrayList<>();
+  private int episodes;
+
+  VigilServer(int version) {
+    primary = new CommandTester(OPTIONS + "vigil-redis-version " + version);
+    // The effect of a replicated command must not depend on the reported version.
+    replica = new CommandTester(OPTIONS + "vigil-redis-version " + (version == 7 ? 8 : 7));
+    pair = new ComparedPair(primary, replica);
+    replica.configure("replica-read-only", "yes");
+    clients = Stream.generate(primary::connect).limit(CLIENTS).toList();
+    advanceMs(START_MS - primary.world().wallMs());
+  }
+
+  @Override
+  public String call(int client, String... command) {
+    if (command[0].equals("CONFIG")) {
+      replica.run(command);
+    }
+    return clients.get(client).raw(command);
+  }
+
+  @Override
+  public String poll(int client) {
+    return clients.get(client).takeText();
+  }
+
+  @Override
+  public long[] counters() {
+    KeyspaceStats stats = primary.node().keyspace().stats();
+    long changes = primary.node().persistence().state().changes;
+    return new long[] {changes, stats.hits, stats.misses, stats.expiredKeys, stats.expiredFields};
+  }
+
+  @Override
+  public String takeEffects() {
+    pair.accepted.pump();
+    String effects = pair.accepted.takeText();
+    unsent.add(effects);
+    return effects;
+  }
+
+  @Override
+  public void advanceMs(long ms) {
+    primary.world().advanceMs(ms);
+    replica.world().passMs(ms);
+  }
+
+  /** Checks that the effects reproduce the data, which survive a reload and leak no memory. */
+  void verify() throws IOException {
+    takeEffects();
+    replicate();
+    Set<KeyPrint> expected = fingerprints(primary);
+    assertThat(fingerprints(replica)).as("the replica's data").isEqualTo(expected);
+    replica.node().keyspace().verify();
+    if (episodes % 3 == 0) {
+      assertThat(replica.text("DEBUG", "RELOAD")).isEqualTo("+OK\r\n");
+      assertThat(fingerprints(replica)).as("the data after a reload").isEqualTo(expected);
+    } else if (episodes % 3 == 1) {
+      String aof = rewrittenAof();
+      if (!claimsDeletedEntry(aof)) {
+        pair.link.sendRaw(TestClient.encode("FLUSHALL") + aof + TestClient.encode("SELECT", "0"));
+        assertThat(fingerprints(replica)).as("the data after an AOF rewrite").isEqualTo(expected);
+      }
+    }
+    assertThat(replica.text("INFO", "errorstats")).doesNotContain("errorstat_");
+    replica.node().keyspace().verify();
+    Keyspace keyspace = primary.node().keyspace();
+    keyspace.verify();
+    // Unlike FLUSHALL, DEL frees each value's blocks and objects one by one.
+    expected.forEach(key -> primary.run("DEL", key.name()));
+    keyspace.verify();
+    primary.run("FLUSHALL");
+    keyspace.verify();
+    assertThat(keyspace.usedBytes()).as("memory in use without keys").isZero();
+  }
+
+  /** In every third episode, most effects arrive during a snapshot, which must not show them. */
+  private void replicate() {
+    int early = Math.min(10, unsent.size());
+    pair.link.sendRaw(String.join("", unsent.subList(0, early)));
+    String late = String.join("", unsent.subList(early, unsent.size()));
+    unsent.clear();
+    if (++episodes % 3 == 2 && !late.contains("FLUSH")) {
+      Set<KeyPrint> expected = fingerprints(replica);
+      List<KeyPrint> saved =
+          Fingerprints.before(
+              () -> pair.link.sendRaw(late),
+              replica.node().persistence(),
+              replica.world().wallMs());
+      assertThat(Set.copyOf(saved)).as("a snapshot during writes").isEqualTo(expected);
+    } else {
+      pair.link.sendRaw(late);
+    }
+  }
+
+  private String rewrittenAof() throws IOException {
+    FileTarget file = new FileTarget(primary.disk(), "temp.aof", "base.aof");
+    Persistence persistence = primary.node().persistence();
+    persistence.writeNow(
+        new CommandsTarget(persistence.types(), file, new byte[0]), Persistence.Purpose.VERIFY);
+    return new String(primary.disk().bytes("base.aof"), ISO_8859_1);
+  }
+
+  /** No command can make a deleted stream entry pending again, in Redis either. */
+  private static boolean claimsDeletedEntry(String aof) {
+    Set<String> entries = new HashSet<>();
+    for (Reply command : Observer.parse(aof)) {
+      List<Reply> words = command.elements();
+      switch (words.getFirst().asText()) {
+        case "XADD" -> entries.add(words.get(1).asText() + words.get(2).asText());
+        case "XCLAIM" -> {
+          if (!entries.contains(words.get(1).asText() + words.get(5).asText())) {
+            return true;
+          }
+        }
+        case "SELECT" -> entries.clear();
+        default -> {}
+      }
+    }
+    return false;
+  }
+
+  private static Set<KeyPrint> fingerprints(CommandTester tester) {
+    return Set.copyOf(Fingerprints.of(tester.node().persistence(), tester.world().wallMs()));
+  }
+}
