@@ -40,6 +40,9 @@ final class Family {
 
   final int version;
 
+  /** Whether the section names another version first. */
+  final boolean secondary;
+
   private final String name;
   private final List<String> lines;
   private final Map<String, Template> names = new HashMap<>();
@@ -50,7 +53,8 @@ final class Family {
   private int draws;
   private boolean probes = true;
 
-  private Family(String name, int version, List<String> lines) {
+  private Family(String name, int version, boolean secondary, List<String> lines) {
+    this.secondary = secondary;
     this.name = name;
     this.version = version;
     this.lines = lines;
@@ -66,7 +70,12 @@ final class Family {
       List<String> head = List.of(headAndBody[0].split(" "));
       List<String> lines = (common + sections[0] + headAndBody[1]).lines().toList();
       for (String version : head.subList(1, head.size())) {
-        families.add(new Family(file + "-" + head.getFirst(), Integer.parseInt(version), lines));
+        families.add(
+            new Family(
+                file + "-" + head.getFirst(),
+                Integer.parseInt(version),
+                !version.equals(head.get(1)),
+                lines));
       }
     }
     return families;

@@ -50,7 +50,7 @@ final class Observer {
     for (int client = 0; client < WATCHER; client++) {
       run(client, "RESET; HELLO " + protocol);
     }
-    run(0, "FLUSHALL");
+    server.clear();
     forgetSideEffects();
   }
 

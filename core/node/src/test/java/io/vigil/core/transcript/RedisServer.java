@@ -155,6 +155,11 @@ final class RedisServer implements Server, AutoCloseable {
   }
 
   @Override
+  public void clear() {
+    call(CONTROL, "FLUSHALL");
+  }
+
+  @Override
   public void advanceMs(long ms) {
     nowMs += ms;
     io(() -> Files.writeString(directory.resolve("clock"), "" + nowMs, StandardOpenOption.WRITE));

@@ -34,5 +34,8 @@ interface Server {
   /** What has been propagated since the last call of this method. */
   String takeEffects();
 
+  /** Deletes all keys. */
+  void clear();
+
   void advanceMs(long ms);
 }

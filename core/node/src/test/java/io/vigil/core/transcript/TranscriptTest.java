@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -44,7 +45,7 @@ class TranscriptTest {
   @MethodSource("families")
   void behavesAsRedis(Family family) throws IOException, InterruptedException {
     if (RECORD == null) {
-      replay(family);
+      replay(family, family.secondary ? 4 : 1);
     } else {
       try (RedisServer redis = new RedisServer()) {
         redis.start(family.version);
@@ -53,7 +54,19 @@ class TranscriptTest {
     }
   }
 
-  private static void replay(Family family) throws IOException {
+  static List<Family> secondaryFamilies() throws IOException {
+    return families().stream().filter(family -> RECORD == null && family.secondary).toList();
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("secondaryFamilies")
+  @Tag("extended")
+  void everyEpisodeAtTheSecondVersion(Family family) throws IOException {
+    replay(family, 1);
+  }
+
+  /** Replays the first of {@code parts} parts of the episodes. */
+  private static void replay(Family family, int parts) throws IOException {
     String hint =
         "To see Redis's side and record again: VIGIL_RECORD="
             + family
@@ -65,7 +78,7 @@ class TranscriptTest {
         .isEqualTo("" + episodes.hashCode());
     VigilServer vigil = new VigilServer(family.version);
     Observer observer = new Observer(vigil, family);
-    for (int episode = 0; episode < episodes.size(); episode++) {
+    for (int episode = 0; episode * parts < episodes.size(); episode++) {
       List<String> calls = episodes.get(episode);
       CRC32 checksum = new CRC32();
       observer.beginEpisode(2 + episode % 2);

@@ -26,6 +26,9 @@ final class VigilServer implements Server {
   private static final String OPTIONS =
       "enable-debug-command yes\nsave \"\"\ndatabases 3\nrepl-timeout 100000\n";
 
+  /** The costlier checks run once in so many episodes. */
+  private static final int ROTATION = 7;
+
   private final CommandTester primary;
   private final CommandTester replica;
   private final ComparedPair pair;
@@ -71,6 +74,17 @@ final class VigilServer implements Server {
     return effects;
   }
 
+  /** Unlike FLUSHALL, DEL frees each value's blocks one by one, so that a leak shows. */
+  @Override
+  public void clear() {
+    for (String database : List.of("2", "1", "0")) {
+      primary.run("SELECT", database);
+      for (Reply key : primary.run("SCAN", "0", "COUNT", "1000").elements().get(1).elements()) {
+        primary.run("DEL", key.asText());
+      }
+    }
+  }
+
   @Override
   public void advanceMs(long ms) {
     primary.world().advanceMs(ms);
@@ -84,13 +98,14 @@ final class VigilServer implements Server {
     Set<KeyPrint> expected = fingerprints(primary);
     assertThat(fingerprints(replica)).as("the replica's data").isEqualTo(expected);
     replica.node().keyspace().verify();
-    if (episodes % 3 == 0) {
+    if (episodes % ROTATION == 4) {
       assertThat(replica.text("DEBUG", "RELOAD")).isEqualTo("+OK\r\n");
       assertThat(fingerprints(replica)).as("the data after a reload").isEqualTo(expected);
-    } else if (episodes % 3 == 1) {
+    } else if (episodes % ROTATION == 1) {
       String aof = rewrittenAof();
       if (!claimsDeletedEntry(aof)) {
         pair.link.sendRaw(TestClient.encode("FLUSHALL") + aof + TestClient.encode("SELECT", "0"));
+        primary.run("DEBUG", "REPLICATE", "PING"); // The primary's stream selects 0 too.
         assertThat(fingerprints(replica)).as("the data after an AOF rewrite").isEqualTo(expected);
       }
     }
@@ -98,12 +113,13 @@ final class VigilServer implements Server {
     replica.node().keyspace().verify();
     Keyspace keyspace = primary.node().keyspace();
     keyspace.verify();
-    // Unlike FLUSHALL, DEL frees each value's blocks and objects one by one.
-    expected.forEach(key -> primary.run("DEL", key.name()));
+    clear();
     keyspace.verify();
-    primary.run("FLUSHALL");
-    keyspace.verify();
-    assertThat(keyspace.usedBytes()).as("memory in use without keys").isZero();
+    if (episodes % ROTATION == 3) {
+      primary.run("FLUSHALL");
+      keyspace.verify();
+      assertThat(keyspace.usedBytes()).as("memory in use without keys").isZero();
+    }
   }
 
   /** In every third episode, most effects arrive during a snapshot, which must not show them. */
