@@ -75,7 +75,6 @@ public final class LcsCommand {
     }
   }
 
-  /** The record of a string, 0 for a missing key. */
   private static void requireString(DataInvocation call, long record) {
     if (record != 0 && !call.isString(record)) {
       throw new CommandError("ERR The specified keys must contain string values");
