@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,7 @@ class GroupClockTest {
 
   @ParameterizedTest
   @ValueSource(longs = {AHEAD, BEHIND})
+  @Tag("extended")
   void aSuccessorContinuesTheGroupsTime(long skewMs) {
     first.require("CONFIG", "SET", "replica-priority", "1");
     first.jumpClock(skewMs);

@@ -7,6 +7,7 @@ import io.vigil.core.consensus.View;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -213,6 +214,7 @@ final class GroupOperationsTest {
   }
 
   @Test
+  @Tag("extended")
   void aPreferredNodeThatKeepsFailingWaitsLongerEachTime() {
     start(3, FAILBACK);
 

@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +24,7 @@ class IdempotentAddTest extends ShardFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"yes", "no"})
+  @Tag("extended")
   void throughFailoversRestartsAndFullSyncs(String preamble) {
     OneLineGroup group = OneLineGroup.start(scenario, 3, "aof-use-rdb-preamble " + preamble);
     SimMachine first = group.primary();

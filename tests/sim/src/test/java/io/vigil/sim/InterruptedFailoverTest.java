@@ -24,6 +24,7 @@ final class InterruptedFailoverTest {
     "CLUSTER_WITH_ONE_REPLICA, SUCCESSOR",
     "GROUP, SUCCESSOR"
   })
+  @Tag("extended")
   void onePartyStopsAtSomeSteps(Mode mode, Party party) {
     assertThat(problems(mode, 1_000, 7, party)).isEmpty();
   }
@@ -107,6 +108,7 @@ final class InterruptedFailoverTest {
     "SENTINEL_WITH_ONE_REPLICA, SUCCESSOR_AND_SENTINEL",
     "FAILOVER_UNDER_SENTINEL, SUCCESSOR"
   })
+  @Tag("extended")
   void writesResumeIfTheSuccessorGoesSilentBeforeItCatchesUp(Mode mode, Party party) {
     Course course = new FailoverDrill(mode, 1_000).rehearse();
     FailoverDrill drill = new FailoverDrill(mode, 1_000);

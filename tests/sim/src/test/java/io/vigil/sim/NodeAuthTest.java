@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -258,6 +259,7 @@ class NodeAuthTest {
   }
 
   @Test
+  @Tag("extended")
   void aNodeThatIsRefusedAdvisesNoLossOfData() {
     scenario.run(500);
     group.nodes().forEach(SimMachine::kill);

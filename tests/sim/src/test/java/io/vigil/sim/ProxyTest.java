@@ -6,6 +6,7 @@ import io.vigil.core.base.Address;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,6 +38,7 @@ class ProxyTest implements GroupFixture {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void aFailoverIsOnlyAPause(Fault fault) {
     primary.require("CONFIG", "SET", "requirepass", "secret");
     SimMachine proxy = proxyFor(group.nodes());

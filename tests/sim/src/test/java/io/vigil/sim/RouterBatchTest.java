@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,7 @@ class RouterBatchTest extends ShardFixture {
   }
 
   @Test
+  @Tag("extended")
   void withoutAPrimaryReadsAreRefusedAndAWriteInDoubtIsNot() {
     start(2, "vigil-group-client-timeout 3000");
     RawClient reader = connect(replica(0));

@@ -91,6 +91,7 @@ class RouterBypassTest extends ShardFixture {
   }
 
   @Test
+  @Tag("extended")
   void aWriterFollowsItsSlot() {
     start(1);
     RawClient client = connect(groups.primary(0));

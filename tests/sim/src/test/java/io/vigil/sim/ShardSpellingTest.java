@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +26,7 @@ class ShardSpellingTest {
 
   @ParameterizedTest
   @CsvSource({"1", "2"})
+  @Tag("extended")
   void newShardsFormAndFailOver(int listed) {
     ShardedGroups groups = new ShardedGroups(scenario);
     groups.add(lineOfNames(listed));

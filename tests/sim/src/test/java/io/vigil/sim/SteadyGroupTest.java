@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -83,6 +84,7 @@ class SteadyGroupTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("extended")
   void aChangeOnAnyNodeWakesTheOthers(Change change) {
     start("always");
     for (boolean onPrimary : new boolean[] {false, true}) {
@@ -110,6 +112,7 @@ class SteadyGroupTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 330, 660, 990})
+  @Tag("extended")
   void theFailureTimeoutHoldsAtAnyTimeBetweenTwoWholeHeartbeats(int phaseMs) {
     SimMachine primary = start("memory");
     scenario.run(phaseMs);
@@ -125,6 +128,7 @@ class SteadyGroupTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 250, 500, 750})
+  @Tag("extended")
   void aPrimarysOwnHeartbeatsCountWhileTheLinksToItAreStuck(int phaseMs) {
     group = OneLineGroup.start(scenario, 3, "vigil-group-timeout 500");
     awaitSteady();

@@ -82,6 +82,7 @@ class OutputBufferTest {
    * What piles up goes into few large blocks, gaps and shared slices among it, and comes out whole.
    */
   @Test
+  @Tag("extended")
   void aPileIsKeptInLargeBlocks() {
     Rng rng = new Rng(5);
     BlockPool pool = new BlockPool(4);

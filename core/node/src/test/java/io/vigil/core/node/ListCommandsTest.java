@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListCommandsTest {
@@ -55,6 +56,7 @@ class ListCommandsTest {
 
   /** Well below a second, where each removal looks for its place anew it is twenty. */
   @Test
+  @Tag("extended")
   void manyElementsAreRemovedInOneWalk() {
     String[] words = new String[20_002];
     Arrays.setAll(words, i -> i % 2 == 0 ? "a" : "b");

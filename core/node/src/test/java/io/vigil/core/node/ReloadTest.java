@@ -93,6 +93,7 @@ class ReloadTest {
 
   @ParameterizedTest
   @ValueSource(strings = {RDB, AOF + "maxmemory-policy allkeys-lru\n"})
+  @Tag("extended")
   void aFullNodeWithManyDatabasesRestarts(String options) {
     CommandTester tester = start(options, new MemoryDisk(), LIMIT_BYTES);
     fill(
@@ -172,6 +173,7 @@ class ReloadTest {
   }
 
   @Test
+  @Tag("extended")
   void aNodeThatLoadedBeyondItsLimitTakesWritesOnceKeysAreDeleted() {
     CommandTester tester = start(RDB, new MemoryDisk(), LIMIT_BYTES);
     fill(tester, 3000, i -> setInOneOf(1, i));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.memory.Pages;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands that build something large ask for room first: where there is none they do nothing. */
@@ -163,6 +164,7 @@ class RoomTest {
   }
 
   @Test
+  @Tag("extended")
   void onlyWhatIsNewToAGroupNeedsRoom() {
     int entries = 3 * ENTRIES;
     fillStream(entries);

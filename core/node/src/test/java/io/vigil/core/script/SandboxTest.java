@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class SandboxTest {
         "local t = {} for i = 1, 1e5 do t = {t} end return cjson.encode(t)",
         "return cmsgpack.unpack(string.rep('\\145', 100000))"
       })
+  @Tag("extended")
   void whatAsksForTooMuchFails(String script) {
     assertThat(eval(script)).startsWith("-ERR ");
     assertThat(eval("return 1")).isEqualTo(":1\r\n");

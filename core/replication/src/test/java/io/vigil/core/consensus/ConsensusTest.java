@@ -27,6 +27,7 @@ import io.vigil.core.spec.Refusal;
 import java.io.IOException;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -469,6 +470,7 @@ class ConsensusTest {
   }
 
   @Test
+  @Tag("extended")
   void anHourOfSilenceCostsNoVoteWhereTheViewIsTheOnlyRecord() {
     a.manager.keepsMembersInView = true;
     FakeReplica b = serve();

@@ -1,10 +1,12 @@
 package io.vigil.core.keyspace;
 
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** What holds of a keyspace holds of one that keeps its keys by hash slot, too. */
 class KeyspaceBySlotTest {
   @Nested
+  @Tag("extended")
   class Strings extends KeyspaceModelTest {
     @Override
     boolean bySlot() {
@@ -13,6 +15,7 @@ class KeyspaceBySlotTest {
   }
 
   @Nested
+  @Tag("extended")
   class Collections extends CollectionModelTest {
     @Override
     boolean bySlot() {
@@ -21,6 +24,7 @@ class KeyspaceBySlotTest {
   }
 
   @Nested
+  @Tag("extended")
   class Snapshots extends SnapshotCursorTest {
     @Override
     boolean bySlot() {
@@ -29,6 +33,7 @@ class KeyspaceBySlotTest {
   }
 
   @Nested
+  @Tag("extended")
   class Expiry extends ExpiryTest {
     @Override
     boolean bySlot() {
@@ -45,6 +50,7 @@ class KeyspaceBySlotTest {
   }
 
   @Nested
+  @Tag("extended")
   class Memory extends MemoryLimitTest {
     @Override
     boolean bySlot() {

@@ -8,12 +8,14 @@ import io.vigil.core.node.ManualEnv;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PrefetcherTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 100, 230, 5000})
+  @Tag("extended")
   void readsEveryRecordOfFullPagesHoweverTheyAreBatched(int valueBytes) {
     Keyspace keyspace =
         new Keyspace(

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,6 +132,7 @@ class SlotKeysTest {
   /** SCAN's promise, while the slots of other keys fill, or empty, or each in turn. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Tag("extended")
   void aWalkSeesAllThatStays(long seed) {
     Rng rng = new Rng(seed);
     int tags = seed % 2 == 0 ? 0 : 5;
@@ -210,6 +212,7 @@ class SlotKeysTest {
   /** Slots of very different sizes: a key of a small one is drawn no more often than others. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 40})
+  @Tag("extended")
   void keysAreDrawnFairly(int tags) {
     int keys = 1000;
     Map<String, Integer> drawn = new TreeMap<>();
