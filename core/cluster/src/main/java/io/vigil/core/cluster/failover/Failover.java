@@ -154,7 +154,7 @@ public final class Failover implements MembershipListener {
   /** Called for each message of a peer. */
   public void heard(BusLink link, ClusterNode sender, BusMessage message) {
     if (context.myself().primary() == sender && message.header().has(BusMessage.PAUSED)) {
-      handover.stoppedAt(message.header().offset());
+      handover.stoppedAt(message.header().offset(), message.header().configEpoch());
     }
     elections.heard(sender, message);
     // Only on its current link is that ordered with the replica's later requests.

@@ -54,6 +54,12 @@ final class Handover {
   /** At the replica: up to where there is something to apply; -1 before that is known. */
   private long lastOffset = -1;
 
+  /** At the replica: the paused primary's epoch. It takes a new one before it resumes early. */
+  private long pausedEpoch;
+
+  /** At the primary: the successor has been seen to fail during this attempt. */
+  private boolean successorFailed;
+
   /** At the replica: when the last attempt ends. */
   private long deadlineMs;
 
@@ -80,7 +86,12 @@ final class Handover {
   /** True when this replica may ask for votes although its primary works. */
   boolean isReady() {
     // A process that was paused may see its votes before its next tick.
-    return isActive() && ready && context.nowMs() <= endMs;
+    return isActive() && ready && context.nowMs() <= endMs && (forced || !isSuperseded());
+  }
+
+  private boolean isSuperseded() {
+    ClusterNode primary = context.myself().primary();
+    return primary != null && primary.configEpoch() > pausedEpoch;
   }
 
   /** True if the primary was not asked to pause its writes. */
@@ -151,7 +162,7 @@ final class Handover {
   }
 
   /** The primary has stopped at {@code offset}. */
-  void stoppedAt(long offset) {
+  void stoppedAt(long offset, long epoch) {
     ClusterNode primary = context.myself().primary();
     if (!everBegun && primary.has(BusMessage.READS_POSITION)) {
       // The primary may be waiting for this node's previous process.
@@ -160,11 +171,15 @@ final class Handover {
       failover.gossip.greet(
           failover.bus.outbound(primary), BusMessage.Type.PONG, BusMessage.NO_HANDOVER);
     }
+    if (offset == lastOffset) {
+      pausedEpoch = Math.max(pausedEpoch, epoch); // A collision of epochs ends no pause.
+    }
     boolean mayHaveResumed = primary == released && context.nowMs() - releasedMs < RETRY_DELAY_MS;
     if (!isActive() || ready || lastOffset != -1 || mayHaveResumed) {
       return;
     }
     lastOffset = offset;
+    pausedEpoch = epoch;
     context
         .log()
         .warning("Received replication offset for paused master manual failover: " + offset);
@@ -192,6 +207,7 @@ final class Handover {
     failover.elections.forget(replica);
     endMs = context.nowMs() + LIMIT_MS;
     successor = replica;
+    successorFailed = false;
     context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     context.log().warning("Manual failover requested by replica " + replica + ".");
     if (hasPaused()) {
@@ -253,6 +269,10 @@ final class Handover {
   }
 
   void tick() {
+    if (successor != null && successor.is(NodeFlag.FAILED) && !successorFailed) {
+      successorFailed = true;
+      failover.elections.presume(successor, endMs);
+    }
     if (successor != null
         && successor.is(NodeFlag.FAILED)
         && !failover.elections.includes(successor)) {

@@ -68,6 +68,13 @@ final class PendingElections {
     deadlines.remove(replica);
   }
 
+  /** A successor that has asked for no votes yet may wake and do so until {@code deadlineMs}. */
+  void presume(ClusterNode successor, long deadlineMs) {
+    if (failover.policy.usesFencing()) {
+      deadlines.putIfAbsent(successor, deadlineMs);
+    }
+  }
+
   void tick() {
     ClusterNode self = map.myself();
     deadlines.keySet().removeIf(node -> !self.isPrimary() || !self.replicas().contains(node));
