@@ -100,6 +100,17 @@ class LostFilesIT {
   }
 
   @Test
+  void aDirectoryThatIsCopiedOverAnEarlierCopyKeepsItsOwnFile() throws IOException {
+    shell("mkdir mirror; touch mirror/dump.rdb.saved; sleep 0.2");
+    start("--appendonly", "yes", "--save", "");
+    ask("SAVE");
+    stop();
+    shell("cp -a data/. mirror; mv data before; mv mirror data");
+    start("--appendonly", "yes", "--save", "");
+    assertThat(server.output()).doesNotContain("is not the file that this node last wrote");
+  }
+
+  @Test
   void aWriteThatIsAcknowledgedAfterALossSurvivesAKill() throws IOException {
     startWithAof();
     int keys = 0;

@@ -16,6 +16,7 @@ import java.util.List;
  */
 public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
   private static final String OWN = "own";
+  private static final long MAX_WRITING_MS = 100;
 
   /**
    * One line of the record.
@@ -67,10 +68,12 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
 
   /**
    * A copy can keep its original's modification time, but not its creation time. That counts unless
-   * this record is such a copy too, as in a moved directory.
+   * this record is such a copy too, as in a moved directory. The node creates each record anew, so
+   * one that is much older than its content was copied over an earlier one.
    */
   public long rdbWrittenMs() {
-    boolean moved = createdMs(path()) > modifiedMs(path());
+    long writingMs = modifiedMs(path()) - createdMs(path());
+    boolean moved = writingMs < 0 || writingMs > MAX_WRITING_MS;
     return Math.max(modifiedMs(rdbPath), moved ? 0 : createdMs(rdbPath));
   }
 
