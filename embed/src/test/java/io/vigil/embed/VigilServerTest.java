@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
@@ -64,6 +66,18 @@ class VigilServerTest {
     try (VigilServer server = builder.start();
         Jedis client = client(server)) {
       assertThat(client.get("name")).isEqualTo("vigil");
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aFileFromRedisIsServedAsSoonAsTheStartReturns(@TempDir Path directory) throws Exception {
+    String rdb = "REDIS0009\0\1k\1v\377" + "\0".repeat(8);
+    Files.writeString(directory.resolve("dump.rdb"), rdb, StandardCharsets.ISO_8859_1);
+    try (VigilServer server = VigilServer.builder().directory(directory).start();
+        Jedis client = client(server)) {
+      assertThat(client.info("clients")).contains("paused_actions:none");
+      assertThat(client.get("k")).isEqualTo("v");
     }
   }
 

@@ -44,6 +44,7 @@ public record Lifecycle(
     }
     mode.restoreRole();
     role.start();
+    replication.restart.loadBegins();
     loader.loadAtStart(replication.role.isReplica(), this, ready);
   }
 

@@ -160,10 +160,20 @@ public final class ServedNode implements Served {
   public void start(ShutdownSequence shutdown, Runnable ready) {
     node.shutdownSequence(shutdown);
     staleFiles.remove();
-    node.start(
+    Runnable announce =
         () -> {
           loadedMs = env.clock().monotonicMs();
           ready.run();
+        };
+    node.start(
+        () -> {
+          // Whoever waits for the start may go on with a client whose timeout is short.
+          long heldMs = node.replication().restart.discoveryMs();
+          if (heldMs > 0) {
+            env.timers().schedule(heldMs, announce);
+          } else {
+            announce.run();
+          }
         });
   }
 }

@@ -50,7 +50,6 @@ public final class RestartCheck {
   private final Replication node;
   private final LongSupplier changes;
   private final FileDispute dispute;
-  private final long createdMs;
 
   /** Replicas that were found not to be ahead: what they hold later comes from this run. */
   private final Set<String> cleared = new HashSet<>();
@@ -61,7 +60,9 @@ public final class RestartCheck {
   private State state = State.LOADING;
   private Position loaded;
   private boolean startedEmpty;
+  private long listeningSinceMs;
   private long startedMs;
+  private long discoveryMs;
   private long changesAtStart;
   private int expected = -1;
 
@@ -74,7 +75,11 @@ public final class RestartCheck {
     this.node = node;
     this.changes = changes;
     this.dispute = new FileDispute(node);
-    this.createdMs = node.nowMs();
+  }
+
+  /** The ports are open, so other nodes can make contact during the load. */
+  public void loadBegins() {
+    listeningSinceMs = node.nowMs();
   }
 
   void start(Position stored, boolean restored) {
@@ -104,7 +109,12 @@ public final class RestartCheck {
       state = State.UNCHECKED;
     }
     dispute.close();
-    node.copied.holdClients(startedMs - createdMs);
+    discoveryMs = node.copied.holdClients(startedMs - listeningSinceMs);
+  }
+
+  /** For how long after the load this primary holds clients, in case other nodes turn up. */
+  public long discoveryMs() {
+    return discoveryMs;
   }
 
   boolean isLoading() {

@@ -54,13 +54,18 @@ final class RestoreByCopy {
     doomed = node.role.isReplica() && (source == Origin.COPY || foreign);
   }
 
-  /** At the start, clients wait briefly for a sign of other nodes whose data would win. */
-  void holdClients(long listenedMs) {
+  /**
+   * At the start, clients wait briefly for a sign of other nodes whose data would win. Returns for
+   * how long a primary holds them.
+   */
+  long holdClients(long listenedMs) {
     boolean mayLose = !node.role.isReplica() && (origin == Origin.UNKNOWN_FILE || isUndecided());
     long leftMs = doomed || node.lineage.isWatched() ? DISCOVERY_MS : DISCOVERY_MS - listenedMs;
     if ((doomed || mayLose) && leftMs > 0 && !node.data.isEmpty()) {
       node.restart.pauseClients(leftMs);
+      return mayLose ? leftMs : 0;
     }
+    return 0;
   }
 
   void demoted() {
