@@ -166,6 +166,30 @@ final class InterruptedFailoverTest {
     assertThat(problems(mode, timeoutMs, 1, List.of(how), party)).isEmpty();
   }
 
+  @Tag("extended")
+  @ParameterizedTest
+  @CsvSource({"2, 1500", "7, 1500", "7, 1900", "7, 3000", "12, 1500", "12, 3000", "17, 3000"})
+  void aClusterSuccessorThatWakesLateCostsNoWrite(long stepMs, long pauseMs) {
+    FailoverDrill drill = new FailoverDrill(Mode.CLUSTER_WITH_ONE_REPLICA, 1_000);
+    SimMachine old = drill.primary();
+    SimMachine successor = drill.machinesOf(Party.SUCCESSOR, new Course(List.of(), 1)).getFirst();
+    String key = ClusterDeployment.TAG + "count";
+    drill.order();
+    drill.scenario.run(stepMs);
+    successor.pause(pauseMs);
+    drill.scenario.run(pauseMs);
+    List<SimClient> writers = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      writers.add(old.connect().send("INCR", key));
+      drill.scenario.run(3);
+    }
+    drill.scenario.run(6_000);
+    long acknowledged =
+        writers.stream().filter(each -> SimClient.text(each.read(0)).matches("\\d+")).count();
+    assertThat((old.isPrimary() ? old : successor).call("INCRBY", key, "0"))
+        .isEqualTo(Long.toString(acknowledged));
+  }
+
   /** Plain replication, at the moment when the successor has been promoted but not yet heard. */
   private static FailoverDrill withReplyInFlight() {
     FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000, 40);
@@ -183,16 +207,22 @@ final class InterruptedFailoverTest {
     assertThat(drill.primary().disk().exists("dump.rdb.successor")).isFalse();
   }
 
-  @Test
-  void aRestartedPrimaryLeadsAgainIfItsSuccessorWasNeverAsked() {
+  @ParameterizedTest
+  @CsvSource({"SELECT 0, false", "SAVE, false", "CONFIG SET appendonly yes, true"})
+  void aRestartBeforeTheSuccessorIsAskedLosesNoWrite(String persist, boolean leadsAgain) {
     FailoverDrill drill = new FailoverDrill(Mode.FAILOVER_UNMANAGED, 1_000, 40);
     SimMachine old = drill.primary();
-    old.require("SAVE");
+    old.require(persist.split(" "));
+    old.require("CONFIG", "REWRITE");
+    drill.scenario.run(1_000);
+    old.require("SET", "unsaved", "1");
     drill.order();
     drill.scenario.await("the record", 2_000, () -> old.disk().exists("dump.rdb.successor"));
     old.kill().start();
     assertThat(drill.problemAtLimit()).isNull();
-    assertThat(old.isPrimary()).isTrue();
+    assertThat(old.isPrimary()).isEqualTo(leadsAgain);
+    drill.scenario.run(6_000);
+    assertThat(old.call("GET", "unsaved")).isEqualTo("1");
   }
 
   @Test

@@ -195,6 +195,28 @@ class FailoverCommandTest {
     assertState("slave", "failover-in-progress");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "+CONTINUE NEW, slave",
+    "+CONTINUE OLD, master",
+    "+FULLRESYNC NEW 0, master",
+    "-NOMASTERLINK, master"
+  })
+  void afterARestartARedisSuccessorIsFollowedIfItContinuesTheHistory(String reply, String role) {
+    node.call("SET k v");
+    stepDownForFirst(node.client());
+    String id = node.id();
+    String request = "PSYNC " + id + " " + (node.offset() + 1);
+    node = node.restart();
+    assertThat(node.handshake()).isEqualTo(request + " FAILOVER");
+    node.answer("-ERR refused");
+    assertThat(node.handshake()).isEqualTo(request);
+    TestClient probe = node.link();
+    node.answer(reply.replace("NEW", OTHER_ID).replace("OLD", id));
+    assertState(role, "no-failover");
+    assertThat(probe.isClosed()).as("the node lacks the data before that stream").isTrue();
+  }
+
   @Test
   void underSentinelClientsAreDisconnectedInsteadOfGettingErrors() {
     TestClient sentinel = node.sentinel();

@@ -7,6 +7,7 @@ import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.resp.Phrase;
@@ -88,6 +89,9 @@ public final class HandOver {
 
   /** The hand-over began before this node's restart. */
   private boolean resumed;
+
+  /** That restart has lost writes which the successor has, so it is asked again to take over. */
+  private boolean asksAgain;
 
   private Timer timer;
 
@@ -399,9 +403,14 @@ public final class HandOver {
                 + " has taken over.");
     recorded = true;
     resumed = true;
+    asksAgain = !node.settings.appendOnly.get() && node.stream.offset() < record.end().offset();
     successorAsked = true;
     pause().pause(ClientPause.Purpose.FAILOVER, ClientPause.Mode.WRITE, Long.MAX_VALUE);
     stepDown();
+  }
+
+  Position interruptedAt() {
+    return resumed ? record.end() : null;
   }
 
   /** A script that restarts a node and sets its role knows nothing of a resumed hand-over. */
@@ -458,6 +467,7 @@ public final class HandOver {
     }
     recorded = false;
     resumed = false;
+    asksAgain = false;
     waiting = false;
     node.role.settle();
     host = null;
@@ -487,7 +497,7 @@ public final class HandOver {
    * plain PSYNC asks for the outcome.
    */
   private boolean asksForOutcome() {
-    return isHandingOver() && successorAsked && decider() != Decider.VOTERS;
+    return isHandingOver() && successorAsked && !asksAgain && decider() != Decider.VOTERS;
   }
 
   /**
@@ -508,8 +518,8 @@ public final class HandOver {
   }
 
   /** Whether this reply to PSYNC confirms its sender as this node's primary. */
-  boolean showsPrimary(boolean accepted, SyncOffer offer) {
-    return asksForOutcome() ? record.isCompletedBy(offer) : accepted;
+  boolean showsPrimary(boolean accepted, SyncOffer offer, String continuedId) {
+    return asksForOutcome() ? record.isCompletedBy(offer, continuedId) : accepted;
   }
 
   /** The successor has answered PSYNC; false if the handshake must not go on. */
@@ -527,6 +537,10 @@ public final class HandOver {
       }
       clear();
       node.roleSwitch.handedOver(bySentinel);
+      return true;
+    }
+    if (asksAgain) {
+      asksAgain = false; // The first request may have promoted it.
       return true;
     }
     abort("Failover target rejected psync request");

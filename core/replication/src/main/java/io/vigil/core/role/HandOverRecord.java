@@ -18,10 +18,15 @@ record HandOverRecord(Address successor, Position end) {
     return successor + " " + end.encode();
   }
 
-  /** True if the successor was promoted. Its epoch still shows that after it has restarted. */
-  boolean isCompletedBy(SyncOffer offer) {
-    return offer != null
-        && (offer.previousId().equals(end.replicationId())
-            || (offer.start().group().equals(end.group()) && offer.start().epoch() > end.epoch()));
+  /**
+   * True if the successor was promoted. Its epoch still shows that after it has restarted. Redis
+   * sends no offer, and its full sync proves nothing, since it may have restarted empty.
+   */
+  boolean isCompletedBy(SyncOffer offer, String continuedId) {
+    if (offer == null) {
+      return continuedId != null && !continuedId.equals(end.replicationId());
+    }
+    return offer.previousId().equals(end.replicationId())
+        || (offer.start().group().equals(end.group()) && offer.start().epoch() > end.epoch());
   }
 }

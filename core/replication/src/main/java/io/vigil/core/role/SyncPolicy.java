@@ -4,6 +4,7 @@ import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.SyncVerdict;
 import io.vigil.core.consensus.View;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.replica.ReplicaGroup;
 import java.util.List;
@@ -62,14 +63,19 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public Position interruptedHandOver() {
+    return node.handOver.interruptedAt();
+  }
+
+  @Override
   public void confirmSuccessor(Consumer<Boolean> send) {
     node.handOver.confirmSuccessor(send);
   }
 
   @Override
   public void offered(SyncOffer offer) {
-    if (node.handOver.showsPrimary(false, offer)) {
-      psyncAnswered(true, offer);
+    if (node.handOver.showsPrimary(false, offer, null)) {
+      psyncAnswered(true, offer, null);
     }
   }
 
@@ -84,8 +90,8 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
-  public boolean psyncAnswered(boolean accepted, SyncOffer offer) {
-    boolean isPrimary = node.handOver.showsPrimary(accepted, offer);
+  public boolean psyncAnswered(boolean accepted, SyncOffer offer, String continuedId) {
+    boolean isPrimary = node.handOver.showsPrimary(accepted, offer, continuedId);
     if (isPrimary) {
       node.role.primaryConfirmed();
     }

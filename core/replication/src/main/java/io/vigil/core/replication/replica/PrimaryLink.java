@@ -9,6 +9,7 @@ import io.vigil.core.env.Log;
 import io.vigil.core.link.Link;
 import io.vigil.core.observe.FailoverTimeline;
 import io.vigil.core.persist.store.FileFacts;
+import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.replication.ReplicaFormats;
@@ -64,6 +65,10 @@ final class PrimaryLink extends Link implements SyncSource {
   private boolean isOldPrimary;
   private boolean needsOthers;
   private boolean replied;
+
+  /** PSYNC has named a position that this node may not have, so no stream may follow. */
+  private boolean probes;
+
   private boolean getsKeepalives;
   private RedialCheck redialCheck;
 
@@ -233,6 +238,9 @@ final class PrimaryLink extends Link implements SyncSource {
     } else if (expected.peek() == Step.PSYNC && text.startsWith(SyncOffer.PREFIX)) {
       offer = SyncOffer.parse(text);
       side.group.offered(offer);
+      if (probes && !side.group.isHandingOver()) {
+        fail(true);
+      }
     } else if (expected.peek() == Step.PSYNC && text.equals(SyncOffer.SENDS_KEEPALIVES)) {
       getsKeepalives = true;
     } else {
@@ -347,7 +355,12 @@ final class PrimaryLink extends Link implements SyncSource {
     expected.add(Step.PSYNC);
     String knownId = "?";
     String from = "-1";
-    if (side.isResumable()) {
+    Position end = side.group.interruptedHandOver();
+    probes = end != null;
+    if (probes) {
+      knownId = end.replicationId();
+      from = Long.toString(end.offset() + 1);
+    } else if (side.isResumable()) {
       knownId = side.stream.id();
       from = Long.toString(side.stream.offset() + 1);
       log().notice("Trying a partial resynchronization (request " + knownId + ":" + from + ").");
@@ -366,7 +379,12 @@ final class PrimaryLink extends Link implements SyncSource {
 
   private void psyncAnswered(String text) {
     boolean accepted = text.startsWith("+FULLRESYNC") || text.startsWith("+CONTINUE");
-    if (!side.group.psyncAnswered(accepted, offer)) {
+    String continuedId = text.startsWith("+CONTINUE ") ? text.split(" ", -1)[1] : null;
+    if (!side.group.psyncAnswered(accepted, offer, continuedId)) {
+      return;
+    }
+    if (probes) {
+      fail(true);
       return;
     }
     boolean diverged = side.rewind().isRequest(text);

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.replica;
 
+import io.vigil.core.propagation.Position;
 import io.vigil.core.replication.SyncOffer;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,6 +33,9 @@ public interface ReplicaGroup {
   /** True while this former primary waits for its successor's reply to PSYNC. */
   boolean isHandingOver();
 
+  /** Where this node's history ended, if it has restarted during the hand-over; else null. */
+  Position interruptedHandOver();
+
   /** Unless the hand-over ends instead, tells {@code send} whether PSYNC gets FAILOVER. */
   void confirmSuccessor(Consumer<Boolean> send);
 
@@ -44,8 +48,8 @@ public interface ReplicaGroup {
   /** The link for that request has failed: after it was {@code asked}, or as a refused dial. */
   void successorLost(boolean asked, boolean refused);
 
-  /** False if the handshake must not go on. */
-  boolean psyncAnswered(boolean accepted, SyncOffer offer);
+  /** False if the handshake must not go on. {@code continuedId} is that of +CONTINUE, or null. */
+  boolean psyncAnswered(boolean accepted, SyncOffer offer, String continuedId);
 
   /** {@code offer} is null for a primary that sent none. */
   boolean mayCopy(SyncOffer offer, boolean fullSync);
