@@ -148,7 +148,7 @@ public enum RedisVersion {
 
   /**
    * Whether arguments that 7.0 tolerates are errors: a negative cursor, a timeout or count that
-   * overflows, an invalid bit range of a missing key.
+   * overflows, an invalid bit range of a missing key, an unclosed ACL selector before another.
    */
   public boolean validatesStrictly() {
     return this == V8;

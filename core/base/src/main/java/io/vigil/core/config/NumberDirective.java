@@ -87,7 +87,7 @@ public final class NumberDirective extends Directive {
   public String text() {
     return switch (form) {
       case INTEGER, MODULE_INTEGER -> Long.toString(value);
-      case MEMORY -> Long.toUnsignedString(value);
+      case MEMORY -> bound(value);
       case MEMORY_OR_PERCENT -> value < 0 ? -value + "%" : Long.toString(value);
       case OCTAL -> Long.toOctalString(value);
     };
@@ -105,7 +105,7 @@ public final class NumberDirective extends Directive {
 
   /** Formats a value as a configuration file would, with a unit where one fits. */
   String readable(long number) {
-    return form == Form.MEMORY ? inUnits(number) : bound(number);
+    return form == Form.MEMORY && number >= 0 ? inUnits(number) : bound(number);
   }
 
   @Override
@@ -144,7 +144,8 @@ public final class NumberDirective extends Directive {
   private OptionalLong parse(String text) {
     return switch (form) {
       case INTEGER, MODULE_INTEGER -> Numbers.parseLong(text);
-      case MEMORY -> Numbers.parseBytes(text);
+      case MEMORY ->
+          low < 0 && text.startsWith("-") ? Numbers.parseLong(text) : Numbers.parseBytes(text);
       case MEMORY_OR_PERCENT -> {
         OptionalLong bytes = Numbers.parseBytes(text);
         yield bytes.isPresent() ? bytes : percent(text);
@@ -204,24 +205,25 @@ public final class NumberDirective extends Directive {
       file.processed(name());
       return;
     }
-    boolean inUnits = form == Form.MEMORY || form == Form.MEMORY_OR_PERCENT && value >= 0;
+    boolean inUnits =
+        (form == Form.MEMORY || form == Form.MEMORY_OR_PERCENT) && (unsigned || value >= 0);
     file.put(
         name(),
         name() + " " + (inUnits ? inUnits(value) : text()),
         lacksDefault || value != initial);
   }
 
-  /** Bytes in the largest unit that divides them. */
+  /** An unsigned number of bytes in the largest unit that divides them. */
   static String inUnits(long bytes) {
     if (bytes != 0 && bytes % (1L << 30) == 0) {
-      return (bytes >> 30) + "gb";
+      return (bytes >>> 30) + "gb";
     }
     if (bytes != 0 && bytes % (1L << 20) == 0) {
-      return (bytes >> 20) + "mb";
+      return (bytes >>> 20) + "mb";
     }
     if (bytes != 0 && bytes % (1L << 10) == 0) {
-      return (bytes >> 10) + "kb";
+      return (bytes >>> 10) + "kb";
     }
-    return Long.toString(bytes);
+    return Long.toUnsignedString(bytes);
   }
 }

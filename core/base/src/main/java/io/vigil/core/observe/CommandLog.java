@@ -45,9 +45,11 @@ public final class CommandLog {
       String address,
       String clientName,
       long mostEntries) {
-    List<byte[]> words = words(arguments, redacted);
-    entries.addFirst(new Entry(nextId++, seconds, measure, words, address, clientName));
-    bytes += sizeOf(entries.getFirst());
+    if (mostEntries > 0) {
+      List<byte[]> words = words(arguments, redacted);
+      entries.addFirst(new Entry(nextId++, seconds, measure, words, address, clientName));
+      bytes += sizeOf(entries.getFirst());
+    }
     trim(mostEntries);
   }
 

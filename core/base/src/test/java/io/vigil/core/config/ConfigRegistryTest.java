@@ -209,6 +209,29 @@ class ConfigRegistryTest {
   }
 
   @Test
+  void rewriteKeepsTheLargestSizesUnsigned() throws Exception {
+    ConfigRewriter rewriter = rewriter("");
+    for (String size :
+        List.of("8589934592gb", "8796093022209mb", "9007199254740993kb", "18446744073709551615")) {
+      set("maxmemory", size);
+      rewriter.rewrite();
+      assertThat(world.files.get("/etc/c.conf")).contains("maxmemory " + size + "\n");
+    }
+  }
+
+  @Test
+  void aSizeMayBeNegativeWhereItsRangeIs() throws Exception {
+    ConfigRewriter rewriter = rewriter("");
+    NumberDirective limit = settings.slotMigrationMaxFailoverReplBytes;
+    assertThat(limit.assign(List.of("-2"))).startsWith("argument must be between -1 and ");
+    assertThat(limit.assign(List.of("-1"))).isNull();
+    assertThat(limit.text()).isEqualTo("-1");
+    rewriter.rewrite();
+    assertThat(world.files.get("/etc/c.conf")).contains(limit.name() + " -1\n");
+    assertThat(settings.maxMemoryBytes.assign(List.of("-1"))).endsWith("must be a memory value");
+  }
+
+  @Test
   void failedRewriteLeavesTheFile() {
     ConfigRewriter rewriter = rewriter("port 1\n");
     world.failRename = true;

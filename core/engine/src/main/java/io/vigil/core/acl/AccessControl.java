@@ -133,7 +133,7 @@ public final class AccessControl {
       return "Usernames can't contain spaces or null characters";
     }
     StringBuilder unclosed = new StringBuilder();
-    List<String> joined = Rules.joinSelectors(words, unclosed);
+    List<String> joined = joinSelectors(words, unclosed);
     if (joined == null) {
       return "Unmatched parenthesis in acl selector starting at '"
           + Ascii.untilNul(unclosed.toString())
@@ -160,6 +160,10 @@ public final class AccessControl {
     return null;
   }
 
+  private List<String> joinSelectors(List<String> words, StringBuilder unclosed) {
+    return Rules.joinSelectors(words, unclosed, settings.redisVersion().validatesStrictly());
+  }
+
   /** Removes users and closes their clients, {@code self} after its reply; returns how many. */
   public int deleteUsers(List<String> names, Session self) {
     int deleted = 0;
@@ -182,7 +186,7 @@ public final class AccessControl {
   /** What {@link #setUser} would leave of a user, without changing it; null if nothing. */
   public User preview(String name, List<String> words) {
     User user = users.named(name);
-    List<String> joined = Rules.joinSelectors(words, new StringBuilder());
+    List<String> joined = joinSelectors(words, new StringBuilder());
     if (joined == null) {
       return user;
     }

@@ -70,11 +70,19 @@ final class Rules {
    * @return null when a parenthesis is not closed; {@code unclosed} then holds the word it is in
    */
   static List<String> joinSelectors(List<String> words, StringBuilder unclosed) {
+    return joinSelectors(words, unclosed, false);
+  }
+
+  /**
+   * Unless {@code strict}, a selector that is still open when the next one begins is dropped, as in
+   * Redis 7.0. Files are read that way, so that those that have loaded before still do.
+   */
+  static List<String> joinSelectors(List<String> words, StringBuilder unclosed, boolean strict) {
     List<String> joined = new ArrayList<>(words.size());
     StringBuilder selector = null;
     String opening = null;
     for (String word : words) {
-      if (word.startsWith("(") && !word.endsWith(")")) {
+      if (word.startsWith("(") && !word.endsWith(")") && (selector == null || !strict)) {
         selector = new StringBuilder(word);
         opening = word;
       } else if (selector != null) {

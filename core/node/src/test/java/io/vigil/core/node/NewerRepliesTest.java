@@ -45,6 +45,12 @@ class NewerRepliesTest {
     assertThat(run("CONFIG SET vigil-redis-version 8; " + script)).isEqualTo(":1");
   }
 
+  @Test
+  void aSlowLogOfLengthZeroUsesNoIds() {
+    run("CONFIG SET slowlog-max-len 0 slowlog-log-slower-than 0; PING; PING");
+    assertThat(run("CONFIG SET slowlog-max-len 1; SLOWLOG GET")).matches("\\*1 \\*\\d :0 .*");
+  }
+
   private String run(String commands) {
     String reply = "";
     for (String command : commands.split("; ")) {
@@ -70,6 +76,7 @@ class NewerRepliesTest {
           WAIT 0 9223372036854775807 | :0 | -ERR timeout is out of range
           SCAN 0 NOVALUES | -ERR syntax error | -ERR NOVALUES option can only be used in HSCAN
           SET k v IFDEQ 12 | -ERR must be exactly 16 hexadecimal characters | $-1
+          ACL SETUSER u (+get (+set ~k) | +OK | -ERR Error in ACL SETUSER modifier '(+get (+set ~k)': Syntax error
           nosuch | -ERR unknown command 'nosuch', with args beginning with: | -ERR unknown command 'nosuch'
           """)
   void spellingFollowsTheVersion(String commands, String v7, String v8) {
