@@ -103,6 +103,11 @@ public enum RedisVersion {
     return this == V8;
   }
 
+  /** Whether a pattern in SENTINEL CONFIG GET finds {@code loglevel}, as its name always does. */
+  public boolean listsSentinelLogLevel() {
+    return this == V8;
+  }
+
   public boolean namesUserInAclErrors() {
     return this == V8;
   }

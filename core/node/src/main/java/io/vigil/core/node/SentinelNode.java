@@ -93,6 +93,7 @@ public final class SentinelNode implements ServerRole {
             env.entropy().nextId());
     SentinelConfigFile store = new SentinelConfigFile(env, configPath, fileLines);
     store.users(access::configurationLines);
+    config.afterChange("loglevel", () -> store.logLevel(settings.logLevel.get()));
     ChannelPublisher publisher = new ChannelPublisher(pubSub);
     this.sentinel =
         new SentinelService(
@@ -150,7 +151,7 @@ public final class SentinelNode implements ServerRole {
         commands.put(spec.name(), spec);
       }
     }
-    sentinel.commands().forEach(spec -> commands.put(spec.name(), spec));
+    sentinel.commands(observed.config).forEach(spec -> commands.put(spec.name(), spec));
     return List.copyOf(commands.values());
   }
 

@@ -3,6 +3,7 @@ package io.vigil.core.sentinel;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.observe.Metrics;
@@ -205,10 +206,10 @@ public final class SentinelService {
   }
 
   /** The commands that only a Sentinel has, and those that it answers in its own way. */
-  public List<CommandSpec> commands() {
+  public List<CommandSpec> commands(ConfigRegistry config) {
     SentinelOverrides overrides = new SentinelOverrides(sentinel, groups);
     return List.of(
-        new SentinelCommands(sentinel, groups).declaration(),
+        new SentinelCommands(sentinel, groups, config).declaration(),
         overrides.publish(),
         overrides.role());
   }

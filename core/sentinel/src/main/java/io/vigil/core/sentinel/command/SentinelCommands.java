@@ -10,6 +10,8 @@ import io.vigil.core.base.NumericAddress;
 import io.vigil.core.command.common.Deferred;
 import io.vigil.core.command.common.Help;
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.ConfigRegistry.SetContext;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.sentinel.config.SentinelException;
 import io.vigil.core.sentinel.config.SentinelSettings;
@@ -48,12 +50,16 @@ import java.util.stream.IntStream;
  */
 public final class SentinelCommands {
   private static final String SAVE_FAILED = "ERR Failed to save config file";
+  private static final String LOG_LEVEL = "loglevel";
+  private static final SetContext ANY_CLIENT = new SetContext(false, false);
 
   private final LocalSentinel sentinel;
   private final Groups groups;
+  private final ConfigRegistry registry;
   private final VoteReplies voteReplies = new VoteReplies();
 
-  public SentinelCommands(LocalSentinel sentinel, Groups groups) {
+  public SentinelCommands(LocalSentinel sentinel, Groups groups, ConfigRegistry registry) {
+    this.registry = registry;
     this.groups = groups;
     this.sentinel = sentinel;
   }
@@ -613,6 +619,11 @@ public final class SentinelCommands {
         throw new CommandError("ERR Duplicate argument '" + option + "' to SENTINEL CONFIG SET");
       }
     }
+    String level = values.remove(LOG_LEVEL);
+    String error = level == null ? null : registry.set(List.of(LOG_LEVEL, level), ANY_CLIENT);
+    if (error != null) {
+      throw new CommandError(error);
+    }
     try {
       for (Map.Entry<String, String> value : values.entrySet()) {
         sentinel.settings().configure(value.getKey(), value.getValue());
@@ -627,12 +638,14 @@ public final class SentinelCommands {
   }
 
   /** Refuses an unknown option, and a value that it cannot have; null for one that is missing. */
-  private static void checkConfig(String option, String value) {
+  private void checkConfig(String option, String value) {
     boolean valid =
         switch (option.toLowerCase(Locale.ROOT)) {
           case "announce-ip", "sentinel-user", "sentinel-pass" -> true;
           case "resolve-hostnames", "announce-hostnames" ->
               value == null || List.of("yes", "no").contains(value.toLowerCase(Locale.ROOT));
+          case LOG_LEVEL ->
+              value == null || registry.check(List.of(LOG_LEVEL, value), ANY_CLIENT) == null;
           case "announce-port" -> {
             long port = value == null ? 0 : Numbers.parseLong(value).orElse(-1);
             yield port >= 0 && port <= 65_535;
@@ -658,6 +671,10 @@ public final class SentinelCommands {
     all.put(
         "sentinel-pass", settings.sentinelPassword() == null ? "" : settings.sentinelPassword());
     Arguments words = call.arguments();
+    if (registry.settings().redisVersion().listsSentinelLogLevel()
+        || call.texts(3).stream().anyMatch(LOG_LEVEL::equalsIgnoreCase)) {
+      all.put(LOG_LEVEL, registry.settings().logLevel.get());
+    }
     all.keySet()
         .removeIf(
             name ->

@@ -37,6 +37,7 @@ public final class SentinelConfigFile implements ConfigurationStore {
   private Supplier<List<List<String>>> newest;
   private boolean writing;
   private String lastError;
+  private String changedLogLevel;
   private boolean lookedReplaceable = true;
 
   /** {@code lines} is the file as it was read at start. */
@@ -49,6 +50,11 @@ public final class SentinelConfigFile implements ConfigurationStore {
   /** Says which {@code user} lines the file is to have from the next save on. */
   public void users(Supplier<List<String>> lines) {
     users = lines;
+  }
+
+  /** Replaces the file's {@code loglevel} from the next save on. */
+  public void logLevel(String level) {
+    changedLogLevel = level;
   }
 
   @Override
@@ -104,7 +110,10 @@ public final class SentinelConfigFile implements ConfigurationStore {
     writing = true;
     List<Outcome> served = new ArrayList<>(waiting);
     waiting.clear();
-    List<String> before = fileLines;
+    List<String> before =
+        changedLogLevel == null
+            ? fileLines
+            : withDirective(fileLines, "loglevel", List.of("loglevel " + changedLogLevel));
     List<List<String>> statements = newest.get();
     List<String> userLines = List.copyOf(users.get());
     Disk disk = env.disk();
@@ -179,11 +188,15 @@ public final class SentinelConfigFile implements ConfigurationStore {
 
   /** {@code lines} with {@code users} in the place of the users they have. */
   static List<String> withUsers(List<String> lines, List<String> users) {
-    Deque<String> left = new ArrayDeque<>(users);
+    return withDirective(lines, "user", users);
+  }
+
+  private static List<String> withDirective(
+      List<String> lines, String name, List<String> replacements) {
+    Deque<String> left = new ArrayDeque<>(replacements);
     List<String> merged = new ArrayList<>();
     for (String line : lines) {
-      boolean isUser = line.strip().toLowerCase(Locale.ROOT).startsWith("user ");
-      if (!isUser) {
+      if (!line.strip().toLowerCase(Locale.ROOT).startsWith(name + " ")) {
         merged.add(line);
       } else if (!left.isEmpty()) {
         merged.add(left.poll());
