@@ -108,6 +108,11 @@ public enum RedisVersion {
     return this == V8;
   }
 
+  /** Whether {@code failed_calls} also counts a wait that CLIENT UNBLOCK ends as a timeout. */
+  public boolean countsEveryUnblockAsFailure() {
+    return this == V7;
+  }
+
   public boolean namesUserInAclErrors() {
     return this == V8;
   }

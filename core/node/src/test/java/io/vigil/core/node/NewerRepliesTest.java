@@ -51,6 +51,17 @@ class NewerRepliesTest {
     assertThat(run("CONFIG SET slowlog-max-len 1; SLOWLOG GET")).matches("\\*1 \\*\\d :0 .*");
   }
 
+  @ParameterizedTest
+  @CsvSource({"7, TIMEOUT, 1", "8, TIMEOUT, 0", "8, ERROR, 1"})
+  void anUnblockedCommandFailsAsInThatVersion(int version, String reason, int failures) {
+    TestClient waiting = tester.connect();
+    String id = waiting.raw("CLIENT", "ID").substring(1).strip();
+    waiting.send("BLPOP", "list", "0");
+    run("CONFIG SET vigil-redis-version " + version + "; CLIENT UNBLOCK " + id + " " + reason);
+    assertThat(run("INFO commandstats"))
+        .containsPattern("blpop:calls=1,\\S*failed_calls=" + failures);
+  }
+
   private String run(String commands) {
     String reply = "";
     for (String command : commands.split("; ")) {

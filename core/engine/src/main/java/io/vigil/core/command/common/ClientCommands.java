@@ -361,7 +361,9 @@ public final class ClientCommands {
     } else {
       target.unblockAsTimedOut();
     }
-    in.services().sessions().cutShort(target.lastCommand());
+    if (withError || in.redisVersion().countsEveryUnblockAsFailure()) {
+      in.services().sessions().cutShort(target.lastCommand());
+    }
     in.reply().integer(1);
   }
 
