@@ -107,6 +107,24 @@ class ClusterModeTest {
   // ---- replication
 
   @Test
+  void aReplicaRunsATransactionThatOnlyPublishes() {
+    tester.run("CLUSTER", "FLUSHSLOTS");
+    assertThat(tester.text("CLUSTER", "REPLICATE", OTHER)).isEqualTo("+OK\r\n");
+    tester.run("MULTI");
+    tester.run("SPUBLISH", "a", "news");
+    assertThat(tester.text("EXEC")).isEqualTo("*1\r\n:0\r\n");
+  }
+
+  @Test
+  void publishingDoesNotExemptTheKeysOfATransaction() {
+    tester.run("MULTI");
+    tester.run("SPUBLISH", "b", "news");
+    tester.run("GET", "b");
+    tester.connect().raw("CLUSTER", "SETSLOT", "3300", "MIGRATING", OTHER);
+    assertThat(error("EXEC")).startsWith("ASK 3300");
+  }
+
+  @Test
   void rolesAreOrderedByTheCommandsOfTheCluster() {
     assertThat(error("REPLICAOF", "NO", "ONE"))
         .isEqualTo("ERR REPLICAOF not allowed in cluster mode.");

@@ -199,7 +199,7 @@ public final class Routing {
   }
 
   private Refusal place(Session session, Command command, Arguments words, long flags) {
-    boolean channel = command.spec().group() == CommandGroup.PUBSUB;
+    boolean channel = isPubSub(session, command);
     boolean writes = CommandSpec.has(flags, CommandFlag.WRITE);
     if (!health.isOk()) {
       Refusal refusal = whileDown(channel, writes);
@@ -239,6 +239,19 @@ public final class Routing {
       return migrations.holdsWrites() ? Refusal.POSTPONE : IN_TRANSFER;
     }
     return owner == self ? null : sendTo("MOVED", owner, session);
+  }
+
+  /** Also true of the EXEC of a transaction that has only Pub/Sub commands. */
+  private static boolean isPubSub(Session session, Command command) {
+    if (!command.spec().has(CommandFlag.RUNS_QUEUE)) {
+      return command.spec().group() == CommandGroup.PUBSUB;
+    }
+    for (Transaction.Queued queued : session.transaction().commands()) {
+      if (queued.command().spec().group() != CommandGroup.PUBSUB) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private Refusal whileDown(boolean channel, boolean writes) {
