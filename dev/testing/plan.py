@@ -81,7 +81,7 @@ class Plan:
             jobs += map(skipped, suites) if self.missing - {"slow"} else suites
         if self.tier == "all":
             rest = [*suite_jobs(["tls"], self.isolated), *model_jobs(), *install_jobs()]
-            isolating = [*redis_py_jobs(), *compatibility_jobs(), portability_job(self)]
+            isolating = [*valkey_jobs(), *redis_py_jobs(), *compatibility_jobs(), portability_job(self)]
             jobs += map(skipped, rest) if self.missing else rest
             jobs += map(skipped, isolating) if self.missing or not self.isolated else isolating
             jobs = [yielding(job) if job.kind == "simulator" or job.name == "lint java" else job for job in jobs]
@@ -215,21 +215,27 @@ def install_jobs() -> Iterator[Job]:
         yield Job("install", f"install/{way}", ["packaging/tests/run", way], load, time_limits=2)
 
 
-def suite_jobs(tiers: list[str], isolated: bool) -> Iterator[Job]:
-    """One job per line of tests/conformance/files. tests/conformance/run makes its own network namespace."""
-    for line in Path("tests/conformance/files").read_text().splitlines():
+def valkey_jobs() -> Iterator[Job]:
+    yield Job("static", "valkey suite lists", ["tests/conformance/run", "--valkey", "--check-lists"])
+    yield from suite_jobs(["slow", "large", "alone"], isolated=True, valkey=True)
+
+
+def suite_jobs(tiers: list[str], isolated: bool, valkey: bool = False) -> Iterator[Job]:
+    """One job per line of the suite's list of files. tests/conformance/run makes its own network namespace."""
+    for line in Path("tests/conformance", "valkey" if valkey else "", "files").read_text().splitlines():
         tier, *files = line.partition("#")[0].split() or [""]
         if tier in tiers:
-            suite = files[0].partition("/")[0]
+            suite = "cluster" if valkey and files[0].startswith("unit/cluster/") else files[0].partition("/")[0]
             many_servers = suite in ("sentinel", "cluster")
             load = MANY_SERVERS if many_servers else WAITS
             settings = [SMALL_HEAP] if many_servers or tier in ("extended", "slow") else []
             # These suites start and restart up to 20 nearly empty servers.
             settings += [f"CONFORMANCE_TREES={memory_disk() or ''}"] if many_servers else []
+            modes = ["valkey"] if valkey else [tier] if tier in ("tls", "replica") else []
             yield Job(
                 f"{suite}-suite" if many_servers else "redis-suite",
-                " ".join(["replica", *files] if tier == "replica" else files),
-                ["env", *settings, "tests/conformance/run", "--jobs", "1", *([f"--{tier}"] if tier in ("tls", "replica") else []), *files],
+                " ".join(files if tier == "tls" else [*modes, *files]),
+                ["env", *settings, "tests/conformance/run", "--jobs", "1", *(f"--{mode}" for mode in modes), *files],
                 load if isolated and tier != "alone" else ALONE,
                 may_retry=tier != "extended",
             )

@@ -1,5 +1,11 @@
 # Which upstream files run (tests/conformance/files) and which do not (tests/conformance/omitted).
 
+# Each of the two upstream projects has its own lists.
+proc list_path {name} {
+    global here options
+    file join $here [expr {$options(valkey) ? "valkey" : ""}] $name
+}
+
 # The words of each line that has any, without comments.
 proc read_rows {path} {
     lmap line [split [cases::read_script $path] \n] {
@@ -10,9 +16,8 @@ proc read_rows {path} {
 }
 
 proc listed_files {tiers} {
-    global here
     set files {}
-    foreach row [read_rows [file join $here files]] {
+    foreach row [read_rows [list_path files]] {
         set names [lassign $row tier]
         if {$tier ni {extended slow large alone tls replica} || ![llength $names]} {give_up "files: expected extended, slow, large, alone, tls or replica and files, found: $row"}
         if {$tier in $tiers} {lappend files {*}$names}
@@ -28,11 +33,11 @@ proc upstream_files {root} {
 
 # Prints each problem of the two lists and returns whether there is any.
 proc check_lists {} {
-    global here source_folder
+    global source_folder
     set upstream [upstream_files $source_folder]
     set patterns [listed_files {extended slow large alone tls}]
     set problems {}
-    foreach row [read_rows [file join $here omitted]] {
+    foreach row [read_rows [list_path omitted]] {
         if {[llength $row] < 2} {lappend problems "$row is omitted without a reason"}
         lappend patterns [lindex $row 0]
     }
@@ -44,7 +49,7 @@ proc check_lists {} {
     }
     foreach file $upstream {
         if {![dict exists $covered $file]} {
-            lappend problems "$file is in neither tests/conformance/files nor tests/conformance/omitted"
+            lappend problems "$file is in neither [list_path files] nor [list_path omitted]"
         } elseif {[dict get $covered $file] > 1} {
             lappend problems "$file is listed more than once"
         }

@@ -11,6 +11,7 @@ source [file join [file dirname [info script]] lists.tcl]
 source [file join [file dirname [info script]] pending.tcl]
 source [file join [file dirname [info script]] replica.tcl]
 source [file join [file dirname [info script]] suite.tcl]
+source [file join [file dirname [info script]] valkey.tcl]
 
 lassign $argv here work source_folder trees isolated
 set arguments [lrange $argv 5 end]
@@ -21,6 +22,7 @@ proc usage {} {
 FILE is a file of the suite without .tcl: unit/type/string, integration/psync2, sentinel/00-base, cluster/00-base.
 measure (the default) is the list in tests/conformance/files; main, sentinel and cluster are all files of a suite.
 
+  --valkey            Valkey's suite instead of Redis's, with the lists in tests/conformance/valkey
   --server CMD        the server under test (default bin/compat/redis-server); `redis-server` is stock Redis
   --sentinel CMD      the Sentinel under test (default: redis-sentinel beside the server)
   --cli CMD           redis-cli as the suite uses it (default: beside the server)
@@ -41,7 +43,7 @@ measure (the default) is the list in tests/conformance/files; main, sentinel and
 
 array set options {
     server {} sentinel {} cli {} whole 0 pending_pass 1 main_pass 1 only {} accurate 0 large-memory 0 jobs 0 baseport 21111 keep 0 verbose 0
-    tls 0 replica 0
+    tls 0 replica 0 valkey 0 check-lists 0
 }
 
 proc parse {arguments} {
@@ -54,10 +56,11 @@ proc parse {arguments} {
                 if {![llength $arguments]} {give_up "$argument needs a value"}
                 set arguments [lassign $arguments options([string range $argument 2 end])]
             }
-            --whole - --accurate - --large-memory - --keep - --verbose - --tls - --replica {set options([string range $argument 2 end]) 1}
+            --whole - --accurate - --large-memory - --keep - --verbose - --tls - --replica - --valkey - --check-lists {
+                set options([string range $argument 2 end]) 1
+            }
             --no-pending-pass {set options(pending_pass) 0}
             --pending-only {set options(main_pass) 0}
-            --check-lists {exit [check_lists]}
             --help {usage; exit 0}
             default {
                 if {[string match -* $argument]} {give_up "unknown option $argument (--help lists them)"}
@@ -137,7 +140,10 @@ proc print_report {results} {
 
 proc main {arguments} {
     global options here isolated silence_limit large_silence_limit
-    set files [choose_files [parse $arguments]]
+    set chosen [parse $arguments]
+    if {$options(check-lists)} {exit [check_lists]}
+    if {$options(valkey)} {valkey::check_options $chosen}
+    set files [choose_files $chosen]
     if {$options(large-memory)} {set silence_limit $large_silence_limit}
     set beside [file join [file dirname [file dirname $here]] bin compat]
     if {$options(server) eq ""} {set options(server) [file join $beside redis-server]}
@@ -152,14 +158,15 @@ proc main {arguments} {
         set options($name) [find_command $options($name)]
     }
     set options(benchmark) [find_command redis-benchmark]
-    if {[is_stock $options(server)]} {set options(whole) 1}
+    set options(stock) [is_stock $options(server)]
+    if {$options(stock)} {set options(whole) 1}
     if {$options(jobs) == 0} {set options(jobs) [exec getconf _NPROCESSORS_ONLN]}
 
     set pending {}
     set skip {}
     if {!$options(whole)} {
-        set pending [pending::checked_list [file join $here pending]]
-        set skip [cases::read_list [file join $here skip]]
+        set pending [pending::checked_list [list_path pending]]
+        set skip [cases::read_list [list_path skip]]
     }
     if {$options(replica)} {
         set options(jobs) 1

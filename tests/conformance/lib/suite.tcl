@@ -31,31 +31,42 @@ proc main_files {root} {
 
 # All files of a suite that shares its instances.
 proc shared_files {root suite} {
-    lmap path [lsort [glob [file join $root tests $suite tests *.tcl]]] {
+    lmap path [lsort [glob -nocomplain [file join $root tests $suite tests *.tcl]]] {
         string cat $suite/ [file rootname [file tail $path]]
     }
 }
 
+# Edits a file of the copy, and fails if the text is not there.
+proc replace_in {tree file text replacement} {
+    set path [file join $tree tests $file]
+    set script [cases::read_script $path]
+    if {[string first $text $script] < 0} {error "$path lacks '$text'"}
+    cases::write_script $path [string map [list $text $replacement] $script]
+}
+
+# The name with which the suite's programs begin.
+proc project {} {
+    expr {$::options(valkey) ? "valkey" : "redis"}
+}
+
 # The suite's AOF reader takes every line for a command; a server skips annotations, such as Vigil's checksums.
 proc skip_aof_annotations {tree} {
-    set path [file join $tree tests support util.tcl]
     set read {if {[gets $fp count] == -1} return ""}
-    set script [cases::read_script $path]
-    if {[string first $read $script] < 0} {error "$path has no read_from_aof"}
     set skip {while {[string index $count 0] eq "#"} {if {[gets $fp count] == -1} return ""}}
-    cases::write_script $path [string map [list $read "$read; $skip"] $script]
+    replace_in $tree support/util.tcl $read "$read; $skip"
 }
 
 # A tree to run in: the suite's own files, and the programs under test where it looks for them.
 proc make_tree {name} {
     global trees source_folder here options
     # Short, because the path of a Unix socket in the tree may have only 106 bytes.
-    set tree [file join $trees [string range $name end-9 end]-[format %08x [zlib crc32 $name]]]
+    set tree [file join $trees [string range $name end-9 end]-[format %08x [zlib crc32 [project]$name]]]
     file delete -force $tree
     file mkdir [file join $tree src]
     exec cp -r [file join $source_folder tests] $tree
     file mkdir [file join $tree tests tmp] [file join $tree tests sentinel tmp] [file join $tree tests cluster tmp]
     skip_aof_annotations $tree
+    if {$options(valkey)} {valkey::adapt $tree}
     if {$options(replica)} {replica::admit_shard_channels $tree}
     if {$options(tls)} {file copy [certificates] [file join $tree tests tls]}
     set programs [list redis-server $options(server) redis-sentinel $options(sentinel) \
@@ -65,7 +76,7 @@ proc make_tree {name} {
         if {[file executable $command]} {lappend programs $tool $command}
     }
     foreach {program command} $programs {
-        set path [file join $tree src $program]
+        set path [file join $tree src [string map [list redis [project]] $program]]
         set channel [open $path w 0755]
         puts $channel "#!/bin/sh\nexec '$command' \"\$@\""
         close $channel
@@ -99,6 +110,7 @@ proc note_in_shared {name} {
 proc cut_file {entries tree file} {
     set note [expr {[suite_of $file] eq "main" ? "note_in_main" : "note_in_shared"}]
     cases::cut [file_path $tree $file] [entries_of $file $entries] [support_procedures] $note
+    if {$::options(valkey)} {valkey::reword $tree $file}
 }
 
 proc entries_of {file entries} {

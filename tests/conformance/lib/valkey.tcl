@@ -1,0 +1,34 @@
+# --valkey: how a copy of Valkey's suite is adapted to a server that answers as Redis 8.8.
+
+namespace eval valkey {}
+
+proc valkey::check_options {chosen} {
+    if {$::options(replica) || $::options(tls)} {give_up "--replica and --tls run only Redis's suite"}
+    if {"main" in $chosen || "cluster" in $chosen} {give_up "with --valkey, name files such as unit/cluster/base, or none for all that are listed"}
+    if {!$::isolated} {give_up "Valkey's suite leaves loopback, and no network namespace can be made here"}
+}
+
+proc valkey::adapt {tree} {
+    # Redis has neither directive, and Vigil's clusters have one database.
+    set version [expr {$::options(stock) ? "" : "vigil-redis-version 8"}]
+    replace_in $tree assets/default.conf {enable-debug-assert yes} $version
+    replace_in $tree instances.tcl {enable-debug-assert yes} $version
+    replace_in $tree support/cluster_util.tcl { cluster-databases 16} {}
+    # The setup of each cluster waits until its replicas have an offset, which the first ping gives them.
+    replace_in $tree support/cluster_util.tcl {cluster-enabled yes} {cluster-enabled yes repl-ping-replica-period 1}
+    # A JVM on a busy machine can take longer to start than the 5 seconds that the suite allows.
+    set loop {while {[incr retrynum -1]}}
+    replace_in $tree support/server.tcl $loop "incr retrynum 500; $loop"
+    foreach path [glob [file join $tree tests assets minimal*.conf]] {
+        cases::write_script $path "[cases::read_script $path]\n$version\n"
+    }
+}
+
+# Applies the lines of tests/conformance/valkey/wording that name the file.
+proc valkey::reword {tree file} {
+    foreach line [split [cases::read_script [list_path wording]] \n] {
+        if {[regexp {^\s*(#|$)} $line]} continue
+        if {![regexp {^(\S+) +(\S.*) => (.+)$} $line -> named text replacement]} {give_up "wording: expected FILE TEXT => TEXT, found: $line"}
+        if {$named eq $file} {replace_in $tree [file_path $tree $file] $text $replacement}
+    }
+}
