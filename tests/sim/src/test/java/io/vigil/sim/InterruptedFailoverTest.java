@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whoever stops during a planned failover, the others finish or undo it in time. */
 final class InterruptedFailoverTest {
@@ -188,6 +189,24 @@ final class InterruptedFailoverTest {
         writers.stream().filter(each -> SimClient.text(each.read(0)).matches("\\d+")).count();
     assertThat((old.isPrimary() ? old : successor).call("INCRBY", key, "0"))
         .isEqualTo(Long.toString(acknowledged));
+  }
+
+  @Tag("extended")
+  @ParameterizedTest
+  @ValueSource(longs = {2, 7, 17})
+  void norDoesOneThatWakesJustAsThePrimaryTakesItsNewEpoch(long stepMs) {
+    FailoverDrill rehearsal = new FailoverDrill(Mode.CLUSTER_WITH_ONE_REPLICA, 1_000);
+    SimMachine successor =
+        rehearsal.machinesOf(Party.SUCCESSOR, new Course(List.of(), 1)).getFirst();
+    rehearsal.order();
+    rehearsal.scenario.run(stepMs);
+    long pausedMs = rehearsal.scenario.nowMs();
+    successor.pause(5_000);
+    rehearsal.scenario.awaitLog("A replica failed during its election", 5_000);
+    for (long shiftMs = -24; shiftMs <= 4; shiftMs += 4) {
+      aClusterSuccessorThatWakesLateCostsNoWrite(
+          stepMs, rehearsal.scenario.nowMs() - pausedMs + shiftMs);
+    }
   }
 
   /** Plain replication, at the moment when the successor has been promoted but not yet heard. */

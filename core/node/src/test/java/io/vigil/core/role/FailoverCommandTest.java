@@ -279,6 +279,30 @@ class FailoverCommandTest {
   }
 
   @Test
+  void aDelayedRequestCannotFollowThePrimarysQuestionForItsOutcome() {
+    node = ReplicationTester.syncedReplica();
+    TestClient delayed = node.greet(7000);
+    TestClient other = node.greet(7001);
+    node.link().hangUp();
+    assertThat(say(node.greet(7000), "PSYNC " + ID + " 101")).startsWith("-NOMASTERLINK");
+    say(delayed, "PSYNC " + ID + " 101 FAILOVER");
+    assertState("slave", "no-failover");
+    assertThat(other.isClosed()).isFalse();
+  }
+
+  @Test
+  void aRedisSuccessorThatCannotProveItsPromotionIsReported() {
+    stepDownForFirst(node.client());
+    node.handshake();
+    node.link().hangUp();
+    node.pass(1_000);
+    node.handshake();
+    node.answer("+FULLRESYNC " + OTHER_ID + " 0");
+    assertState("master", "no-failover");
+    assertThat(node.logged("Both nodes now take writes")).isOne();
+  }
+
+  @Test
   void aSuccessorMayLagByForceButNotBecauseItRestarted() {
     node = ReplicationTester.syncedReplica();
     node.call("SAVE");

@@ -112,6 +112,9 @@ public final class ReplicationCommands {
         return;
       }
       takeOver(in);
+    } else if (role.isReplica()) {
+      // A primary that asks for the outcome of its hand-over must get a final answer.
+      primary.closeEarlierHandshakes(in.session());
     }
     refuseUnlessServing(in);
     if (!in.isInteger(2)) {

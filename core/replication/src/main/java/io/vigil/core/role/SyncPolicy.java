@@ -94,6 +94,11 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
     boolean isPrimary = node.handOver.showsPrimary(accepted, offer, continuedId);
     if (isPrimary) {
       node.role.primaryConfirmed();
+    } else if (accepted && offer == null && continuedId == null) {
+      node.log()
+          .warning(
+              "The failover target is a primary, but cannot show that it has this node's data. Both"
+                  + " nodes now take writes: send REPLICAOF to the one whose data should go.");
     }
     return node.handOver.answered(isPrimary);
   }

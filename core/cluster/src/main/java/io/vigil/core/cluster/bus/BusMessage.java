@@ -84,6 +84,9 @@ public record BusMessage(Type type, Header header, Body body) {
   /** The sender is a replica that has begun no manual failover since its start. */
   public static final int NO_HANDOVER = 1 << 23;
 
+  /** The same bit in HANDOVER: the sender gives up if its paused primary takes a new epoch. */
+  public static final int YIELDS = NO_HANDOVER;
+
   /**
    * Who speaks, and how it is.
    *

@@ -158,7 +158,9 @@ public final class Failover implements MembershipListener {
     }
     elections.heard(sender, message);
     // Only on its current link is that ordered with the replica's later requests.
-    if (message.header().has(BusMessage.NO_HANDOVER) && link == bus.inbound(sender)) {
+    if (message.type() == Type.PONG
+        && message.header().has(BusMessage.NO_HANDOVER)
+        && link == bus.inbound(sender)) {
       handover.disowned(sender);
     }
   }
@@ -180,7 +182,7 @@ public final class Failover implements MembershipListener {
     } else if (message.type() == Type.VOTE) {
       candidacy.voted(sender, message.header().currentEpoch());
     } else if (message.type() == Type.HANDOVER && sender.primary() == context.myself()) {
-      context.whenFree(() -> handover.asked(sender, link));
+      context.whenFree(() -> handover.asked(sender, link, message.header().has(BusMessage.YIELDS)));
     } else if (message.type() == Type.HANDOVER && sender == context.myself().primary()) {
       context
           .log()

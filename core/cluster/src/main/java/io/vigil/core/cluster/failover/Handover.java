@@ -60,6 +60,11 @@ final class Handover {
   /** At the primary: the successor has been seen to fail during this attempt. */
   private boolean successorFailed;
 
+  /**
+   * At the primary: see {@link BusMessage#YIELDS}. Others may wake and win until the time limit.
+   */
+  private boolean successorYields;
+
   /** At the replica: when the last attempt ends. */
   private long deadlineMs;
 
@@ -157,7 +162,8 @@ final class Handover {
     ClusterNode primary = context.myself().primary();
     if (primary != null && failover.bus.outbound(primary) != requestLink) {
       requestLink = failover.bus.outbound(primary);
-      failover.bus.send(requestLink, failover.outbox.message(BusMessage.Type.HANDOVER, 0));
+      failover.bus.send(
+          requestLink, failover.outbox.message(BusMessage.Type.HANDOVER, BusMessage.YIELDS));
     }
   }
 
@@ -203,11 +209,12 @@ final class Handover {
   // ---- at the primary
 
   /** {@code replica}, one of this node's, is to take over. */
-  void asked(ClusterNode replica, BusLink link) {
+  void asked(ClusterNode replica, BusLink link, boolean yields) {
     failover.elections.forget(replica);
     endMs = context.nowMs() + LIMIT_MS;
     successor = replica;
     successorFailed = false;
+    successorYields = yields;
     context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     context.log().warning("Manual failover requested by replica " + replica + ".");
     if (hasPaused()) {
@@ -234,7 +241,9 @@ final class Handover {
 
   /** True once the successor may go ahead without costing a client its reply. */
   boolean hasPaused() {
-    return isActive() && !context.server().repliesAwaitFsync();
+    return isActive()
+        && !failover.elections.isAnnouncing()
+        && !context.server().repliesAwaitFsync();
   }
 
   private void announceOncePaused(ClusterNode replica) {
@@ -268,17 +277,22 @@ final class Handover {
     return successor;
   }
 
-  void tick() {
-    if (successor != null && successor.is(NodeFlag.FAILED) && !successorFailed) {
+  void endIfSuccessorFailed() {
+    if (successor == null || !successorYields || !successor.is(NodeFlag.FAILED)) {
+      return;
+    }
+    if (!successorFailed) {
       successorFailed = true;
       failover.elections.presume(successor, endMs);
     }
-    if (successor != null
-        && successor.is(NodeFlag.FAILED)
-        && !failover.elections.includes(successor)) {
+    if (successor.primary() == context.myself() && !failover.elections.includes(successor)) {
       context.log().warning("Manual failover aborted: the replica has failed.");
       end();
     }
+  }
+
+  void tick() {
+    endIfSuccessorFailed();
     if (retryMs != ClusterNode.NEVER && context.nowMs() >= retryMs) {
       retryMs = ClusterNode.NEVER;
       ClusterNode primary = context.myself().primary();

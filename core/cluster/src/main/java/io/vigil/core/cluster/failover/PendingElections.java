@@ -22,6 +22,9 @@ final class PendingElections {
   /** The wait for news during a manual failover, when the shard takes no writes meanwhile. */
   private static final long PAUSED_WAIT_MS = 500;
 
+  /** The wait for news of a win that has crossed the new epoch on its way to the voters. */
+  private static final long CROSSING_WAIT_MS = 150;
+
   private final ClusterContext context;
   private final Failover failover;
   private final ClusterMap map;
@@ -32,6 +35,9 @@ final class PendingElections {
   /** Since when all candidates have been failed while this node was in touch with the cluster. */
   private long quietSinceMs = ClusterNode.NEVER;
 
+  /** The new epoch is taken, but the shard's writes wait until the voters know it. */
+  private boolean announcing;
+
   PendingElections(ClusterContext context, Failover failover) {
     this.context = context;
     this.failover = failover;
@@ -41,6 +47,10 @@ final class PendingElections {
   /** True if {@code replica} may have won an election. */
   boolean includes(ClusterNode replica) {
     return deadlines.containsKey(replica);
+  }
+
+  boolean isAnnouncing() {
+    return announcing;
   }
 
   void heard(ClusterNode sender, BusMessage message) {
@@ -55,7 +65,7 @@ final class PendingElections {
       if (failover.handover.successor() != sender || !includes(sender)) {
         deadlines.put(sender, context.nowMs() + limitMs);
       }
-      quietSinceMs = ClusterNode.NEVER;
+      restartWait();
     } else if (includes(sender) && context.nowMs() > deadlines.get(sender)) {
       deadlines.remove(sender);
     }
@@ -82,23 +92,37 @@ final class PendingElections {
     var seen = new Snapshot(map, deadlines.keySet(), failover.health.isOk(), quietSinceMs);
     long waitMs =
         includes(failover.handover.successor()) ? PAUSED_WAIT_MS : context.exchangeTimeoutMs();
-    switch (seen.step(nowMs, waitMs)) {
-      case NONE -> quietSinceMs = ClusterNode.NEVER;
+    switch (seen.step(nowMs, announcing ? CROSSING_WAIT_MS : waitMs)) {
+      case NONE -> restartWait();
       case ASK -> {
         quietSinceMs = nowMs;
         // Any node that knows of a win replies with UPDATE.
         failover.gossip.ping(map.nodes());
       }
       case WAIT -> {}
-      case SUPERSEDE -> supersede();
+      case SUPERSEDE -> {
+        if (!announcing) {
+          supersede();
+        }
+        announcing = !announcing && includes(failover.handover.successor());
+        quietSinceMs = ClusterNode.NEVER;
+        if (!announcing) {
+          deadlines.clear();
+          failover.handover.endIfSuccessorFailed();
+        }
+      }
     }
+  }
+
+  private void restartWait() {
+    quietSinceMs = ClusterNode.NEVER;
+    announcing = false;
   }
 
   private void supersede() {
     context.log().warning("A replica failed during its election: superseding any epoch it won.");
     context.takeNewEpoch();
     context.server().leadAgain(map.myself().configEpoch());
-    deadlines.clear();
     failover.gossip.saveAndAnnounce();
   }
 

@@ -342,6 +342,21 @@ public final class PrimarySide {
     }
   }
 
+  /** Closes that server's older connections on which a delayed PSYNC could still arrive. */
+  public void closeEarlierHandshakes(Session session) {
+    Replica latest = replicas.get(session);
+    if (latest == null || latest.listeningPort == 0) {
+      return;
+    }
+    for (Replica other : List.copyOf(replicas.values())) {
+      if (!other.counts()
+          && other.session().id() < session.id()
+          && other.name().equals(latest.name())) {
+        other.session().close("the server has reconnected");
+      }
+    }
+  }
+
   /** Refuses a client that would serve or store the data of an unfinished restore. */
   public void admitDuringRestore(Session session) {
     if (!of(session).followsRestores(settings.vigilGroup.isSet())) {
