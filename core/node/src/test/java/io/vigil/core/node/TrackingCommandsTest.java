@@ -2,6 +2,8 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +134,38 @@ class TrackingCommandsTest {
                 + " client must not overlap.\r\n");
     cache.raw("CLIENT", "TRACKING", "OFF");
     assertThat(infoField("tracking_total_prefixes")).isEqualTo("0");
+  }
+
+  private String broadcast(String... prefixes) {
+    Stream<String> options = Stream.of(prefixes).flatMap(prefix -> Stream.of("PREFIX", prefix));
+    return cache.raw(
+        Stream.concat(Stream.of("CLIENT", "TRACKING", "ON", "BCAST"), options)
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void theFirstOverlapInArgumentOrderIsReported() {
+    assertThat(broadcast("z", "xc", "ab", "a", "xb", "x"))
+        .contains("'xc' overlaps with another provided prefix 'x'");
+    assertThat(broadcast("x", "xc", "xb"))
+        .contains("'x' overlaps with another provided prefix 'xc'");
+    assertThat(broadcast("b", "a", "b")).contains("'b' overlaps with another provided prefix 'b'");
+    assertThat(broadcast("mc", "mb", "a")).isEqualTo("+OK\r\n");
+    assertThat(broadcast("z", "m", "m")).contains("'m' overlaps with an existing prefix 'mb'");
+    assertThat(broadcast("mc")).contains("'mc' overlaps with an existing prefix 'mc'");
+    assertThat(broadcast()).isEqualTo("+OK\r\n");
+    assertThat(broadcast("z")).contains("'z' overlaps with an existing prefix ''");
+  }
+
+  /** Comparing all pairs would take five billion steps. */
+  @Test
+  void manyPrefixesAreAccepted() {
+    for (String end : new String[] {"a", "b"}) {
+      assertThat(
+              broadcast(IntStream.range(0, 50_000).mapToObj(i -> i + end).toArray(String[]::new)))
+          .isEqualTo("+OK\r\n");
+    }
+    assertThat(infoField("tracking_total_prefixes")).isEqualTo("100000");
   }
 
   @Test

@@ -17,6 +17,8 @@ import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /** CLIENT TRACKING and its like: a client that keeps copies of values asks to hear of changes. */
 final class TrackingCommands {
@@ -125,13 +127,45 @@ final class TrackingCommands {
     if (mode != null && (options.optIn && mode.isOptOut() || options.optOut && mode.isOptIn())) {
       throw OTHER_CHOICE;
     }
-    for (int i = 0; i < options.prefixes.size(); i++) {
-      if (mode != null) {
-        requireApart(options.prefixes.get(i), mode.prefixes(), "an existing prefix");
+    requireNoOverlap(options.prefixes, mode == null ? new TreeSet<>() : mode.prefixes());
+  }
+
+  /** Sorted sets detect an overlap. Only then does a linear search find the pair to report. */
+  private static void requireNoOverlap(List<ByteString> given, NavigableSet<ByteString> existing) {
+    NavigableSet<ByteString> overlapping = overlapping(given);
+    for (int i = 0; i < given.size(); i++) {
+      ByteString prefix = given.get(i);
+      if (overlapsExisting(prefix, existing)) {
+        requireApart(prefix, existing, "an existing prefix");
       }
-      List<ByteString> others = options.prefixes.subList(i + 1, options.prefixes.size());
-      requireApart(options.prefixes.get(i), others, "another provided prefix");
+      if (overlapping.contains(prefix)) {
+        requireApart(prefix, given.subList(i + 1, given.size()), "another provided prefix");
+      }
     }
+  }
+
+  /** The prefixes that overlap another. In sorted order, each is followed by its extensions. */
+  private static NavigableSet<ByteString> overlapping(List<ByteString> prefixes) {
+    NavigableSet<ByteString> found = new TreeSet<>();
+    ByteString shortest = null;
+    for (ByteString prefix : prefixes.stream().sorted().toList()) {
+      if (shortest != null && prefix.startsWith(shortest)) {
+        found.add(shortest);
+        found.add(prefix);
+      } else {
+        shortest = prefix;
+      }
+    }
+    return found;
+  }
+
+  /** Existing prefixes never overlap, except for the empty one that BCAST without PREFIX adds. */
+  private static boolean overlapsExisting(ByteString prefix, NavigableSet<ByteString> existing) {
+    ByteString below = existing.floor(prefix);
+    ByteString above = existing.ceiling(prefix);
+    return existing.contains(ByteString.EMPTY)
+        || (below != null && prefix.startsWith(below))
+        || (above != null && above.startsWith(prefix));
   }
 
   /** No key may have two prefixes of a client, as it would be told twice. */
