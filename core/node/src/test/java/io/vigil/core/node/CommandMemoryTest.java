@@ -10,6 +10,7 @@ import io.vigil.core.spec.Command;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands whose need for memory does not show in their arguments. */
 class CommandMemoryTest {
@@ -104,5 +105,56 @@ class CommandMemoryTest {
     assertThat(keyspace.usedBytes()).isEqualTo(used);
     assertThat(tester.node().persistence().state().changes).isEqualTo(changes);
     return tester.client().takeText();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SADD k {e% }*600, SRANDMEMBER",
+    "HSET k {e% 1 }*600, HRANDFIELD",
+    "ZADD k {1 e% }*600, ZRANDMEMBER"
+  })
+  void randomElementsAreDistinctWithOrWithoutRoomForCopies(String fill, String command) {
+    tester.runAll(fill);
+    MemoryBudget budget = tester.node().sessions().budget();
+    for (long left : new long[] {10_000_000, 10_000}) {
+      budget.charge(budget.availableBytes() - left);
+      assertThat(tester.run(command, "k", "150").elements()).hasSize(150).doesNotHaveDuplicates();
+      assertThat(tester.client().takeText()).isEmpty();
+    }
+  }
+
+  @Test
+  void aScanReturnsAboutItsCountUnlessMemoryIsShort() {
+    tester.runAll("MSET {% v }*3500");
+    assertThat(scanned(2000)).isBetween(2000, 2200);
+    assertThat(scanned(9000)).isEqualTo(3500);
+    MemoryBudget budget = tester.node().sessions().budget();
+    budget.charge(budget.availableBytes() - 100_000);
+    assertThat(scanned(9000)).isBetween(1, 1200);
+  }
+
+  private int scanned(int count) {
+    return tester.run("SCAN", "0", "COUNT", "" + count).elements().getLast().elements().size();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSlicedReadReturnsItsMemoryEvenIfItsClientLeaves(boolean leaves) {
+    tester.runAll("FT.CREATE i SCHEMA n NUMERIC; {HSET % n %;}*2000");
+    MemoryBudget budget = tester.node().sessions().budget();
+    tester.world().advanceMs(3000);
+    long before = budget.availableBytes();
+    TestClient reader = tester.connect();
+    reader.arrives(
+        TestClient.encode(
+            "FT.AGGREGATE i * LOAD 1 @n GROUPBY 1 @n GROUPBY 0 REDUCE COUNT 0".split(" ")));
+    assertThat(reader.output().isEmpty()).isTrue();
+    if (!leaves) {
+      tester.world().runTurns();
+      assertThat(reader.takeText()).contains("2000");
+    }
+    reader.hangUp();
+    tester.world().advanceMs(3000);
+    assertThat(budget.availableBytes()).isEqualTo(before);
   }
 }

@@ -76,4 +76,17 @@ class DebugCommandsTest {
     assertThat(node.text(("DEBUG CLUSTERLINK " + arguments.replace("ID", id)).split(" ")))
         .contains(reply);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DEBUG HELP, DIGEST",
+    "PFSELFTEST, +OK",
+    "RPUSH k a b; DEBUG OBJECT k, ql_nodes:1 ql_avg_node:2.00 ql_listpack_max:-2 ql_compressed:0"
+        + " ql_uncompressed_size:13",
+    "CONFIG SET list-compress-depth 1; RPUSH k {{x}*9000 }*3; DEBUG OBJECT k, ql_nodes:3"
+        + " ql_avg_node:1.00 ql_listpack_max:-2 ql_compressed:1 ql_uncompressed_size:27000"
+  })
+  void diagnosticsReport(String commands, String expected) {
+    assertThat(Shadow.original().runAll(commands)).contains(expected);
+  }
 }

@@ -1,8 +1,12 @@
 package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.vigil.core.resp.Reply;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** MEMORY, and what INFO says of moving and of memory given back later. */
@@ -98,5 +102,29 @@ class MemoryCommandsTest {
     tester.client().arrives(TestClient.encode("INFO", "memory"));
     tester.world().runTurns();
     assertThat(tester.client().takeText()).contains("used_memory:" + before + "\r\n");
+  }
+
+  @Test
+  void statsAgreeWithEachOther() {
+    assertThat(tester.text("MEMORY", "STATS")).startsWith("*54\r\n").doesNotContain("nan", "inf");
+    fill(100);
+    List<Reply> fields = tester.run("MEMORY", "STATS").elements();
+    Map<String, Double> stats = new HashMap<>();
+    for (int i = 0; i < fields.size(); i += 2) {
+      String name = fields.get(i).asText();
+      Reply value = name.equals("db.0") ? fields.get(i + 1).elements().get(1) : fields.get(i + 1);
+      stats.put(
+          name,
+          value instanceof Reply.Int(long number)
+              ? (double) number
+              : Double.parseDouble(value.asText()));
+    }
+    double total = stats.get("total.allocated");
+    assertThat(stats.get("overhead.total") + stats.get("dataset.bytes")).isEqualTo(total);
+    assertThat(stats.get("keys.bytes-per-key")).isCloseTo(total / 100, within(1.0));
+    assertThat(stats.get("dataset.percentage") * total / 100)
+        .isCloseTo(stats.get("dataset.bytes"), within(1.0));
+    assertThat(stats.get("allocator-fragmentation.ratio") * stats.get("allocator.allocated"))
+        .isCloseTo(stats.get("allocator.active"), within(1.0));
   }
 }

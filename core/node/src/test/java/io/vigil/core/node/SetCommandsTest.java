@@ -137,4 +137,9 @@ class SetCommandsTest {
     answers("$-1\r\n", "SPOP", "s");
     answers("-ERR value is out of range, must be positive\r\n", "SPOP", "s", "-1");
   }
+
+  @Test
+  void aWordIsNotTheZeroOfAnIntset() {
+    assertThat(tester.runAll("SADD k 0 1; SREM k word")).isEqualTo(":0\r\n");
+  }
 }

@@ -2,7 +2,10 @@ package io.vigil.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.base.Arguments;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What SORT does where no recording of a stock server can say it. */
 class SortCommandsTest {
@@ -54,5 +57,26 @@ class SortCommandsTest {
     assertThat(tester.text("SORT_RO", "l", "STORE", "d")).isEqualTo("-ERR syntax error\r\n");
     assertThat(tester.text("COMMAND", "GETKEYS", "SORT", "l", "GET", "STORE", "STORE", "d"))
         .isEqualTo("*2\r\n$1\r\nl\r\n$1\r\nd\r\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SORT {a} BY {a}* GET #, false",
+    "SORT {a} BY w*, true",
+    "SORT {a} STORE by GET w*, true",
+    "SORT {a} ALPHA GET, false",
+    "SORT_RO {a} GET {a}* GET {b}*, true",
+    "SORT_RO {a} GET {a}*, false"
+  })
+  void onlyPatternsWithoutTheKeysHashTagSpanSlots(String command, boolean spans) {
+    Arguments words = Arguments.of(command.split(" "));
+    assertThat(tester.node().services().table().find(words, 0).spec().routing().spansSlots(words))
+        .isEqualTo(spans);
+  }
+
+  @Test
+  void theScoresOfALargeSortedSetAreNotSorted() {
+    assertThat(tester.runAll("ZADD large {0 % }*600; SORT large LIMIT 0 1"))
+        .isEqualTo("*1\r\n$1\r\n1\r\n");
   }
 }

@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams as newer versions of Redis write them. */
 class StreamFormatsTest {
@@ -71,5 +73,22 @@ class StreamFormatsTest {
 
   private static String littleEndian(long value) {
     return HexFormat.of().toHexDigits(Long.reverseBytes(value));
+  }
+
+  /** A stream is loaded in its small form only if all of its state follows from its entries. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PING",
+        "XSETID k 9",
+        "XSETID k 3 ENTRIESADDED 7",
+        "XSETID k 3 MAXDELETEDID 1",
+        "XTRIM k MAXLEN 1; XSETID k 3 ENTRIESADDED 1",
+        "XDEL k 3"
+      })
+  void aShortStreamKeepsItsCountersThroughAReload(String change) {
+    CommandTester node = Shadow.original();
+    String before = node.runAll("XADD k 2 f v; XADD k 3 f v;" + change + "; XINFO STREAM k FULL");
+    assertThat(node.runAll("DEBUG RELOAD; XINFO STREAM k FULL")).isEqualTo(before);
   }
 }
