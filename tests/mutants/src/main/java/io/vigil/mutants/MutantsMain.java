@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +36,12 @@ public final class MutantsMain {
   private MutantsMain() {}
 
   public static void main(String[] unused) throws IOException {
-    System.exit(new MutantsMain().run() ? 0 : 1);
+    try {
+      System.exit(new MutantsMain().run() ? 0 : 1);
+    } catch (PatternSyntaxException e) {
+      System.err.println("Invalid regular expression: " + e.getDescription());
+      System.exit(2);
+    }
   }
 
   private boolean run() throws IOException {
@@ -52,7 +58,10 @@ public final class MutantsMain {
       mutants.removeIf(mutant -> !changed.get(mutant.source()).get(mutant.line()));
     }
     if (mutants.isEmpty()) {
-      System.out.println("The chosen code has no mutants.");
+      System.out.println(
+          diff.isEmpty()
+              ? "No class of core matches, or none that has mutants."
+              : "The changed lines have no mutants.");
       return !diff.isEmpty();
     }
     String usual = System.getProperty("usual");
@@ -60,7 +69,10 @@ public final class MutantsMain {
         mutants.stream().map(Mutant::source).distinct().allMatch(s -> s.matches(usual));
     List<TestTrace> tests = trace(isUsual ? usual : sources);
     if (tests.isEmpty()) {
-      System.out.println(isLate() ? "The time ended before the first mutant." : "No test passed.");
+      System.out.println(
+          isLate()
+              ? "The time ended before the first mutant."
+              : "No test matches, or none passed.");
       return false;
     }
     // In random order, a run that reaches its time limit still has a random sample.
