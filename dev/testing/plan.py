@@ -217,7 +217,7 @@ def install_jobs() -> Iterator[Job]:
 
 def valkey_jobs() -> Iterator[Job]:
     yield Job("static", "valkey suite lists", ["tests/conformance/run", "--valkey", "--check-lists"])
-    yield from suite_jobs(["slow", "large", "alone"], isolated=True, valkey=True)
+    yield from suite_jobs(["slow", "large", "alone", "tls"], isolated=True, valkey=True)
 
 
 def suite_jobs(tiers: list[str], isolated: bool, valkey: bool = False) -> Iterator[Job]:
@@ -231,10 +231,10 @@ def suite_jobs(tiers: list[str], isolated: bool, valkey: bool = False) -> Iterat
             settings = [SMALL_HEAP] if many_servers or tier in ("extended", "slow") else []
             # These suites start and restart up to 20 nearly empty servers.
             settings += [f"CONFORMANCE_TREES={memory_disk() or ''}"] if many_servers else []
-            modes = ["valkey"] if valkey else [tier] if tier in ("tls", "replica") else []
+            modes = (["valkey"] if valkey else []) + ([tier] if tier in ("tls", "replica") else [])
             yield Job(
                 f"{suite}-suite" if many_servers else "redis-suite",
-                " ".join(files if tier == "tls" else [*modes, *files]),
+                " ".join(files if modes == ["tls"] else [*modes, *files]),
                 ["env", *settings, "tests/conformance/run", "--jobs", "1", *(f"--{mode}" for mode in modes), *files],
                 load if isolated and tier != "alone" else ALONE,
                 may_retry=tier != "extended",

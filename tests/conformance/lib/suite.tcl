@@ -86,16 +86,20 @@ proc make_tree {name} {
 
 # The certificates of a run over TLS, which the suite's own script makes once.
 proc certificates {} {
-    global work
-    file join $work certificates tests tls
+    global work options
+    file join $work [expr {$options(valkey) ? "valkey-certificates" : "certificates"}] tests tls
 }
 
 proc make_certificates {} {
-    global work source_folder
-    if {[file exists [file join [certificates] redis.dh]]} return
-    set folder [file join $work certificates]
-    file mkdir $folder
+    global options source_folder
+    set folder [file dirname [file dirname [certificates]]]
+    if {[file exists $folder/complete]} return
+    file mkdir [certificates]
+    # Without this file, the script searches for a prime, which can take minutes.
+    set parameters [file join [certificates] [expr {$options(valkey) ? "valkey.dh" : "redis.dh"}]]
+    exec openssl genpkey -genparam -algorithm DH -pkeyopt group:ffdhe2048 -out $parameters
     exec sh -c {cd "$0" && exec "$1" >make.log 2>&1} $folder [file join $source_folder utils gen-test-certs.sh]
+    close [open $folder/complete w]
 }
 
 # The commands that stand where a case was cut. Where instances are shared it prints what a case prints there.
