@@ -99,11 +99,13 @@ public final class MutantsMain {
     }
     System.out.printf(
         Locale.ROOT,
-        "Of %d mutants%s, the tests cover %.0f %% and catch %.0f %%: %s%n",
+        "Of %d mutants%s, the tests cover %.0f %%%s: %s%n",
         tried,
         tried < sample.size() ? " within the time limit" : "",
         100 - 100.0 * counts.getOrDefault(Verdict.UNCOVERED, 0) / tried,
-        100.0 * counts.getOrDefault(Verdict.CAUGHT, 0) / tried,
+        limitMs == 0
+            ? ""
+            : " and catch " + 100 * counts.getOrDefault(Verdict.CAUGHT, 0) / tried + " %",
         counts);
   }
 

@@ -146,6 +146,11 @@ public abstract class Structure {
     chargeObjects(fixedObjectBytes());
   }
 
+  /** What {@link #chargeObjects} has counted beyond the fixed part. */
+  protected final long variableObjectBytes() {
+    return Math.max(0, chargedBytes - fixedObjectBytes());
+  }
+
   /** Counts Java objects as data until the last owner is gone; negative gives some back. */
   public final void chargeObjects(long bytes) {
     chargedBytes += bytes;

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams as newer versions of Redis write them. */
@@ -69,6 +70,45 @@ class StreamFormatsTest {
           .as("%d bytes", length)
           .isEqualTo("-ERR Bad data format\r\n");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CREATE s NAME 0, DESTROY s NAME", "CREATECONSUMER s g NAME, DELCONSUMER s g NAME"})
+  void memoryUsageCountsGroupsAndConsumers(String create, String delete) {
+    String name = "n".repeat(1_000);
+    tester.runAll("XGROUP CREATE s g 0 MKSTREAM");
+    long before = usage();
+    tester.runAll("XGROUP " + create.replace("NAME", name));
+    assertThat(usage() - before).isBetween(1_000L, 3_000L);
+    tester.runAll("XGROUP " + delete.replace("NAME", name));
+    assertThat(usage()).isEqualTo(before);
+  }
+
+  private long usage() {
+    return Long.parseLong(tester.text("MEMORY", "USAGE", "s").substring(1).strip());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3, 17})
+  void aStreamOfRedisMayArriveInPiecesOfAnySize(int pieceBytes) {
+    String dump = text(OF_REDIS_8_8);
+    String rdb =
+        "REDIS0014"
+            + dump.charAt(0)
+            + "\1s"
+            + dump.substring(1, dump.length() - 10)
+            + "\377"
+            + "\0".repeat(8);
+    var replica = new ReplicationTester("replicaof h 1", "repl-diskless-load swapdb");
+    replica.handshake();
+    replica.answer("+FULLRESYNC " + ReplicationTester.ID + " 0\r\n$" + rdb.length());
+    for (int at = 0; at < rdb.length(); at += pieceBytes) {
+      replica.link().sendRaw(rdb.substring(at, Math.min(rdb.length(), at + pieceBytes)));
+    }
+    tester.run("RESTORE", "s", "0", dump);
+    assertThat(replica.client("XINFO STREAM s FULL").takeText())
+        .contains("1798033226054-1")
+        .isEqualTo(tester.text("XINFO", "STREAM", "s", "FULL"));
   }
 
   private static String littleEndian(long value) {

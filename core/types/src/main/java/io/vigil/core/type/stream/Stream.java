@@ -819,6 +819,11 @@ public final class Stream extends Structure {
   }
 
   @Override
+  public long reportedObjectBytes() {
+    return variableObjectBytes();
+  }
+
+  @Override
   public Stream copyTo(Contents other) {
     Stream copy = new Stream(other);
     for (long place = nodes.first(); place != IdRow.NONE; place = nodes.next(place)) {
