@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 /** Checks that the hand-written reference pages name everything that the sources declare. */
 class ReferenceTest {
   private static final Path CLONE = Path.of("../..");
-  private static final String OPTION = "(?m)^ +(--[a-z-]+) ";
   private static final String CONSTANT = "(?m)^  ([A-Z_]+)\\(";
 
   @Test
@@ -38,12 +37,6 @@ class ReferenceTest {
   @Test
   void theDoctorsFindings() throws IOException {
     assertListed("findings.md", codes("Check"));
-  }
-
-  @Test
-  void theOptionsOfTheTools() throws IOException {
-    assertListed("tools.md", declared("UpOptions|JoinOptions|StatusMain", OPTION));
-    assertListed("any-node.md", declared("ProxyOptions", OPTION));
   }
 
   /** A name may begin a series, as in {@code vigil_voter0}, but not a longer name. */

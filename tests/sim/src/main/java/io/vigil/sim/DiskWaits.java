@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * The property that the event loop of a group's node waits for no fsync, rename, deletion or
- * background job. The exceptions are those that docs/guarantees.md lists.
+ * background job. The exceptions are those that docs/group-reference.md lists.
  */
 final class DiskWaits {
   private static final String CORE = "io.vigil.core.";

@@ -29,10 +29,8 @@ class BackupTasksIT extends OperatorTasks {
     Terminal.Steps file = terminal.steps("docs/backup.md#restore-a-file").next();
     file.run("redis-cli -e -h db1 flushall").typing("yes").rest();
 
-    terminal.run(
-        "systemctl stop vigil-backup; destroy db1 db2 db3; cp -a /var/lib/vigil-backup"
-            + " db1/var/lib");
-    terminal.follow("docs/backup.md#recover-a-lost-site");
+    terminal.run("destroy db1 db2 db3");
+    terminal.follow("docs/backup.md#rebuild-from-a-backup");
 
     flushAndRestoreFile();
   }

@@ -73,7 +73,7 @@ public final class ToolExamples {
       if (Resp.info(entry, "vigil_group_primary").isEmpty()) {
         realValues.put(" --with users,scripts,settings", "");
       }
-      follow(tool, "docs/backup.md#recover-a-lost-site");
+      follow(tool, "docs/backup.md#rebuild-from-a-backup");
     }
     takeEncryptedSnapshot();
     send("FLUSHALL");
