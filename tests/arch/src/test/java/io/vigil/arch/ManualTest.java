@@ -83,13 +83,12 @@ class ManualTest {
   @Test
   void everyAlertLinksToItsTask() throws IOException {
     String rules = Files.readString(CLONE.resolve("deploy/monitoring/alerts.yml"));
-    assertThat(find("(?m)^\\| (Vigil[A-Z]\\w+ \\| .+)\\) \\|$", prose(TROUBLESHOOTING)))
-        .map(row -> row.replace("](#", "](troubleshooting.md#").replaceAll(" .*]\\(", " docs/"))
-        .hasSameSizeAs(find("- alert: (\\w+)", rules))
-        .containsExactlyInAnyOrderElementsOf(
-            find("(?s)- alert: (.*?runbook: \\S+)", rules).stream()
-                .map(rule -> rule.replaceAll("(?s)\n.*runbook:", ""))
-                .toList());
+    List<String> runbooks = find("(?s)- alert: .*?runbook: (\\S+)", rules);
+    assertThat(runbooks).isNotEmpty().hasSameSizeAs(find("- alert: (\\w+)", rules));
+    List<Path> pages = files(CLONE.resolve("docs"));
+    for (String link : runbooks) {
+      assertThat(leadsTo(pages, CLONE.resolve("README.md"), link)).as("%s exists", link).isTrue();
+    }
   }
 
   /**

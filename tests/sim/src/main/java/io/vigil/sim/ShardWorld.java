@@ -9,6 +9,10 @@ import java.util.List;
 /**
  * One shard grows to three and shrinks to two under a {@link ShardWorkload}, while primaries fail
  * at the steps of the moves. In a third of the seeds, a {@link ShardAdmin} interferes.
+ *
+ * <p>No two committed ledgers may own a slot, and no foreign key or stale client-side cache may
+ * remain. Clients must see no error, each command once and in its slot's order, and every key in
+ * SCAN.
  */
 final class ShardWorld {
   static final int SHARDS = 3;

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 /**
  * Groups with a standby site, at each durability level and up to 80 ms apart. Seeds take turns
  * through the {@link Kind}s.
+ *
+ * <p>A planned switch must keep a group's guarantees. After FORCE, the data must be a prefix of the
+ * old log plus all later writes. No write may wait for the standby, and no recovery may erase its
+ * copy.
  */
 final class SiteWorld {
   private static final long TIMEOUT_MS = 500;

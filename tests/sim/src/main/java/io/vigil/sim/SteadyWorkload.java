@@ -18,6 +18,11 @@ import java.util.function.Predicate;
  * Applications that connect to any node or proxy of a self-managed group and stay connected through
  * failovers ({@link SteadyClient}). Besides the workers, one client publishes, one subscribes and
  * one blocks for the whole run.
+ *
+ * <p>Each answered command must be applied once and no refused one at all, and a subscriber must
+ * get each message once. A client of a surviving node may wait at most 200 ms longer than the
+ * failover, and be closed only as docs/clients-reference.md allows. No memory may remain for
+ * clients that have left.
  */
 final class SteadyWorkload {
   static final String WRONG_REPLY = "Not applied exactly once, in order and with its true reply";
