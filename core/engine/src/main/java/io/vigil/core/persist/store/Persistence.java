@@ -216,7 +216,9 @@ public final class Persistence {
         types,
         stored && settings.rdbCompression.get(),
         stored && wanted != Purpose.SLOTS && settings.rdbChecksum.get(),
-        SnapshotRun.Usage.NOTHING,
+        stored
+            ? SnapshotRun.Usage.under(keyspace.settings().evictionPolicy)
+            : SnapshotRun.Usage.NOTHING,
         version,
         settings.rdbKeySaveDelayMicros.getInt());
   }

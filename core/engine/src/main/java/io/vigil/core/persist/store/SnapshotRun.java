@@ -2,6 +2,7 @@ package io.vigil.core.persist.store;
 
 import io.vigil.core.base.Pace;
 import io.vigil.core.env.Env;
+import io.vigil.core.keyspace.EvictionPolicy;
 import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.rdb.ByteSink;
 import io.vigil.core.rdb.RdbFormat;
@@ -145,7 +146,11 @@ public final class SnapshotRun {
   public enum Usage {
     NOTHING,
     IDLE_TIME,
-    FREQUENCY
+    FREQUENCY;
+
+    static Usage under(EvictionPolicy policy) {
+      return policy.countsFrequency() ? FREQUENCY : policy.goesByUse() ? IDLE_TIME : NOTHING;
+    }
   }
 
   private interface Job {

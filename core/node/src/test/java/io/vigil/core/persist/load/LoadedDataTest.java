@@ -11,6 +11,7 @@ import static io.vigil.core.node.TestClient.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.RdbFiles;
 import io.vigil.core.node.StorageTester;
@@ -90,6 +91,32 @@ class LoadedDataTest {
       assertThat(node.position).isNull();
       assertThat(node.expiredKeys).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "allkeys-lru, SAVE, IDLETIME, 0, 30",
+    "volatile-lrm, BGSAVE, IDLETIME, 30, 30",
+    "allkeys-lfu, BGSAVE, FREQ, 6, 5",
+    "volatile-lfu, BGREWRITEAOF, FREQ, 6, 5",
+    "allkeys-random, SAVE, IDLETIME, 0, 0"
+  })
+  void aRestartKeepsTheUsageThatThePolicyNeeds(
+      String policy, String save, String measure, int hot, int cold) {
+    String options =
+        (save.endsWith("AOF") ? StorageTester.AOF : "")
+            + "lfu-decay-time 0\nmaxmemory-policy "
+            + policy;
+    CommandTester node = new CommandTester(options);
+    node.run("MSET", "hot", "v", "cold", "v");
+    node.world().advanceMs(30_000);
+    node.run("GET", "hot");
+    node.run(save);
+    node.world().runTurns();
+
+    CommandTester restarted = new CommandTester(options, node.disk());
+    assertThat(Stream.of("hot", "cold").map(key -> restarted.text("OBJECT", measure, key).strip()))
+        .containsExactly(":" + hot, ":" + cold);
   }
 
   @ParameterizedTest
