@@ -51,6 +51,18 @@ class ClusterModeTest {
     return tester.text(words);
   }
 
+  @Test
+  void aScriptGetsTheAddressesThatItsClientWould() {
+    tester.configure("cluster-announce-client-ipv6", "2001:db8::1");
+    tester.world().advanceMs(200);
+    TestClient overIpv6 = tester.connectFrom("[::1]:50001");
+    for (String subcommand : new String[] {"SLOTS", "SHARDS", "NODES"}) {
+      String script = "return redis.call('CLUSTER', '" + subcommand + "')";
+      assertThat(overIpv6.raw("EVAL", script, "0")).contains("2001:db8::1");
+      assertThat(eval(script)).contains("10.0.0.1").doesNotContain("2001:db8::1");
+    }
+  }
+
   // ---- one database
 
   @Test

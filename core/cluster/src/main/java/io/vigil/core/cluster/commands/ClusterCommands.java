@@ -206,7 +206,7 @@ public final class ClusterCommands {
   }
 
   private ClusterReplies replies(Invocation in) {
-    return new ClusterReplies(context, bus, in.reply(), context.routeOf(in.session()));
+    return new ClusterReplies(context, bus, in.reply(), context.routeOf(in.client()));
   }
 
   // ---- looking at the cluster
@@ -229,7 +229,7 @@ public final class ClusterCommands {
                 in ->
                     in.reply()
                         .verbatim(
-                            "txt", context.nodesText().forClient(context.routeOf(in.session())))));
+                            "txt", context.nodesText().forClient(context.routeOf(in.client())))));
   }
 
   private CommandSpec slots() {
@@ -300,7 +300,7 @@ public final class ClusterCommands {
     NodesText text = context.nodesText();
     in.reply().array(node.replicas().size());
     for (ClusterNode replica : node.replicas()) {
-      in.reply().bulk(text.line(replica, context.routeOf(in.session())));
+      in.reply().bulk(text.line(replica, context.routeOf(in.client())));
     }
   }
 

@@ -11,6 +11,7 @@ import io.vigil.core.cluster.topology.NodeFlag;
 import io.vigil.core.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 
 /** The cluster as CLUSTER SLOTS, SHARDS and LINKS answer it. */
@@ -42,6 +43,8 @@ record ClusterReplies(ClusterContext context, Bus bus, ReplyWriter reply, Client
     replicas.removeIf(
         replica ->
             replica.is(NodeFlag.FAILED) || !replica.hasAddress() || context.offsetOf(replica) == 0);
+    // Clients compare the replies of several nodes, which may have met the replicas in any order.
+    replicas.sort(Comparator.comparing(ClusterNode::id));
     reply.array(3 + replicas.size());
     reply.integer(first);
     reply.integer(last);

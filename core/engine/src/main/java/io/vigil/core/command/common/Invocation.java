@@ -58,6 +58,11 @@ public class Invocation extends CommandContext {
     return session;
   }
 
+  /** The client that sent this command, or whose script calls it. */
+  public Session client() {
+    return session;
+  }
+
   @Override
   public final RedisVersion redisVersion() {
     return services.sessions().settings().redisVersion();

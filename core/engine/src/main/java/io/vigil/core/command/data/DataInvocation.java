@@ -343,7 +343,7 @@ public final class DataInvocation extends Invocation {
     this.client = null;
   }
 
-  /** The client at whose wish the command runs. */
+  @Override
   public Session client() {
     return client == null ? session() : client;
   }
