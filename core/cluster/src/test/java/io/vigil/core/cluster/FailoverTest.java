@@ -65,6 +65,20 @@ final class FailoverTest {
   }
 
   @Test
+  void aReplicaThatMissedItsPrimarysLastEpochTakesOver() {
+    net.form(3, 1);
+    net.cut(member(0), member(3));
+    long epoch = member(0).cluster.map.nextEpoch();
+    member(0).self().configEpoch(epoch);
+    net.passMs(2000);
+    assertThat(member(1).view(member(0)).configEpoch()).isEqualTo(epoch);
+    assertThat(member(3).view(member(0)).configEpoch()).isLessThan(epoch);
+    member(0).stop();
+    net.passMs(20_000);
+    assertPrimary(member(3));
+  }
+
+  @Test
   void aPrimaryThatEndsGivesItsPlaceToTheReplicaWithMostData() {
     formWithTwoReplicas();
     assertThat(member(1).cluster.offerPlace(id -> true)).as("without a replica").isFalse();

@@ -295,6 +295,9 @@ public final class SlotClaims {
         claim(sender, header.configEpoch(), header.slots());
       }
       correct(sender, header.configEpoch(), header.slots());
+    } else if (shard != null && shard.isDoubted() && shard.configEpoch() > header.configEpoch()) {
+      // A replica that has missed its primary's last epoch would be refused every vote.
+      correct(sender, header.configEpoch(), header.slots());
     }
     resolveCollision(sender);
   }
