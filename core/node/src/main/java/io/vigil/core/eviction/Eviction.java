@@ -42,6 +42,8 @@ import io.vigil.core.spec.CommandClock;
  * refused either.
  */
 public final class Eviction {
+  private static final long IMPORT_WARNING_INTERVAL_MS = 60_000;
+
   private static final int KEYS_PER_LOOK = 16;
   private static final long RECLAIM_UNITS = 500;
   private static final long NANOS_PER_TENACITY = 50_000;
@@ -59,6 +61,7 @@ public final class Eviction {
   private final NodeEffects effects;
   private final CommandClock clock;
   private final Timers timers;
+  private final Log log;
   private final Observations observed;
 
   // What clients held but for messages about keys that went, the bytes of these, and when they
@@ -76,6 +79,7 @@ public final class Eviction {
   /** The excess that an import has left. It goes with that import's keys, so it evicts no other. */
   private long toleratedBytes;
 
+  private long nextImportWarningMs = Long.MIN_VALUE;
   private Timers.Timer timer;
   private final SpanTime exceeded;
 
@@ -106,6 +110,7 @@ public final class Eviction {
     this.throttle = throttle;
     this.effects = effects;
     this.clock = services.clock();
+    this.log = services.log();
     this.timers = services.env().timers();
     this.exceeded = new SpanTime(clock::monotonicNanos);
     observed.onReset(exceeded::reset);
@@ -121,7 +126,29 @@ public final class Eviction {
         reservation == null
             ? settings.maxMemoryBytes.get() == 0 && softExcessBytes() <= 0
             : reservation.coversCommand();
-    return !fits && mayEvict() && run() == State.FAILED;
+    if (fits) {
+      return false;
+    }
+    if (mayEvict()) {
+      return run() == State.FAILED;
+    }
+    warnOfImportExcess();
+    return false;
+  }
+
+  /** Unlike in Valkey, an import may exceed the limit, because released versions allow that. */
+  private void warnOfImportExcess() {
+    if (replication.service.isInImportMode()
+        && !replication.role.isReplica()
+        && clock.monotonicMs() >= nextImportWarningMs
+        && Math.max(excessBytes(), softExcessBytes()) > 0) {
+      nextImportWarningMs = clock.monotonicMs() + IMPORT_WARNING_INTERVAL_MS;
+      log.warning(
+          "The imported data exceed the effective maxmemory of "
+              + Numbers.humanBytes(effectiveLimitBytes())
+              + ". Raise it before the import ends, or "
+              + (hasPolicy() ? "keys will be evicted." : "writes will be refused."));
+    }
   }
 
   /**
@@ -298,7 +325,7 @@ public final class Eviction {
   }
 
   /** Logs the effective limit; as a warning if it is below {@code maxmemory}. */
-  public void logLimit(Log log) {
+  public void logLimit() {
     long limit = effectiveLimitBytes();
     String text =
         "Effective maxmemory is "

@@ -32,7 +32,7 @@ public record Lifecycle(
 
   public void start(Runnable ready) {
     access.ensureLoaded();
-    eviction.logLimit(env.log());
+    eviction.logLimit();
     if (settings.replicaOf.host() != null) {
       replication.role.startAsReplica(
           new Address(settings.replicaOf.host(), settings.replicaOf.port()));

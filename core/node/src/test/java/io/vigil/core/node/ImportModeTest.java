@@ -89,6 +89,18 @@ class ImportModeTest {
     answers(":1\r\n", "DBSIZE");
   }
 
+  @ParameterizedTest
+  @CsvSource({"allkeys-lru, keys will be evicted", "noeviction, writes will be refused"})
+  void dataAboveMaxmemoryAreReportedOnce(String policy, String outcome) {
+    node.configure("maxmemory-policy", policy, "maxmemory", "100mb", "import-mode", "yes");
+    answers("+OK\r\n", "SET a 1");
+    assertThat(node.world().logged()).noneMatch(line -> line.contains(outcome));
+    node.configure("maxmemory", "1");
+    answers("+OK\r\n", "SET b 1");
+    answers("+OK\r\n", "SET c 1");
+    assertThat(node.world().logged()).filteredOn(line -> line.contains(outcome)).hasSize(1);
+  }
+
   @Test
   void nothingIsEvictedMeanwhile() {
     node.configure("maxmemory-policy", "allkeys-lru", "import-mode", "yes");
