@@ -31,6 +31,9 @@ public final class ReplicationTester {
   /** What the node sent between PING and PSYNC in its last handshake as a replica. */
   public String introduction;
 
+  /** The reply that it gets to INFO in a handshake. */
+  public String infoReply = "-NOPERM\r\n";
+
   private final int run;
   private int nextPort = 50_000;
 
@@ -205,7 +208,10 @@ public final class ReplicationTester {
     assertThat(link.takeText()).isEqualTo(resp("PING"));
     link.sendRaw("+PONG\r\n");
     introduction = arguments(link);
-    link.sendRaw("+OK\r\n".repeat(introduction.split("REPLCONF", -1).length - 1));
+    link.sendRaw(
+        "+OK\r\n".repeat(introduction.split("REPLCONF", -1).length - 2)
+            + (introduction.contains(" INFO ") ? infoReply : "")
+            + "+OK\r\n");
     return arguments(link);
   }
 

@@ -217,6 +217,27 @@ class FailoverCommandTest {
     assertThat(probe.isClosed()).as("the node lacks the data before that stream").isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 0, slave", "true, 1, master", "false, 0, master"})
+  void aRedisSuccessorBeyondItsBacklogIsFollowedIfItWasPromotedWithAllWrites(
+      boolean sameHistory, int missingBytes, String role) {
+    node.call("SET k v");
+    stepDownForFirst(node.client());
+    String info =
+        "# Replication\r\nmaster_replid2:"
+            + (sameHistory ? node.id() : ID)
+            + "\r\nsecond_repl_offset:"
+            + (node.offset() + 1 - missingBytes)
+            + "\r\n";
+    node = node.restart();
+    node.infoReply = "$" + info.length() + "\r\n" + info + "\r\n";
+    node.handshake();
+    node.answer("-ERR refused");
+    node.handshake();
+    node.answer("+FULLRESYNC " + OTHER_ID + " 9000000");
+    assertState(role, "no-failover");
+  }
+
   @Test
   void underSentinelClientsAreDisconnectedInsteadOfGettingErrors() {
     TestClient sentinel = node.sentinel();

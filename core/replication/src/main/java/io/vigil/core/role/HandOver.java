@@ -496,7 +496,7 @@ public final class HandOver {
    * The reply to PSYNC FAILOVER was lost. A promoted successor would refuse a second one, so a
    * plain PSYNC asks for the outcome.
    */
-  private boolean asksForOutcome() {
+  boolean asksForOutcome() {
     return isHandingOver() && successorAsked && !asksAgain && decider() != Decider.VOTERS;
   }
 

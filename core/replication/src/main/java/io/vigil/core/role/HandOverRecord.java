@@ -20,7 +20,7 @@ record HandOverRecord(Address successor, Position end) {
 
   /**
    * True if the successor was promoted. Its epoch still shows that after it has restarted. Redis
-   * sends no offer, and its full sync proves nothing, since it may have restarted empty.
+   * sends no offer, and a full sync alone proves nothing, since it may have restarted empty.
    */
   boolean isCompletedBy(SyncOffer offer, String continuedId) {
     if (offer == null) {

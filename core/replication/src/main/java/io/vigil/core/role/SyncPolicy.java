@@ -68,6 +68,11 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public boolean asksForOutcome() {
+    return node.handOver.asksForOutcome();
+  }
+
+  @Override
   public void confirmSuccessor(Consumer<Boolean> send) {
     node.handOver.confirmSuccessor(send);
   }

@@ -69,6 +69,10 @@ final class PrimaryLink extends Link implements SyncSource {
   /** PSYNC has named a position that this node may not have, so no stream may follow. */
   private boolean probes;
 
+  /** Null unless this link asks for the outcome of a hand-over. */
+  private PromotionProof promotion;
+
+  private boolean isPromoted;
   private boolean getsKeepalives;
   private RedialCheck redialCheck;
 
@@ -105,6 +109,7 @@ final class PrimaryLink extends Link implements SyncSource {
     AUTH,
     LISTENING_PORT,
     IP_ADDRESS,
+    INFO,
     CAPABILITIES,
     PSYNC
   }
@@ -243,6 +248,10 @@ final class PrimaryLink extends Link implements SyncSource {
       }
     } else if (expected.peek() == Step.PSYNC && text.equals(SyncOffer.SENDS_KEEPALIVES)) {
       getsKeepalives = true;
+    } else if (promotion != null
+        && expected.peek() == Step.CAPABILITIES
+        && !text.matches("[+-].*")) {
+      promotion.read(text);
     } else {
       reply(expected.remove(), text);
     }
@@ -263,6 +272,7 @@ final class PrimaryLink extends Link implements SyncSource {
       }
       case LISTENING_PORT -> optional(error, "listening-port", text);
       case IP_ADDRESS -> optional(error, "ip-address", text);
+      case INFO -> {} // Its length or an error. The lines of its text follow.
       case CAPABILITIES -> {
         optional(error && !text.endsWith(Phrase.UNKNOWN_REPLCONF.text + ": version"), "capa", text);
         side.requestSync(connection().remoteAddress(), this::sendPsync);
@@ -304,6 +314,11 @@ final class PrimaryLink extends Link implements SyncSource {
     if (settings.replicaAnnounceIp.isSet()) {
       expected.add(Step.IP_ADDRESS);
       send("REPLCONF", "ip-address", settings.replicaAnnounceIp.get());
+    }
+    if (side.group.asksForOutcome()) {
+      promotion = new PromotionProof();
+      expected.add(Step.INFO);
+      send("INFO", "replication");
     }
     expected.add(Step.CAPABILITIES);
     List<String> command =
@@ -367,6 +382,7 @@ final class PrimaryLink extends Link implements SyncSource {
     } else {
       log().notice("Partial resynchronization not possible (no cached master)");
     }
+    isPromoted = promotion != null && promotion.continues(knownId, from);
     if (failover) {
       send("PSYNC", knownId, from, "FAILOVER");
     } else {
@@ -379,7 +395,9 @@ final class PrimaryLink extends Link implements SyncSource {
 
   private void psyncAnswered(String text) {
     boolean accepted = text.startsWith("+FULLRESYNC") || text.startsWith("+CONTINUE");
-    String continuedId = text.startsWith("+CONTINUE ") ? text.split(" ", -1)[1] : null;
+    boolean continues =
+        text.startsWith("+CONTINUE ") || (isPromoted && text.startsWith("+FULLRESYNC "));
+    String continuedId = continues ? text.split(" ", -1)[1] : null;
     if (!side.group.psyncAnswered(accepted, offer, continuedId)) {
       return;
     }

@@ -36,6 +36,9 @@ public interface ReplicaGroup {
   /** Where this node's history ended, if it has restarted during the hand-over; else null. */
   Position interruptedHandOver();
 
+  /** The successor may have taken over without this node hearing of it. */
+  boolean asksForOutcome();
+
   /** Unless the hand-over ends instead, tells {@code send} whether PSYNC gets FAILOVER. */
   void confirmSuccessor(Consumer<Boolean> send);
 
@@ -48,7 +51,10 @@ public interface ReplicaGroup {
   /** The link for that request has failed: after it was {@code asked}, or as a refused dial. */
   void successorLost(boolean asked, boolean refused);
 
-  /** False if the handshake must not go on. {@code continuedId} is that of +CONTINUE, or null. */
+  /**
+   * False if the handshake must not go on. {@code continuedId} is the id under which the primary
+   * continues this node's history, or null.
+   */
   boolean psyncAnswered(boolean accepted, SyncOffer offer, String continuedId);
 
   /** {@code offer} is null for a primary that sent none. */
