@@ -14,7 +14,7 @@ import io.vigil.core.base.PlantedBug;
 record ForcedPromotions(Consensus node) {
   private static final String OVERRULED =
       "CONSISTENCY ACCEPT-LOSS has promoted another node, with which this one has yet to"
-          + " synchronize";
+          + " synchronize. If no node leads, look for \"another group\" in the other nodes' logs";
 
   /** The start of 2025. Counted from there, epochs fit a double until 2042. */
   private static final long ORIGIN_SECONDS = 1_735_689_600;
@@ -93,7 +93,9 @@ record ForcedPromotions(Consensus node) {
     node.stepDown(reason);
     // If the save fails, the promise still holds in this run and the save is retried.
     node.ballot.promise(generation << Generations.LOW_BITS, "", saved -> {});
-    node.env.log().warning(explanation() + ". Until then it neither serves nor elects a primary.");
+    node.env
+        .log()
+        .warning(explanation() + ". Meanwhile this node neither serves nor elects a primary.");
     node.refresh();
     node.stepSoon();
   }
