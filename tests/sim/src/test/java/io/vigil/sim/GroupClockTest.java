@@ -74,6 +74,7 @@ class GroupClockTest {
 
   @ParameterizedTest
   @ValueSource(longs = {AHEAD, BEHIND})
+  @Tag("extended")
   void aNodeThatStartsWithAWrongClockTakesTheTimeOfItsOnlyPeer(long skewMs) {
     lock(primary, "before");
     second.kill();

@@ -134,6 +134,7 @@ class NodeAuthTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"+UNKNOWN", "+OK", "-ERR unknown command", "+CHALLENGE 1 - KEY"})
+  @Tag("extended")
   void aStrangerAtThePrimarysAddressGetsNoSecretAndNoRequest(String toHello) throws IOException {
     SimClient forwarded = second.connect();
     forwarded.call("AUTH", OLD);

@@ -205,6 +205,7 @@ class StreamClaimTest {
     answers(
         "XREAD CLAIM x STREAMS s 0",
         "-ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.\r\n");
+    answers("XREADGROUP GROUP g two COUNT 1 CLAIM", "-ERR syntax error\r\n");
     answers(
         "XREADGROUP GROUP g two CLAIM 9223372036854775807 BLOCK 1 STREAMS s 0",
         "*1\r\n*2\r\n$1\r\ns\r\n*0\r\n");

@@ -56,9 +56,7 @@ class ReadmeIT {
         .allMatch(Ports::isFree);
   }
 
-  @Test
-  void theWalkthroughWorksAsWritten() throws Exception {
-    copyLaunchers();
+  private static List<MatchResult> steps() throws IOException {
     String readme = Page.read("README.md").text();
     String pages =
         readme.substring(readme.indexOf("\n## "))
@@ -66,14 +64,27 @@ class ReadmeIT {
             + Page.read("docs/cluster.md").text();
     List<MatchResult> steps = STEP.matcher(pages).results().toList();
     assertThat(steps).as("the group, Sentinel and cluster steps").hasSize(3);
+    return steps;
+  }
 
-    try (RunningUp group = up(steps.getFirst().group(1))) {
+  @Test
+  void theWalkthroughWorksAsWritten() throws Exception {
+    copyLaunchers();
+    MatchResult step = steps().getFirst();
+    try (RunningUp group = up(step.group(1))) {
       assertThat(group.awaitTable(3).getFirst().folder()).startsWith(clone);
-      replay(steps.getFirst().group(2));
+      replay(step.group(2));
       group.awaitLine("(?s)died.*is the primary now");
       group.signal("INT");
       group.awaitEnd();
     }
+  }
+
+  @Test
+  @Tag("extended")
+  void sentinelAndClusterFollowInTheSameClone() throws Exception {
+    theWalkthroughWorksAsWritten();
+    List<MatchResult> steps = steps();
     try (RunningUp group = up(steps.get(1).group(1))) {
       assertThat(group.awaitTable(PROCESSES).getFirst().folder()).startsWith(clone);
       replay(steps.get(1).group(2));
