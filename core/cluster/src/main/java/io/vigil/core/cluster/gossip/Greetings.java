@@ -158,7 +158,11 @@ public final class Greetings {
       sender.shardId(shardId);
       context.changed();
     }
-    if (self.primary() == sender && adoptsShardId && !self.shardId().equals(shardId)) {
+    // A demoted primary may have joined another shard, whose data this node does not hold.
+    if (self.primary() == sender
+        && sender.isPrimary()
+        && adoptsShardId
+        && !self.shardId().equals(shardId)) {
       self.shardId(shardId);
       context.changed();
     }
