@@ -74,8 +74,58 @@ final class FailoverTest {
     assertThat(member(1).view(member(0)).configEpoch()).isEqualTo(epoch);
     assertThat(member(3).view(member(0)).configEpoch()).isLessThan(epoch);
     member(0).stop();
-    net.passMs(20_000);
+    net.passMs(6000);
     assertPrimary(member(3));
+  }
+
+  /** The first request reaches two voters of four, and the second one the other two. */
+  @Test
+  void shardsThatSplitTheVotesOfAnEpochRetrySoon() {
+    net.form(6, 2, "cluster-node-timeout", "15000");
+    net.passMs(10_000);
+    member(0).stop();
+    member(1).stop();
+    member(6).occupied = true;
+    member(7).occupied = true;
+    net.passMs(20_000);
+    long epoch = member(2).cluster.map.currentEpoch();
+    member(6).readsNothing = true;
+    member(7).readsNothing = true;
+    for (int voter = 2; voter < 6; voter++) {
+      net.cut(member(voter), member(6 + voter % 2));
+    }
+    member(6).occupied = false;
+    member(7).occupied = false;
+    net.passMs(400);
+    assertThat(net.members.subList(2, 6))
+        .allMatch(voter -> voter.cluster.map.lastVoteEpoch() == epoch + 1);
+    assertThat(net.members.subList(6, 8)).allMatch(candidate -> candidate.self().isReplica());
+
+    member(6).readsNothing = false;
+    member(7).readsNothing = false;
+    net.heal();
+    // A new message also flushes those that have waited.
+    net.members
+        .subList(2, 8)
+        .forEach(each -> each.cluster.publish(new byte[1], new byte[1], false));
+    net.passMs(5000);
+    assertThat(net.members.subList(6, 8)).allMatch(candidate -> candidate.self().isPrimary());
+  }
+
+  @Test
+  void aReplicaThatFollowsItsPrimaryIntoAnotherShardNeedsASyncToBeElected() {
+    net.form(4, 2, "cluster-allow-replica-migration", "no");
+    member(4).offset = 10;
+    member(5).offset = 1000;
+    member(5).getsNoData = true;
+    member(1).getsNoData = true;
+    member(1).cluster.map.releaseAll(member(1).self());
+    member(1).follow(member(0));
+    net.passMs(3000);
+    assertPrimary(member(0), member(1), member(4), member(5));
+    member(0).stop();
+    net.passMs(8000);
+    assertPrimary(member(4), member(1), member(5));
   }
 
   @Test

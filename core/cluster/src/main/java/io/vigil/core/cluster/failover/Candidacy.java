@@ -48,6 +48,13 @@ final class Candidacy {
    */
   private static final int MOST_PATIENCE_MS = 500;
 
+  private static final int RETRY_DELAY_MS = 500;
+
+  /**
+   * New epochs within one attempt. Each keeps its voters from the shard's other replicas longer.
+   */
+  private static final int MAX_RETRIES = 4;
+
   private static final int LEAST_TIMEOUT_MS = 2000;
   private static final int SAY_AGAIN_MS = 300_000;
 
@@ -85,6 +92,12 @@ final class Candidacy {
   private BusMessage request;
   private long askAgainMs;
   private long patienceMs;
+
+  // The highest epoch of another shard's election, and the jitter that avoids the next collision.
+  private long rivalEpoch;
+  private double retryFactor;
+  private int retries;
+
   private Obstacle obstacle = Obstacle.NONE;
   private long toldMs = ClusterNode.NEVER;
 
@@ -165,9 +178,35 @@ final class Candidacy {
       ask();
     } else if (voters.size() >= failover.health.quorum()) {
       win();
+    } else if (!failover.handover.isActive() && hasOutdatedRequest()) {
+      withdraw();
+    } else if (!failover.handover.isActive() && hasLostEpoch()) {
+      retries++;
+      asked = false;
+      voters.clear();
+      ask();
     } else {
       askAgain();
       hindered(Obstacle.VOTES);
+    }
+  }
+
+  /** Voters refuse a request that lacks the primary's last epoch. */
+  private boolean hasOutdatedRequest() {
+    return map.myself().primary().configEpoch() > request.header().configEpoch();
+  }
+
+  /** A voter has one vote per epoch for all shards, so elections that coincide block each other. */
+  private boolean hasLostEpoch() {
+    long waitMs = (long) (retryFactor * Math.max(RETRY_DELAY_MS, 3 * stepMs()));
+    return rivalEpoch >= epoch && retries < MAX_RETRIES && context.nowMs() - askedMs > waitMs;
+  }
+
+  /** Another replica has requested votes. */
+  void rivalAsked(ClusterNode rival, long requestEpoch) {
+    if (rival.primary() != map.myself().primary() && requestEpoch > rivalEpoch) {
+      rivalEpoch = requestEpoch;
+      retryFactor = 1 + 2 * rng.nextDouble();
     }
   }
 
@@ -232,6 +271,8 @@ final class Candidacy {
   private void plan() {
     long nowMs = context.nowMs();
     voteTime.age(nowMs);
+    rivalEpoch = 0;
+    retries = 0;
     voters.clear();
     asked = false;
     rank = failover.handover.isActive() ? 0 : failover.ranking().rank(failover.policy::yieldsTo);

@@ -179,6 +179,7 @@ public final class Failover implements MembershipListener {
   public void received(BusLink link, ClusterNode sender, BusMessage message) {
     if (message.type() == Type.VOTE_REQUEST) {
       voting.asked(sender, message.header());
+      candidacy.rivalAsked(sender, message.header().currentEpoch());
     } else if (message.type() == Type.VOTE) {
       candidacy.voted(sender, message.header().currentEpoch());
     } else if (message.type() == Type.HANDOVER && sender.primary() == context.myself()) {

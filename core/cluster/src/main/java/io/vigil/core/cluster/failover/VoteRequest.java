@@ -13,7 +13,7 @@ import java.util.OptionalInt;
  *
  * @param admitted see {@link ElectionPolicy#admits}
  * @param steppingDown whether the voter is that replica's primary, and waits to be replaced
- * @param recentMs a vote about that shard after this time rules out another
+ * @param recentMs a vote about that shard after this time rules out its other replicas
  */
 record VoteRequest(
     ClusterMap map,
@@ -56,7 +56,7 @@ record VoteRequest(
       if (!(primary == map.myself() ? steppingDown : primary.is(NodeFlag.FAILED))) {
         return Answer.PRIMARY_IS_UP;
       }
-      if (primary.votedMs() > recentMs) {
+      if (primary.votedMs() > recentMs && !candidate.id().equals(primary.votedFor())) {
         return Answer.TOO_SOON;
       }
     }

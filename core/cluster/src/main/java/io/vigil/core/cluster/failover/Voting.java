@@ -46,7 +46,7 @@ final class Voting {
       return;
     }
     long epoch = map.recordVote();
-    candidate.primary().votedMs(context.nowMs());
+    candidate.primary().voted(candidate, context.nowMs());
     // Made now: the epoch it names must be the one it is for, whatever is heard meanwhile.
     BusMessage vote = failover.outbox.message(BusMessage.Type.VOTE, 0);
     Runnable give =

@@ -73,6 +73,8 @@ public final class ClusterNode {
   /** When this node last voted for one of its replicas. */
   long votedMs = NEVER;
 
+  private String votedFor = "";
+
   /** How far it is in the stream of its shard, as it last said. */
   long offset;
 
@@ -359,8 +361,14 @@ public final class ClusterNode {
     return votedMs;
   }
 
-  public void votedMs(long value) {
-    votedMs = value;
+  /** The id of the replica that last got a vote to replace this node. */
+  public String votedFor() {
+    return votedFor;
+  }
+
+  public void voted(ClusterNode candidate, long nowMs) {
+    votedFor = candidate.id();
+    votedMs = nowMs;
   }
 
   public Position position() {

@@ -45,6 +45,7 @@ class ElectionRulesTest {
           5, 3, up,     true,  GRANT
           5, 3, recent, false, TOO_SOON
           5, 3, recent, true,  GRANT
+          5, 3, recent for it, false, GRANT
           5, 2, failed, true,  OUTDATED_SLOTS
           """)
   void aPrimaryVotesOnceForACurrentReplica(
@@ -55,7 +56,9 @@ class ElectionRulesTest {
     map.observeEpoch(5);
     primary.configEpoch(3);
     primary.set(NodeFlag.FAILED, !situation.equals("up"));
-    primary.votedMs(situation.equals("recent") ? 1 : 0);
+    primary.voted(
+        situation.equals("recent for it") ? candidate : map.myself(),
+        situation.startsWith("recent") ? 1 : 0);
     if (situation.equals("voted")) {
       map.recordVote();
     }
