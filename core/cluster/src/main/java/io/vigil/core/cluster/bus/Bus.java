@@ -22,6 +22,8 @@ public final class Bus implements BusLink.Events {
 
   private static final int NO_TYPE = -1;
 
+  private static final int ALL_TYPES = -2;
+
   /** A link is stalled once its peer has taken nothing for this many ticks. */
   private static final int STALLED_TICKS = 3;
 
@@ -265,7 +267,7 @@ public final class Bus implements BusLink.Events {
   @Override
   public void received(BusLink link, BusMessage message) {
     received[message.type().ordinal()]++;
-    if (message.type().ordinal() != droppedType) {
+    if (message.type().ordinal() != droppedType && droppedType != ALL_TYPES) {
       listener.get().received(link, message);
     } else if (closesOnDrop) {
       drop(link, "dropped packet");

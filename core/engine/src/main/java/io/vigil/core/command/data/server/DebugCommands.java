@@ -49,7 +49,7 @@ public final class DebugCommands {
           "DIGEST-VALUE <key> [<key> ...]",
           "    Print the digest of the value of each key.",
           "DROP-CLUSTER-PACKET-FILTER <type>",
-          "    Drop cluster bus packets of this numeric type. -1 for none.",
+          "    Drop cluster bus packets of this numeric type. -1 for none, -2 for all.",
           "ERROR <text>",
           "    Return the text as an error reply.",
           "LOADAOF",
