@@ -106,7 +106,7 @@ class DebianTest(InstallTest):
         self.assertIn("jemalloc", self.admin.run("redis-server", "--version"))
         (drop_in,) = blocks("docs/production.md#change-the-unit")
         (self.directory("root/etc/systemd/system/vigil-server.service.d") / "override.conf").write_text(drop_in)
-        units = [f"vigil-{name}.service" for name in ("server", "sentinel", "backup")]
+        units = [f"vigil-{name}.service" for name in ("server", "sentinel", "backup", "proxy")]
         self.assertEqual(self.admin.run("systemd-analyze", "verify", *units), "")
         self.assertEqual((self.root / "etc/default/vigil-backup").stat().st_mode & 0o777, 0o600)
         self.assertIn("VIGIL_HEAP=", (self.root / "etc/default/vigil-server").read_text())

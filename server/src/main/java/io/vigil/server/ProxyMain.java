@@ -52,6 +52,8 @@ public final class ProxyMain {
     configuration.load(CommandLine.parse(options.directives().toArray(String[]::new)), log);
     log.takeOverStandardError();
     Settings settings = configuration.settings;
+    Supervision supervision =
+        Supervision.begin(settings.supervised.get(), System::getenv, log, new DatagramNotifier());
     if (!DescriptorLimit.adjust(log, settings, host.openFilesLimit())) {
       return 1;
     }
@@ -74,7 +76,13 @@ public final class ProxyMain {
     Signals.install(
         interrupt -> transport.execute(() -> shutdown.request(drain, null)),
         () -> Failure.aborted(log));
-    served.start(shutdown, () -> log.notice("Ready to accept connections"));
+    served.start(
+        shutdown,
+        () -> {
+          log.notice("Ready to accept connections");
+          supervision.status("Ready to accept connections");
+          supervision.ready();
+        });
     transport.run();
     return 0;
   }

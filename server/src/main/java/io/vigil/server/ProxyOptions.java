@@ -33,8 +33,8 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
                                    How long clients wait without a primary; default 5000
 
       These directives of the server also apply: tls-*, unixsocketperm, unixsocketgroup,
-      bind-source-addr, maxclients, tcp-backlog, tcp-keepalive, shutdown-timeout, loglevel, logfile
-      and log-format. The heap grows for large values; VIGIL_HEAP fixes it, in MiB.
+      bind-source-addr, maxclients, tcp-backlog, tcp-keepalive, shutdown-timeout, loglevel, logfile,
+      log-format and supervised. The heap grows for large values; VIGIL_HEAP fixes it, in MiB.
       """;
 
   static ProxyOptions parse(List<String> arguments) throws ConfigError {
@@ -42,7 +42,7 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
         new Options(
             new Options.Syntax(
                 "",
-                "--(group|" + ProxyConfig.DIRECTIVES + ")",
+                "--(group|supervised|" + ProxyConfig.DIRECTIVES + ")",
                 "--group",
                 true,
                 word -> "'" + word + "' is not an option of the proxy"),
