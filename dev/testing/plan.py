@@ -211,7 +211,7 @@ def install_jobs() -> Iterator[Job]:
     """One job per way to install. They share target/dist and a Debian root, which the first of them builds."""
     for module in sorted(Path("packaging/tests").glob("test_*.py")):
         way = module.stem.removeprefix("test_")
-        load = MANY_SERVERS if way in ("helm", "lifecycle", "shards") else COMPUTES
+        load = MANY_SERVERS if way in ("helm", "lifecycle", "production", "shards") else COMPUTES
         yield Job("install", f"install/{way}", ["packaging/tests/run", way], load, time_limits=2)
 
 

@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import subprocess
+import textwrap
 import time
 import unittest
 from pathlib import Path
@@ -34,11 +35,11 @@ def blocks(section: str) -> list[str]:
     """The code blocks under one heading of the manual, which is given as PATH#ANCHOR."""
     path, anchor = section.split("#")
     found, current = [], ""
-    for code, heading in re.findall(r"(?ms)^```\w*\n(.*?)^```|^#+ (.*?)$", (CLONE / path).read_text()):
+    for code, heading in re.findall(r"(?ms)^ *```\w*\n(.*?)^ *```|^#+ (.*?)$", (CLONE / path).read_text()):
         if heading:
             current = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
         elif current == anchor:
-            found.append(code)
+            found.append(textwrap.dedent(code))
     assert found, f"{section} has no code block"
     return found
 

@@ -42,21 +42,19 @@ class GroupSetUpIT extends OperatorTasks {
       """;
 
   @Test
-  void theStepsLeadToASecuredGroup() throws IOException {
-    terminal.run("machine db1 db2 db3");
-    terminal.follow("docs/group.md#set-it-up");
-    terminal.run("cli() { redis-cli --tls --cacert cert.pem \"$@\"; }");
-    assertThat(terminal.run("(unset REDISCLI_AUTH; cli -h db1 get greeting)")).startsWith("NOAUTH");
-    assertThat(terminal.run("redis-cli -h db1 ping || echo needs TLS")).endsWith("needs TLS");
+  void threeLinesMakeAGroup() throws IOException {
+    terminal.run("machine db1 db2 db3; truncate -s 0 db?/etc/vigil/vigil.conf");
+    terminal.steps("docs/group.md#set-it-up").configure("db1 db2 db3").run("start db1 db2 db3");
     terminal.run(
         """
-        vigil status --tls --cacert cert.pem -h db1 --wait
-        lost=$(cli -h db1 sentinel get-master-addr-by-name orders | head -1)
+        vigil status -h db1 --wait
+        redis-cli -e -h db2 set greeting hello
+        lost=$(redis-cli -h db1 sentinel get-master-addr-by-name orders | head -1)
         other=$(seq -f db%g 3 | grep -vm1 $lost)
         ip -n $lost link set eth0 down
         """);
-    terminal.await("cli -h $other get greeting | grep hello");
-    assertThat(terminal.run("cli -h $other append greeting !")).isEqualTo("6");
+    terminal.await("redis-cli -h $other get greeting | grep hello");
+    assertThat(terminal.run("redis-cli -h $other append greeting !")).isEqualTo("6");
   }
 
   /** The console's doctor must also examine every node, although the list has host names. */

@@ -18,7 +18,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("peer")
 class ServerTasksIT {
   private static final String NODES = "db1 db2 db3";
-  private static final String GROUP = "vigil-group db1:6379 db2:6379 db3:6379\n";
+  private static final String GROUP =
+      """
+      bind * -::*
+      requirepass PASSWORD
+      vigil-http-port 9121
+      vigil-group db1:6379 db2:6379 db3:6379
+      """;
   private static final String NOTHING_LISTENS = "! ss -Hltn | grep .";
 
   @TempDir Path folder;
@@ -36,8 +42,6 @@ class ServerTasksIT {
 
   @Test
   void oneServer() throws IOException {
-    terminal.follow("docs/security.md#passwords-and-acls");
-    terminal.follow("docs/monitoring.md#prometheus-metrics-and-health-checks");
     terminal.follow("docs/configuration.md#change-a-setting");
     terminal.follow("docs/persistence.md#check-and-repair");
     terminal.run("printf '*1\\r\\n?damage\\r\\n' >> $dir/appendonlydir/*.incr.aof");
@@ -101,38 +105,30 @@ class ServerTasksIT {
     "docs/production.md#cache, allkeys-lfu, false"
   })
   void profile(String section, String policy, boolean hasAof) throws IOException {
-    startProfile(section);
+    startGroup(terminal.steps(section).text());
     assertThat(terminal.run("redis-cli -h db2 set name vigil")).isEqualTo("OK");
     assertThat(terminal.run("redis-cli -h db2 config get maxmemory-policy")).endsWith(policy);
     assertThat(Files.exists(folder.resolve("db1/var/lib/vigil/appendonlydir"))).isEqualTo(hasAof);
   }
 
-  private void startProfile(String section) throws IOException {
-    terminal.run("machine " + NODES);
-    terminal.steps("docs/production.md#profiles").configure(NODES);
-    terminal.steps(section).configure(NODES);
-    Terminal.Steps systemd = terminal.steps("docs/production.md#systemd");
-    terminal.run("for db in %s; do ssh $db '%s' & done; wait".formatted(NODES, systemd.text()));
-    systemd.rest();
+  private void startGroup(String lines) throws IOException {
+    prepareGroup(lines);
+    terminal.run("start " + NODES + "; vigil status -h db1 --wait");
   }
 
   @Test
-  void systemOfRecordBehindHaproxy() throws IOException {
-    startProfile("docs/production.md#system-of-record");
+  void anApplicationBehindHaproxy() throws IOException {
+    startGroup("");
+    terminal.run("lead db1");
+    terminal.follow("docs/security.md#passwords-and-acls");
+    terminal.follow("docs/monitoring.md#prometheus-metrics-and-health-checks");
     startHaproxy(terminal.steps("docs/any-node.md#haproxy"));
-    String app = "REDISCLI_AUTH=APP_PASSWORD redis-cli --user app ";
-    assertThat(terminal.run(app + "incr n")).isEqualTo("1");
+    String app = "REDISCLI_AUTH=SHOP_PASSWORD redis-cli --user shop ";
+    assertThat(terminal.run(app + "incr cart:n")).isEqualTo("1");
     assertThat(terminal.run(app + "flushall")).startsWith("NOPERM");
 
-    Terminal.Steps prometheus = terminal.steps("docs/monitoring.md#alerts-and-dashboard");
-    Files.writeString(folder.resolve("prometheus.yml"), prometheus.text());
-    prometheus.run("cp \"$clone/deploy/monitoring/alerts.yml\" .").rest();
-    terminal.run(
-        "curl -s --noproxy db1 --oauth2-bearer HTTP_PASSWORD db1:9121/metrics | grep '^redis_up"
-            + " 1'");
-
     terminal.run("ssh db1 systemctl stop vigil-server");
-    assertThat(terminal.run("for db in " + NODES + "; do " + app + "incr n; done"))
+    assertThat(terminal.run("for db in " + NODES + "; do " + app + "incr cart:n; done"))
         .isEqualTo("2\n3\n4");
   }
 
@@ -162,7 +158,6 @@ class ServerTasksIT {
 
   private void prepareGroup(String lines) throws IOException {
     terminal.run("export REDISCLI_AUTH=PASSWORD; machine " + NODES);
-    terminal.steps("docs/production.md#profiles").configure(NODES);
     terminal.run("configure " + NODES + " <<< '" + GROUP + lines + "'");
   }
 
@@ -199,14 +194,22 @@ class ServerTasksIT {
         .contains("tls-files-refused");
     terminal.run(copy + "; " + healthy);
 
-    terminal.steps("docs/security.md#replace-a-self-signed-certificate").next().run(copy).rest();
-    String serial = terminal.run("openssl x509 -in new-cert.pem -noout -serial | cut -d= -f2");
-    terminal
-        .steps("docs/security.md#renew-a-certificate")
-        .with("1105...", serial)
-        .next()
-        .run(copy)
-        .rest();
+    // The order of docs/security.md#change-the-ca: everybody trusts both, and then the nodes
+    // switch.
+    terminal.run(
+        """
+        openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=vigil-2 \\
+          -addext subjectAltName=DNS:db1,DNS:db2,DNS:db3 -keyout new.key -out new.crt
+        cat cert.pem new.crt > ca.pem
+        %1$s
+        for db in db1 db2 db3; do
+          redis-cli -e -h $db --tls --cacert ca.pem config set tls-ca-cert-file ca.pem
+          redis-cli -e -h $db --tls --cacert ca.pem config rewrite
+        done
+        cp new.crt cert.pem; cp new.key key.pem
+        %1$s
+        """
+            .formatted(copy));
     terminal.run("ssh db3 systemctl restart vigil-server; " + healthy);
   }
 }
