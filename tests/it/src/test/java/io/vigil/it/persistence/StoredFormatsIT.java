@@ -26,19 +26,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files written by an earlier release still open completely. */
 @Tag("extended")
 class StoredFormatsIT {
   private static final Pattern PORT = Pattern.compile("@PORT\\+(\\d+)@");
-  private static final Pattern ARGUMENT = Pattern.compile("\"([^\"]*)\"|\\S+");
 
   /** The first port of the strong group, whose AOFs name its voters by address. */
   private static final int STRONG_PORT = 7861;
 
   /** The same for the self-managed groups and the shards. */
-  private static final int GROUP_PORT = 7871;
+  private static final int GROUP_PORT = FixtureScript.FIRST_PORT;
 
   @TempDir Path folder;
   private int port = Ports.block(9);
@@ -49,6 +49,19 @@ class StoredFormatsIT {
     for (ServerProcess process : processes) {
       process.close();
     }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("io.vigil.it.persistence.ReleaseFixtures#stored")
+  void fixtureOfARelease(Path fixture) throws IOException {
+    ReleaseFixtures.open(fixture, folder);
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.vigil.it.persistence.ReleaseFixtures#recipes")
+  @Tag("slow")
+  void fixtureThatThisBuildWouldStore(Path recipe) throws IOException {
+    ReleaseFixtures.store(recipe, folder.resolve("release"), folder);
   }
 
   @ParameterizedTest
@@ -372,19 +385,14 @@ class StoredFormatsIT {
     try (Client client = new Client(port)) {
       for (String line : lines) {
         String[] parts = line.split(" => ", 2);
-        String[] command =
-            ARGUMENT
-                .matcher(parts[0])
-                .results()
-                .map(each -> each.group(each.group(1) == null ? 0 : 1))
-                .toArray(String[]::new);
+        String[] command = FixtureScript.words(parts[0]);
         assertThat(client.call(command)).as(parts[0]).isEqualTo(parts[1]);
       }
     }
   }
 
   private void install(String fixture) throws IOException {
-    Path source = Programs.root().resolve("tests/it/src/test/fixtures").resolve(fixture);
+    Path source = ReleaseFixtures.ROOT.resolve(fixture);
     try (Stream<Path> files = Files.walk(source)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         Path target = folder.resolve(fillIn(source.relativize(file).toString()));
