@@ -23,7 +23,8 @@ TRANSIENT = (OSError, redis.RedisError, redis.exceptions.RedisClusterException)
 
 def releases():
     """Commits by version, the oldest first."""
-    return dict(line.split() for line in (CLONE / "dev/releases").read_text().splitlines())
+    versions = (CLONE / "dev/releases").read_text().split()[::2]
+    return {version: run(CLONE / "dev/release", version, "--commit").strip() for version in versions}
 
 
 def artifact(pattern):

@@ -30,8 +30,9 @@ public record PreviousRelease(String version, String commit) {
     Path home =
         override != null ? Path.of(override) : Programs.root().resolve(".build/release-" + commit);
     if (override == null && !Files.exists(home.resolve("target/built"))) {
-      assumeTrue(run("git", "cat-file", "-e", commit) == 0, "needs a clone with its history");
-      assertThat(run(Programs.root().resolve("dev/release").toString(), commit, "--jars")).isZero();
+      String script = Programs.root().resolve("dev/release").toString();
+      assumeTrue(run(script, version, "--commit") == 0, "needs a clone with its history");
+      assertThat(run(script, version, "--jars")).isZero();
     }
     return home.resolve("bin/vigil-server").toString();
   }
