@@ -1,13 +1,16 @@
 """The Maven artifacts: complete, compatible with every release, and usable on Java 21."""
 
 import functools
+import hashlib
 import os
 import re
 import shutil
 import subprocess
+import tempfile
 import zipfile
 from contextlib import closing
 from pathlib import Path
+from xml.etree import ElementTree
 
 from real_group import RealGroup
 from support import CACHE, CLONE, DIST, JAVA_21, JAVA_25, InstallTest, artifact, blocks, eventually, releases, run
@@ -27,6 +30,11 @@ POM = """<project>
   <dependencies>{}</dependencies>
 </project>
 """
+PUBLISHER = {
+    "VIGIL_URL": "https://example.com/team/vigil",
+    "VIGIL_DEVELOPERS": "Test & Trial <test@example.com>; Zweite Prüfung <second@example.com>",
+    "VIGIL_REGISTRY": "registry.example.com/team",
+}
 MODULAR_APP = """
 package app;
 
@@ -68,14 +76,62 @@ class MavenTest(InstallTest):
             self.assertIn("index.html", zipfile.ZipFile(jar(module, "-javadoc")).namelist())
 
     def test_an_embedded_group_runs_on_the_module_path(self):
+        self.run_embedded_group(DIST / "maven")
+
+    def run_embedded_group(self, source: Path) -> None:
         (self.scratch / "module-info.java").write_text("module app { requires embed; requires core; }")
         (self.scratch / "App.java").write_text(MODULAR_APP)
         (repository,), (dependency,) = blocks("docs/install.md#maven"), blocks("docs/embedding.md#add-the-dependency")
-        (self.scratch / "pom.xml").write_text(POM.format(repository.replace("file:///path/to", CLONE.as_uri()), dependency))
+        (self.scratch / "pom.xml").write_text(POM.format(repository.replace("file:///path/to/target/dist/maven", source.as_uri()), dependency))
         run(*MAVEN, *PURGE, f"{PLUGIN}:build-classpath", "-Dmdep.outputFile=path", cwd=self.scratch)
         path = (self.scratch / "path").read_text()
         run(JAVA_21 / "bin/javac", "-p", path, "-d", "app", "module-info.java", "App.java", cwd=self.scratch)
         self.assertIn("started with Version", run(JAVA_21 / "bin/java", "-p", path + ":app", "-m", "app/app.App", cwd=self.scratch))
+
+    def sign_with_a_throwaway_key(self) -> list[str]:
+        """Returns the command that verifies a signature."""
+        home = self.enterContext(tempfile.TemporaryDirectory())
+        self.addCleanup(run, "gpgconf", "--homedir", home, "--kill", "gpg-agent")
+        gpg = ["gpg", "--homedir", home, "--batch", "--quiet", "--pinentry-mode=loopback", "--passphrase=example"]
+        run(*gpg, "--quick-generate-key", "test@example.com", "ed25519", "sign", "1d")
+        env = os.environ | PUBLISHER | {"VIGIL_SIGNING_KEY": run(*gpg, "--armor", "--export-secret-keys")}
+        sign = [CLONE / "packaging/publish/run", "sign"]
+        self.assertIn("cannot sign", run(*sign, env=env | {"VIGIL_SIGNING_PASSPHRASE": "wrong"}, status=1))
+        run(*sign, env=env | {"VIGIL_SIGNING_PASSPHRASE": "example"})
+        return [*gpg, "--verify"]
+
+    def test_the_signed_release_meets_the_rules_of_maven_central(self) -> None:
+        out, repository = CLONE / "target/publish", self.scratch / "bundle"
+        self.addCleanup(shutil.rmtree, out, ignore_errors=True)
+        verify = self.sign_with_a_throwaway_key()
+        run(*verify, out / "SHA256SUMS.asc", out / "SHA256SUMS")
+        checked = run("sha256sum", "--check", "SHA256SUMS", cwd=out)
+        for kind in (".tar.gz", ".jar", ".deb", ".tgz", "-maven.zip"):
+            self.assertIn(f"{kind}: OK", checked)
+        self.assertIn("repository: registry.example.com/team/vigil\n", run("helm", "show", "values", *out.glob("*.tgz")))
+
+        shutil.unpack_archive(*out.glob("*-maven.zip"), repository)
+        poms, jars = list(repository.rglob("*.pom")), list(repository.rglob("*.jar"))
+        self.assertCountEqual([file.name for file in jars], [file.name for file in (DIST / "maven").rglob("*.jar")])
+        self.assertEqual(sum(file.is_file() for file in repository.rglob("*")), 4 * len(poms + jars))
+        for file in poms + jars:
+            run(*verify, f"{file}.asc", file)
+            for algorithm in ("md5", "sha1"):
+                self.assertEqual(Path(f"{file}.{algorithm}").read_text(), hashlib.new(algorithm, file.read_bytes()).hexdigest())
+        for pom in map(ElementTree.parse, poms):
+            for path in ("name", "description", "licenses/*/{*}url", "developers/*/{*}email", "scm/{*}connection", "scm/{*}url"):
+                self.assertRegex(pom.findtext("{*}" + path), r"^[^$]+$")
+            self.assertEqual(pom.findtext("{*}url"), PUBLISHER["VIGIL_URL"])
+            self.assertEqual([name.text for name in pom.findall("{*}developers/*/{*}name")], ["Test & Trial", "Zweite Prüfung"])
+
+        self.run_embedded_group(repository)
+        modules = [pom.parent.parts[-2:] for pom in poms if pom.with_suffix(".jar").exists()]
+        dependency = "<dependency><groupId>io.vigil</groupId><artifactId>{}</artifactId><version>{}</version></dependency>"
+        source = f"<repository><id>vigil</id><url>{repository.as_uri()}</url></repository>"
+        (self.scratch / "pom.xml").write_text(POM.format(source, "".join(dependency.format(*module) for module in modules)))
+        output = run(*MAVEN, "--strict-checksums", f"{PLUGIN}:list", cwd=self.scratch)
+        self.assertNotIn("The POM for", output)
+        self.assertIn("spring-boot-starter-data-redis", output)
 
     def test_the_manual_shows_the_spring_boot_example(self) -> None:
         dependency, nodes = blocks("docs/spring-boot.md#connect-to-a-group")
