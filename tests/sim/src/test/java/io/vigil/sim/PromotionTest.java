@@ -33,6 +33,15 @@ final class PromotionTest {
   }
 
   @Test
+  void replicasStayPromotableWhenThePingPeriodIsShortened() {
+    SentinelGroup group = SentinelGroup.start(scenario, 3, "", "");
+    group.sentinel(0).require("SENTINEL", "DEBUG", "ping-period", "4");
+    scenario.run(25);
+
+    assertThat(group.sentinel(0).call("SENTINEL", "FAILOVER", SentinelGroup.NAME)).isEqualTo("OK");
+  }
+
+  @Test
   void anEpochIsGrantedToOneLeaderAlsoAfterAPowerLoss() {
     scenario.server("10.0.0.1", "repl-diskless-sync-delay 0");
     SimMachine replica = scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379");

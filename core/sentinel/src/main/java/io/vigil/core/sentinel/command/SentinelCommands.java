@@ -702,6 +702,11 @@ public final class SentinelCommands {
     for (int i = 2; i < words.count(); i += 2) {
       setTiming(words, i);
     }
+    // A shorter period makes replies stale sooner, so the next requests cannot keep their times.
+    for (MonitoredPrimary primary : groups.primaries()) {
+      primary.publishSoon();
+      primary.step();
+    }
     call.reply().ok();
   }
 
