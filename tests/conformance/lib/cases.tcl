@@ -229,20 +229,21 @@ proc cases::servers_around {lines index} {
     return [join $around \n]
 }
 
-# Of blocks that begin with the line only the notes of the cases in them stay. The last one goes first, as lines move.
+# Cuts the blocks that begin with the line and have no case left, except for the notes. The last one goes first, as lines move.
 proc cases::cut_block {lines entry procedures note} {
+    set found 0
     foreach first [lreverse [its_lines $lines $entry]] {
+        if {[llength [in_lines [lrange $lines $first [last_line $lines $first]]]]} continue
         set lines [cut_block_at $lines $first $entry $procedures]
+        incr found
     }
+    if {!$found} {error "the block holds cases that are not listed"}
     return $lines
 }
 
 proc cases::cut_block_at {lines first entry procedures} {
     set last [last_line $lines $first]
     set text [join [lrange $lines $first $last] \n]
-    if {[llength [in_lines [lrange $lines $first $last]]]} {
-        error "the block holds cases that are not listed"
-    }
     check_use $text $entry $procedures
     set left [lmap line [lrange $lines $first $last] {
         expr {[string match "*;# left out" $line] ? [string trim $line] : ""}

@@ -16,8 +16,9 @@ proc valkey::adapt {tree} {
     replace_in $tree support/cluster_util.tcl { cluster-databases 16} {}
     # The setup of each cluster waits until its replicas have an offset, which the first ping gives them.
     replace_in $tree support/cluster_util.tcl {cluster-enabled yes} {cluster-enabled yes repl-ping-replica-period 1}
-    # The suite waits for equal replies from all nodes, but Vigil's may list a primary's replicas in different orders.
-    replace_in $tree support/cluster_util.tcl {[R $j cluster slots]} {[lmap range [R $j cluster slots] {concat [lrange $range 0 2] [lsort [lrange $range 3 end]]}]}
+    # A cluster whose only line is skipped need not start.
+    set start {set teardown_code {}}
+    replace_in $tree support/cluster_util.tcl $start "if {\[string is space \$code\]} return; $start"
     # A JVM on a busy machine can take longer to start than the 5 seconds that the suite allows.
     set loop {while {[incr retrynum -1]}}
     replace_in $tree support/server.tcl $loop "incr retrynum 500; $loop"
