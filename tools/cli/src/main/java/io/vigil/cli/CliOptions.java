@@ -66,6 +66,12 @@ final class CliOptions extends ConnectionOptions {
   boolean failOnError;
   byte[] pattern;
 
+  /** SCAN's COUNT, which the server checks; null for its default. */
+  byte[] scanCount;
+
+  /** 0 for no limit. */
+  int connectTimeoutMs;
+
   /** How many elements of a key the server weighs; 0 leaves that to it. */
   int memorySamples;
 

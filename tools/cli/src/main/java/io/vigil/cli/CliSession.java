@@ -143,10 +143,11 @@ final class CliSession {
       tls = options.tlsClient();
     }
     if (tls == null) {
-      return RedisConnection.openWithoutTls(options.address(), 0);
+      return RedisConnection.openWithoutTls(options.address(), options.connectTimeoutMs)
+          .withoutReadTimeout();
     }
     if (options.address() instanceof Address.Tcp tcp) {
-      return RedisConnection.open(tcp, tls);
+      return RedisConnection.open(tcp, tls, options.connectTimeoutMs).withoutReadTimeout();
     }
     throw new IOException("TLS is not supported over a Unix socket");
   }

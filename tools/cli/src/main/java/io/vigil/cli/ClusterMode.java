@@ -43,8 +43,11 @@ record ClusterMode(
     TlsClient tls = options.tlsClient();
     Access.Connector connector =
         tls == null
-            ? address -> RedisConnection.openWithoutTls(address, 0)
-            : address -> RedisConnection.open(address, tls);
+            ? address ->
+                RedisConnection.openWithoutTls(address, options.connectTimeoutMs)
+                    .withoutReadTimeout()
+            : address ->
+                RedisConnection.open(address, tls, options.connectTimeoutMs).withoutReadTimeout();
     boolean colours = environment.getOrDefault("TERM", "").contains("xterm");
     return new ClusterManager(
             cluster,

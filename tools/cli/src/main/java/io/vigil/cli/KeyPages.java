@@ -46,6 +46,10 @@ final class KeyPages {
       command.add(Ascii.bytes("MATCH"));
       command.add(options.pattern);
     }
+    if (options.scanCount != null) {
+      command.add(Ascii.bytes("COUNT"));
+      command.add(options.scanCount);
+    }
     return switch (connection.call(command)) {
       case Reply.Failure failure -> throw new CliExit(1, "SCAN error: " + failure.utf8());
       case Reply.Array array when array.elements().size() == 2 -> array.elements();

@@ -17,7 +17,7 @@ final class OptionsParser {
    * typing error.
    */
   private static final Set<String> KNOWN_BUT_MISSING =
-      Set.of("--lru-test", "--ldb", "--ldb-sync-mode");
+      Set.of("--lru-test", "--ldb", "--ldb-sync-mode", "-4", "-6", "--keystats", "--vset-recall");
 
   private final List<byte[]> arguments;
   private final CliOptions options = new CliOptions();
@@ -155,6 +155,8 @@ final class OptionsParser {
       case "-d" -> options.elementDelimiter = bytes();
       case "-D" -> options.replyDelimiter = bytes();
       case "--pattern" -> options.pattern = bytes();
+      case "--count" -> options.scanCount = bytes();
+      case "-t" -> options.connectTimeoutMs = timeoutMs(value());
       case "--quoted-pattern" -> {
         options.pattern = Quoting.unquote(bytes());
         if (options.pattern == null) {
@@ -224,6 +226,13 @@ final class OptionsParser {
 
   private String textAt(int index) {
     return new String(arguments.get(index), StandardCharsets.UTF_8);
+  }
+
+  private static int timeoutMs(String seconds) {
+    if (!seconds.matches("\\d+\\.?\\d*|\\.\\d+")) {
+      throw new CliExit(1, "Invalid connection timeout for -t.");
+    }
+    return (int) Math.ceil(Double.parseDouble(seconds) * 1000);
   }
 
   private static long milliseconds(String seconds) {

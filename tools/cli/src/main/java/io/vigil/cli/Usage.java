@@ -23,6 +23,7 @@ final class Usage {
         -h <hostname>      Server to connect to (default: 127.0.0.1).
                            Of a list such as db1,db2:6380, the first that serves.
         -p <port>          Server port (default: 6379).
+        -t <seconds>       Timeout for connecting to each address (default: 0, for none).
         -s <socket>        Unix socket; overrides host and port.
         -a <password>      Password; the environment variable REDISCLI_AUTH keeps it out of the process list.
         --user <username>  User to authenticate as, with the password of -a.
@@ -77,6 +78,7 @@ final class Usage {
         --scan             List all keys by SCAN.
         --pattern <pat>    With --scan, --bigkeys, --memkeys and --hotkeys: the keys that match.
         --quoted-pattern <pat> The same, given as a quoted string.
+        --count <n>        With the same options: the COUNT of each SCAN.
         --intrinsic-latency <sec> Measure this machine's scheduling latency.
         --pipe             Bulk-load RESP commands from standard input.
         --pipe-timeout <n> With --pipe: give up after n seconds without a reply (default 30, 0 for never).

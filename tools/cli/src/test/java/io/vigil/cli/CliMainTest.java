@@ -310,6 +310,22 @@ class CliMainTest {
   }
 
   @Test
+  void scanTakesACount() throws IOException {
+    try (FakeServer server = new FakeServer("*2\r\n$1\r\n0\r\n*0\r\n")) {
+      run(server, "", "--scan", "--count", "500");
+      assertThat(server.commands()).containsExactly("SCAN 0 COUNT 500");
+    }
+  }
+
+  @Test
+  void theConnectionTimeoutIsANumberOfSeconds() throws IOException {
+    try (FakeServer server = new FakeServer("+PONG\r\n")) {
+      assertThat(run(server, "", "-t", "60.5", "ping").out).isEqualTo("PONG\n");
+      assertThat(run(server, "", "-t", "-1", "ping").err).contains("Invalid connection timeout");
+    }
+  }
+
+  @Test
   void pushesAreShownOnlyWhereAskedFor() throws IOException {
     String push = ">2\r\n$10\r\ninvalidate\r\n*2\r\n$1\r\na\r\n$1\r\nb\r\n";
     assertThat(showing(push + "+OK\r\n")).isEqualTo("OK\n");

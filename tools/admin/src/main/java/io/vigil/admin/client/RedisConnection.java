@@ -102,6 +102,14 @@ public final class RedisConnection implements Closeable {
         address, tls, timeoutMs, timeoutMs == 0 ? TLS_PROBE_MS : Math.min(timeoutMs, TLS_PROBE_MS));
   }
 
+  /** Lets replies take any time, so that the timeout has limited only the connecting. */
+  public RedisConnection withoutReadTimeout() throws IOException {
+    if (transport instanceof Socket socket) {
+      socket.setSoTimeout(0);
+    }
+    return this;
+  }
+
   private static RedisConnection negotiate(
       Address.Tcp address, TlsClient tls, int timeoutMs, int handshakeMs) throws IOException {
     Socket socket = connect(address, timeoutMs);
