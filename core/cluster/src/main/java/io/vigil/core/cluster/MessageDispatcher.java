@@ -99,6 +99,7 @@ record MessageDispatcher(
     }
     claims.learnRole(sender, header);
     claims.compareSlots(sender, header);
+    claims.followIntoShard(sender, greeting.extensions().shardId());
     greetings.learnGossip(sender, header, greeting, !policy.pinsShard());
     claims.followIfSuccessor(sender);
   }

@@ -129,6 +129,25 @@ final class FailoverTest {
   }
 
   @Test
+  void aReplicaWhosePrimaryHasTakenOverAnotherShardUnseenNeedsASyncToBeElected() {
+    net.form(4, 2, "cluster-allow-replica-migration", "no");
+    member(5).getsNoData = true;
+    net.cut(member(1), member(5));
+    member(1).cluster.map.releaseAll(member(1).self());
+    member(1).follow(member(0));
+    net.passMs(3000);
+    member(1).cluster.roles.takeOver();
+    net.passMs(6000);
+    member(0).stop();
+    member(4).stop();
+    net.heal();
+    net.passMs(3000);
+    member(1).stop();
+    net.passMs(10_000);
+    assertThat(member(5).self().isReplica()).isTrue();
+  }
+
+  @Test
   void aPrimaryThatEndsGivesItsPlaceToTheReplicaWithMostData() {
     formWithTwoReplicas();
     assertThat(member(1).cluster.offerPlace(id -> true)).as("without a replica").isFalse();

@@ -348,6 +348,19 @@ public final class SlotClaims {
     }
   }
 
+  /** A replica that was cut off may find that its primary now leads another known shard. */
+  public void followIntoShard(ClusterNode sender, String shardId) {
+    ClusterNode self = map.myself();
+    if (sender != self.primary() || !sender.isPrimary() || policy.pinsShard()) {
+      return;
+    }
+    boolean hasLeft = sender.shardId().equals(self.shardId()) && !self.shardId().equals(shardId);
+    if (hasLeft && map.nodes().stream().anyMatch(node -> node.shardId().equals(shardId))) {
+      sender.shardId(shardId);
+      roles.reconfigureAsReplicaOf(sender);
+    }
+  }
+
   /** Takes over the epochs in the header of a peer's message. */
   public void learnEpochs(ClusterNode sender, Header header) {
     map.observeEpoch(header.currentEpoch());
