@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -126,6 +127,16 @@ public final class ScratchNode implements Log {
           Database database = served.node().keyspace().database(index);
           long record = database.peekStored(key, 0, key.length);
           return DumpCommands.serialize(database, record, served.node().persistence(), drain);
+        });
+  }
+
+  /** The contents of the notes of a collection that exists, which its serialized value lacks. */
+  public List<byte[]> notes(int index, byte[] key) throws IOException {
+    return inCore(
+        () -> {
+          Database database = served.node().keyspace().database(index);
+          long record = database.peekStored(key, 0, key.length);
+          return database.collections(database.type(record)).notes(record);
         });
   }
 

@@ -10,6 +10,7 @@ import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.ConfigError;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbWriter;
@@ -18,6 +19,7 @@ import io.vigil.core.shared.ImportState;
 import io.vigil.server.ScratchNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,6 +178,67 @@ class ServerRestoreTest {
         Stream.concat(Stream.of("-s", socket), Stream.of(options)).toArray(String[]::new);
     assertThat(tool.run("restore", all)).as(tool.output).isEqualTo(code);
     return tool.output;
+  }
+
+  private Reply produce(int message) throws IOException {
+    return client.call("XADD", "s", "IDMP", "p", "m" + message, "*", "f", "v");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 600_000})
+  void aRetryAddsNoDuplicateAfterARestoreThroughAFile(int valueBytes) throws IOException {
+    client.call("SELECT", "3");
+    client.call("XADD", "s", "*", "f", "x".repeat(valueBytes));
+    client.call("XCFGSET", "s", "IDMP-DURATION", "5000", "IDMP-MAXSIZE", "300");
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      ids.add(produce(i).utf8());
+    }
+    saveAs("first.rdb");
+    tool.restore();
+    tool = new Restores(folder, tool.rdb);
+    for (String options : List.of("--yes", "--yes --keys s")) {
+      client.call("FLUSHALL");
+      assertThat(restoreFile(0, options.split(" "))).doesNotContain("IDMP");
+      for (int i = 0; i < ids.size(); i++) {
+        assertThat(produce(i).utf8()).isEqualTo(ids.get(i));
+      }
+      assertThat(client.call("XINFO", "STREAM", "s").elements()).contains(new Reply.Int(5000));
+    }
+  }
+
+  @Test
+  void archivedNotesAreRestoredOrReported() throws IOException {
+    byte[] limits = ByteBuffer.allocate(32).putLong(5000).putLong(300).array();
+    feed.write("XADD a 1-1 f v", "XADD plain 1-1 f v");
+    feed.writeWords(List.of("PING", new ValueNote(new byte[] {'a'}, limits).command().text(1)));
+    feed.write("RENAME a s", "COPY s t");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(client.call("XINFO", "STREAM", "s").elements()).contains(new Reply.Int(5000));
+
+    client.call("ACL", "SETUSER", "default", "-restore-note");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(tool.output).containsOnlyOnce("IDMP").contains("2 streams", "NOPERM");
+    assertThat(client.call("XLEN", "s")).isEqualTo(new Reply.Int(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 5000})
+  void idmpSettingsInAFileOfRedisAreReported(int seconds) throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    RdbWriter writer = new RdbWriter(file::write, false, true, 13);
+    writer.begin(Map.of());
+    for (String key : List.of("a", "b")) {
+      writer.entry().octet(26); // An empty stream of Redis 8.6.
+      writer.entry().string(key);
+      IntStream.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, seconds, 100, 0, 0, 0)
+          .forEach(writer.entry()::length);
+    }
+    writer.finish();
+    tool = new Restores(folder, Files.write(folder.resolve("redis.rdb"), file.toByteArray()));
+    assertThat(tool.restore()).containsExactly("a", "b");
+    assertThat(tool.output.lines().filter(line -> line.contains("IDMP")))
+        .hasSize(seconds == 100 ? 0 : 1);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Intset;
 import io.vigil.core.structure.Listpack;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -307,6 +308,11 @@ public abstract class CollectionValues {
     boolean paged =
         encoding(address) == Encoding.HASHTABLE || encoding(address) == Encoding.SKIPLIST;
     return paged ? ScanPage.of(records(), cursor, count, names) : ScanPage.WHOLE;
+  }
+
+  /** The contents of a value's {@link ValueNote}s. */
+  public List<byte[]> notes(long address) {
+    return List.of();
   }
 
   /** Applies the content of a {@link ValueNote}; false if this type cannot read it. */

@@ -12,11 +12,12 @@ import java.util.Base64;
  * <pre>
  *   RDB              the auxiliary field vigil-note, with "KEY CONTENT" in Base64, after the value
  *   stream and AOF   PING "vigil-note:KEY CONTENT"
+ *   from a client    RESTORE-NOTE key content
  * </pre>
  */
 public final class ValueNote {
   public static final String FIELD = "vigil-note";
-  private static final String PREFIX = FIELD + ":";
+  public static final String PREFIX = FIELD + ":";
 
   private final byte[] key;
   private final byte[] content;

@@ -69,6 +69,11 @@ public sealed interface RdbValue {
       }
     }
 
+    /** Names the state that was read but not passed on; null if there was none. */
+    public String omission() {
+      return null;
+    }
+
     /** Reads, passes on and commits one string; false if the input starves. */
     protected final boolean element(ValueVisitor visitor) throws RdbException {
       input.string();

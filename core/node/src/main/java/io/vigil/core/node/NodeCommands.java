@@ -56,6 +56,7 @@ final class NodeCommands {
     specs.add(new BackupCommands(node.backup).backup());
     specs.addAll(new DumpCommands(node.persistence).all());
     specs.add(RestorePartsCommand.spec(node.persistence.types()));
+    specs.add(NoteCarrier.RESTORE_NOTE);
     specs.add(RestoreBatchCommand.spec(node.persistence.types()));
     specs.addAll(new ReplicationCommands(node.replication).all(node.services.table().verbs));
     specs.add(node.migrate.spec());

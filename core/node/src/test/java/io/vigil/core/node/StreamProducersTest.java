@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.resp.Reply;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -155,6 +156,28 @@ class StreamProducersTest {
                 + encode("EXEC")
                 + "<note>")
         .doesNotContain("IDMP");
+  }
+
+  private static String note(long seconds, long most, int messages) {
+    ByteBuffer note = ByteBuffer.allocate(32 + 48 * messages).putLong(seconds).putLong(most);
+    return new String(note.array(), StandardCharsets.ISO_8859_1);
+  }
+
+  @Test
+  void aClientRestoresOnlyValidNotes() {
+    run("SET string x");
+    add("s * a 1");
+    assertThat(tester.text("RESTORE-NOTE", "s", note(7, 9, 0))).isEqualTo("+OK\r\n");
+    assertThat(tester.text("RESTORE-NOTE", "expired", note(7, 9, 0))).isEqualTo("+OK\r\n");
+    fails("ERR Bad data format", "RESTORE-NOTE", "string", note(7, 9, 0));
+    for (String bad :
+        new String[] {
+          "", note(0, 1, 0), note(1 << 17, 1, 0), note(1, 10_001, 0), note(1, 1, 257)
+        }) {
+      fails("ERR Bad data format", "RESTORE-NOTE", "s", bad);
+    }
+    knows("s", 7, 9, 0, 0, 0, 0);
+    shadow.verify();
   }
 
   @Test

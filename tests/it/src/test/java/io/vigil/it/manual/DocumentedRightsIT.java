@@ -43,6 +43,7 @@ class DocumentedRightsIT {
   private static final Pattern ROW = Pattern.compile("(?m)^\\| ([^|]+) \\| `(.+)` \\|$");
   private static final int PATIENT_MS = 20_000;
   private static final String EVERYTHING = "Restore everything, not only some keys";
+  private static final String IDMP = "Restore the IDMP state of streams";
   private static final String LIBRARY =
       "#!lua name=lib\nredis.register_function('f', function() return 7 end)";
 
@@ -160,7 +161,10 @@ class DocumentedRightsIT {
             BackupTool tool = backUpAndRestore("", restore);
             for (String kind : List.of("scripts", "settings", "users")) {
               restore(
-                  tool, restore + row(EVERYTHING) + row("Restore with " + kind), "--with", kind);
+                  tool,
+                  restore + row(EVERYTHING) + row(IDMP) + row("Restore with " + kind),
+                  "--with",
+                  kind);
             }
           });
       if (sharded) {
@@ -212,12 +216,17 @@ class DocumentedRightsIT {
         "for i = 1, 20000 do redis.call('RPUSH', KEYS[1], redis.sha1hex(i)) end",
         "1",
         "{k}large");
+    ok(port, "XGROUP CREATE {k}stream g 0 MKSTREAM");
+    ok(port, "XCFGSET {k}stream IDMP-DURATION 5000");
+    String[] add = "XADD {k}stream IDMP p m * f v".split(" ");
+    String id = Resp.text(port, add);
     grant(servers, row("Back up") + toBackUp);
     try (BackupTool tool = new BackupTool(folder)) {
       tool.environment.put("REDISCLI_AUTH", "secret");
       tool.start(entry, "--user", "u").stop();
       restore(tool, toRestore, "--keys", "k");
-      restore(tool, toRestore + row(EVERYTHING));
+      restore(tool, toRestore + row(EVERYTHING) + row(IDMP));
+      assertThat(Resp.text(port, add)).isEqualTo(id);
       restore(tool, toRestore + row("Restore values above 512 KiB in parts"), "--keys", "*k*");
       assertThat(Resp.text(port, "LINDEX", "{k}large", "19999")).hasSize(40);
       return tool;

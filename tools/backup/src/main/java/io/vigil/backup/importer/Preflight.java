@@ -98,7 +98,8 @@ final class Preflight {
     report.sayOnce(
         "Not copied: "
             + users
-            + "settings, cached scripts, subscriptions, and the keys' LRU and LFU data.");
+            + "settings, cached scripts, subscriptions, the streams' IDMP state and XCFGSET"
+            + " settings, and the keys' LRU and LFU data.");
   }
 
   /** Reads the source into {@code images}, and checks that the target can hold them. */

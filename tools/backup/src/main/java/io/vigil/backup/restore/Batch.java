@@ -33,6 +33,12 @@ final class Batch {
     bytes += size;
   }
 
+  /** Adds to the portion of the last command, so that this one is never repeated without it. */
+  void attach(Dataset.Entry entry, List<byte[]> command) {
+    commands.add(new Router.Command(entry.slot(), command, entry));
+    bytes += LargeValue.size(command);
+  }
+
   void send() throws IOException {
     if (commands.isEmpty()) {
       return;

@@ -41,11 +41,18 @@ public final class Dataset implements Closeable {
    * @param memoryBytes what MEMORY USAGE said after the replay
    * @param payload what DUMP returns; of a large value only the first {@link #HEAD_BYTES}
    * @param file null, or the type and value of a large one
+   * @param notes the contents of its {@link io.vigil.core.keyspace.ValueNote}s
    */
   record Entry(
-      int database, byte[] key, long expiryMs, long memoryBytes, byte[] payload, ValueFile file) {
-    Entry with(byte[] newPayload, ValueFile newFile) {
-      return new Entry(database, key, expiryMs, memoryBytes, newPayload, newFile);
+      int database,
+      byte[] key,
+      long expiryMs,
+      long memoryBytes,
+      byte[] payload,
+      ValueFile file,
+      List<byte[]> notes) {
+    Entry with(byte[] newPayload, ValueFile newFile, List<byte[]> newNotes) {
+      return new Entry(database, key, expiryMs, memoryBytes, newPayload, newFile, newNotes);
     }
 
     boolean isLarge() {
@@ -145,6 +152,7 @@ public final class Dataset implements Closeable {
   private final Map<String, Stratum> strata = new TreeMap<>();
   private final Map<Integer, long[]> slotBytesByDatabase = new TreeMap<>();
   private long smallKeys;
+  private long keysWithNotes;
   private long indexRecords;
   private int lastDatabase;
   private int version = RdbFormat.WRITTEN_VERSION;
@@ -169,6 +177,11 @@ public final class Dataset implements Closeable {
       out.writeLong(entry.memoryBytes);
       out.writeInt(entry.payload.length);
       out.write(entry.payload);
+      out.writeInt(entry.notes.size());
+      for (byte[] note : entry.notes) {
+        out.writeInt(note.length);
+        out.write(note);
+      }
       smallKeys++;
       samples.merge(
           kind, entry, (one, other) -> one.payload.length <= other.payload.length ? one : other);
@@ -176,6 +189,7 @@ public final class Dataset implements Closeable {
     lastDatabase = Math.max(lastDatabase, entry.database);
     version = Math.max(version, entry.version());
     if (!isExpired(entry)) {
+      keysWithNotes += entry.notes.isEmpty() ? 0 : 1;
       long[] slotBytes =
           slotBytesByDatabase.computeIfAbsent(entry.database, any -> new long[KeySlot.COUNT]);
       slotBytes[entry.slot()] += entry.memoryBytes;
@@ -237,9 +251,24 @@ public final class Dataset implements Closeable {
     try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
       for (long i = 0; i < smallKeys; i++) {
         sink.accept(
-            new Entry(in.readInt(), read(in), in.readLong(), in.readLong(), read(in), null));
+            new Entry(
+                in.readInt(),
+                read(in),
+                in.readLong(),
+                in.readLong(),
+                read(in),
+                null,
+                readNotes(in)));
       }
     }
+  }
+
+  private static List<byte[]> readNotes(DataInputStream in) throws IOException {
+    List<byte[]> notes = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      notes.add(read(in));
+    }
+    return notes;
   }
 
   private static byte[] read(DataInputStream in) throws IOException {
@@ -250,6 +279,10 @@ public final class Dataset implements Closeable {
 
   List<Entry> large() {
     return large;
+  }
+
+  long keysWithNotes() {
+    return keysWithNotes;
   }
 
   public long keys() {

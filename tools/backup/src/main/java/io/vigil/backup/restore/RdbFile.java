@@ -1,5 +1,6 @@
 package io.vigil.backup.restore;
 
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
@@ -67,6 +68,9 @@ public final class RdbFile {
     }
     writer.entry().metadata(entry.expiryMs(), RdbEntry.NONE, (int) RdbEntry.NONE);
     entry.writeTo(writer, entry.key());
+    for (byte[] note : entry.notes()) {
+      writer.aux(ValueNote.FIELD, new ValueNote(entry.key(), note).text());
+    }
   }
 
   private void check(Path file, long keys) throws IOException {

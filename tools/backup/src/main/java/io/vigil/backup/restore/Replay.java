@@ -13,6 +13,7 @@ import io.vigil.core.config.ConfigError;
 import io.vigil.core.env.Clock;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbException;
@@ -21,6 +22,8 @@ import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.schema.Omission;
 import io.vigil.core.shared.ImportState;
+import io.vigil.core.type.builtin.BuiltinTypes;
+import io.vigil.core.type.stream.StreamValues;
 import io.vigil.server.ScratchNode;
 import io.vigil.transport.SystemText;
 import java.io.BufferedOutputStream;
@@ -44,11 +47,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 final class Replay implements Closeable {
   private static final String KEYS_PER_PAGE = "200";
+  private static final List<Integer> STREAM_TYPES =
+      BuiltinTypes.ALL.ofCode(StreamValues.TYPE.code()).rdbTypes();
 
   /** Far more than a bucket holds. */
   private static final int RECENT_KEYS = 1000;
 
-  /** The indexes of a Redis source that were left out, because Vigil cannot hold them. */
+  /** What was left out of a Redis source, because Vigil cannot hold it. */
   final List<String> omissions = new CopyOnWriteArrayList<>();
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -88,7 +93,7 @@ final class Replay implements Closeable {
     if (!Phrase.AOF_ABORTED.isIn(warning)) {
       problem = warning;
     }
-    if (warning.startsWith(Omission.WARNING)) {
+    if (warning.startsWith(Omission.WARNING) || warning.startsWith(DataSet.OMISSION_WARNING)) {
       omissions.add("Warning: " + warning);
     }
   }
@@ -233,7 +238,7 @@ final class Replay implements Closeable {
       if (replies.get(2 * i) instanceof Reply.Int size) {
         long expiryMs = ((Reply.Int) replies.get(2 * i + 1)).value();
         byte[] key = keys.get(i).bytes();
-        var entry = new Dataset.Entry(database, key, expiryMs, size.value(), null, null);
+        var entry = new Dataset.Entry(database, key, expiryMs, size.value(), null, null, List.of());
         usageBytes += size.value();
         if (size.value() > LargeValue.PART_BYTES) {
           sink.accept(toFile(entry));
@@ -263,9 +268,17 @@ final class Replay implements Closeable {
           payload = DumpPayload.of(encoder, version);
         }
         boolean large = payload.length > LargeValue.PART_BYTES;
-        sink.accept(large ? toFile(entry) : entry.with(payload, null));
+        sink.accept(large ? toFile(entry) : complete(entry, payload, null));
       }
     }
+  }
+
+  private Dataset.Entry complete(Dataset.Entry entry, byte[] payload, Dataset.ValueFile file)
+      throws IOException {
+    // Only streams have notes, and asking costs a round trip.
+    boolean stream = STREAM_TYPES.contains(payload[0] & 0xff);
+    return entry.with(
+        payload, file, stream ? node.notes(entry.database(), entry.key()) : List.of());
   }
 
   private Dataset.Entry toFile(Dataset.Entry entry) throws IOException {
@@ -275,7 +288,8 @@ final class Replay implements Closeable {
       version = node.serialize(entry.database(), entry.key(), out);
     }
     try (InputStream in = Files.newInputStream(path)) {
-      return entry.with(
+      return complete(
+          entry,
           in.readNBytes(Dataset.HEAD_BYTES),
           new Dataset.ValueFile(path, Files.size(path), version));
     }

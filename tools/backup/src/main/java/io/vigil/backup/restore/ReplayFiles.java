@@ -8,6 +8,7 @@ import io.vigil.backup.archive.CommandScanner;
 import io.vigil.backup.archive.Interval;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
@@ -199,7 +200,7 @@ final class ReplayFiles {
           String rest = LargeValue.text(in.readNBytes(Math.toIntExact(length)));
           String text = rest.substring(rest.indexOf('\n') + 1, rest.length() - 2);
           apply(SharedRecord.parse(text));
-          if (IndexRecord.hasPrefix(text)) {
+          if (IndexRecord.hasPrefix(text) || text.startsWith(ValueNote.PREFIX)) {
             out.write((head + rest).getBytes(ISO_8859_1));
           }
           length = 0;

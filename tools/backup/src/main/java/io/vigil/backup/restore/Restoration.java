@@ -144,7 +144,7 @@ public final class Restoration implements Closeable {
     try (Replay replay = Replay.load(input, atMs, request.forValkey, directory)) {
       replay.libraries().forEach(dataset::addLibrary);
       replay.exportIndexes(dataset);
-      notes.addAll(replay.omissions);
+      replay.omissions.stream().filter(each -> !notes.contains(each)).forEach(notes::add);
       replay.export(request.pattern, sink, progress);
       replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
     }

@@ -35,6 +35,7 @@ public final class ServerTarget implements AutoCloseable {
   private final Consumer<String> notes;
   private final SharedTarget shared;
   private final IndexTarget indexes;
+  private final NoteTarget valueNotes;
   private final Closure closure;
   private final TargetFiles files;
 
@@ -54,6 +55,7 @@ public final class ServerTarget implements AutoCloseable {
     router = new Router(connector, groupName);
     shared = new SharedTarget(router, notes);
     indexes = new IndexTarget(router);
+    valueNotes = new NoteTarget(router);
     closure = new Closure(router);
     files = new TargetFiles(router, notes);
   }
@@ -123,6 +125,7 @@ public final class ServerTarget implements AutoCloseable {
             indexes.check(dataset, notes);
           }
           router.fence();
+          valueNotes.check(dataset, notes);
           fit.notes.forEach(notes);
         });
   }
@@ -242,7 +245,7 @@ public final class ServerTarget implements AutoCloseable {
       if (Dataset.isExpired(transfer.entry())) {
         expired++;
       } else {
-        transfer.run(router);
+        transfer.run(router, valueNotes);
       }
       progress.advance(1);
     }
@@ -253,6 +256,7 @@ public final class ServerTarget implements AutoCloseable {
             expired++;
           } else {
             batch.add(entry, entry.restore(entry.key(), entry.expiryMs()));
+            valueNotes.write(entry, command -> batch.attach(entry, command));
           }
           progress.advance(1);
         });

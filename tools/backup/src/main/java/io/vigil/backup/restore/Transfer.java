@@ -72,7 +72,7 @@ public record Transfer(LargeValue value, Way way) {
   }
 
   /** Replaces the key. After a failure it starts over, since RPUSH and the like must not repeat. */
-  void run(Router router) throws IOException {
+  void run(Router router, NoteTarget notes) throws IOException {
     byte[] key = entry().key();
     String tag = way == Way.PARTS ? unusedKey(slot -> slot == entry().slot()) : "";
     router.retry(
@@ -92,6 +92,7 @@ public record Transfer(LargeValue value, Way way) {
               sink.accept(List.of(bytes("PEXPIREAT"), key, bytes(entry().expiryMs())));
             }
           }
+          notes.write(entry(), sink);
           batch.send();
         });
   }

@@ -20,6 +20,8 @@ import java.util.List;
 
 /** Loads new data beside the keyspace, which they then replace in one step. */
 public final class DataSet {
+  public static final String OMISSION_WARNING = "Loading the keys without Redis's ";
+
   /** What a record takes beside key and value, for the question whether there is room. */
   private static final int RECORD_BYTES = 128;
 
@@ -128,6 +130,7 @@ public final class DataSet {
     private final boolean alone = isEmpty();
 
     private long emptyKeys;
+    private boolean warned;
 
     /** The entry whose elements are being told, or null. */
     private RdbEntry open;
@@ -241,6 +244,10 @@ public final class DataSet {
       if (open.value() instanceof RdbValue.LongText) {
         restoreUse(beside.database(open.database()), open);
         return;
+      }
+      if (!warned && open.value() instanceof RdbValue.Elements read && read.omission() != null) {
+        warned = true;
+        log.warning(OMISSION_WARNING + read.omission() + ".");
       }
       // Old versions of Redis could leave keys without elements: they are dropped, as it does.
       if (value.isEmpty()) {

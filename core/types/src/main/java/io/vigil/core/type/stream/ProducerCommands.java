@@ -59,9 +59,10 @@ final class ProducerCommands {
     for (int i = 2; i < call.count(); i += 2) {
       boolean more = i + 1 < call.count();
       if (call.is(i, "IDMP-DURATION") && more) {
-        seconds = limit(call, i + 1, seconds, "IDMP-DURATION", 86_400, "seconds");
+        seconds =
+            limit(call, i + 1, seconds, "IDMP-DURATION", StreamProducers.MOST_SECONDS, "seconds");
       } else if (call.is(i, "IDMP-MAXSIZE") && more) {
-        most = limit(call, i + 1, most, "IDMP-MAXSIZE", 10_000, "entries");
+        most = limit(call, i + 1, most, "IDMP-MAXSIZE", StreamProducers.MOST_MESSAGES, "entries");
       } else {
         throw CommandError.SYNTAX;
       }

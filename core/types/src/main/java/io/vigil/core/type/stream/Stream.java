@@ -780,7 +780,7 @@ public final class Stream extends Structure {
 
   @Override
   public boolean read(ItemStream out) {
-    return image.tell(out) || (producersImage != null && producersImage.tell(out));
+    return image.tell(out) || (producersImage != null && producersImage.tell(out::note));
   }
 
   @Override

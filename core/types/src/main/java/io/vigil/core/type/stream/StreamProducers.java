@@ -3,15 +3,17 @@ package io.vigil.core.type.stream;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.SipHash;
 import io.vigil.core.config.Settings;
-import io.vigil.core.keyspace.ItemStream;
 import io.vigil.core.keyspace.Structure;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The messages that producers have added to a stream lately, so that one that is sent again is not
@@ -35,6 +37,9 @@ public final class StreamProducers {
    * new name for each message would fill the memory.
    */
   static final int MOST_PRODUCERS = 100_000;
+
+  static final int MOST_SECONDS = 86_400;
+  static final int MOST_MESSAGES = 10_000;
 
   /** Whoever added a message last comes last. */
   private final Map<Mark, Sent> producers = new LinkedHashMap<>();
@@ -248,8 +253,11 @@ public final class StreamProducers {
   static boolean isNote(byte[] content) {
     ByteBuffer note = ByteBuffer.wrap(content);
     return content.length % MESSAGE_BYTES == HEAD_BYTES
+        && content.length <= HEAD_BYTES + MESSAGES_PER_NOTE * MESSAGE_BYTES
         && note.getLong(0) > 0
-        && note.getLong(Long.BYTES) > 0;
+        && note.getLong(0) <= MOST_SECONDS
+        && note.getLong(Long.BYTES) > 0
+        && note.getLong(Long.BYTES) <= MOST_MESSAGES;
   }
 
   void apply(byte[] content, long nowMs) {
@@ -263,6 +271,13 @@ public final class StreamProducers {
       add(new Message(producer, mark), new StreamId(note.getLong(), note.getLong()), nowMs);
     }
     added = addedInAll;
+  }
+
+  List<byte[]> notes() {
+    List<byte[]> notes = new ArrayList<>();
+    Image image = image();
+    while (image.tell(notes::add)) {}
+    return notes;
   }
 
   Image image() {
@@ -281,7 +296,7 @@ public final class StreamProducers {
     }
 
     /** Emits the next note; false if there was none left. */
-    boolean tell(ItemStream out) {
+    boolean tell(Consumer<byte[]> out) {
       if (begun && left.isEmpty()) {
         return false;
       }
@@ -301,7 +316,7 @@ public final class StreamProducers {
         }
         sent.forgetOldest();
       }
-      out.note(Arrays.copyOf(note.array(), note.position()));
+      out.accept(Arrays.copyOf(note.array(), note.position()));
       return true;
     }
   }

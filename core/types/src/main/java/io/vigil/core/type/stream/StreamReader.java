@@ -25,6 +25,9 @@ import io.vigil.core.rdb.ValueVisitor;
 final class StreamReader extends RdbValue.Elements {
   private static final int ID_BYTES = 16;
 
+  /** Redis writes both IDMP limits for every stream, and this is their default. */
+  private static final int DEFAULT_LIMIT = 100;
+
   private final int type;
   private State state = State.NODES;
   private long groups;
@@ -34,6 +37,7 @@ final class StreamReader extends RdbValue.Elements {
   private long ownerless;
   private long producers;
   private long messages;
+  private boolean usesIdmp;
 
   private enum State {
     NODES,
@@ -67,6 +71,13 @@ final class StreamReader extends RdbValue.Elements {
       }
       input.commit();
     }
+  }
+
+  @Override
+  public String omission() {
+    return usesIdmp
+        ? "IDMP state and XCFGSET settings, so a retried XADD may add a duplicate"
+        : null;
   }
 
   /** The next part; null when starved, or when nothing but a step to another state was read. */
@@ -233,11 +244,12 @@ final class StreamReader extends RdbValue.Elements {
   }
 
   private StreamPart producers() throws RdbException {
-    input.length(); // how long messages are remembered
-    input.length(); // and how many
+    long seconds = input.length();
+    long most = input.length();
     long count = input.length();
     if (!input.starved()) {
       producers = count;
+      usesIdmp = count > 0 || seconds != DEFAULT_LIMIT || most != DEFAULT_LIMIT;
       state = producers == 0 ? State.SUMS : State.PRODUCER;
     }
     return null;

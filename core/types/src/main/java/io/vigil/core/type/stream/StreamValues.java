@@ -13,6 +13,7 @@ import io.vigil.core.keyspace.Records;
 import io.vigil.core.keyspace.ValueType;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.structure.Listpack;
+import java.util.List;
 
 /**
  * Streams of one database. One that has a single node, no group, and was only ever added to lies in
@@ -104,6 +105,12 @@ public final class StreamValues extends CollectionValues {
       moveToStructure(address, Encoding.STREAM, stream);
     }
     return stream;
+  }
+
+  @Override
+  public List<byte[]> notes(long address) {
+    StreamProducers producers = get(address).producers();
+    return producers == null ? List.of() : producers.notes();
   }
 
   @Override
