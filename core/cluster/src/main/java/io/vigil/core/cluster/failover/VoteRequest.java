@@ -31,6 +31,7 @@ record VoteRequest(
     NOT_STRONG,
     PRIMARY_IS_UP,
     TOO_SOON,
+    OTHER_SHARD,
     OUTDATED_SLOTS
   }
 
@@ -59,8 +60,18 @@ record VoteRequest(
       if (primary.votedMs() > recentMs && !candidate.id().equals(primary.votedFor())) {
         return Answer.TOO_SOON;
       }
+      if (hasKnownShard(primary)
+          && hasKnownShard(candidate)
+          && !primary.shardId().equals(candidate.shardId())) {
+        return Answer.OTHER_SHARD;
+      }
     }
     return takenSlot().isPresent() ? Answer.OUTDATED_SLOTS : Answer.GRANT;
+  }
+
+  /** Only ids that Vigil nodes have sent count, since Redis's can differ within a shard. */
+  private static boolean hasKnownShard(ClusterNode node) {
+    return node.has(BusMessage.READS_POSITION) && !node.shardId().isEmpty();
   }
 
   /** The candidate must know of everybody who has taken one of its slots since. */
@@ -80,6 +91,7 @@ record VoteRequest(
       case UNKNOWN_PRIMARY -> "I don't know its master";
       case NOT_STRONG -> "its shard is strongly consistent and it is not";
       case PRIMARY_IS_UP -> "its master is up";
+      case OTHER_SHARD -> "it has the data of a shard that its master has left";
       case TOO_SOON ->
           "can't vote about this master before "
               + (candidate.primary().votedMs() - recentMs)
