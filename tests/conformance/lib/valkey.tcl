@@ -22,6 +22,9 @@ proc valkey::adapt {tree} {
     # A JVM on a busy machine can take longer to start than the 5 seconds that the suite allows.
     set loop {while {[incr retrynum -1]}}
     replace_in $tree support/server.tcl $loop "incr retrynum 500; $loop"
+    # Tcl begins a TLS handshake only with the first command, which can be later than Vigil allows while other nodes start.
+    set connected {dict set srv "client" $client}
+    replace_in $tree test_helper.tcl $connected [join [list $connected {if {$::tls && $::singledb} {::tls::handshake [$client channel]}}] \n]
     foreach path [glob [file join $tree tests assets minimal*.conf]] {
         cases::write_script $path "[cases::read_script $path]\n$version\n"
     }
