@@ -3,6 +3,7 @@ name: Release
 on:
   push:
     tags: ["v[0-9]*"]
+  workflow_dispatch: # A push of more than three tags starts no workflow.
 
 permissions:
   contents: read
