@@ -67,11 +67,12 @@ class ProductionTest(InstallTest):
         self.follow("docs/production.md#set-up-alerts")
         self.follow("docs/production.md#connect-the-application")
         self.check_access()
+        self.check_shell_without_passwords()
         self.type("promtool query instant http://127.0.0.1:9090 'ALERTS or vector(0)'", "{} => 0 @[...]")
         self.follow("docs/production.md#rehearse-a-failure")
         self.follow("docs/production.md#rehearse-a-restore")
         _, certificates = blocks("docs/production.md#create-the-passwords-and-certificates")
-        self.paste(certificates[certificates.rindex("openssl") :])
+        self.paste(certificates)
         self.follow("docs/security.md#renew-a-certificate")
         serial = self.type("openssl x509 -in cert.pem -noout -serial | cut -d= -f2")
         self.type(f"{CLI} -h db3 info tls", f"... tls_server_cert_serial:{serial} ...")
@@ -85,6 +86,14 @@ class ProductionTest(InstallTest):
         self.type(console, "401")
         self.type(console + " -u anybody:$HTTP_PASSWORD", "200")
         self.type("! sudo -u nobody grep -rlsF -e $REDISCLI_AUTH -e $APP_PASSWORD -e $HTTP_PASSWORD /etc /home /var/log", "")
+
+    def check_shell_without_passwords(self) -> None:
+        checksums = "sudo sha256sum * /etc/default/vigil-backup"
+        before = self.type(checksums)
+        for section in ("start-the-nodes", "start-the-backup", "set-up-alerts", "connect-the-application"):
+            (write,) = re.findall(r"(?ms)^[^\n]*<<END.*?^END$", "\n".join(blocks(f"docs/production.md#{section}")))
+            self.type(f"! (unset REDISCLI_AUTH APP_PASSWORD HTTP_PASSWORD; {write}\n)", "... parameter null or not set")
+        self.type(checksums, before)
 
     def lose_every_node_and_restore(self) -> None:
         wipe = "kill -9 $(cat /run/vigil-server.pid); systemctl stop vigil-server; rm -r /var/lib/vigil/* /etc/vigil/*"
