@@ -218,6 +218,27 @@ class FailoverCommandTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"LOADING, true", "BUSY, true", "BUSY, false", "NOAUTH, true", "NOPERM, false"})
+  void aRefusalThatHidesTheSuccessorsRoleKeepsWritesPaused(String code, boolean restarts) {
+    node.call("SET k v");
+    stepDownForFirst(node.client());
+    node.handshake();
+    if (restarts) {
+      node = node.restart();
+    } else {
+      node.link().hangUp();
+      node.pass(1_000);
+    }
+    String request = node.handshake();
+    node.answer("-" + code + " refused");
+    assertState("slave", "failover-in-progress");
+    node.pass(1_000);
+    assertThat(node.handshake()).isEqualTo(request);
+    node.answer("+CONTINUE " + OTHER_ID);
+    assertState("slave", "no-failover");
+  }
+
+  @ParameterizedTest
   @CsvSource({"true, 0, slave", "true, 1, master", "false, 0, master"})
   void aRedisSuccessorBeyondItsBacklogIsFollowedIfItWasPromotedWithAllWrites(
       boolean sameHistory, int missingBytes, String role) {

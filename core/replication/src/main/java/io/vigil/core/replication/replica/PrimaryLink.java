@@ -394,6 +394,13 @@ final class PrimaryLink extends Link implements SyncSource {
   // ---- the answer to PSYNC
 
   private void psyncAnswered(String text) {
+    // A promoted successor gives these refusals too, so they must not end the hand-over.
+    if ((probes || side.group.asksForOutcome())
+        && text.matches("-(LOADING|BUSY|NOAUTH|NOPERM) .*")) {
+      log().warning("The failover target does not say whether it has taken over: " + text);
+      fail(false);
+      return;
+    }
     boolean accepted = text.startsWith("+FULLRESYNC") || text.startsWith("+CONTINUE");
     boolean continues =
         text.startsWith("+CONTINUE ") || (isPromoted && text.startsWith("+FULLRESYNC "));
