@@ -112,6 +112,74 @@ final class FailoverTest {
     assertThat(net.members.subList(6, 8)).allMatch(candidate -> candidate.self().isPrimary());
   }
 
+  /**
+   * Redis and older releases give no second vote, like the voter that is paused after its first.
+   */
+  @Test
+  void aLateVoteStillCountsAfterARetry() {
+    net.form(5, 2, "cluster-node-timeout", "15000");
+    net.passMs(10_000);
+    member(0).stop();
+    member(1).stop();
+    member(5).occupied = true;
+    member(6).occupied = true;
+    net.passMs(20_000);
+    long epoch = member(2).cluster.map.currentEpoch() + 1;
+    member(4).pause();
+    member(5).occupied = false;
+    net.passMs(300);
+    member(2).pause();
+    member(6).occupied = false;
+    net.passMs(2000);
+    assertThat(member(5).cluster.map.currentEpoch()).isGreaterThan(epoch + 1);
+    assertThat(member(5).self().isReplica()).isTrue();
+
+    member(4).resume();
+    net.passMs(100);
+    assertThat(member(5).self().isPrimary()).isTrue();
+    assertThat(member(5).self().configEpoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  void siblingsWaitForTheRetriesOfShardsThatSplitTheVotes() {
+    String[] settings = {"cluster-node-timeout", "15000"};
+    net.form(5, 0, settings);
+    for (int i = 0; i < 4; i++) {
+      Member replica = net.start(settings);
+      net.members.subList(0, 5 + i).forEach(replica::meet);
+      net.passMs(2000);
+      replica.follow(member(i % 2));
+    }
+    net.passMs(10_000);
+    var voters = net.members.subList(2, 5);
+    var replicas = net.members.subList(5, 9);
+    member(0).stop();
+    member(1).stop();
+    replicas.forEach(each -> each.occupied = true);
+    net.passMs(20_000);
+    for (int i = 0; i < 4; i++) {
+      net.cut(replicas.get(i), voters.get(i % 2));
+      replicas.get(i).readsNothing = true;
+      replicas.get(i).occupied = false;
+    }
+    for (int ms = 0; ms < 500; ms++) {
+      if (voters.stream().anyMatch(voter -> voter.cluster.map.lastVoteEpoch() == 0)) {
+        net.passMs(1);
+      }
+    }
+    long epoch = member(2).cluster.map.currentEpoch();
+    assertThat(voters).allMatch(voter -> voter.cluster.map.lastVoteEpoch() == epoch);
+
+    net.heal();
+    replicas.forEach(each -> each.readsNothing = false);
+    net.members
+        .subList(2, 9)
+        .forEach(each -> each.cluster.publish(new byte[1], new byte[1], false));
+    net.passMs(5000);
+    assertThat(replicas).filteredOn(each -> each.self().isPrimary()).hasSize(2);
+    assertThat(member(2).cluster.health.isOk()).isTrue();
+  }
+
   @Test
   void aReplicaThatFollowsItsPrimaryIntoAnotherShardNeedsASyncToBeElected() {
     net.form(4, 2, "cluster-allow-replica-migration", "no");

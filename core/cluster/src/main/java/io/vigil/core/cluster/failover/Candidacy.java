@@ -12,7 +12,9 @@ import io.vigil.core.env.Log;
 import io.vigil.core.session.ClientPause.Purpose;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * How a replica takes the place of its primary once that has failed, or hands over: it asks all
@@ -88,7 +90,10 @@ final class Candidacy {
   private boolean asked;
   private boolean asking;
   private long epoch;
-  private final Set<ClusterNode> voters = new LinkedHashSet<>();
+
+  /** The voters of each epoch of this attempt. Redis does not vote again after a retry. */
+  private final NavigableMap<Long, Set<ClusterNode>> voters = new TreeMap<>();
+
   private BusMessage request;
   private long askAgainMs;
   private long patienceMs;
@@ -97,6 +102,10 @@ final class Candidacy {
   private long rivalEpoch;
   private double retryFactor;
   private int retries;
+
+  // The last request of a sibling's first attempt. Yielding to later ones could go on for ever.
+  private long siblingEpoch;
+  private long siblingAskedMs = ClusterNode.NEVER;
 
   private Obstacle obstacle = Obstacle.NONE;
   private long toldMs = ClusterNode.NEVER;
@@ -176,19 +185,26 @@ final class Candidacy {
       hindered(Obstacle.SIBLINGS);
     } else if (!asked) {
       ask();
-    } else if (voters.size() >= failover.health.quorum()) {
-      win();
+    } else if (wonEpoch() > 0) {
+      win(wonEpoch());
     } else if (!failover.handover.isActive() && hasOutdatedRequest()) {
       withdraw();
     } else if (!failover.handover.isActive() && hasLostEpoch()) {
       retries++;
       asked = false;
-      voters.clear();
       ask();
     } else {
       askAgain();
       hindered(Obstacle.VOTES);
     }
+  }
+
+  /** The latest epoch with a majority, or 0. */
+  private long wonEpoch() {
+    return voters.descendingKeySet().stream()
+        .filter(each -> voters.get(each).size() >= failover.health.quorum())
+        .findFirst()
+        .orElse(0L);
   }
 
   /** Voters refuse a request that lacks the primary's last epoch. */
@@ -198,13 +214,23 @@ final class Candidacy {
 
   /** A voter has one vote per epoch for all shards, so elections that coincide block each other. */
   private boolean hasLostEpoch() {
-    long waitMs = (long) (retryFactor * Math.max(RETRY_DELAY_MS, 3 * stepMs()));
+    long waitMs = (long) (retryFactor * retryDelayMs());
     return rivalEpoch >= epoch && retries < MAX_RETRIES && context.nowMs() - askedMs > waitMs;
+  }
+
+  private long retryDelayMs() {
+    return Math.max(RETRY_DELAY_MS, 3 * stepMs());
   }
 
   /** Another replica has requested votes. */
   void rivalAsked(ClusterNode rival, long requestEpoch) {
-    if (rival.primary() != map.myself().primary() && requestEpoch > rivalEpoch) {
+    ClusterNode primary = map.myself().primary();
+    if (primary != null && rival.primary() == primary) {
+      if (primary.is(NodeFlag.FAILED) && context.nowMs() - primary.failedMs() < timeoutMs()) {
+        siblingEpoch = requestEpoch;
+        siblingAskedMs = context.nowMs();
+      }
+    } else if (requestEpoch > rivalEpoch) {
       rivalEpoch = requestEpoch;
       retryFactor = 1 + 2 * rng.nextDouble();
     }
@@ -310,6 +336,10 @@ final class Candidacy {
     long addedMs = Math.max(0, yieldMs() - yieldedMs);
     yieldedMs += addedMs;
     startMs += addedMs;
+    if (rivalEpoch >= siblingEpoch) {
+      // The sibling will retry. Asking before that would split the shard's votes for two timeouts.
+      startMs = Math.max(startMs, siblingAskedMs + 4 * retryDelayMs());
+    }
     if (outranked) {
       context
           .log()
@@ -343,6 +373,7 @@ final class Candidacy {
               asking = false;
               if (error == null && startMs == plannedMs) {
                 asked = true;
+                voters.put(epoch, new LinkedHashSet<>());
                 askedMs = context.nowMs();
                 extendAttempt(3 * stepMs());
                 failover.bus.broadcast(map.nodes(), request);
@@ -366,7 +397,7 @@ final class Candidacy {
       return;
     }
     List<ClusterNode> silent = map.primaries();
-    silent.removeAll(voters);
+    silent.removeAll(voters.get(epoch));
     failover.bus.broadcast(silent, request);
     waitForVotes();
   }
@@ -377,21 +408,22 @@ final class Candidacy {
     if (sinceMs != ClusterNode.NEVER) {
       voteTime.record(context.nowMs(), context.nowMs() - sinceMs);
     }
-    if (asked && voter.isPrimary() && voter.slotCount() > 0 && voterEpoch >= epoch) {
-      if (voters.add(voter)) {
+    Set<ClusterNode> ofEpoch = voters.get(Math.min(voterEpoch, epoch));
+    if (ofEpoch != null && voter.isPrimary() && voter.slotCount() > 0) {
+      if (ofEpoch.add(voter)) {
         failover.recorder.voted(voter, map.myself());
       }
       step();
     }
   }
 
-  private void win() {
+  private void win(long wonEpoch) {
     Log log = context.log();
     log.warning("Failover election won: I'm the new master.");
     ClusterNode self = map.myself();
-    if (self.configEpoch() < epoch) {
-      self.configEpoch(epoch);
-      log.warning("configEpoch set to " + epoch + " after successful failover");
+    if (self.configEpoch() < wonEpoch) {
+      self.configEpoch(wonEpoch);
+      log.warning("configEpoch set to " + wonEpoch + " after successful failover");
     }
     startAnew();
     failover.roles.get().replacePrimary();
