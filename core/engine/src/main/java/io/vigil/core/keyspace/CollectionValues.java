@@ -310,12 +310,12 @@ public abstract class CollectionValues {
     return paged ? ScanPage.of(records(), cursor, count, names) : ScanPage.WHOLE;
   }
 
-  /** The contents of a value's {@link ValueNote}s. */
+  /** The contents of a value's {@code ValueNote}s. */
   public List<byte[]> notes(long address) {
     return List.of();
   }
 
-  /** Applies the content of a {@link ValueNote}; false if this type cannot read it. */
+  /** Applies the content of a {@code ValueNote}; false if this type cannot read it. */
   protected boolean applyNote(long address, byte[] content) {
     return false;
   }

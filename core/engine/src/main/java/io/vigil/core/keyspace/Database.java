@@ -377,4 +377,15 @@ public final class Database {
   public Allocator allocator() {
     return records().allocator;
   }
+
+  /**
+   * Applies a {@code ValueNote}; false if the key is missing, as after its expiry, or its type
+   * cannot read the content.
+   */
+  public boolean applyNote(byte[] key, byte[] content) {
+    long record = peekStored(key, 0, key.length);
+    return record != 0
+        && type(record).code() != ValueType.STRING.code()
+        && collections(type(record)).applyNote(record, content);
+  }
 }

@@ -73,7 +73,7 @@ public final class ItemStream implements ItemSink {
     append(bytes, 0, bytes.length);
   }
 
-  /** The content of a {@link ValueNote}. Only other notes may follow it. */
+  /** The content of a {@code ValueNote}. Only other notes may follow it. */
   public void note(byte[] content) {
     append(head(NOTE, content.length), 0, 8);
     append(content, 0, content.length);

@@ -32,6 +32,11 @@ public interface DataType {
     return null;
   }
 
+  /** Whether its values can have {@link io.vigil.core.rdb.ValueNote}s. */
+  default boolean hasNotes() {
+    return false;
+  }
+
   /** The RDB types that {@link #read} accepts. */
   List<Integer> rdbTypes();
 

@@ -41,7 +41,7 @@ public final class Dataset implements Closeable {
    * @param memoryBytes what MEMORY USAGE said after the replay
    * @param payload what DUMP returns; of a large value only the first {@link #HEAD_BYTES}
    * @param file null, or the type and value of a large one
-   * @param notes the contents of its {@link io.vigil.core.keyspace.ValueNote}s
+   * @param notes the contents of its {@link io.vigil.core.rdb.ValueNote}s
    */
   record Entry(
       int database,

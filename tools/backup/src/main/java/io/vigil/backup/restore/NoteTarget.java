@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Restores the {@link io.vigil.core.keyspace.ValueNote}s of keys, if the target takes them. */
+/** Restores the {@link io.vigil.core.rdb.ValueNote}s of keys, if the target takes them. */
 final class NoteTarget {
   private final Router router;
   private boolean isAccepted;

@@ -1,12 +1,12 @@
 package io.vigil.backup.restore;
 
-import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.shared.SharedValues;
 import io.vigil.core.type.builtin.BuiltinTypes;

@@ -22,8 +22,8 @@ import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.schema.Omission;
 import io.vigil.core.shared.ImportState;
+import io.vigil.core.type.DataType;
 import io.vigil.core.type.builtin.BuiltinTypes;
-import io.vigil.core.type.stream.StreamValues;
 import io.vigil.server.ScratchNode;
 import io.vigil.transport.SystemText;
 import java.io.BufferedOutputStream;
@@ -47,8 +47,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 final class Replay implements Closeable {
   private static final String KEYS_PER_PAGE = "200";
-  private static final List<Integer> STREAM_TYPES =
-      BuiltinTypes.ALL.ofCode(StreamValues.TYPE.code()).rdbTypes();
+  private static final List<Integer> TYPES_WITH_NOTES =
+      BuiltinTypes.ALL.all().stream()
+          .filter(DataType::hasNotes)
+          .flatMap(type -> type.rdbTypes().stream())
+          .toList();
 
   /** Far more than a bucket holds. */
   private static final int RECENT_KEYS = 1000;
@@ -275,10 +278,10 @@ final class Replay implements Closeable {
 
   private Dataset.Entry complete(Dataset.Entry entry, byte[] payload, Dataset.ValueFile file)
       throws IOException {
-    // Only streams have notes, and asking costs a round trip.
-    boolean stream = STREAM_TYPES.contains(payload[0] & 0xff);
+    // Asking for notes costs a round trip.
+    boolean hasNotes = TYPES_WITH_NOTES.contains(payload[0] & 0xff);
     return entry.with(
-        payload, file, stream ? node.notes(entry.database(), entry.key()) : List.of());
+        payload, file, hasNotes ? node.notes(entry.database(), entry.key()) : List.of());
   }
 
   private Dataset.Entry toFile(Dataset.Entry entry) throws IOException {

@@ -9,7 +9,7 @@ import static io.vigil.core.spec.CommandFlag.WRITE;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
-import io.vigil.core.keyspace.ValueNote;
+import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandGroup;
@@ -40,7 +40,7 @@ public final class NoteCarrier {
   private static void restore(DataInvocation call) {
     if (call.database().lookupWrite(call.arguments(), 1) != 0) {
       ValueNote note = new ValueNote(call.arguments().copy(1), call.arguments().copy(2));
-      if (!note.applyTo(call.database())) {
+      if (!call.database().applyNote(note.key(), note.content())) {
         throw new CommandError("ERR Bad data format");
       }
       call.modified(1);
@@ -62,7 +62,7 @@ public final class NoteCarrier {
             return;
           }
           DataInvocation call = (DataInvocation) context;
-          call.dirty(note.applyTo(call.database()) ? 1 : 0);
+          call.dirty(call.database().applyNote(note.key(), note.content()) ? 1 : 0);
           call.reply().ok();
         });
   }

@@ -5,13 +5,13 @@ import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.StringValues;
-import io.vigil.core.keyspace.ValueNote;
 import io.vigil.core.memory.MemoryAccount;
 import io.vigil.core.memory.Pages;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.type.DataTypes;
 import java.nio.charset.StandardCharsets;
@@ -140,7 +140,7 @@ public final class DataSet {
       newOrigin.aux(name, text);
       ValueNote note = name.equals(ValueNote.FIELD) && open != null ? ValueNote.parse(text) : null;
       if (note != null) {
-        note.applyTo(beside.database(open.database()));
+        beside.database(open.database()).applyNote(note.key(), note.content());
       }
       SharedRecord record = shared == null ? null : SharedRecord.ofField(name, text);
       if (record != null) {

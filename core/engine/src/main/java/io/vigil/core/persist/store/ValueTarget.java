@@ -1,7 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.keyspace.ImageBuffer;
-import io.vigil.core.keyspace.ValueNote;
+import io.vigil.core.rdb.ValueNote;
 import java.io.IOException;
 
 /**

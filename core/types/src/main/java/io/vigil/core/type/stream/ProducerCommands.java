@@ -6,7 +6,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.command.data.DataInvocation;
-import io.vigil.core.keyspace.ValueNote;
+import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;

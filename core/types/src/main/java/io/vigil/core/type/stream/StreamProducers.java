@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * The messages that producers have added to a stream lately, so that one that is sent again is not
- * added again. Replicas and files get them as {@link io.vigil.core.keyspace.ValueNote}s of
- * big-endian longs:
+ * added again. Replicas and files get them as {@link io.vigil.core.rdb.ValueNote}s of big-endian
+ * longs:
  *
  * <pre>
  *   seconds, most, added, repeated, [producer: 2, message: 2, ID of the entry: 2] ...

@@ -54,6 +54,11 @@ public final class StreamType implements DataType {
   }
 
   @Override
+  public boolean hasNotes() {
+    return true;
+  }
+
+  @Override
   public List<Integer> rdbTypes() {
     return List.of(TYPE_STREAM, TYPE_STREAM_2, TYPE_STREAM_3, TYPE_STREAM_4, TYPE_STREAM_5);
   }

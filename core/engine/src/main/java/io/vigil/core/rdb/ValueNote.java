@@ -1,4 +1,4 @@
-package io.vigil.core.keyspace;
+package io.vigil.core.rdb;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.resp.ReplyWriter;
@@ -55,6 +55,10 @@ public final class ValueNote {
     return key;
   }
 
+  public byte[] content() {
+    return content;
+  }
+
   /** The value of the auxiliary field. */
   public String text() {
     return Base64.getEncoder().encodeToString(key)
@@ -70,13 +74,5 @@ public final class ValueNote {
     out.array(2);
     out.bulk("PING");
     out.bulk(PREFIX + text());
-  }
-
-  /** False if the key is missing, as after its expiry, or its type cannot read the content. */
-  public boolean applyTo(Database database) {
-    long record = database.peekStored(key, 0, key.length);
-    return record != 0
-        && database.type(record).code() != ValueType.STRING.code()
-        && database.collections(database.type(record)).applyNote(record, content);
   }
 }
