@@ -105,8 +105,13 @@ class LeftoverTest {
 
   private static long usedHeapBytes() {
     Runtime runtime = Runtime.getRuntime();
-    System.gc();
-    System.gc(); // What has a cleaner goes at the second.
-    return runtime.totalMemory() - runtime.freeMemory();
+    System.gc(); // What has a cleaner goes only with a later collection.
+    // The serial collector leaves megabytes of garbage in place, except in every fourth collection.
+    long used = Long.MAX_VALUE;
+    for (int i = 0; i < 4; i++) {
+      System.gc();
+      used = Math.min(used, runtime.totalMemory() - runtime.freeMemory());
+    }
+    return used;
   }
 }
