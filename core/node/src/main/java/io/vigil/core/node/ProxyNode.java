@@ -11,6 +11,7 @@ import io.vigil.core.command.common.HotkeyCommands;
 import io.vigil.core.command.common.IntrospectionCommands;
 import io.vigil.core.command.common.LogCommands;
 import io.vigil.core.command.common.PubSubCommands;
+import io.vigil.core.command.data.NoteCarrier;
 import io.vigil.core.command.data.generic.MemoryCommands;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
@@ -57,6 +58,7 @@ public final class ProxyNode {
     table.addAll(AclCommands.all());
     table.add(RestorePartsCommand.spec(BuiltinTypes.ALL));
     table.add(RestoreBatchCommand.spec(BuiltinTypes.ALL));
+    table.add(NoteCarrier.RESTORE_NOTE);
     table.addAll(IntrospectionCommands.all());
     table.addAll(new MemoryCommands(null).all());
     table.addAll(new DumpCommands(null).all());
