@@ -60,18 +60,22 @@ record VoteRequest(
       if (primary.votedMs() > recentMs && !candidate.id().equals(primary.votedFor())) {
         return Answer.TOO_SOON;
       }
-      if (hasKnownShard(primary)
-          && hasKnownShard(candidate)
-          && !primary.shardId().equals(candidate.shardId())) {
+      if (isStray()) {
         return Answer.OTHER_SHARD;
       }
     }
     return takenSlot().isPresent() ? Answer.OUTDATED_SLOTS : Answer.GRANT;
   }
 
-  /** Only ids that Vigil nodes have sent count, since Redis's can differ within a shard. */
-  private static boolean hasKnownShard(ClusterNode node) {
-    return node.has(BusMessage.READS_POSITION) && !node.shardId().isEmpty();
+  /**
+   * A different shard id alone proves nothing, because a new replica learns its primary's only with
+   * a later ping. Redis's ids do not count, since they can differ within a shard.
+   */
+  private boolean isStray() {
+    ClusterNode primary = candidate.primary();
+    return primary.has(BusMessage.READS_POSITION)
+        && candidate.has(BusMessage.READS_POSITION)
+        && primary.hasLeftShard(candidate.shardId());
   }
 
   /** The candidate must know of everybody who has taken one of its slots since. */
