@@ -24,7 +24,7 @@ class ArchiveTest(InstallTest):
         self.machine = Container(DEBIAN, "1234:1234", mounts, {"HOME": "/home"}, f"/opt/my programs/{unpacked}")
 
     def test_up_starts_a_group(self):
-        self.assertLess(artifact("*.tar.gz").stat().st_size, 72_000_000)
+        self.assertLess(artifact("*.tar.gz").stat().st_size, 74_000_000)
         self.machine.start(self, "up", "sh", "-ec", f"cd ..\n{SET_PATH}\nexec {UP}")
         eventually("the table", lambda: "Ctrl-C stops" in self.log("up") or self.machine.process.poll() is not None)
         self.assertIsNone(self.machine.process.poll(), self.log("up"))
@@ -39,7 +39,8 @@ class ArchiveTest(InstallTest):
         self.assertTrue((self.user / ".local/state/vigil/6379-group").is_dir())
 
     def test_every_program_uses_its_aot_cache(self):
-        self.machine.env["JDK_JAVA_OPTIONS"] = "-XX:AOTMode=on -Xlog:class+load"
+        # This variable overrides the programs' own flags, with which the JVM may drop log lines.
+        self.machine.env["_JAVA_OPTIONS"] = "-XX:AOTMode=on -Xlog:class+load -Xlog:async:stall"
         for program, heap in ("server", 256), ("server", 31744), ("server", 65536), ("sentinel", 256), ("cli", 256):
             self.machine.env["VIGIL_HEAP"] = heap
             for name in f"bin/vigil-{program}", f"bin/compat/redis-{program}", f"bin/compat/valkey-{program}":

@@ -28,7 +28,7 @@ class ArmTest(InstallTest):
         keys = certificate(self.directory("keys"))
         options = ["--enable-debug-command", "yes", "--tls-port", "6380", "--tls-auth-clients", "no"]
         options += ["--tls-cert-file", keys / "tls.crt", "--tls-key-file", keys / "tls.key"]
-        logging = ["env", f"JDK_JAVA_OPTIONS=-Xlog:class+load:file={self.scratch}/classes"]
+        logging = ["env", f"_JAVA_OPTIONS=-Xlog:async:stall -Xlog:class+load:file={self.scratch}/classes"]
         server = self.serve("server", [*logging, *program], *options, "--appendonly", "yes")
         client = connect(6380, ssl=True, ssl_ca_certs=keys / "ca.crt")
         self.assertIn("aarch64", client.info()["os"])
