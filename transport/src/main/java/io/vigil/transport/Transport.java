@@ -180,6 +180,8 @@ public final class Transport {
       if (!core.isAbandonment(failure)) {
         try {
           busySignal.signalEnd();
+        } catch (OutOfMemoryError ignored) {
+          // The peers then learn of the end only when their connections close, which must follow.
         } finally {
           onFailure.accept(failure);
         }
