@@ -105,6 +105,7 @@ class DoctorProcessesIT {
       expect(
           sentinel.port(),
           "WARNING sentinel-cannot-save",
+          "WARNING files-lost",
           "WARNING persistence-failing",
           "CRITICAL no-quorum",
           "CRITICAL no-majority",
