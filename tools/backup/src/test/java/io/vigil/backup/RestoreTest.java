@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archives that the real writers have made from scripted streams, read by the real commands. */
 class RestoreTest {
@@ -286,6 +288,40 @@ class RestoreTest {
     expire(recording.nowMs + 1_000_000_000, 1000);
     assertThat(tool.restore("--at", "latest")).containsExactly("old=9");
     assertThat(Archive.open(recording.store).catalog().snapshots()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retentionMakesNoGapWhereAShardJoined(boolean leaves) throws IOException {
+    recording.tick(20_000);
+    Feed joined = recording.follow('b', 0).snapshot();
+    joined.slots.clear();
+    joined.required = false;
+    recording.settle();
+    joined.required = true;
+    feed.slots.clear(slot("new"));
+    joined.slots.set(slot("new"));
+    recording.tick(0);
+    joined.write("SELECT 0", "SET new 1");
+    long joinedMs = recording.tick(20_000);
+    recording.tick(20_000);
+    joined.snapshot("new", "1");
+    if (leaves) {
+      joined.end();
+      feed.slots.set(slot("new"));
+    }
+    recording.settle();
+    recording.tick(60_000);
+    assertThat(tool.list()).doesNotContain("gap");
+
+    expire(recording.nowMs, 1000);
+    assertThat(tool.list()).doesNotContain("gap");
+    assertThat(tool.at(joinedMs)).containsExactly("new=1", "old=1");
+
+    feed.snapshot("old", "1");
+    recording.tick(60_000);
+    expire(recording.nowMs, 1000);
+    assertThat(tool.list()).doesNotContain("gap").contains(leaves ? "1 snapshot," : "2 snapshots,");
   }
 
   /** Every step must leave an archive without damage. */

@@ -32,6 +32,9 @@ public final class Retention {
     long horizonMs =
         ranges.isEmpty() ? 0 : Math.min(nowMs - retentionMs, ranges.getLast().to()) - MARGIN_MS;
     Set<Snapshot> needed = neededFrom(catalog, horizonMs);
+    long keepFromMs =
+        needed.stream().mapToLong(each -> each.time().from()).reduce(horizonMs, Math::min);
+    needed.addAll(firstBasesAfter(catalog, keepFromMs));
     archive
         .snapshotObjects()
         .forEach(
@@ -41,8 +44,6 @@ public final class Retention {
                 names.addAll(objects);
               }
             });
-    long keepFromMs =
-        needed.stream().mapToLong(each -> each.time().from()).reduce(horizonMs, Math::min);
     archive.segments().stream()
         .filter(each -> each.time().to() < keepFromMs - MARGIN_MS)
         .forEach(each -> names.add(each.name()));
@@ -105,5 +106,16 @@ public final class Retention {
       }
     }
     return needed;
+  }
+
+  /**
+   * A shard that joined after {@code ms} keeps its first base. Without it, the restorable time
+   * before the join would be followed by a gap that looks like a failure of the backup.
+   */
+  private static List<Snapshot> firstBasesAfter(Catalog catalog, long ms) {
+    return catalog.summary().spans().stream()
+        .flatMap(span -> catalog.bases(span).stream().limit(1))
+        .filter(base -> base.time().from() > ms)
+        .toList();
   }
 }

@@ -71,6 +71,9 @@ public final class Recording implements AutoCloseable {
     public final BitSet open = new BitSet();
     public long epoch;
 
+    /** False for a new shard that has no slots yet. */
+    public boolean required = true;
+
     /** Writes beyond this offset are not confirmed. */
     public long confirmable = Long.MAX_VALUE;
 
@@ -125,10 +128,14 @@ public final class Recording implements AutoCloseable {
       return this;
     }
 
-    /** Goes on with a successor that has this stream up to {@code offset}. */
-    public Feed branch(char letter, long offset, boolean failover) {
+    public void end() {
       track.flush(nowMs);
       feeds.remove(this);
+    }
+
+    /** Goes on with a successor that has this stream up to {@code offset}. */
+    public Feed branch(char letter, long offset, boolean failover) {
+      end();
       nowMs += 10;
       journal.branch(
           run.branchOff(new Branch(track.history(), history(letter), offset, nowMs, failover)));
@@ -145,7 +152,7 @@ public final class Recording implements AutoCloseable {
       BitSet owned = (BitSet) slots.clone();
       BitSet moving = (BitSet) open.clone();
       Primary primary =
-          new Primary(sample.address(), sample, List.of(), epoch, owned, moving, true);
+          new Primary(sample.address(), sample, List.of(), epoch, owned, moving, required);
       run.polled(List.of(primary), nowMs);
       track.observe(primary, nowMs);
     }
