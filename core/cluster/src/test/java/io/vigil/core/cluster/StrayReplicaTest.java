@@ -3,16 +3,30 @@ package io.vigil.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.cluster.TestNet.Member;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica that never hears from its primary again after that has taken over another shard. */
 final class StrayReplicaTest {
+  private static final String OTHER_ID = "a".repeat(40);
+
   private final TestNet net = new TestNet();
 
-  @Test
-  void isNotElectedWithTheOldShardsData() {
+  enum Restart {
+    NONE,
+    VOTERS_BEFORE_THE_FAILURE,
+    VOTERS_AFTER_THE_FAILURE,
+    REPLICA
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void isNotElectedWithTheOldShardsData(Restart restart) {
     net.form(4, 2, "cluster-allow-replica-migration", "no");
     Member mover = net.members.get(1);
+    List<Member> voters = List.copyOf(net.members.subList(2, 4));
     Member stray = net.members.get(5);
     net.cut(mover, stray);
     mover.cluster.map.releaseAll(mover.self());
@@ -20,11 +34,55 @@ final class StrayReplicaTest {
     net.passMs(3000);
     mover.cluster.roles.takeOver();
     net.passMs(6000);
+    if (restart == Restart.VOTERS_BEFORE_THE_FAILURE) {
+      voters.forEach(this::restart);
+      net.passMs(3000);
+    }
     net.members.get(0).stop();
     net.members.get(4).stop();
     mover.stop();
+    if (restart == Restart.VOTERS_AFTER_THE_FAILURE) {
+      voters.forEach(this::restart);
+    } else if (restart == Restart.REPLICA) {
+      stray = restart(stray);
+    }
+    long epoch = stray.cluster.map.currentEpoch();
     net.passMs(20_000);
 
+    assertThat(stray.cluster.map.currentEpoch()).as("it has asked for votes").isGreaterThan(epoch);
     assertThat(stray.self().isReplica()).isTrue();
+  }
+
+  @Test
+  void aReplicaThatNeverLearnedTheShardIdIsElected() {
+    net.form(3, 1);
+    Member primary = net.members.getFirst();
+    Member replica = net.members.getLast();
+    primary.stop();
+    replica.view(primary).shardId("");
+    replica.self().shardId(OTHER_ID);
+    net.passMs(3000);
+
+    assertThat(replica.self().isPrimary()).isTrue();
+  }
+
+  @Test
+  void aReplicaIsElectedAtOnceByVotersThatMissedItsShardId() {
+    net.form(3, 1);
+    Member replica = net.members.getLast();
+    long epoch = replica.cluster.map.currentEpoch();
+    net.members.getFirst().stop();
+    for (int ms = 0; ms < 3000 && replica.cluster.map.currentEpoch() == epoch; ms++) {
+      net.passMs(1);
+    }
+    net.members.subList(1, 3).forEach(voter -> voter.view(replica).shardId(OTHER_ID));
+    net.passMs(100);
+
+    assertThat(replica.self().isPrimary()).isTrue();
+  }
+
+  private Member restart(Member member) {
+    member.stop();
+    return net.start(member.host, member.disk, "cluster-allow-replica-migration", "no");
   }
 }

@@ -1,6 +1,7 @@
 package io.vigil.core.cluster.bus;
 
 import io.vigil.core.cluster.topology.ClientEndpoint;
+import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeAddress;
 import io.vigil.core.propagation.Position;
 import java.util.BitSet;
@@ -86,6 +87,17 @@ public record BusMessage(Type type, Header header, Body body) {
 
   /** The same bit in HANDOVER: the sender gives up if its paused primary takes a new epoch. */
   public static final int YIELDS = NO_HANDOVER;
+
+  /**
+   * The same bit in VOTE_REQUEST: the sender has the shard id that its primary last reported. A new
+   * replica may not have learned that id yet.
+   */
+  public static final int KNOWS_SHARD = NO_HANDOVER;
+
+  /** False once a message has shown that the node runs Redis or Valkey. */
+  public static boolean mayBeVigil(ClusterNode node) {
+    return node.dataReceivedMs() == ClusterNode.NEVER || node.has(READS_POSITION);
+  }
 
   /**
    * Who speaks, and how it is.

@@ -364,6 +364,9 @@ final class Candidacy {
     failover.recorder.electionStarted(epoch);
     context.log().warning("Starting a failover election for epoch " + epoch + ".");
     int marks = failover.handover.isActive() ? BusMessage.FORCED : 0;
+    if (map.myself().shardId().equals(map.myself().primary().shardId())) {
+      marks |= BusMessage.KNOWS_SHARD;
+    }
     request = failover.outbox.message(BusMessage.Type.VOTE_REQUEST, marks);
     long plannedMs = startMs;
     context

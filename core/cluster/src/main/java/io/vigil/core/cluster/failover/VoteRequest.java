@@ -68,14 +68,16 @@ record VoteRequest(
   }
 
   /**
-   * A different shard id alone proves nothing, because a new replica learns its primary's only with
-   * a later ping. Redis's ids do not count, since they can differ within a shard.
+   * The ids of Redis nodes do not count, since they can differ within a shard. A strong shard's own
+   * majority checks the candidate's data.
    */
   private boolean isStray() {
     ClusterNode primary = candidate.primary();
-    return primary.has(BusMessage.READS_POSITION)
-        && candidate.has(BusMessage.READS_POSITION)
-        && primary.hasLeftShard(candidate.shardId());
+    return request.has(BusMessage.KNOWS_SHARD)
+        && !request.has(BusMessage.STRONG)
+        && BusMessage.mayBeVigil(primary)
+        && !primary.shardId().isEmpty()
+        && !primary.shardId().equals(candidate.shardId());
   }
 
   /** The candidate must know of everybody who has taken one of its slots since. */

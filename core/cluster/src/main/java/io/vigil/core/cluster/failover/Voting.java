@@ -7,6 +7,7 @@ import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.env.Log;
+import java.util.List;
 
 /**
  * How a primary with slots votes when a replica wants to take the place of its own primary: once
@@ -43,6 +44,10 @@ final class Voting {
     Log log = context.log();
     if (asked.answer() != VoteRequest.Answer.GRANT) {
       log.warning("Failover auth denied to " + candidate + ": " + asked.objection());
+      if (asked.answer() == VoteRequest.Answer.OTHER_SHARD) {
+        // The request carries no shard id, and the one on record may be out of date.
+        failover.gossip.ping(List.of(candidate));
+      }
       return;
     }
     long epoch = map.recordVote();

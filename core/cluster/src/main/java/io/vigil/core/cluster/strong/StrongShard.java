@@ -148,7 +148,7 @@ public final class StrongShard implements OwnershipPolicy, LedgerKeeper {
   /** A stock replica that took over has left the shard, since it cannot have been elected. */
   private boolean isOfThisShard(ClusterNode node) {
     return (hasOwnShardId(node) || (node.shardId().isEmpty() && isNamedVoter(node)))
-        && (node.dataReceivedMs() == ClusterNode.NEVER || node.has(BusMessage.READS_POSITION));
+        && BusMessage.mayBeVigil(node);
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,6 @@ public final class ClusterNode {
 
   /** Names a primary and its replicas together; empty where the node has not told. */
   String shardId = "";
-
-  private final Set<String> formerShardIds = new HashSet<>();
 
   int flags;
   ClusterNode primary;
@@ -244,13 +241,7 @@ public final class ClusterNode {
   }
 
   public void shardId(String value) {
-    formerShardIds.add(shardId);
     shardId = value;
-  }
-
-  /** Whether the node has been seen in that shard, and is in another one now. */
-  public boolean hasLeftShard(String id) {
-    return !id.isEmpty() && !id.equals(shardId) && formerShardIds.contains(id);
   }
 
   public long configEpoch() {
