@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica that never hears from its primary again after that has taken over another shard. */
 final class StrayReplicaTest {
@@ -54,13 +55,28 @@ final class StrayReplicaTest {
   }
 
   @Test
-  void aReplicaThatNeverLearnedTheShardIdIsElected() {
+  void aReplicaOfRedisIsElectedWhateverIdsTheFilesHold() {
+    net.form(3, 1);
+    Member primary = net.members.getFirst();
+    Member replica = net.members.getLast();
+    primary.stop();
+    replica.view(primary).progress(0, 0);
+    replica.view(primary).shardId(OTHER_ID);
+    replica.self().shardId(OTHER_ID);
+    net.passMs(3000);
+
+    assertThat(replica.self().isPrimary()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReplicaThatNeverLearnedTheShardIdIsElected(boolean hasOwnId) {
     net.form(3, 1);
     Member primary = net.members.getFirst();
     Member replica = net.members.getLast();
     primary.stop();
     replica.view(primary).shardId("");
-    replica.self().shardId(OTHER_ID);
+    replica.self().shardId(hasOwnId ? OTHER_ID : "");
     net.passMs(3000);
 
     assertThat(replica.self().isPrimary()).isTrue();

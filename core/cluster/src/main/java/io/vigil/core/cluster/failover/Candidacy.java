@@ -364,7 +364,7 @@ final class Candidacy {
     failover.recorder.electionStarted(epoch);
     context.log().warning("Starting a failover election for epoch " + epoch + ".");
     int marks = failover.handover.isActive() ? BusMessage.FORCED : 0;
-    if (map.myself().shardId().equals(map.myself().primary().shardId())) {
+    if (knowsShard()) {
       marks |= BusMessage.KNOWS_SHARD;
     }
     request = failover.outbox.message(BusMessage.Type.VOTE_REQUEST, marks);
@@ -386,6 +386,14 @@ final class Candidacy {
                 extendAttempt(0);
               }
             });
+  }
+
+  /** A nodes.conf from Redis may have no shard ids, or ones that its writer made up. */
+  private boolean knowsShard() {
+    ClusterNode self = map.myself();
+    return !self.shardId().isEmpty()
+        && self.shardId().equals(self.primary().shardId())
+        && BusMessage.mayBeVigil(self.primary());
   }
 
   private void waitForVotes() {
