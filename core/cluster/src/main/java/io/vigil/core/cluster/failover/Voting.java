@@ -50,6 +50,10 @@ final class Voting {
       }
       return;
     }
+    if (request.has(BusMessage.KNOWS_SHARD) && !primary.shardId().isEmpty()) {
+      // If the winner fails before its next ping, an outdated id would rule out all its replicas.
+      candidate.shardId(primary.shardId());
+    }
     long epoch = map.recordVote();
     candidate.primary().voted(candidate, context.nowMs());
     // Made now: the epoch it names must be the one it is for, whatever is heard meanwhile.
