@@ -16,6 +16,8 @@ import software.amazon.awssdk.profiles.ProfileFile;
 final class AwsProfile {
   private static final String ENDPOINT = "AWS_ENDPOINT_URL";
   private static final String S3_ENDPOINT = "AWS_ENDPOINT_URL_S3";
+  private static final String LOGINS =
+      "aws_.*key.*|role_arn|credential_process|sso_.*|login_session";
 
   private final Variables given;
   private final Consumer<String> log;
@@ -23,6 +25,8 @@ final class AwsProfile {
   private final Map<String, String> merged;
   private final boolean namesLocation;
   private final ProfileFile config;
+  private final Map<String, String> profile;
+  private final boolean exists;
 
   AwsProfile(Variables given, Consumer<String> log) throws IOException {
     this.given = given;
@@ -32,31 +36,46 @@ final class AwsProfile {
     namesLocation =
         given.first("AWS_REGION", "AWS_DEFAULT_REGION", ENDPOINT, S3_ENDPOINT).isPresent();
     config = read("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION);
+    ProfileFile keys =
+        read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS);
+    exists =
+        name.equals("default") || config.profile(name).or(() -> keys.profile(name)).isPresent();
+    profile = new HashMap<>(properties(config));
+    profile.putAll(properties(keys));
   }
 
   /** The settings that Vigil 0.6.0 used; empty if it refused to run. */
-  Optional<Variables> former() {
+  private Optional<Variables> former() {
     if (namesLocation) {
       return Optional.of(given);
     }
-    Map<String, String> profile = properties(config);
+    Map<String, String> own = properties(config);
     Map<String, String> former = new HashMap<>(given.environment());
-    former.put("AWS_REGION", profile.get("region"));
-    former.put(ENDPOINT, ownEndpoint(profile));
+    former.put("AWS_REGION", own.get("region"));
+    former.put(ENDPOINT, ownEndpoint(own));
     return Optional.of(new Variables(former))
         .filter(
-            each ->
-                each.first("AWS_REGION", ENDPOINT).isPresent() && !profile.containsKey("services"));
+            each -> each.first("AWS_REGION", ENDPOINT).isPresent() && !own.containsKey("services"));
   }
 
-  /** The values in effect of all settings that a profile can supply. */
-  static List<Optional<String>> effect(Variables variables) {
-    return List.of(
-        endpoint(variables),
-        variables.first("AWS_ENDPOINT_URL_STS", ENDPOINT),
-        variables.first("AWS_REGION", "AWS_DEFAULT_REGION"),
-        variables.first("AWS_CA_BUNDLE"),
-        variables.first(S3Route.STYLE));
+  /**
+   * The settings to try, in order. They all name one place and trust the same CAs. A provider that
+   * a variable names may reject the profile's region or addressing style, which 0.6.0 did not use.
+   */
+  List<Variables> candidates() throws IOException {
+    Variables resolved = resolve();
+    Map<String, String> plain = new HashMap<>(merged);
+    List.of("AWS_REGION", S3Route.STYLE)
+        .forEach(each -> plain.replace(each, given.environment().get(each)));
+    return endpoint(given).isEmpty() || plain.equals(merged)
+        ? List.of(resolved)
+        : List.of(resolved, new Variables(plain));
+  }
+
+  /** False if the user has chosen a profile that is missing, or that names another identity. */
+  boolean allowsRole() {
+    return given.first("AWS_PROFILE").isEmpty()
+        || (exists && profile.keySet().stream().noneMatch(key -> key.matches(LOGINS)));
   }
 
   private static Optional<String> endpoint(Variables variables) {
@@ -64,16 +83,19 @@ final class AwsProfile {
   }
 
   /** Where the bucket is, without any credentials in the URL. */
-  static String place(Variables variables) {
+  private static String place(Variables variables) {
     return endpoint(variables).map(url -> url.replaceFirst("//.*@", "//")).orElse("Amazon S3");
   }
 
   /** Returns the given variables, and the profile's settings under their variables' names. */
   Variables resolve() throws IOException {
-    Map<String, String> profile = new HashMap<>(properties(config));
-    profile.putAll(
-        properties(
-            read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS)));
+    if (!exists) {
+      String problem = "AWS_PROFILE names " + name + ", but there is no such profile";
+      if (endpoint(given).isEmpty()) {
+        throw new IOException(problem); // The intended profile may have named another place.
+      }
+      log.accept("Warning: " + problem);
+    }
     fill(profile.get("region"), "AWS_REGION", "AWS_DEFAULT_REGION");
     fill(profile.get("ca_bundle"), "AWS_CA_BUNDLE");
     if ("path".equals(profile.get("s3.addressing_style"))) {
@@ -84,7 +106,7 @@ final class AwsProfile {
             .first("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
             .orElse(profile.get("ignore_configured_endpoint_urls"));
     if (!Boolean.parseBoolean(ignores) && given.first(ENDPOINT).isEmpty()) {
-      fillEndpoints(profile);
+      fillEndpoints();
     }
     Variables resolved = new Variables(merged);
     former()
@@ -93,13 +115,14 @@ final class AwsProfile {
     return resolved;
   }
 
-  private void fillEndpoints(Map<String, String> profile) throws IOException {
+  private void fillEndpoints() throws IOException {
     String section = profile.get("services");
     Optional<Profile> found =
         section == null ? Optional.empty() : config.getSection("services", section);
     if (section != null && found.isEmpty() && given.first(S3_ENDPOINT).isEmpty()) {
       throw new IOException(
-          "the AWS profile " + name + " names [services " + section + "], which is missing");
+          "the AWS profile %s names [services %s], which is missing. For Amazon S3, set AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=true"
+              .formatted(name, section));
     }
     Map<String, String> services = found.map(Profile::properties).orElse(Map.of());
     fill(services.getOrDefault("s3.endpoint_url", ownEndpoint(profile)), S3_ENDPOINT);

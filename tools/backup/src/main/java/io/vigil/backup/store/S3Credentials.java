@@ -33,9 +33,9 @@ final class S3Credentials implements AutoCloseable {
   }
 
   /** Contacts nothing. */
-  S3Credentials(Variables variables, S3Settings settings) throws IOException {
+  S3Credentials(Variables variables, S3Settings settings, boolean allowsRole) throws IOException {
     this.variables = variables;
-    source = choose(settings);
+    source = choose(settings, allowsRole);
   }
 
   /** Temporary ones are renewed before they expire, and a file is read on each call. */
@@ -43,7 +43,7 @@ final class S3Credentials implements AutoCloseable {
     return source.get();
   }
 
-  private Source choose(S3Settings settings) throws IOException {
+  private Source choose(S3Settings settings, boolean allowsRole) throws IOException {
     if (isSet("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")) {
       AwsCredentials keys =
           credentials(
@@ -58,7 +58,7 @@ final class S3Credentials implements AutoCloseable {
       fromFile();
       return this::fromFile;
     } catch (IOException noKeys) {
-      if (isSet("AWS_SHARED_CREDENTIALS_FILE", "AWS_PROFILE")) {
+      if (!allowsRole) {
         throw noKeys;
       }
       return role(settings).orElseThrow(() -> noKeys);

@@ -80,10 +80,7 @@ final class S3Store implements Store {
 
   static Store open(String destination, Map<String, String> environment, Consumer<String> log)
       throws IOException {
-    return FallbackStore.open(
-        new AwsProfile(new Variables(environment), log),
-        variables -> new S3Store(destination, variables, ATTEMPT_TIMEOUT, log),
-        log);
+    return new S3Store(destination, new Variables(environment), ATTEMPT_TIMEOUT, log);
   }
 
   S3Store(String destination, Variables variables, Duration attemptTimeout, Consumer<String> log)
@@ -94,13 +91,17 @@ final class S3Store implements Store {
     }
     bucket = parts.group(1);
     folder = parts.group(2) == null || parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
-    S3Settings settings = new S3Settings(variables, attemptTimeout, log);
-    List<S3Route> routes = settings.routes(bucket);
-    credentials = new S3Credentials(variables, settings);
-    for (S3Route route : routes) {
-      candidates.add(
-          new Clients(route, settings.s3(route, S3Settings.ATTEMPTS), settings.s3(route, 1)));
+    AwsProfile profile = new AwsProfile(variables, log);
+    List<S3Settings> all = new ArrayList<>();
+    for (Variables each : profile.candidates()) {
+      S3Settings settings = new S3Settings(each, attemptTimeout, log);
+      all.add(settings);
+      for (S3Route route : settings.routes(bucket)) {
+        candidates.add(
+            new Clients(route, settings.s3(route, S3Settings.ATTEMPTS), settings.s3(route, 1)));
+      }
     }
+    credentials = new S3Credentials(variables, all.getFirst(), profile.allowsRole());
     chosen = candidates.size() == 1 ? candidates.getFirst() : null;
   }
 
@@ -126,7 +127,7 @@ final class S3Store implements Store {
       }
     }
     IOException first = failures.getFirst();
-    if (!candidates.getFirst().route.pathStyle()) {
+    if (!candidates.getFirst().route.pathStyle() || candidates.get(1).route.pathStyle()) {
       throw first;
     }
     String message =
@@ -134,11 +135,6 @@ final class S3Store implements Store {
     throw first instanceof RefusedException
         ? new RefusedException(message, first.getCause())
         : new IOException(message, first.getCause());
-  }
-
-  /** Throws if the bucket cannot be listed. */
-  boolean hasAny(String prefix) throws IOException {
-    return !listPage(clients().client, prefix, null, 1).contents().isEmpty();
   }
 
   /** Says nothing about the route. An unknown host does: a provider may name only its buckets. */

@@ -93,6 +93,15 @@ class AwsProfileTest {
   }
 
   @Test
+  void aMisspeltProfileIsRejectedUnlessAVariableNamesThePlace() throws IOException {
+    assertThatIOException()
+        .isThrownBy(() -> resolve("PROFILE=nestde REGION=mine"))
+        .withMessageContaining("nestde");
+    resolve("PROFILE=nestde ENDPOINT_URL=given");
+    assertThat(log).singleElement().asString().contains("nestde");
+  }
+
+  @Test
   void aDamagedFileStopsOnlyThoseWhoDependOnIt() throws IOException {
     Files.writeString(home.resolve(".aws/config"), "junk\n");
     assertThatIOException().isThrownBy(() -> resolve("REGION=")).withMessageContaining("line 1");

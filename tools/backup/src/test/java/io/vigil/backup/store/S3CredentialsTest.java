@@ -167,6 +167,21 @@ class S3CredentialsTest {
   }
 
   @Test
+  void aProfileLeadsToTheRoleUnlessItIsMissingOrHasItsOwnLogin() throws IOException {
+    set(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, "/task/role");
+    Files.writeString(
+        Files.createDirectory(home.resolve(".aws")).resolve("config"),
+        "[profile plain]\nregion = one\n[profile other]\nrole_arn = another\n");
+    for (String name : List.of("other", "misspelt")) {
+      environment.put("AWS_PROFILE", name);
+      assertThatIOException().isThrownBy(this::signer).withMessageContaining("no S3 credentials");
+    }
+    assertThat(asked).isEmpty();
+    environment.put("AWS_PROFILE", "plain");
+    assertThat(signer()).isEqualTo("for-role");
+  }
+
+  @Test
   void instanceMetadataIsUsedOnlyOnRequest() throws IOException {
     assertThatIOException().isThrownBy(this::signer).withMessageContaining("no S3 credentials");
     assertThat(asked).isEmpty();

@@ -13,12 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Both places are mocks: 0.6.0 ignored the endpoint in the credentials file. */
-class FallbackStoreTest {
-  private static final MockBucket.Fault UNKNOWN_KEY =
-      new MockBucket.Fault(403, "InvalidAccessKeyId", false);
-
+class FormerArchiveTest {
   @TempDir Path home;
   private final List<String> log = new ArrayList<>();
   private MockBucket former;
@@ -62,24 +61,23 @@ class FallbackStoreTest {
     assertThat(log).singleElement().asString().contains("is not moved");
   }
 
-  @Test
-  void anExistingArchiveContinuesWhereItIs() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"403, InvalidAccessKeyId, 1", "404, NoSuchBucket, 1", "503, ServiceUnavailable, 4"})
+  void aFailureSelectsNoOtherArchive(int status, String code, int attempts) throws IOException {
     former.objects.put("snapshot/old", new byte[1]);
-    present.next(UNKNOWN_KEY);
-    write("a", "b");
-    assertThat(former.objects).containsKeys("a", "b");
-    assertThat(present.objects).isEmpty();
-    assertThat(log.getLast()).contains("InvalidAccessKeyId", "127.0.0.1:" + former.port());
-  }
+    for (int i = 0; i < attempts; i++) {
+      present.next(new MockBucket.Fault(status, code, false));
+    }
+    try (Store store = Stores.open("s3://b", environment, log::add)) {
+      assertThatIOException().isThrownBy(() -> store.list("")).withMessageContaining(code);
+    }
+    assertThat(former.requests).isEmpty();
+    String url = former.environment().get("AWS_ENDPOINT_URL");
+    assertThat(log).singleElement().asString().contains(url, "set AWS_ENDPOINT_URL_S3");
 
-  @Test
-  void noArchiveBeginsAtTheFormerPlace() {
-    former.objects.put("unrelated", new byte[1]);
-    present.next(UNKNOWN_KEY);
-    assertThatIOException()
-        .isThrownBy(() -> write("a"))
-        .withMessageContaining("InvalidAccessKeyId");
-    assertThat(former.objects).containsOnlyKeys("unrelated");
+    environment.put("AWS_ENDPOINT_URL_S3", url);
+    write("a");
+    assertThat(former.objects).containsOnlyKeys("snapshot/old", "a");
   }
 
   @Test
@@ -92,8 +90,7 @@ class FallbackStoreTest {
     write("b");
     assertThat(former.authorization).contains("/us-east-1/");
     profile("config", "ca_bundle = " + home.resolve("absent.pem"));
-    write("c");
-    assertThat(former.objects).containsOnlyKeys("a", "b", "c");
-    assertThat(log).hasSize(2).allMatch(line -> line.contains("do not work"));
+    assertThatIOException().isThrownBy(() -> write("c")).withMessageContaining("absent.pem");
+    assertThat(former.objects).containsOnlyKeys("a", "b");
   }
 }
