@@ -8,7 +8,14 @@ import org.pitest.mutationtest.engine.MutationDetails;
  * @param site the instruction that it changes
  * @param differsOn the outcomes of {@link Probes} with which the change has an effect
  */
-record Mutant(MutationDetails details, long site, int differsOn, String description) {
+record Mutant(MutationDetails details, Kind kind, long site, int differsOn, String description) {
+  enum Kind {
+    DROPPED_OPERAND,
+    FORCED_CONDITION,
+    SHIFTED_BOUNDARY,
+    DELETED_CALL
+  }
+
   String className() {
     return details.getClassName().asJavaName();
   }
@@ -28,6 +35,12 @@ record Mutant(MutationDetails details, long site, int differsOn, String descript
 
   @Override
   public String toString() {
-    return source().replace("io/vigil/core/", "") + ".java:" + line() + "\t" + description;
+    return source().replace("io/vigil/core/", "")
+        + ".java:"
+        + line()
+        + "\t"
+        + kind
+        + "\t"
+        + description;
   }
 }

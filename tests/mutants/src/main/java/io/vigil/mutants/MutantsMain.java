@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -79,8 +81,16 @@ public final class MutantsMain {
     Collections.shuffle(mutants, new Random(Long.getLong("seed")));
     System.out.printf(
         "%d mutants, %d tests, seed %d%n", mutants.size(), tests.size(), Long.getLong("seed"));
-    report(mutants.stream().limit(Long.getLong("sample")).toList(), tests);
+    report(byTurns(mutants).limit(Long.getLong("sample")).toList(), tests);
     return true;
+  }
+
+  /** Alternates the kinds. Forced conditions are common and easy to catch, and would dominate. */
+  static Stream<Mutant> byTurns(List<Mutant> mutants) {
+    Map<Mutant.Kind, Integer> counts = new EnumMap<>(Mutant.Kind.class);
+    Map<Mutant, Integer> turns = new HashMap<>();
+    mutants.forEach(each -> turns.put(each, counts.merge(each.kind(), 1, Integer::sum)));
+    return mutants.stream().sorted(Comparator.comparing(turns::get));
   }
 
   private void report(List<Mutant> sample, List<TestTrace> tests) throws IOException {

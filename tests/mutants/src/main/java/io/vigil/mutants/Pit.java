@@ -1,10 +1,12 @@
 package io.vigil.mutants;
 
+import io.vigil.mutants.Mutant.Kind;
 import java.util.Collection;
 import java.util.List;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.JumpInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
@@ -21,7 +23,7 @@ import org.pitest.mutationtest.engine.MutationDetails;
 import org.pitest.mutationtest.engine.gregor.GregorMutater;
 import org.pitest.mutationtest.engine.gregor.config.Mutator;
 
-/** Has PIT make the mutants of a class: a forced condition, a shifted boundary, a deleted call. */
+/** Has PIT make the mutants of a class, and tells their kinds apart. */
 final class Pit {
   private static final List<String> MUTATORS =
       List.of("REMOVE_CONDITIONALS", "CONDITIONALS_BOUNDARY", "VOID_METHOD_CALLS");
@@ -74,15 +76,21 @@ final class Pit {
     long site = Probes.site(type.rawNode(), method, index);
     AbstractInsnNode changed = method.instructions.get(index);
     if (changed instanceof MethodInsnNode call) {
-      return new Mutant(details, site, Probes.ANY, "no call of " + call.name);
+      return new Mutant(details, Kind.DELETED_CALL, site, Probes.ANY, "no call of " + call.name);
     }
     int jumpsOn = Probes.jumpsOn(changed.getOpcode());
     if (details.getMutator().contains("Boundary")) {
       String condition = condition(method, changed, Probes.EQUAL);
-      return new Mutant(details, site, Probes.EQUAL, "other branch at " + condition);
+      return new Mutant(
+          details, Kind.SHIFTED_BOUNDARY, site, Probes.EQUAL, "other branch at " + condition);
     }
     int differsOn = details.getMutator().endsWith("_IF") ? jumpsOn : Probes.ANY & ~jumpsOn;
-    return new Mutant(details, site, differsOn, "never " + condition(method, changed, differsOn));
+    Kind kind =
+        Operands.shortCircuits(method, (JumpInsnNode) changed, differsOn == jumpsOn)
+            ? Kind.DROPPED_OPERAND
+            : Kind.FORCED_CONDITION;
+    return new Mutant(
+        details, kind, site, differsOn, "never " + condition(method, changed, differsOn));
   }
 
   /** Enough of a condition to find it in its line. A boolean is compared with 0. */

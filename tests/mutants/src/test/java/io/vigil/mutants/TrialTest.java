@@ -90,4 +90,31 @@ class TrialTest {
         """;
     assertThat(ChangedLines.of(diff.lines().toList())).hasToString("{p/A={3, 10, 11}}");
   }
+
+  static final class Conditions {
+    int choose(boolean a, boolean b, boolean c, boolean d, boolean alone) {
+      if (a && b) {
+        return 1;
+      }
+      if (alone) {
+        return 2;
+      }
+      return c || d ? 3 : 4;
+    }
+  }
+
+  @Test
+  void eachOperandIsDroppedOnce() {
+    assertThat(new Pit().mutantsOf(Conditions.class.getName()))
+        .filteredOn(each -> each.kind() == Mutant.Kind.DROPPED_OPERAND)
+        .extracting(Mutant::description)
+        .containsExactly("never a == 0", "never b == 0", "never c != 0", "never d != 0");
+  }
+
+  @Test
+  void aSampleHasEachKindBeforeItRepeatsOne() {
+    assertThat(MutantsMain.byTurns(new Pit().mutantsOf(Account.class.getName())).limit(3))
+        .extracting(Mutant::kind)
+        .doesNotHaveDuplicates();
+  }
 }
