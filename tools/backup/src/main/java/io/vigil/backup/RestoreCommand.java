@@ -119,7 +119,8 @@ final class RestoreCommand {
         requireOwnData(restoration, target.identity());
       }
       boolean all = !options.has("--keys");
-      target.check(dataset, shared, all, store == null);
+      // An archive must also restore into Redis, and with the rights that 0.7.0 documents.
+      target.check(dataset, shared, all, store != null);
       if (all && restoration.mayLackShard()) {
         target.requireKeysForEachShard(dataset);
       }
@@ -142,7 +143,7 @@ final class RestoreCommand {
       long evicted = target.evicted();
       if (evicted > 0) {
         String loss = target.name() + " evicted " + count(evicted, "key") + " to make room";
-        if (all) {
+        if (all && !target.closes() && !target.fills()) {
           throw new IOException(loss + "; raise maxmemory");
         }
         say("Warning: " + loss + ".");

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores into a node in this process that cannot simply take the data. */
@@ -116,13 +117,79 @@ class ServerRestoreTest {
   }
 
   @Test
-  void theDocumentedRightsAreEnough() throws IOException {
+  void anArchiveIsRestoredWithoutTheRightToClose() throws IOException {
     client.call("SET", "other", "1");
     client.call(
         "ACL SETUSER u on nopass ~* +info +select +restore +flushall +function|restore".split(" "));
     String[] login = {"--user", "u", "-a", "x", "--no-auth-warning", "--yes"};
     assertThat(restore(login)).as(tool.output).isZero();
     assertThat(client.call("KEYS", "*").elements()).map(Reply::utf8).containsExactly("old");
+  }
+
+  @Test
+  void anArchivesRestoreThatStopsHalfwayLeavesTheTargetClosed() throws IOException {
+    feed.write("SET denied 1");
+    client.call("ACL SETUSER u on nopass ~old ~vigil-* +@all".split(" "));
+    assertThat(restore("--user", "u", "-a", "x", "--no-auth-warning", "--yes")).isOne();
+    assertThat(tool.output).contains("The restore is incomplete", "LOADING");
+    assertThat(client.call("GET", "old").toString()).contains("LOADING");
+
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(client.call("DBSIZE")).isEqualTo(new Reply.Int(2));
+  }
+
+  @Test
+  void aRestoreOfChosenKeysNeverClosesTheTarget() throws IOException {
+    assertThat(restore("--yes", "--keys", "*")).as(tool.output).isZero();
+    assertThat(client.call("INFO", "commandstats").utf8()).doesNotContain("import-run");
+  }
+
+  @Test
+  void aHashWhoseFieldsHaveAllExpiredDoesNotKeepTheTargetClosed() throws IOException {
+    feed.write("HSET small f v", "HSET large f " + noise(new Random(1), 700_000));
+    long pastMs = System.currentTimeMillis() - 1;
+    feed.write(
+        "HPEXPIREAT small " + pastMs + " FIELDS 1 f", "HPEXPIREAT large " + pastMs + " FIELDS 1 f");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(client.call("HEXISTS", "small", "f")).isEqualTo(new Reply.Int(0));
+    assertThat(client.call("HEXISTS", "large", "f")).isEqualTo(new Reply.Int(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "volatile-lru, --yes, 90",
+    "allkeys-lfu, --yes, 90",
+    "noeviction, --yes, 100",
+    "volatile-lru, --yes --keys *, 90"
+  })
+  void aFullServerAcceptsItsOwnFile(String policy, String options, int percent) throws IOException {
+    client.call("CONFIG", "SET", "maxmemory-policy", policy);
+    limitMemory(8_000_000);
+    for (int i = 0; i < 2500; i++) {
+      client.call("SET", "k" + i, "v".repeat(4000), "EX", "9999");
+    }
+    long keys = ((Reply.Int) client.call("DBSIZE")).value();
+    saveAs("full.rdb");
+    client.call("FLUSHALL");
+    assertThat(restoreFile(0, options.split(" "))).contains("the data fill the memory");
+    assertThat(((Reply.Int) client.call("DBSIZE")).value()).isBetween(keys * percent / 100, keys);
+  }
+
+  @Test
+  void anOpenTargetThatCouldNotEvictTheExcessIsLeftAlone() throws IOException {
+    for (int i = 0; i < 80; i++) {
+      feed.write("SETRANGE k" + i + " 100000 x");
+    }
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    limitMemory(200_000);
+    client.call("CONFIG", "SET", "maxmemory-policy", "volatile-lru");
+    client.call("ACL", "SETUSER", "default", "-import-run");
+    assertThat(restore("--yes")).as(tool.output).isOne();
+    assertThat(tool.output).contains("the restore needs", "Nothing was changed.");
+
+    client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(tool.output).contains("cannot be closed", "may evict");
   }
 
   @Test

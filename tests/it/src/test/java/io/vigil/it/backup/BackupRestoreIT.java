@@ -134,7 +134,7 @@ class BackupRestoreIT {
         Await.until(
             "a part of the list",
             Await.PATIENCE,
-            () -> restore.isDone() || !ask(primary, "LLEN", "queue").equals(new Reply.Int(0)));
+            () -> restore.isDone() || ask(primary, "INFO", "keyspace").utf8().contains("db0"));
         if (fault.equals("hand-over")) {
           group.handOver(primary);
         } else {
@@ -165,7 +165,7 @@ class BackupRestoreIT {
         DataNode next = DataNode.ours(folder)) {
       next.follow(old);
       CompletableFuture<BackupTool.Result> restore = startRestore(old.port());
-      Await.until("a key", Await.PATIENCE, () -> !old.call("DBSIZE").equals("0"));
+      Await.until("a key", Await.PATIENCE, () -> old.call("INFO", "keyspace").contains("db0"));
       old.call("CLIENT", "PAUSE", "600000", "WRITE");
       next.call("REPLICAOF", "NO", "ONE");
       old.kill();

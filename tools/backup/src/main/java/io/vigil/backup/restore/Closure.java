@@ -43,35 +43,31 @@ final class Closure {
         .anyMatch(each -> each != null && each.isRestore());
   }
 
-  /** Throws unless all nodes can be closed. Changes nothing, and lets the other checks in. */
-  void check() throws IOException {
-    for (Sample node : router.primaries().getFirst().members()) {
-      if (!node.info().has(ImportState.FIELD)) {
-        throw new Router.Failure(
-            node.address()
-                + " would serve half-restored data, because it does not run Vigil 0.7.0 or later."
-                + " Upgrade or stop it. To write the file's keys over the present ones instead, add"
-                + " --keys '*'");
-      }
-    }
+  /** Why the target cannot be closed, or null. Changes nothing, and lets the other checks in. */
+  String obstacle() throws IOException {
     for (Primary primary : router.primaries()) {
       ImportState state = closedBy(primary);
       if (state != null && !state.isRestore()) {
         throw new Router.Failure(
             "the target has an unfinished import. End it with vigil import --abort");
       }
+    }
+    for (Sample node : router.primaries().getFirst().members()) {
+      if (!node.info().has(ImportState.FIELD)) {
+        return node.address() + " does not run Vigil 0.7.0 or later";
+      }
+    }
+    for (Primary primary : router.primaries()) {
       for (String probe :
           List.of("IMPORT-RUN ? ?", "CLIENT SETNAME probe", "CLIENT IMPORT-SOURCE OFF")) {
         Reply reply = router.alone(primary.address(), List.of(words(probe.split(" ")))).getFirst();
         if (Router.isDenial(reply)) {
-          throw new Router.Failure(
-              primary.address()
-                  + " cannot be closed for the restore: "
-                  + ((Reply.Failure) reply).text());
+          return primary.address() + " replies " + ((Reply.Failure) reply).text();
         }
       }
     }
     router.admitAs(Closure::closedBy);
+    return null;
   }
 
   /** Closes every shard under a new id, which also locks out all earlier attempts. */

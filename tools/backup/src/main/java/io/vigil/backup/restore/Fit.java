@@ -27,6 +27,12 @@ final class Fit {
   /** A key's slots in Redis's tables, which MEMORY USAGE leaves out. */
   private static final int TABLE_BYTES = 12;
 
+  /** A full node's data may exceed its limit by this part: half of what a cache keeps free. */
+  private static final int OVERSHOOT = 64;
+
+  /** The same where the size is an estimate from samples. */
+  private static final int SAMPLED_OVERSHOOT = 8;
+
   private static final int TTL_BYTES = 36;
   private static final int SAMPLE_BYTES = 256 << 10;
   private static final long SAMPLING_ROOM_BYTES = 2 << 20;
@@ -35,15 +41,23 @@ final class Fit {
   private final Dataset dataset;
   private final List<Transfer> transfers;
   private final boolean replacesAll;
+  private final boolean closes;
+  private boolean fills;
 
   /** What the user should know. */
   final List<String> notes = new ArrayList<>();
 
-  Fit(Router router, Dataset dataset, List<Transfer> transfers, boolean replacesAll) {
+  Fit(
+      Router router,
+      Dataset dataset,
+      List<Transfer> transfers,
+      boolean replacesAll,
+      boolean closes) {
     this.router = router;
     this.dataset = dataset;
     this.transfers = transfers;
     this.replacesAll = replacesAll;
+    this.closes = closes;
   }
 
   void check() throws IOException {
@@ -54,12 +68,21 @@ final class Fit {
       double ratio = vigil || need(primary, SAFE_RATIO) < free(memory) ? 1 : ratio(primary, memory);
       long need = need(primary, ratio);
       // With an eviction policy, the keys that stay make way.
-      boolean keeps = !replacesAll && memory.is("maxmemory_policy", "noeviction");
+      boolean keeps = !replacesAll && !evicts(memory);
       long kept = keeps ? memory.number("used_memory_dataset") : 0;
       if (keeps && need + kept > room(primary, memory, need)) {
         kept = Math.max(0, kept - replacedBytes(primary));
       }
-      require(primary.sample(), need, room(primary, memory, need) - kept, limit);
+      long room = room(primary, memory, need) - kept;
+      if (need > room && need <= fullBytes(memory) && takesExcess(primary, memory, need - room)) {
+        fills = true;
+        notes.add(
+            "Warning: the data fill the memory of %s, so it may %s."
+                .formatted(
+                    primary.address(), evicts(memory) ? "evict some keys" : "refuse writes"));
+      } else {
+        require(primary.sample(), need, room, limit);
+      }
       for (Sample replica : primary.members()) {
         if (replica.info().has("vigil_version")
             && replica.isLinked()
@@ -70,11 +93,46 @@ final class Fit {
     }
   }
 
+  /** True if the data have passed the check only as those of a full node. */
+  boolean fills() {
+    return fills;
+  }
+
+  /** The most that the node's own backup can need. */
+  private static long fullBytes(InfoFields memory) {
+    long limit = limit(memory);
+    return limit
+        + limit / (memory.has("vigil_maxmemory_effective") ? OVERSHOOT : SAMPLED_OVERSHOOT);
+  }
+
+  /** A closed node ignores {@code maxmemory}, as in a load. An open one must evict to go on. */
+  private boolean takesExcess(Primary primary, InfoFields memory, long excess) throws IOException {
+    if (closes) {
+      return evicts(memory) || !isBoundByHeap(memory);
+    }
+    if (!evicts(memory) || (memory.number("maxmemory") == 0 && !isBoundByHeap(memory))) {
+      return false;
+    }
+    boolean anyKey = memory.text("maxmemory_policy").startsWith("allkeys");
+    long[] evictable = {0};
+    dataset.forEach(
+        entry -> {
+          if ((anyKey || entry.expiryMs() >= 0) && primary.holds(entry.database(), entry.slot())) {
+            evictable[0] += entry.memoryBytes();
+          }
+        });
+    return evictable[0] >= excess;
+  }
+
+  private static boolean evicts(InfoFields memory) {
+    return !memory.is("maxmemory_policy", "noeviction");
+  }
+
   /** A replica ignores {@code maxmemory}, but not its heap. */
   private void checkReplica(Sample replica, long need) throws IOException {
     InfoFields memory = router.info(replica.address(), "memory");
     if (isBoundByHeap(memory)) {
-      require(replica, need, limit(memory), limit(memory));
+      require(replica, need, evicts(memory) ? fullBytes(memory) : limit(memory), limit(memory));
     }
   }
 
@@ -111,7 +169,7 @@ final class Fit {
   /** The most that data may take on an empty node. */
   private long room(Primary primary, InfoFields memory, long need) {
     long limit = limit(memory);
-    if (isBoundByHeap(memory) && memory.is("maxmemory_policy", "noeviction")) {
+    if (isBoundByHeap(memory) && !evicts(memory)) {
       // The limit is on whole pages, in which each size of value leaves a slab partly empty.
       return limit / Pages.PAGE_BYTES * Pages.PAGE_BYTES - dataset.slackBytes(need) - MARGIN_BYTES;
     }

@@ -44,6 +44,7 @@ public final class ServerTarget implements AutoCloseable {
 
   private List<Transfer> transfers;
   private boolean closes;
+  private boolean fills;
   private long expired;
   private long evicted;
 
@@ -96,9 +97,9 @@ public final class ServerTarget implements AutoCloseable {
    * Throws if the restore would be refused or not fit. Changes nothing.
    *
    * @param replacesAll whether all keys and functions are to be deleted first
-   * @param fromFiles whether the dataset comes from RDB files, for which the target is closed
+   * @param mayStayOpen whether to replace all data even of a target that cannot be closed
    */
-  public void check(Dataset dataset, SharedValues values, boolean replacesAll, boolean fromFiles)
+  public void check(Dataset dataset, SharedValues values, boolean replacesAll, boolean mayStayOpen)
       throws IOException {
     if (closure.isUnfinished() && !replacesAll) {
       throw new IOException(
@@ -110,16 +111,16 @@ public final class ServerTarget implements AutoCloseable {
       DataOrigin.warning(dataset.origin, router.primaries().getFirst().sample().info())
           .ifPresent(notes);
     }
-    closes = replacesAll && (fromFiles || closure.isUnfinished());
+    if (replacesAll) {
+      router.retry(() -> closes = canClose(mayStayOpen));
+    }
     router.retry(
         () -> {
-          if (closes) {
-            closure.check();
-          }
           Preflight preflight = new Preflight(router);
           transfers = preflight.check(dataset);
-          Fit fit = new Fit(router, dataset, transfers, replacesAll);
+          Fit fit = new Fit(router, dataset, transfers, replacesAll, closes);
           fit.check();
+          fills = fit.fills();
           shared.check(values);
           if (replacesAll) {
             indexes.check(dataset, notes);
@@ -128,6 +129,27 @@ public final class ServerTarget implements AutoCloseable {
           valueNotes.check(dataset, notes);
           fit.notes.forEach(notes);
         });
+  }
+
+  private boolean canClose(boolean mayStayOpen) throws IOException {
+    String obstacle = closure.obstacle();
+    if (obstacle == null) {
+      return true;
+    }
+    String problem = "the target cannot be closed for the restore, because " + obstacle;
+    if (closure.isUnfinished()) {
+      throw new Router.Failure(problem);
+    }
+    if (!mayStayOpen) {
+      throw new Router.Failure(
+          problem + ". To write the keys over the present ones instead, add --keys '*'");
+    }
+    notes.accept(
+        "Warning: "
+            + problem
+            + ". It will serve half-restored data, also after an interruption, so keep clients away"
+            + " until the restore has finished.");
+    return false;
   }
 
   /** Throws if a shard would lose its keys and get none. */
@@ -156,6 +178,11 @@ public final class ServerTarget implements AutoCloseable {
   /** True if clients are kept away during {@link #write}. */
   public boolean closes() {
     return closes;
+  }
+
+  /** True if {@link #check} has announced that the data fill the target. */
+  public boolean fills() {
+    return fills;
   }
 
   /** Throws if a primary denies or lacks a command that deletes. */
@@ -209,26 +236,13 @@ public final class ServerTarget implements AutoCloseable {
     if (missing > 0) {
       throw new IOException("the target lacks " + Units.count(missing, "restored key"));
     }
-    router.retry(this::requireNoEviction);
     closure.open(before);
     router.retry(this::awaitReplicas);
     if (mayHaveLostWrites(before)) {
       throw new IOException("a primary was replaced just as the target opened");
     }
     files.save();
-  }
-
-  /** A closed target exceeds its limit, and would evict once it is open. */
-  private void requireNoEviction() throws IOException {
-    for (Primary primary : router.primaries()) {
-      InfoFields memory = router.info(primary.address(), "memory");
-      long limit = memory.number("vigil_maxmemory_effective");
-      if (limit > 0
-          && !memory.is("maxmemory_policy", "noeviction")
-          && memory.number("used_memory") - memory.number("mem_not_counted_for_evict") > limit) {
-        throw new Router.Failure(primary.address() + " would evict restored keys; raise maxmemory");
-      }
-    }
+    router.retry(this::countEvictions); // A closed cache evicts nothing.
   }
 
   private void writeKeys(Dataset dataset, boolean replacesAll, Progress progress)
