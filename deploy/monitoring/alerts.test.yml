@@ -176,6 +176,50 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_import_closed{instance="good"}', values: 0x17 1x3 0x9}
+      - {series: 'vigil_import_closed{instance="bad"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilDataClosed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations:
+              summary: "bad refuses clients until a restore or import has finished."
+              runbook: docs/troubleshooting.md#writes-are-refused
+
+  - interval: 1m
+    input_series:
+      - {series: 'vigil_writes_state{instance="good", state="ok"}', values: 1x30}
+      - {series: 'vigil_writes_state{instance="replica", state="read-only"}', values: 1x30}
+      - {series: 'vigil_writes_state{instance="bad", state="too-few-replicas"}', values: 1x30}
+      - {series: 'redis_instance_info{instance="good", role="master"}', values: 1x30}
+      - {series: 'redis_instance_info{instance="replica", role="slave"}', values: 1x30}
+      - {series: 'redis_instance_info{instance="bad", role="master"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilWritesRefused
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, state: too-few-replicas}
+            exp_annotations:
+              summary: "The primary bad refuses writes: too-few-replicas."
+              runbook: docs/troubleshooting.md#errors-that-applications-see
+
+  - interval: 1m
+    input_series:
+      - {series: 'redis_errors_total{instance="good", err="OOM"}', values: 0x17 9x12}
+      - {series: 'redis_errors_total{instance="good", err="ERR"}', values: 0+9x30}
+      - {series: 'redis_errors_total{instance="bad", err="OOM"}', values: 0+9x30}
+    alert_rule_test:
+      - alertname: VigilCommandsRefused
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, err: OOM}
+            exp_annotations:
+              summary: "bad keeps refusing commands with OOM."
+              runbook: docs/troubleshooting.md#errors-that-applications-see
+
+  - interval: 1m
+    input_series:
       - {series: 'vigil_voters_online{instance="good"}', values: 3x30}
       - {series: 'vigil_voters_online{instance="bad"}', values: 2x30}
       - {series: 'vigil_voters{instance="good"}', values: 3x30}

@@ -223,6 +223,34 @@ groups:
           summary: "{{ $labels.instance }} sees slots that are not served."
           runbook: docs/troubleshooting.md#bring-a-cluster-back
 
+      - alert: VigilDataClosed
+        expr: vigil_import_closed == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses clients until a restore or import has finished."
+          runbook: docs/troubleshooting.md#writes-are-refused
+
+      # The states that are left out have their own alerts.
+      - alert: VigilWritesRefused
+        expr: >-
+          vigil_writes_state{state!~"ok|importing|no-quorum|cluster-down"} == 1
+          and on (job, instance) redis_instance_info{role="master"}
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The primary {{ $labels.instance }} refuses writes: {{ $labels.state }}."
+          runbook: docs/troubleshooting.md#errors-that-applications-see
+
+      # Some refusals depend on the command, as in a full cache that has no key left to evict.
+      - alert: VigilCommandsRefused
+        expr: increase(redis_errors_total{err=~"OOM|NOREPLICAS|MASTERDOWN"}[3m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing commands with {{ $labels.err }}."
+          runbook: docs/troubleshooting.md#errors-that-applications-see
+
       - alert: VigilPersistenceFailing
         expr: redis_rdb_last_bgsave_status == 0 or redis_aof_last_write_status == 0
         for: 1m

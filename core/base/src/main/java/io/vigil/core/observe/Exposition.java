@@ -124,6 +124,10 @@ public final class Exposition {
               "vigil_unavailable_seconds",
               "How long this primary has not served, in strong mode.",
               fields.number(name) / 1e3);
+      case "vigil_writes" -> {
+        out.gauge(name, help(name), number(value));
+        out.gauge(name + "_state", "Why writes are refused, or ok.", 1, "state", value);
+      }
       case "vigil_consistency",
           "vigil_consensus_state",
           "vigil_restart_check",

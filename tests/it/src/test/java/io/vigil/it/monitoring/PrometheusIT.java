@@ -10,6 +10,7 @@ import io.vigil.it.Diagnosis;
 import io.vigil.it.GroupProcesses;
 import io.vigil.it.Ports;
 import io.vigil.it.Programs;
+import io.vigil.it.Resp;
 import io.vigil.it.RunningUp;
 import io.vigil.it.Tool;
 import java.io.IOException;
@@ -164,6 +165,7 @@ class PrometheusIT {
       try {
         awaitData(web, "vigil_voters_online == 3 and on () vigil_sentinel_failover_possible == 1");
         Diagnosis.ok(first, "SET key value");
+        assertThat(Resp.ask(first, "INCR", "key").isError("ERR")).isTrue();
         Diagnosis.ok(first + Ports.SENTINEL_DISTANCE, "SENTINEL FAILOVER mymaster");
         awaitData(web, "ALERTS{alertname='VigilFailover', alertstate='firing'}");
         checkQueries(web);

@@ -24,6 +24,8 @@ final class DataChecks {
       if (state != null && state.isRestore()) {
         report.critical(
             Check.RESTORE_UNFINISHED, group, "A restore has not finished, so clients get LOADING.");
+      } else if (node.isPrimary() && node.info.is(ImportState.CLOSED_FIELD, "1")) {
+        report.note("An import has not cut over yet, so clients get LOADING.");
       }
     }
   }

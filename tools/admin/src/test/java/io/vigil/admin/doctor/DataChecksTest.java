@@ -34,4 +34,9 @@ class DataChecksTest {
     assertThat(examine("vigil_import:id=restore-1,phase=copying,fence=0").exitCode()).isEqualTo(2);
     assertThat(examine("vigil_import:id=1,phase=copying,fence=0").exitCode()).isZero();
   }
+
+  @Test
+  void anImportThatKeepsClientsAwayIsNamed() {
+    assertThat(examine("role:master\nvigil_import_closed:1").text()).contains("has not cut over");
+  }
 }
