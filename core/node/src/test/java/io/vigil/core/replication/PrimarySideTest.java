@@ -462,4 +462,17 @@ class PrimarySideTest {
     assertThat(reader.takeText()).startsWith("$").contains("REDIS0010").doesNotContain("lib");
     assertThat(tester.world().logged()).noneMatch(line -> line.contains("Starting BGSAVE"));
   }
+
+  @Test
+  void aSecondReaderIsToldTheDatabaseThatTheStreamHasAlreadySelected() {
+    synchronise(replica());
+    tester.run("SELECT", "3");
+    tester.run("SET", "b", "1");
+    TestClient second = replica();
+    synchronise(second);
+    tester.run("SET", "b", "2");
+    second.pump();
+    assertThat(second.takeText())
+        .isEqualTo(TestClient.encode("SELECT", "3") + TestClient.encode("SET", "b", "2"));
+  }
 }

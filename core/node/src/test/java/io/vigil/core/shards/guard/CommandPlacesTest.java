@@ -53,6 +53,15 @@ class CommandPlacesTest {
     assertThat(new String(rewritten, ISO_8859_1)).isEqualTo(encode("SELECT 0; " + saved));
   }
 
+  @Test
+  void savedWritesLeaveOutAMovesDeletionsInSlotZero() {
+    SlotLedger ledger = SlotLedger.parse("1,8191/move:out:other:other:0,0");
+    byte[] discarded = Latin1.bytes(encode("INCR 3560; DEL 3560"));
+    assertThat(new SavedWrites(TABLE, 0, 16, ledger, true).rewrite(discarded))
+        .asString(ISO_8859_1)
+        .isEqualTo(encode("SELECT 0; INCR 3560"));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
