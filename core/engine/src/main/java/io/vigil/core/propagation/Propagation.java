@@ -156,6 +156,11 @@ public final class Propagation {
     return depth > 0;
   }
 
+  /** True if the open unit has effects that wait for its end. */
+  public boolean hasUnitEffects() {
+    return depth > 0 && !pending.isEmpty();
+  }
+
   /** A unit ends; its effects go out. */
   public void endUnit() {
     depth--;

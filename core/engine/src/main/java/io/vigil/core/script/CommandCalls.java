@@ -3,7 +3,6 @@ package io.vigil.core.script;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Arguments;
-import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.command.data.DataInvocation;
@@ -23,8 +22,7 @@ import io.vigil.core.tracking.Tracking;
  * Runs the commands that scripts call: each is judged by what the script may do, then run like any
  * other, in a session of its own that keeps the reply.
  *
- * <p>Once a script has written, what may fail by the state of the node no longer does: its effects
- * are all or nothing.
+ * <p>Once a script has written, only a lack of heap still refuses its further writes.
  */
 final class CommandCalls {
   private static final long WRITES = CommandFlag.WRITE.mask() | CommandFlag.MAY_REPLICATE.mask();
@@ -138,7 +136,9 @@ final class CommandCalls {
       run.writes();
     }
     errorsBefore = session.reply().errors();
-    durationNanos = runWhole(run, words, command);
+    durationNanos =
+        invocation.runForScript(
+            session, run.caller(), words, command, run.origin(), run.recipients());
     run.changed(invocation.dirtyCount());
     if (tracking.concerns(run.caller(), command.spec().flags())) {
       tracking.remember(run.caller(), command, words);
@@ -154,19 +154,6 @@ final class CommandCalls {
       return "ERR not enough memory for the reply";
     }
     return null;
-  }
-
-  /**
-   * Runs a command to its end. The dispatcher lets a lack of memory out only where data may be half
-   * changed: the node must not go on with them, nor may the script take it for a lack of its own.
-   */
-  private long runWhole(ScriptRun run, Arguments words, Command command) {
-    try {
-      return invocation.runForScript(
-          session, run.caller(), words, command, run.origin(), run.recipients());
-    } catch (OutOfMemoryError shortage) {
-      throw Invariant.broken("a script's '" + command.fullName() + "' was cut off: " + shortage);
-    }
   }
 
   private String judge(ScriptRun run, Command command, Arguments words) {

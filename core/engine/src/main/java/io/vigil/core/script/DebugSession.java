@@ -81,6 +81,10 @@ final class DebugSession implements LongCommands.Work, Dialog, LineWatcher {
     client.input().dialog(this);
   }
 
+  boolean isOnCopy() {
+    return onCopy;
+  }
+
   DebugConsole console() {
     return console;
   }

@@ -243,7 +243,7 @@ final class FunctionCommands {
         .complexity("O(1)")
         .handler(
             (DataInvocation in) -> {
-              scripting.kill(false);
+              scripting.kill(false, in.session());
               in.reply().ok();
             });
   }

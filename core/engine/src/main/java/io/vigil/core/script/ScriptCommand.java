@@ -163,7 +163,7 @@ final class ScriptCommand {
         .complexity("O(1)")
         .handler(
             (Invocation in) -> {
-              scripting.kill(true);
+              scripting.kill(true, in.session());
               in.reply().ok();
             });
   }

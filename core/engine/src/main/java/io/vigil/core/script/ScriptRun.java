@@ -2,6 +2,7 @@ package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.command.data.DataInvocation;
@@ -27,6 +28,12 @@ final class ScriptRun implements LongCommands.Work {
   private static final int STEPS = 2000;
 
   private static final String NOT_ENOUGH_MEMORY = "ERR not enough memory";
+
+  static final String WRITES_KEPT = "Its earlier writes were kept.";
+
+  /** Errors that never end a script of Redis after its first write. Lua's have no codes. */
+  private static final List<String> LIMIT_ERRORS =
+      List.of(MemoryBudget.OOM, "not enough memory", "pattern too complex");
 
   /** Looks at the clock in one turn: a bound of steps, whatever the clock says. */
   private static final int MOST_ROUNDS = 500;
@@ -61,6 +68,8 @@ final class ScriptRun implements LongCommands.Work {
   private int protocol = 2;
   private Recipients recipients = Recipients.ALL;
   private boolean written;
+  private boolean changed;
+  private boolean whole;
   private boolean over;
 
   /** What has been written of a long reply; null before that. */
@@ -174,7 +183,13 @@ final class ScriptRun implements LongCommands.Work {
 
   /** Its call has made changes. */
   void changed(long changes) {
+    changed |= changes > 0;
     invocation.changedThrough(changes);
+  }
+
+  /** True if it, or the transaction around it, has changed data. */
+  boolean hasUnitChanged() {
+    return invocation.hasUnitChanged();
   }
 
   void protocol(int version) {
@@ -214,12 +229,9 @@ final class ScriptRun implements LongCommands.Work {
     killedWith = error;
   }
 
-  /**
-   * True when it need not come to its end: neither it nor the transaction around it has changed
-   * anything, or it is one that somebody looks at in the debugger.
-   */
+  /** True if stopping it leaves no part of it, or of a transaction, in the real data. */
   boolean mayBeCutShort() {
-    return debug != null || !written && !caller.inTransaction();
+    return (debug != null && debug.isOnCopy()) || (!written && !caller.inTransaction());
   }
 
   // ---- its turns
@@ -244,7 +256,8 @@ final class ScriptRun implements LongCommands.Work {
       if (state == LuaRun.State.PAUSED) {
         return false;
       }
-      if (state != LuaRun.State.INTERRUPTED && reply(in.reply())) {
+      whole = state != LuaRun.State.INTERRUPTED;
+      if (whole && reply(in.reply())) {
         end();
         return true;
       }
@@ -253,6 +266,11 @@ final class ScriptRun implements LongCommands.Work {
       scripting.stillRuns(this);
     }
     return false;
+  }
+
+  @Override
+  public boolean isWhole() {
+    return whole;
   }
 
   @Override
@@ -282,7 +300,7 @@ final class ScriptRun implements LongCommands.Work {
     String position = run.position();
     run.abandon();
     endDebugging(reply);
-    reply.error(error + suffix(position));
+    reply.error(reportKeptWrites(error + suffix(position)));
     end();
   }
 
@@ -348,12 +366,21 @@ final class ScriptRun implements LongCommands.Work {
     } else {
       text = "ERR " + plain(error);
     }
-    String line = text + suffix(run.errorPosition());
+    String line = reportKeptWrites(text + suffix(run.errorPosition()));
     if (counted) {
       reply.errorCountedBefore(line);
     } else {
       reply.error(line);
     }
+  }
+
+  /** Extends the error of a limit, after which a client would expect that nothing has changed. */
+  private String reportKeptWrites(String error) {
+    if (!changed || LIMIT_ERRORS.stream().noneMatch(error::contains)) {
+      return error;
+    }
+    scripting.warnOfPartialRun(this);
+    return error + " " + WRITES_KEPT;
   }
 
   private static String plain(LuaError error) {

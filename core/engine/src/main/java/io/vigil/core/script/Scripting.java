@@ -7,6 +7,7 @@ import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.config.Settings;
 import io.vigil.core.session.Exclusive;
+import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
@@ -46,6 +47,7 @@ public final class Scripting {
       "BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE.";
 
   private static final long DEBUG_PATIENCE_MS = 5000;
+  private static final long WARNING_INTERVAL_MS = 1000;
 
   /** Of what the data may take, scripts get at most a quarter, whatever the configuration says. */
   private static final int LEAST_SHARE_OF_DATA = 4;
@@ -74,6 +76,7 @@ public final class Scripting {
   private ScriptRun running;
   private long chargedBytes;
   private long runLimitBytes;
+  private long nextWarningMs = Long.MIN_VALUE;
 
   /**
    * @param invocation for the commands that scripts call, beside the one of clients
@@ -366,7 +369,7 @@ public final class Scripting {
           in.goOnLater(run);
         }
       } catch (RuntimeException | OutOfMemoryError failure) {
-        run.abandon();
+        run.fail(in, failure);
         throw failure;
       }
     }
@@ -498,8 +501,8 @@ public final class Scripting {
     return running;
   }
 
-  /** SCRIPT KILL, or FUNCTION KILL. */
-  void kill(boolean eval) {
+  /** SCRIPT KILL, or FUNCTION KILL. Only a user may choose to keep part of a transaction. */
+  void kill(boolean eval, Session sender) {
     if (running == null) {
       throw new CommandError("NOTBUSY No scripts in execution right now.");
     }
@@ -508,7 +511,7 @@ public final class Scripting {
           "UNKILLABLE The busy script was sent by a master instance in the context of replication"
               + " and cannot be killed.");
     }
-    if (running.hasWritten()) {
+    if (running.hasWritten() || (sender.isSentinel() && running.hasUnitChanged())) {
       throw new CommandError(
           "UNKILLABLE Sorry the script already executed write commands against the dataset. You can"
               + " either wait the script termination or kill the server in a hard way using the"
@@ -527,26 +530,38 @@ public final class Scripting {
   }
 
   /**
-   * Stops what runs, for the node is to end: at once if nothing has been changed, else only when
-   * {@code timeIsUp}. Its changes so far then stay, as after an error of its own.
+   * Stops the running script for a shutdown, unless part of it or of its transaction would remain.
+   *
+   * @return true if it ends at its next turn
    */
-  public void stop(boolean timeIsUp) {
-    if (running == null || !(timeIsUp || running.mayBeCutShort())) {
-      return;
+  public boolean stop() {
+    boolean stops = running.mayBeCutShort();
+    if (stops) {
+      services
+          .log()
+          .warning(
+              "Script "
+                  + running.name()
+                  + " is stopped by the shutdown after "
+                  + running.elapsedMs()
+                  + " milliseconds.");
+      running.kill("ERR Script stopped by the shutdown of the server.");
     }
-    services
-        .log()
-        .warning(
-            "Script "
-                + running.name()
-                + " is stopped by the shutdown after "
-                + running.elapsedMs()
-                + " milliseconds"
-                + (running.hasWritten() ? ", in the middle of its changes." : "."));
-    running.kill("ERR Script stopped by the shutdown of the server.");
     if (running.isPaused()) {
-      // It has no turn before its client speaks, or is gone.
+      // Without its client, a script in the debugger runs on.
       running.caller().close("shutdown");
+    }
+    return stops;
+  }
+
+  /** Logs that one of this node's limits has ended a script after it had written. */
+  void warnOfPartialRun(ScriptRun run) {
+    long nowMs = services.clock().monotonicMs();
+    if (nowMs >= nextWarningMs) {
+      nextWarningMs = nowMs + WARNING_INTERVAL_MS;
+      services
+          .log()
+          .warning("Script " + run.name() + " has failed at a limit. " + ScriptRun.WRITES_KEPT);
     }
   }
 

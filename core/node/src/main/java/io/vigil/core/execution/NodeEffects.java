@@ -9,6 +9,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Effects;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.keyspace.NotifyClass;
+import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.propagation.Propagation;
 import io.vigil.core.reply.ReplyGate;
@@ -17,7 +18,6 @@ import io.vigil.core.session.Watches;
 import io.vigil.core.tracking.Tracking;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 
 /** Takes the effects of commands to where they belong. */
@@ -35,7 +35,10 @@ public final class NodeEffects implements EffectSink, Effects {
   private boolean alone;
   private ReplyGate gate;
   private ObjLongConsumer<DataInvocation> served = (invocation, nanos) -> {};
-  private BooleanSupplier flushOfEverything = () -> false;
+  private Persistence persistence;
+
+  /** The open unit has run FLUSHALL, whose save waits for the unit's other writes. */
+  private boolean unitHasFlushed;
 
   public NodeEffects(
       Watches watches,
@@ -153,6 +156,15 @@ public final class NodeEffects implements EffectSink, Effects {
   @Override
   public void endUnit() {
     propagation.endUnit();
+    if (unitHasFlushed && !propagation.isInUnit()) {
+      unitHasFlushed = false;
+      persistence.saveAfterFlush();
+    }
+  }
+
+  @Override
+  public boolean hasUnitEffects() {
+    return propagation.hasUnitEffects();
   }
 
   @Override
@@ -200,14 +212,19 @@ public final class NodeEffects implements EffectSink, Effects {
     gate.end();
   }
 
-  /** Binds what FLUSHALL does to the data file, and says whether it is empty now. */
-  public void onFlushOfEverything(BooleanSupplier action) {
-    flushOfEverything = action;
+  /** Binds the RDB file, which FLUSHALL rewrites; once, before anything runs. */
+  public void persistence(Persistence value) {
+    persistence = value;
   }
 
   @Override
   public boolean flushedEverything() {
-    return flushOfEverything.getAsBoolean();
+    if (propagation.isInUnit()) {
+      unitHasFlushed = true;
+      persistence.discardFlushedSnapshot();
+      return false;
+    }
+    return persistence.flushed();
   }
 
   @Override

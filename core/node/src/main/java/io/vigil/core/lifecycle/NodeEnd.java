@@ -49,8 +49,14 @@ public record NodeEnd(
   }
 
   @Override
-  public void stopScript(boolean timeIsUp) {
-    scripting.stop(timeIsUp);
+  public boolean stopScript() {
+    return scripting.stop();
+  }
+
+  @Override
+  public boolean hasCompleteAof() {
+    appendOnlyFile.watch.beforeShutdown();
+    return appendOnlyFile.isComplete() && appendOnlyFile.failure() == null;
   }
 
   @Override

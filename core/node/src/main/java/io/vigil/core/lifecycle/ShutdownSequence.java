@@ -19,9 +19,10 @@ import java.util.function.Supplier;
  *      `------ abort, or the data set cannot be saved ------------------------- exit <---'
  * </pre>
  *
- * <p>Steps, order and log lines are those of Redis, but for the script, for which Redis waits
- * without a limit, and for the successor. Before all that, a node waits while its end would lose
- * data that are on their way to another node or to a first AOF.
+ * <p>Steps, order and log lines are those of Redis, but for the successor and for a script. One
+ * that outlasts the timeout ends with the process, so that none of its writes are kept, unless that
+ * would lose earlier writes. Before all that, a node waits while its end would lose data that are
+ * on their way to another node or to a first AOF.
  */
 public final class ShutdownSequence {
   /** How often scripts and replicas are looked at while waiting, in milliseconds. */
@@ -98,8 +99,15 @@ public final class ShutdownSequence {
       return false;
     }
 
-    /** Stops that script: at once if it has changed nothing, else only when {@code timeIsUp}. */
-    default void stopScript(boolean timeIsUp) {}
+    /** Stops that script; false if it must go on, because part of its changes would remain. */
+    default boolean stopScript() {
+      return false;
+    }
+
+    /** True if a restart finds all acknowledged writes in the AOF. */
+    default boolean hasCompleteAof() {
+      return false;
+    }
 
     /** True while the data are in no AOF yet, but soon will be. */
     default boolean writesFirstAof() {
@@ -218,7 +226,7 @@ public final class ShutdownSequence {
 
   /**
    * Ends the node now or soon. While one is under way a further request only adds its waiter,
-   * unless it overrides a postponement.
+   * unless it overrides a postponement or the wait for a script.
    *
    * @param waiter told if it comes to nothing; may be null
    */
@@ -227,7 +235,8 @@ public final class ShutdownSequence {
       waiters.add(waiter);
     }
     if (isUnderWay()) {
-      if (postponedFor != null && (wanted.now() || wanted.force() || owner.runsScript())) {
+      if ((postponedFor != null && (wanted.now() || wanted.force()))
+          || (wanted.noSave() && owner.runsScript())) {
         options = wanted;
       }
       return;
@@ -238,22 +247,32 @@ public final class ShutdownSequence {
     begin();
   }
 
-  /** True if {@code step} cannot be taken now, and will be tried again. */
-  private boolean postpones(Runnable step) {
+  /** Why ending now would lose data that are on their way elsewhere; null if it would not. */
+  private String objection() {
     String reason = options.now() || options.force() ? null : guard.get();
     if (reason == null && signalled != null && !options.force() && owner.writesFirstAof()) {
-      reason = "the first AOF is still being written";
+      return "the first AOF is still being written";
     }
-    // Nothing makes progress during an endless script, from which a shutdown is the way out.
-    reason = owner.runsScript() ? null : reason;
-    if (reason != null) {
-      if (!reason.equals(postponedFor)) {
-        log().notice("The shutdown waits: " + reason + ". SHUTDOWN FORCE does not wait.");
-      }
-      timer = env.timers().schedule(LOOK_AGAIN_MS, step);
+    return reason;
+  }
+
+  /** True if {@code step} cannot be taken now, and will be tried again. */
+  private boolean postpones(Runnable step) {
+    String reason = objection();
+    if (reason == null || owner.runsScript()) { // The wait for a script asks again.
+      postponedFor = null;
+      return false;
+    }
+    postpone(reason, "FORCE", step);
+    return true;
+  }
+
+  private void postpone(String reason, String override, Runnable step) {
+    if (!reason.equals(postponedFor)) {
+      log().notice("The shutdown waits: " + reason + ". SHUTDOWN " + override + " does not wait.");
     }
     postponedFor = reason;
-    return reason != null;
+    timer = env.timers().schedule(LOOK_AGAIN_MS, step);
   }
 
   private void begin() {
@@ -266,21 +285,51 @@ public final class ShutdownSequence {
               false, true, options.now(), options.force(), options.safe(), options.failover());
     }
     deadlineMs = env.clock().monotonicMs() + owner.patienceMs();
-    if (owner.runsScript() && !options.noSave()) {
-      owner.startWaiting();
-      log().notice("Waiting for a script to end before shutting down.");
-      awaitScript();
-    } else {
+    if (!beginsToAwaitScript()) {
       lookForSuccessor();
     }
   }
 
+  private boolean beginsToAwaitScript() {
+    if (!owner.runsScript() || options.noSave()) {
+      return false;
+    }
+    owner.startWaiting();
+    log().notice("Waiting for a script to end before shutting down.");
+    awaitScript();
+    return true;
+  }
+
   private void awaitScript() {
-    if (owner.runsScript()) {
-      owner.stopScript(isOutOfTime());
+    if (!owner.runsScript()) {
+      if (postponedFor != null) { // The replicas still need time for the script's writes.
+        postponedFor = null;
+        deadlineMs = env.clock().monotonicMs() + owner.patienceMs();
+      }
+      lookForSuccessor();
+    } else if (options.noSave()) {
+      exit();
+    } else if (owner.stopScript() || !isOutOfTime()) {
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::awaitScript);
     } else {
-      lookForSuccessor();
+      discardScript();
+    }
+  }
+
+  /** Exits in the middle of a script, without a save, if all earlier writes outlast that. */
+  private void discardScript() {
+    boolean needsSave = options.save() || (owner.hasSavePoints() && !owner.hasCompleteAof());
+    String reason =
+        needsSave && !options.force()
+            ? "the data cannot be saved until a script ends"
+            : objection();
+    if (reason == null) {
+      exit();
+    } else if (signalled != null) {
+      postpone(reason, "NOSAVE", this::awaitScript);
+    } else {
+      log().warning("Can't exit: " + reason + ".");
+      fail();
     }
   }
 
@@ -349,6 +398,12 @@ public final class ShutdownSequence {
       owner.departure().admitClients();
       return;
     }
+    if (!beginsToAwaitScript()) {
+      exit();
+    }
+  }
+
+  private void exit() {
     if (options.safe() && !options.force() && owner.departure().ownsSlots()) {
       log().warning("Refusing a safe shutdown: this primary still owns slots. Fail over first.");
       fail();
@@ -364,7 +419,11 @@ public final class ShutdownSequence {
       fail();
       return;
     }
-    if ((owner.hasSavePoints() && !options.noSave()) || options.save()) {
+    if (owner.runsScript()) {
+      log()
+          .warning(
+              "A script is still running. Its writes and those of its transaction are discarded.");
+    } else if ((owner.hasSavePoints() && !options.noSave()) || options.save()) {
       log().notice("Saving the final RDB snapshot before exiting.");
       if (!owner.saveFinally()) {
         if (!options.force()) {

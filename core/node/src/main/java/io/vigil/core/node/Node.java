@@ -430,7 +430,7 @@ public final class Node {
     sessions.exclusive().onBusy(loading::stopHoldingClients);
     loading.onGrown(sessions.awaitingData()::releaseAll);
     loading.onStep(nanos -> observed.steps.add(StepTimes.Kind.LOAD, nanos));
-    effects.onFlushOfEverything(persistence::flushed);
+    effects.persistence(persistence);
   }
 
   private void bindReplication(Aftermath aftermath) {

@@ -40,16 +40,6 @@ class ShutdownSequenceTest {
             }
 
             @Override
-            public boolean runsScript() {
-              return false;
-            }
-
-            @Override
-            public void stopScript(boolean timeIsUp) {
-              throw new IllegalStateException("there are no scripts");
-            }
-
-            @Override
             public long patienceMs() {
               return 10_000;
             }

@@ -317,7 +317,7 @@ class ScriptTest {
     busy.send("EVAL", script, "0");
     assertThat(busy.takeText()).isEmpty();
     new ShutdownSequence(node.world().env(node.disk()), node.node().shutdownOwner(null, () -> {}))
-        .request(new ShutdownSequence.Options(false, false, false, false), null);
+        .signal(new ShutdownSequence.Options(false, false, false, false), null);
     assertThat(node.world().exitStatus()).isEqualTo(-1);
     return busy;
   }
@@ -352,21 +352,60 @@ class ScriptTest {
     assertThat(inTheFile("a")).isEqualTo("$1\r\n2\r\n");
   }
 
+  /** Each step gives an endless script only a few turns. */
+  private void passShutdownTimeout() {
+    for (int step = 0; step < 30; step++) {
+      node.world().passMs(1_000);
+      node.world().runTurns();
+    }
+  }
+
   @Test
-  void aShutdownKeepsWhatAnEndlessScriptHasWritten() {
-    shutDownDuring("redis.call('SET', 'a', 1); while true do end");
-    // Each step lets the script have its turn and no more: it would go on for ever.
-    for (int waitedMs = 0; waitedMs < 9_900; waitedMs += 50) {
-      node.world().passMs(50);
-      node.world().runTurns();
-    }
-    assertThat(node.world().exitStatus()).isEqualTo(-1);
-    for (int waitedMs = 0; waitedMs < 400; waitedMs += 50) {
-      node.world().passMs(50);
-      node.world().runTurns();
-    }
+  void aShutdownThatMustSaveWaitsForAScriptBeyondItsTimeout() {
+    shutDownDuring("redis.call('SET', 'a', 1); for i = 1, 5e7 do end; redis.call('INCR', 'a')");
+    passShutdownTimeout();
+    assertThat(node.world().logged()).anyMatch(line -> line.contains("until a script ends"));
+    node.world().mostTurns(Integer.MAX_VALUE);
+    node.world().advanceMs(100);
     assertThat(node.world().exitStatus()).isZero();
+    assertThat(inTheFile("a")).isEqualTo("$1\r\n2\r\n");
+  }
+
+  @Test
+  void aFlushIsSavedOnlyWithTheRestOfItsScript() {
+    node.configure("save", "3600 1");
+    node.text("EVAL", "redis.call('FLUSHALL') redis.call('SET', 'a', 1)", "0");
     assertThat(inTheFile("a")).isEqualTo("$1\r\n1\r\n");
+    shutDownDuring("redis.call('FLUSHALL') while true do end");
+    assertThat(inTheFile("a")).isEqualTo("$1\r\n1\r\n");
+  }
+
+  @Test
+  void aLimitThatEndsAScriptReportsTheWritesThatRemain() {
+    node.configure("vigil-script-memory", "1mb");
+    String large = "return #string.rep('x', 2e7)";
+    String write = "redis.call('INCR', 'a') ";
+    assertThat(node.text("EVAL", large, "0")).contains("not enough memory").doesNotContain("kept");
+    assertThat(node.text("EVAL", write + "error('own')", "0")).doesNotContain("kept");
+    assertThat(node.text("EVAL", write + large, "0"))
+        .contains("not enough memory", "writes were kept");
+    assertThat(node.world().logged())
+        .filteredOn(line -> line.contains("writes were kept"))
+        .hasSize(1);
+  }
+
+  @Test
+  void aSentinelCannotKillAScriptWhoseTransactionHasWritten() {
+    node.world().mostTurns(2);
+    TestClient sentinel = node.connect();
+    node.node().sessions().byId(2).markSentinel();
+    TestClient busy = node.connect();
+    busy.send("MULTI");
+    busy.send("INCR", "a");
+    busy.send("EVAL", "while true do end", "0");
+    busy.send("EXEC");
+    assertThat(sentinel.raw("SCRIPT", "KILL")).startsWith("-UNKILLABLE");
+    assertThat(node.text("SCRIPT", "KILL")).isEqualTo("+OK\r\n");
   }
 
   @Test

@@ -364,27 +364,30 @@ public class Invocation extends CommandContext {
   }
 
   /**
-   * A bug, not a user's mistake. As long as nothing was changed only the client that met it
-   * suffers; once something was, the node stops rather than go on with data that differ from its
-   * replicas'. The primary's stream is obeyed or not used at all: its link ends, and who applies it
-   * asks for everything anew.
+   * Handles a bug. If no data can have changed, only the client is closed. A replication link is
+   * closed in any case, and its receiver asks for all data again.
    */
   @Override
   protected void handlerFailed(Throwable failure) {
-    if (!origin().isLink() && (hasChanged() || origin().mustObey())) {
-      throw Invariant.broken(describe(failure));
-    }
+    stopIfHalfDone(failure);
     services.sessions().counters().unexpectedFailures++;
     services.log().warning(describe(failure) + "; closing the client");
     session.fail("unexpected failure");
   }
 
-  /** True when this command, or the unit it belongs to, has changed data. */
-  protected boolean hasChanged() {
+  /** Stops the node if {@code failure} may have left changes that its replicas and AOF lack. */
+  public final void stopIfHalfDone(Throwable failure) {
+    if (!origin().isLink() && (mayHaveChanged() || origin().mustObey())) {
+      throw Invariant.broken(describe(failure));
+    }
+  }
+
+  /** False only if neither this command nor its transaction or script can have changed data. */
+  protected boolean mayHaveChanged() {
     return false;
   }
 
-  private String describe(Throwable failure) {
+  protected final String describe(Throwable failure) {
     StringBuilder text = new StringBuilder("Unexpected failure of '");
     text.append(command().fullName()).append("': ").append(failure);
     for (StackTraceElement frame : failure.getStackTrace()) {

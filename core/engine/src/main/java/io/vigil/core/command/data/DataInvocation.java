@@ -3,6 +3,7 @@ package io.vigil.core.command.data;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.OutputBuffer;
@@ -24,6 +25,7 @@ import io.vigil.core.session.Transaction;
 import io.vigil.core.session.Watches;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandError;
+import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Denial;
 import io.vigil.core.spec.Dispatcher;
 import io.vigil.core.spec.Origin;
@@ -56,6 +58,7 @@ public final class DataInvocation extends Invocation {
   private static final CommandError BAD_TIMEOUT =
       new CommandError("ERR timeout is not a float or out of range");
 
+  private static final long WRITES = CommandFlag.WRITE.mask() | CommandFlag.MAY_REPLICATE.mask();
   private static final int SHARED_INTEGERS = 10_000;
 
   /** The objects around a copied element in a list or hash table. */
@@ -161,8 +164,7 @@ public final class DataInvocation extends Invocation {
 
   /**
    * Runs the command of a script in a session of the script's own. Whoever runs the script has
-   * judged it; no guard is asked. What the script changed before is whole and goes out whatever
-   * becomes of this command, so that it does not count as this command's changes.
+   * judged it; no guard is asked.
    *
    * @param caller the client whose script it is
    * @param recipients who is told of its effects
@@ -181,7 +183,20 @@ public final class DataInvocation extends Invocation {
     // In strong mode a write that is not replicated could be acknowledged and lost.
     this.recipients = keyspace.isLinearizable() ? Recipients.ALL : recipients;
     dispatcher.beginBurst(); // The time of the script's own code is not this command's.
-    return dispatcher.call(this);
+    return callInUnit();
+  }
+
+  /**
+   * Runs one command of a transaction or script. A failure that the dispatcher lets out has
+   * interrupted a change or its propagation, so the enclosing command must not handle it as its
+   * own.
+   */
+  private long callInUnit() {
+    try {
+      return dispatcher.call(this);
+    } catch (RuntimeException | OutOfMemoryError failure) {
+      throw Invariant.broken(describe(failure));
+    }
   }
 
   /** Counts the call of a script that was refused. */
@@ -844,7 +859,7 @@ public final class DataInvocation extends Invocation {
       begin(session, queued.arguments(), origin);
       become(queued.arguments(), queued.command());
       if (isStillAllowed()) {
-        dispatcher.call(this);
+        callInUnit();
         unitChanges += dirty;
       }
       whole = longCommands == null || !longCommands.isActive();
@@ -855,8 +870,8 @@ public final class DataInvocation extends Invocation {
     begin(session, words, origin);
     become(words, command);
     if (whole) {
-      unitChanges = 0;
       sink.endUnit();
+      unitChanges = 0;
     }
     return whole;
   }
@@ -890,9 +905,17 @@ public final class DataInvocation extends Invocation {
     return denial == null;
   }
 
+  /** A write counts from its start, because it reports a change only after making it. */
   @Override
-  protected boolean hasChanged() {
-    return dirty + unitChanges > 0 && sink.isHeard();
+  protected boolean mayHaveChanged() {
+    boolean writes =
+        !spec().has(CommandFlag.RUNS_SCRIPT) && (spec().flagsOf(arguments()) & WRITES) != 0;
+    return (writes && sink.isHeard()) || hasUnitChanged();
+  }
+
+  /** True if the running command, transaction or script has reported a change of the real data. */
+  public boolean hasUnitChanged() {
+    return (dirty + unitChanges > 0 || sink.hasUnitEffects()) && sink.isHeard();
   }
 
   /** Changes made so far by this command. */

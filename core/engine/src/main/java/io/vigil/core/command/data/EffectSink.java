@@ -54,6 +54,11 @@ public interface EffectSink extends Watches.Keys {
   /** The unit ends. */
   void endUnit();
 
+  /** True if the open unit has effects that wait for its end. */
+  default boolean hasUnitEffects() {
+    return false;
+  }
+
   /**
    * Whether anybody knows of the changes: replicas, files, clients. Where nobody does, a command
    * may fail in the middle of them.

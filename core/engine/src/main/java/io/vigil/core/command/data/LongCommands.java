@@ -46,8 +46,21 @@ public final class LongCommands {
       return false;
     }
 
+    /** True once all of its changes are made, and only its reply is left. */
+    default boolean isWhole() {
+      return false;
+    }
+
     /** Gives up after a failure that should not happen. */
     void abandon();
+
+    /** Gives up, unless that would propagate a part of its changes: then the node stops. */
+    default void fail(DataInvocation in, Throwable failure) {
+      if (!isWhole()) {
+        in.stopIfHalfDone(failure);
+      }
+      abandon();
+    }
   }
 
   /** What the node does around the turns of a command. */
@@ -182,12 +195,11 @@ public final class LongCommands {
     }
   }
 
-  /** Work that fails is given up before the failure is judged: what it changed is whole. */
   private boolean step(Work work) {
     try {
       return work.step(call);
     } catch (RuntimeException | OutOfMemoryError failure) {
-      work.abandon();
+      work.fail(call, failure);
       throw failure;
     }
   }

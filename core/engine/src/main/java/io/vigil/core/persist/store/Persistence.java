@@ -492,13 +492,25 @@ public final class Persistence {
    * @return true if the file holds the empty data set
    */
   public boolean flushed() {
+    discardFlushedSnapshot();
+    return saveAfterFlush();
+  }
+
+  /** The first step of {@link #flushed}. */
+  public void discardFlushedSnapshot() {
     cancel();
     changesAtStart = 0;
     boolean saves = !settings.savePoints.get().isEmpty();
     // One that is about to put its file in place cannot be cancelled, and would bring them back.
     outdated = saves && run != null && purpose == Purpose.DATA_FILE;
-    if (settings.vigilGroup.isSet()) {
-      scheduled |= saves; // A group's node restarts from its AOF.
+  }
+
+  /** The second step of {@link #flushed}; true if it has saved. */
+  public boolean saveAfterFlush() {
+    boolean saves = !settings.savePoints.get().isEmpty();
+    // A group's node restarts from its AOF, and a long script still holds saves back as it ends.
+    if (settings.vigilGroup.isSet() || held) {
+      scheduled |= saves;
       return false;
     }
     return saves && save();
