@@ -5,7 +5,10 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.vigil.core.env.FileContent;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -51,11 +54,14 @@ final class ConfigFiles {
     DirectorySync.sync(file.getParent());
   }
 
-  static void replacePrivate(Path path, Path temporary, byte[] content) throws IOException {
+  static void replacePrivate(Path path, Path temporary, FileContent content) throws IOException {
     Files.deleteIfExists(temporary);
     try (FileChannel channel =
         isUnix(path) ? createPrivate(temporary) : FileChannel.open(temporary, CREATE_NEW, WRITE)) {
-      writeAndSync(channel, 0, content);
+      OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
+      content.writeTo(out::write);
+      out.flush();
+      channel.force(true);
     }
     Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
     DirectorySync.sync(path.toAbsolutePath().getParent());

@@ -1,6 +1,7 @@
 package io.vigil.transport;
 
 import io.vigil.core.env.Disk;
+import io.vigil.core.env.FileContent;
 import io.vigil.core.env.FileKeeper;
 import io.vigil.core.env.FileStatus;
 import io.vigil.core.env.Host;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -121,12 +121,12 @@ public final class SystemDisk implements Disk, Closeable {
   }
 
   /** {@code content} is what the file has after the change, or null if it is gone. */
-  private void change(String path, byte[] content, FileJob job) throws IOException {
+  private void change(String path, FileContent content, FileJob job) throws IOException {
     keeper.record(
         path,
         () -> {
           job.run();
-          return content == null ? null : new String(content, StandardCharsets.ISO_8859_1);
+          return content;
         });
   }
 
@@ -149,7 +149,7 @@ public final class SystemDisk implements Disk, Closeable {
 
   @Override
   public void replace(String path, String temporary, byte[] content) throws IOException {
-    change(path, content, () -> replaceUnrecorded(path, temporary, content));
+    change(path, FileContent.of(content), () -> replaceUnrecorded(path, temporary, content));
   }
 
   void replaceUnrecorded(String path, String temporary, byte[] content) throws IOException {
@@ -167,6 +167,12 @@ public final class SystemDisk implements Disk, Closeable {
 
   @Override
   public void replacePrivate(String path, String temporary, byte[] content) throws IOException {
+    replacePrivate(path, temporary, FileContent.of(content));
+  }
+
+  @Override
+  public void replacePrivate(String path, String temporary, FileContent content)
+      throws IOException {
     try {
       change(path, content, () -> ConfigFiles.replacePrivate(path(path), path(temporary), content));
     } catch (IOException e) {
@@ -176,12 +182,13 @@ public final class SystemDisk implements Disk, Closeable {
 
   @Override
   public String readText(String path) throws IOException {
+    return keeper.read(path);
+  }
+
+  String readUnrecorded(String path) throws IOException {
     FileChannel held = locked.get(path(path));
-    return keeper.read(
-        path,
-        () ->
-            InPlaceJournal.recover(
-                held != null ? ConfigFiles.read(held) : Disk.super.readText(path)));
+    return InPlaceJournal.recover(
+        held != null ? ConfigFiles.read(held) : Disk.super.readText(path));
   }
 
   @Override

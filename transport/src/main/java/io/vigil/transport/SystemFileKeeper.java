@@ -1,15 +1,20 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Latin1;
+import io.vigil.core.env.FileContent;
 import io.vigil.core.env.FileKeeper;
 import io.vigil.core.env.FileStatus;
 import io.vigil.core.env.Offload.FileJob;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +28,8 @@ import java.util.function.Function;
 final class SystemFileKeeper implements FileKeeper {
   /** Nodes that share a directory would otherwise overwrite each other's file forever. */
   private static final int MAX_REVERTS = 3;
+
+  private static final int LARGE_BYTES = 128 * 1024;
 
   private static final String GONE = "deleted or moved";
 
@@ -38,7 +45,7 @@ final class SystemFileKeeper implements FileKeeper {
     /** Null while the file should not exist, or its state is in doubt. */
     FileStatus status;
 
-    String content;
+    FileContent content;
     Runnable onLoss;
     Set<PosixFilePermission> mode;
     boolean suspected;
@@ -51,7 +58,7 @@ final class SystemFileKeeper implements FileKeeper {
 
   /** An operation on a file. It returns the content that the file then has, or null. */
   interface Access {
-    String run() throws IOException;
+    FileContent run() throws IOException;
   }
 
   SystemFileKeeper(SystemDisk disk) {
@@ -73,7 +80,7 @@ final class SystemFileKeeper implements FileKeeper {
   }
 
   /** Runs one of the node's own operations. */
-  String record(String name, Access access) throws IOException {
+  FileContent record(String name, Access access) throws IOException {
     Path path = disk.path(name);
     Kept file =
         protection.apply(name) == Protection.NONE
@@ -95,8 +102,30 @@ final class SystemFileKeeper implements FileKeeper {
   }
 
   /** Only the first read counts, since a later one could adopt a foreign change. */
-  String read(String name, Access access) throws IOException {
-    return files.containsKey(disk.path(name)) ? access.run() : record(name, access);
+  String read(String name) throws IOException {
+    if (files.containsKey(disk.path(name))) {
+      return disk.readUnrecorded(name);
+    }
+    return textOf(record(name, () -> FileContent.of(Latin1.bytes(disk.readUnrecorded(name)))));
+  }
+
+  private static String textOf(FileContent content) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    content.writeTo(bytes::write);
+    return bytes.toString(StandardCharsets.ISO_8859_1);
+  }
+
+  /** True for a file that is compared and written in pieces, since a copy may not fit in memory. */
+  private boolean isLarge(Kept file) {
+    return file.status.size() > LARGE_BYTES && protection.apply(file.name) == Protection.EXACT;
+  }
+
+  private boolean hasContent(Kept file) throws IOException {
+    try (InputStream in = Files.newInputStream(disk.path(file.name))) {
+      boolean[] same = {true};
+      file.content.writeTo(piece -> same[0] &= Arrays.equals(piece, in.readNBytes(piece.length)));
+      return same[0] && in.read() < 0;
+    }
   }
 
   private static Set<PosixFilePermission> modeOf(Path path, String fallback) {
@@ -164,14 +193,24 @@ final class SystemFileKeeper implements FileKeeper {
       boolean same = now.identity().equals(file.status.identity());
       return !same ? "replaced" : now.size() < file.status.size() ? "truncated" : null;
     }
-    String found;
+    boolean intact;
+    boolean truncated;
     try {
-      found = now.size() > file.content.length() ? null : disk.readText(file.name);
+      if (isLarge(file)) {
+        intact = hasContent(file);
+        truncated =
+            now.identity().equals(file.status.identity()) && now.size() < file.status.size();
+      } else {
+        String content = textOf(file.content);
+        String found = now.size() > content.length() ? null : disk.readText(file.name);
+        intact = content.equals(found);
+        truncated = found != null && content.startsWith(found) && !found.endsWith("\n");
+      }
     } catch (IOException unreadable) {
       return null; // Perhaps for lack of descriptors. The next call tries again.
     }
-    if (!file.content.equals(found)) {
-      if (found != null && file.content.startsWith(found) && !found.endsWith("\n")) {
+    if (!intact) {
+      if (truncated) {
         return "truncated";
       }
       if (protection.apply(file.name) == Protection.EXACT && file.reverts < MAX_REVERTS) {
@@ -189,12 +228,12 @@ final class SystemFileKeeper implements FileKeeper {
       owners.add(file.onLoss);
       return;
     }
-    byte[] content = file.content.getBytes(StandardCharsets.ISO_8859_1);
+
     String temporary = file.name + ".tmp";
-    if (Files.exists(path) || Files.isSymbolicLink(path)) {
-      disk.replaceUnrecorded(file.name, temporary, content);
+    if (!isLarge(file) && (Files.exists(path) || Files.isSymbolicLink(path))) {
+      disk.replaceUnrecorded(file.name, temporary, Latin1.bytes(textOf(file.content)));
     } else {
-      ConfigFiles.replacePrivate(path, disk.path(temporary), content);
+      ConfigFiles.replacePrivate(path, disk.path(temporary), file.content);
     }
     file.status = disk.status(file.name);
     file.suspected = false;

@@ -48,9 +48,13 @@ public interface Disk {
    * @param temporary a name in the same directory that nobody else uses
    */
   default void replace(String path, String temporary, byte[] content) throws IOException {
+    renameOver(path, temporary, FileContent.of(content));
+  }
+
+  private void renameOver(String path, String temporary, FileContent content) throws IOException {
     try {
       try (DiskFile file = create(temporary)) {
-        file.write(content, 0, content.length);
+        content.writeTo(piece -> file.write(piece, 0, piece.length));
         file.sync();
       }
       rename(temporary, path);
@@ -69,6 +73,12 @@ public interface Disk {
   /** As {@link #replace}, for a file that only its owner may read. */
   default void replacePrivate(String path, String temporary, byte[] content) throws IOException {
     replace(path, temporary, content);
+  }
+
+  /** The same for a file that may be large. */
+  default void replacePrivate(String path, String temporary, FileContent content)
+      throws IOException {
+    renameOver(path, temporary, content);
   }
 
   /** Reads a file that {@link #replace} may have written, one character per byte. */

@@ -424,6 +424,14 @@ public final class SharedState implements SharedStore {
   }
 
   @Override
+  public SharedRecord deduplicate(SharedRecord record) {
+    String held = entries.get(record.name());
+    return held != null && held.equals(record.value())
+        ? new SharedRecord(record.name(), held)
+        : record;
+  }
+
+  @Override
   public void dropped() {
     if (relayRecords != null) {
       relayRecords.clear();

@@ -144,7 +144,7 @@ public final class DataSet {
       }
       SharedRecord record = shared == null ? null : SharedRecord.ofField(name, text);
       if (record != null) {
-        records.add(record);
+        records.add(shared.deduplicate(record));
       }
     }
 

@@ -10,4 +10,11 @@ public interface SharedStore {
 
   /** The dataset has been dropped, to be loaded again. */
   void dropped();
+
+  /**
+   * An equal record that shares this node's copy of the value, so that a load does not double it.
+   */
+  default SharedRecord deduplicate(SharedRecord record) {
+    return record;
+  }
 }

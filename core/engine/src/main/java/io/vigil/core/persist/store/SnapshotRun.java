@@ -11,6 +11,7 @@ import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -45,6 +46,7 @@ public final class SnapshotRun {
   private final ImageEncoder encoder;
   private final String lane;
   private final ArrayDeque<ImageBuffer> free = new ArrayDeque<>();
+  private final ArrayDeque<HeadPart> head = new ArrayDeque<>();
   private final LongConsumer stepTimes;
   private final Pace pace = new Pace(LEAST_STEP_BYTES, STEP_BYTES);
   private final long keyDelayMicros;
@@ -102,16 +104,37 @@ public final class SnapshotRun {
     for (int i = 0; i < IMAGES; i++) {
       free.add(new ImageBuffer(STEP_BYTES));
     }
-    List<byte[]> libraries = source.libraries();
+    head.add(new HeadPart(0, () -> writer.begin(Map.of())));
+    facts.forEach(
+        (name, value) ->
+            head.add(new HeadPart(name.length() + value.length(), () -> writer.aux(name, value))));
+    for (byte[] library : source.libraries()) {
+      head.add(new HeadPart(library.length, () -> writer.library(library)));
+    }
+    submitHead();
+    scheduleStep();
+  }
+
+  /** An auxiliary field or library, which precede the keys. */
+  private record HeadPart(int bytes, Job write) {}
+
+  /** Writes one step of the head. A socket's target holds all output of a job in memory. */
+  private void submitHead() {
+    List<Job> writes = new ArrayList<>();
+    long bytes = 0;
+    while (bytes < STEP_BYTES && !head.isEmpty()) {
+      HeadPart part = head.remove();
+      bytes += part.bytes;
+      writes.add(part.write);
+    }
     submit(
         () -> {
-          writer.begin(facts);
-          for (byte[] library : libraries) {
-            writer.library(library);
+          for (Job write : writes) {
+            write.run();
           }
+          writer.flush();
         },
         null);
-    scheduleStep();
   }
 
   /**
@@ -222,6 +245,12 @@ public final class SnapshotRun {
   private void step() {
     stepScheduled = false;
     if (over || cancelled || failure != null || waiting || finishing) {
+      return;
+    }
+    if (!head.isEmpty()) {
+      if (jobs == 0) {
+        submitHead();
+      }
       return;
     }
     if (sourceEmpty) {

@@ -5,11 +5,16 @@ import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
+import io.vigil.core.env.FileContent;
 import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.rdb.RdbException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -30,6 +35,9 @@ public record StateFile(Disk disk, Settings settings) {
   private static final String RECORD = "record ";
   private static final String LIBRARY = "library ";
 
+  /** Bytes that are encoded or read at a time. A multiple of three needs no padding in Base64. */
+  private static final int PIECE_BYTES = 3 * 8192;
+
   public String path() {
     return settings.dbFilename.get() + ".state";
   }
@@ -40,18 +48,35 @@ public record StateFile(Disk disk, Settings settings) {
 
   /** The job that replaces the file with this content. */
   public FileJob writing(String group, List<SharedRecord> records, List<byte[]> libraries) {
-    StringBuilder body = new StringBuilder(group).append('\n');
-    Base64.Encoder encoder = Base64.getEncoder();
-    for (SharedRecord record : records) {
-      body.append(RECORD).append(encoder.encodeToString(Latin1.bytes(record.text()))).append('\n');
-    }
-    for (byte[] source : libraries) {
-      body.append(LIBRARY).append(encoder.encodeToString(source)).append('\n');
-    }
+    FileContent body =
+        out -> {
+          out.write(Latin1.bytes(group + "\n"));
+          for (SharedRecord record : records) {
+            writeLine(out, RECORD, Latin1.bytes(record.text()));
+          }
+          for (byte[] source : libraries) {
+            writeLine(out, LIBRARY, source);
+          }
+        };
+    FileContent whole =
+        out -> {
+          CRC32C crc = new CRC32C();
+          body.writeTo(crc::update);
+          out.write(Latin1.bytes(Long.toHexString(crc.getValue()) + "\n"));
+          body.writeTo(out);
+        };
     String path = path();
-    return () ->
-        disk.replacePrivate(
-            path, path + ".tmp", Latin1.bytes(checksum(body.toString()) + "\n" + body));
+    return () -> disk.replacePrivate(path, path + ".tmp", whole);
+  }
+
+  private static void writeLine(FileContent.Sink out, String kind, byte[] content)
+      throws IOException {
+    out.write(Latin1.bytes(kind));
+    for (int from = 0; from < content.length; from += PIECE_BYTES) {
+      int to = Math.min(content.length, from + PIECE_BYTES);
+      out.write(Base64.getEncoder().encode(Arrays.copyOfRange(content, from, to)));
+    }
+    out.write(new byte[] {'\n'});
   }
 
   /**
@@ -76,12 +101,10 @@ public record StateFile(Disk disk, Settings settings) {
 
   /** Returns the group id. */
   public String readInto(DataSet.Loading data) throws IOException, RdbException {
-    String[] parts = disk.readText(path()).split("\n", 2);
-    if (parts.length < 2 || !parts[0].equals(checksum(parts[1]))) {
-      throw new IOException("it is damaged");
-    }
-    List<String> lines = parts[1].lines().toList();
-    for (String line : lines.subList(1, lines.size())) {
+    Deque<String> lines = readLines();
+    String group = lines.remove();
+    while (!lines.isEmpty()) {
+      String line = lines.remove();
       byte[] content = Base64.getDecoder().decode(line.substring(line.indexOf(' ') + 1));
       if (line.startsWith(LIBRARY)) {
         data.library(content);
@@ -90,7 +113,41 @@ public record StateFile(Disk disk, Settings settings) {
         data.aux(record.field(), record.value());
       }
     }
-    return lines.getFirst();
+    return group;
+  }
+
+  /**
+   * The lines after the checksum, which they match. They are the only copy of the file in memory.
+   */
+  private Deque<String> readLines() throws IOException {
+    Deque<String> lines = new ArrayDeque<>();
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    byte[] piece = new byte[PIECE_BYTES];
+    try (DiskFile file = disk.open(path())) {
+      int length;
+      while ((length = file.read(piece, 0, piece.length)) >= 0) {
+        int from = 0;
+        for (int at = 0; at < length; at++) {
+          if (piece[at] == '\n') {
+            line.write(piece, from, at - from);
+            lines.add(line.toString(StandardCharsets.ISO_8859_1));
+            line.reset();
+            from = at + 1;
+          }
+        }
+        line.write(piece, from, length - from);
+      }
+    }
+    String expected = lines.poll();
+    CRC32C crc = new CRC32C();
+    for (String each : lines) {
+      crc.update(Latin1.bytes(each));
+      crc.update('\n');
+    }
+    if (lines.isEmpty() || line.size() > 0 || !Long.toHexString(crc.getValue()).equals(expected)) {
+      throw new IOException("it is damaged");
+    }
+    return lines;
   }
 
   static String checksum(String body) {
