@@ -36,12 +36,21 @@ final class GuestLog implements Log {
   private volatile Role role = () -> 'C';
 
   /** A proxy's log; null for a node. */
-  private final System.Logger logger;
+  private final AsyncLogger logger;
 
   GuestLog(Blueprint blueprint) {
     this.port = blueprint.port();
     this.lines = blueprint.log();
-    this.logger = blueprint.proxy() == null ? null : System.getLogger(PROXY_LOGGER);
+    this.logger =
+        blueprint.proxy() == null
+            ? null
+            : new AsyncLogger(System.getLogger(PROXY_LOGGER), "vigil-log-" + port);
+  }
+
+  void close() {
+    if (logger != null) {
+      logger.close();
+    }
   }
 
   /** Reports a call or setting that does nothing. Released programs rule out an exception. */

@@ -154,6 +154,7 @@ final class Life {
       transport = null;
       log.role(NO_ROLE);
       announceEnd();
+      log.close();
     }
   }
 

@@ -165,7 +165,10 @@ public final class VigilProxy implements AutoCloseable {
       return this;
     }
 
-    /** Sets how long commands wait without a primary before they get MASTERDOWN; default 5 s. */
+    /**
+     * Sets how long any command waits without a primary. By default, new commands get MASTERDOWN
+     * after 5 s, while sent commands, blocked workers and subscribers wait for five minutes.
+     */
     public Builder clientTimeout(Duration timeout) {
       if (timeout.compareTo(Duration.ofMillis(100)) < 0
           || timeout.compareTo(Duration.ofHours(1)) > 0) {

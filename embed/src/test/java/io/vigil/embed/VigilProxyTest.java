@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.service.ServedProxy;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,9 +122,72 @@ class VigilProxyTest {
           }
         }
       }
+      proxy.supervisor.stop(Life::drain); // Flushes the log.
       assertThat(logged.text())
           .contains("SEVERE Restarting the failed proxy", "INFO Forwarding to the primary");
     }
+  }
+
+  @Test
+  void aBlockedLogDoesNotStallIt() {
+    int port = freePort();
+    Logger logger = Logger.getLogger(GuestLog.PROXY_LOGGER);
+    CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+    try (VigilProxy proxy =
+        VigilProxy.builder("127.0.0.1:" + port).clientTimeout(PATIENCE).start()) {
+      logger.setFilter(_ -> unblocked.join());
+      try (var _ = groupOfOne(port).start();
+          Jedis client = client(proxy)) {
+        assertThat(client.incr("n")).isOne();
+      } finally {
+        logger.setFilter(null);
+        unblocked.complete(true);
+      }
+    }
+  }
+
+  /** An application that moves its node's name, and passes a value larger than direct memory. */
+  static final class WithoutLauncher {
+    static void main() throws Exception {
+      Security.setProperty("networkaddress.cache.ttl", "-1");
+      Path hosts = Path.of(System.getProperty("jdk.net.hosts.file"));
+      Files.writeString(hosts, "::1 db1");
+      InetAddress cached = InetAddress.getByName("db1");
+      try (VigilServer server = groupOfOne(freePort()).start();
+          VigilProxy proxy = VigilProxy.start("db1:" + server.port())) {
+        Files.writeString(hosts, "127.0.0.1 db1");
+        proxy.awaitPrimaries(PATIENCE);
+        try (Jedis client = client(proxy)) {
+          client.set("large", "x".repeat(12 << 20));
+          assertThat(client.get("large").length()).isEqualTo(12 << 20);
+        }
+      }
+      assertThat(InetAddress.getByName("db1")).isEqualTo(cached);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void itNeedsNoFlagsForNamesOrDirectMemory(@TempDir Path folder) throws Exception {
+    run(
+        "-Xmx1g",
+        "-XX:MaxDirectMemorySize=8m",
+        "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
+        WithoutLauncher.class.getName());
+  }
+
+  /** Returns the output of a JVM, which must succeed. */
+  private static String run(String... arguments) throws Exception {
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/java",
+            "-cp",
+            System.getProperty("java.class.path"));
+    builder.command().addAll(List.of(arguments));
+    Process application = builder.redirectErrorStream(true).start();
+    String output = new String(application.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(application.waitFor()).as(output).isZero();
+    return output;
   }
 
   /** An application that fills its heap for a while. */
@@ -160,20 +227,8 @@ class VigilProxyTest {
   @Tag("extended")
   void itRecoversAfterTheApplicationHasFilledTheHeap() throws Exception {
     try (VigilServer server = groupOfOne(freePort()).start()) {
-      Process application =
-          new ProcessBuilder(
-                  System.getProperty("java.home") + "/bin/java",
-                  "-Xmx24m",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  FullHeap.class.getName(),
-                  server.address())
-              .redirectErrorStream(true)
-              .start();
-      assertThat(application.getInputStream().readAllBytes())
-          .asString()
+      assertThat(run("-Xmx24m", FullHeap.class.getName(), server.address()))
           .contains("Restarting the failed proxy", "OutOfMemoryError", "count 1");
-      assertThat(application.waitFor()).isZero();
     }
   }
 
