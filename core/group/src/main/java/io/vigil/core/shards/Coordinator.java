@@ -17,6 +17,8 @@ final class Coordinator {
   /** For so long a change of the shared state waits for a shard that seems to work. */
   private static final long COPY_TIMEOUT_MS = 2_000;
 
+  private static final long NOT_REQUESTED = Long.MAX_VALUE;
+
   final Leadership leadership;
   final Admission admission;
   final Succession succession;
@@ -42,6 +44,9 @@ final class Coordinator {
   private final List<Waiting> waiting = new ArrayList<>();
   private CopiedState uncommitted;
 
+  /** The offset whose commit proves that this node still led after the last step and report. */
+  private long confirmation = NOT_REQUESTED;
+
   private record Waiting(Deferred reply, long serial, long untilMs) {}
 
   Coordinator(Shards node, Leadership leadership) {
@@ -62,8 +67,7 @@ final class Coordinator {
       node.directory.offer(map);
       match(map);
       refreshState();
-      // Without the lease, another primary may have changed this group's own ledger.
-      if (leadership.holdsLease(node.nowMs())) {
+      if (confirmLeadership()) {
         rollback.step();
         links.values().forEach(ShardLink::step);
         if (!learnFromReports(map)) {
@@ -76,6 +80,26 @@ final class Coordinator {
       links.clear(); // Only this group's own can be left.
     }
     waiting.removeIf(this::answer);
+  }
+
+  /**
+   * True if no other primary had changed this group's ledger when the latest report came. A lease
+   * has expired by the time that a slow commit grants it, so each commit also allows one step.
+   */
+  private boolean confirmLeadership() {
+    if (leadership.holdsLease(node.nowMs()) || leadership.committedOffset() >= confirmation) {
+      confirmation = NOT_REQUESTED;
+      return true;
+    }
+    if (confirmation == NOT_REQUESTED) {
+      confirmation = leadership.confirmation(node.log.offset());
+    }
+    return false;
+  }
+
+  /** A report may show the work of a later primary, which no earlier confirmation rules out. */
+  void reportArrived() {
+    confirmation = NOT_REQUESTED;
   }
 
   private void match(ShardMap map) {

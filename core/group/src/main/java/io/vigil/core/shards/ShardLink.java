@@ -48,6 +48,11 @@ final class ShardLink implements RespLink.Events {
   private Address dialed;
   private boolean awaiting;
   private boolean retries;
+
+  // Of the latest request: its time by the coordinator's clock, and whether it is a poll.
+  private long sentAt;
+  private boolean polls;
+
   private long sentMs = Long.MIN_VALUE / 2;
 
   ShardLink(Coordinator coordinator, Shards node, String id) {
@@ -73,11 +78,16 @@ final class ShardLink implements RespLink.Events {
   }
 
   Answer answer() {
-    return new Answer(report, askedAt, awaiting, has(coordinator.state));
+    return new Answer(report, askedAt, !takesOrder(), has(coordinator.state));
   }
 
   boolean isAwaiting() {
     return awaiting;
+  }
+
+  /** An order may follow a poll, which changes nothing. A slow shard always has one in flight. */
+  boolean takesOrder() {
+    return !awaiting || polls;
   }
 
   boolean has(CopiedState state) {
@@ -91,7 +101,7 @@ final class ShardLink implements RespLink.Events {
     }
     KnownShard known = node.directory.find(id);
     Address primary = known == null ? null : known.primary();
-    if (link != null && (!dialed.equals(primary) || (awaiting && link.isStale(LinkPolicy.RELAY)))) {
+    if (link != null && (!dialed.equals(primary) || isSilent())) {
       close();
       problem = "its primary has changed or does not reply";
     }
@@ -100,6 +110,13 @@ final class ShardLink implements RespLink.Events {
     } else if (!awaiting && isDue()) {
       ask(primary);
     }
+  }
+
+  /** The time by which this node was late with its request does not count against the shard. */
+  private boolean isSilent() {
+    return awaiting
+        && link.isStale(LinkPolicy.RELAY)
+        && link.isStale(LinkPolicy.RELAY, node.nowMs() - sentMs + POLL_MS);
   }
 
   private boolean lacksSizes() {
@@ -124,6 +141,7 @@ final class ShardLink implements RespLink.Events {
     CopiedState state = coordinator.state;
     if (link == null) {
       dialed = primary;
+      polls = false;
       awaiting = true;
       sentMs = node.nowMs();
       link = node.log.connect(primary, LinkPolicy.RELAY, this);
@@ -134,7 +152,7 @@ final class ShardLink implements RespLink.Events {
     }
   }
 
-  /** Only while it awaits nothing and has no problem. */
+  /** Only while it {@link #takesOrder} and has no problem. */
   void order(String verb, String subject, BitSet slots) {
     order(verb, subject + " " + SlotRanges.text(slots));
   }
@@ -155,13 +173,15 @@ final class ShardLink implements RespLink.Events {
 
   private void send(String verb, String rest, CopiedState sent) {
     long at = ++coordinator.clock;
+    sentAt = at;
+    polls = verb.equals("POLL");
     awaiting = true;
     sentMs = node.nowMs();
     link.send(reply -> replied(at, reply, sent), node.own.request(words(verb, rest)));
   }
 
   private void replied(long at, Reply reply, CopiedState sent) {
-    awaiting = false;
+    awaiting = at < sentAt;
     retries = true;
     node.soon(0);
     if (!(reply instanceof Reply.Bulk bulk)) {
@@ -190,6 +210,7 @@ final class ShardLink implements RespLink.Events {
       node.soon(0);
     }
     sizes = lacksSizes() ? next.sizes() : sizes;
+    coordinator.reportArrived();
     heardMs = node.nowMs();
     reportedMs = heardMs;
     report = next;

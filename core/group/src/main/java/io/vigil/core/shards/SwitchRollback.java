@@ -36,7 +36,7 @@ final class SwitchRollback {
       node.entries.note(NOTE, next.encode());
     } else if (decision instanceof RollBack(List<ShardState> shards, long delayMs)
         && node.nowMs() - sinceMs >= delayMs
-        && shards.stream().noneMatch(each -> coordinator.links.get(each.id()).isAwaiting())) {
+        && shards.stream().allMatch(each -> coordinator.links.get(each.id()).takesOrder())) {
       last = null;
       node.entries.note(NOTE, common.afterRollback().encode());
       shards.forEach(each -> order(each, common.name()));

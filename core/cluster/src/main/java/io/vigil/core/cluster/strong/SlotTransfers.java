@@ -28,6 +28,7 @@ import java.util.function.Predicate;
  * </pre>
  */
 public final class SlotTransfers implements MigrationPolicy {
+  private static final long MAX_INQUIRY_MS = 12_000;
 
   private final Env env;
   private final LedgerKeeper shard;
@@ -120,15 +121,20 @@ public final class SlotTransfers implements MigrationPolicy {
     private long askedMs = ClusterNode.NEVER;
     private int attempts;
 
+    /** For dialing, login and reply together. It grows, or an overloaded shard never meets it. */
+    private long timeoutMs = LinkPolicy.SLOT_OUTCOME.silenceMs();
+
     Inquiry(SlotLedger.Transfer transfer) {
       this.transfer = transfer;
     }
 
     void ask() {
       LinkPolicy policy = LinkPolicy.SLOT_OUTCOME;
-      if (env.clock().monotonicMs() - askedMs
-          < (link == null ? policy.redialMs() : policy.silenceMs())) {
+      if (env.clock().monotonicMs() - askedMs < (link == null ? policy.redialMs() : timeoutMs)) {
         return;
+      }
+      if (link != null) {
+        timeoutMs = Math.min(MAX_INQUIRY_MS, 2 * timeoutMs);
       }
       close();
       askedMs = env.clock().monotonicMs();
