@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A node that starts from a copy of data knows which other nodes belong to it. */
+/** A node that starts empty or from a copy knows which other nodes belong to it. */
 final class GroupLineageTest {
   private final Scenario scenario = new Scenario(1);
   private final OneLineGroup group = OneLineGroup.start(scenario, 3);
@@ -43,5 +43,31 @@ final class GroupLineageTest {
     assertThat(copy.call("SENTINEL", "SENTINELS", "mymaster"))
         .contains("10.0.8.2", "10.0.8.3")
         .doesNotContain(".sim");
+  }
+
+  @Test
+  void anEmptiedNodeThatWasForcedToLeadStopsWhenItsFormerGroupReturns() {
+    first.require("SET", "key", "old");
+    scenario.run(500);
+    group.nodes().forEach(SimMachine::kill);
+    first.wipe().start();
+    scenario.run(2_000);
+    first.require("CONSISTENCY", "ACCEPT-LOSS");
+    scenario.run(500);
+    first.require("SET", "key", "new");
+    group.others(first).forEach(SimMachine::start);
+    scenario.run(3_000);
+
+    assertThat(first.call("GET", "key")).startsWith("MASTERDOWN").contains("another group");
+  }
+
+  @Test
+  void anEmptiedNodeKeepsTheFileThatItReceivesAsItsAof() {
+    first.require("SET", "key", "value");
+    SimMachine emptied = group.others(first).getFirst().kill().wipe().start();
+    group.awaitWhole();
+
+    assertThat(emptied.node().keyspace().size()).isOne();
+    assertThat(emptied.info("aof_rewrites")).isEqualTo("0");
   }
 }

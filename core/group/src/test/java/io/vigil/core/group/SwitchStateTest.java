@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Generations;
 import io.vigil.core.consensus.View;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -91,5 +92,12 @@ class SwitchStateTest {
   void thePrimaryTakesBackASwitchThatCannotFinish(
       long runsMs, long impossibleMs, long forcedMs, boolean mayBegin, SwitchDriver.Step expected) {
     assertThat(SwitchDriver.Step.of(runsMs, impossibleMs, forcedMs, mayBegin)).isEqualTo(expected);
+  }
+
+  @Test
+  void anOrderToOverruleIsNotSupersededInAGroupWithoutSites() {
+    View view = new View("group", 5, 1, Nodes.VIEW.voters(), "");
+    var state = new SwitchState(view, null, false, "", id -> true);
+    assertThat(state.ofOverruling("west", view, false)).isEqualTo(SwitchState.Progress.WAITS);
   }
 }

@@ -70,4 +70,13 @@ class NodeRoleTest {
     tester.run("REPLICAOF", "NO", "ONE");
     assertThatThrownBy(link::attach).isInstanceOf(Invariant.class);
   }
+
+  @Test
+  void aManagerHasTheSamePrimaryDialedAgain() {
+    tester.world().runTurns();
+    int dials = tester.world().outgoing().size();
+    tester.node().role().follow(Cause.MANAGER_REPLICAOF, tester.node().role().primary());
+    tester.world().runTurns();
+    assertThat(tester.world().outgoing()).hasSize(dials + 1);
+  }
 }

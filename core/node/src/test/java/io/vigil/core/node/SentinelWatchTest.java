@@ -25,6 +25,7 @@ class SentinelWatchTest {
   private final List<Long> ordersMs = new ArrayList<>();
 
   private int accepted;
+  private String primaryFields = "";
 
   private SentinelNode sentinel() throws Refused {
     ConfigRegistry registry = new ConfigRegistry(new Settings(world));
@@ -76,10 +77,10 @@ class SentinelWatchTest {
     };
   }
 
-  private static String info(String address) {
+  private String info(String address) {
     String text = "role:master\r\n";
     if (address.equals(PRIMARY)) {
-      text += "slave0:ip=10.0.0.2,port=6379,state=online,offset=0,lag=0\r\n";
+      text += "slave0:ip=10.0.0.2,port=6379,state=online,offset=0,lag=0\r\n" + primaryFields;
     }
     return "$" + text.length() + "\r\n" + text + "\r\n";
   }
@@ -114,5 +115,15 @@ class SentinelWatchTest {
 
   private static void limit(TestClient client, int ms) {
     client.send("SENTINEL", "SET", "mymaster", "down-after-milliseconds", Integer.toString(ms));
+  }
+
+  @Test
+  void aPrimaryThatRepliesButIsBehindItsVotersIsDown() throws Refused {
+    TestClient client = connect(sentinel());
+    passMs(1_000);
+    assertThat(client.raw("SENTINEL", "MASTER", "mymaster")).doesNotContain("s_down");
+    primaryFields = "vigil_consensus_state:behind\r\n";
+    passMs(11_000);
+    assertThat(client.raw("SENTINEL", "MASTER", "mymaster")).contains("s_down");
   }
 }

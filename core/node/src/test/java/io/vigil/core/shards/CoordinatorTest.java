@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Generations;
 import io.vigil.core.node.MemoryDisk;
 import io.vigil.core.node.TestClient;
+import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.NodeReport;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -203,5 +205,18 @@ class CoordinatorTest {
         .doesNotContain("vigil_shards_state");
     assertThat(old.receive("TOTALS").asText()).isEmpty();
     assertThat(old.announced().slots()).isEqualTo("0-8191");
+  }
+
+  @Test
+  void aWatcherHearsOfAHandOverWithoutAsking() {
+    List<ShardNode> pair = net.startPair("a", "", "");
+    ShardNode old = pair.getFirst().leading(second);
+    net.run(600);
+    TestClient watcher = pair.getLast().tester.connect();
+    watcher.send("AUTH", Greeting.USER, NodeReport.REQUEST);
+    watcher.takeText();
+    old.call("FAILOVER");
+    pair.getLast().elected();
+    assertThat(watcher.takeText()).as("the new primary's map").contains(old.map().encode());
   }
 }
