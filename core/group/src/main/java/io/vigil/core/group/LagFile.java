@@ -3,6 +3,7 @@ package io.vigil.core.group;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.store.Sidecar;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -94,6 +95,6 @@ final class LagFile {
   }
 
   private String path() {
-    return settings.dbFilename.get() + ".lag";
+    return Sidecar.LAG.path(settings);
   }
 }

@@ -1,6 +1,12 @@
 package io.vigil.core.group;
 
+import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.persist.store.Sidecar;
 import io.vigil.core.propagation.Position;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
@@ -17,40 +23,52 @@ final class LastShutdown {
   private static final long MAX_ROLLOUT_STEP_MS = 600_000;
 
   private final Group group;
-  private final ShutdownMark stopped;
 
-  /** Has the Unix time until which a start counts as part of a rollout; empty from 0.6.0. */
-  private final ShutdownMark lastHolder;
+  /**
+   * The markers' texts. The last holder's is the Unix time until which a start counts as part of a
+   * rollout, or empty from 0.6.0.
+   */
+  private final Map<Sidecar, String> marks = new EnumMap<>(Sidecar.class);
 
   private final long startMs;
   private boolean holderRecorded;
 
   LastShutdown(Group group) {
     this.group = group;
-    stopped = new ShutdownMark(group.env, group.settings, ".stopped");
-    lastHolder = new ShutdownMark(group.env, group.settings, ".last-holder");
+    List.of(Sidecar.STOPPED, Sidecar.LAST_HOLDER)
+        .forEach(each -> marks.put(each, file(each).read()));
     startMs = group.env.clock().wallMs();
     group.onPrimaryChange(
         (before, now) -> {
-          stopped.set(null);
-          lastHolder.set(null);
+          set(Sidecar.STOPPED, null);
+          set(Sidecar.LAST_HOLDER, null);
           holderRecorded = false;
         });
   }
 
+  private MarkerFile file(Sidecar mark) {
+    return new MarkerFile(group.env, mark.path(group.settings));
+  }
+
+  private void set(Sidecar mark, String text) {
+    if (!Objects.equals(marks.put(mark, text), text)) {
+      file(mark).set(text);
+    }
+  }
+
   /** At the level memory: false after a crash, and in the clone of a running node. */
   boolean isKnown() {
-    return stopped.text() != null || lastHolder.text() != null;
+    return marks.get(Sidecar.STOPPED) != null || marks.get(Sidecar.LAST_HOLDER) != null;
   }
 
   /** True if too few nodes were left to serve. */
   boolean endedService() {
-    return GROUP_STOPPED.equals(stopped.text());
+    return GROUP_STOPPED.equals(marks.get(Sidecar.STOPPED));
   }
 
   /** True if another node may have had the only copy, and a rollout would restart it next. */
   boolean leftOneCopy() {
-    String untilMs = lastHolder.text();
+    String untilMs = marks.get(Sidecar.LAST_HOLDER);
     return untilMs != null && (untilMs.isEmpty() || startMs < Position.number(untilMs));
   }
 
@@ -66,9 +84,9 @@ final class LastShutdown {
       return;
     }
     if (group.view().hasMajority(this::mayKeepRunning)) {
-      stopped.set(group.settings.isMemoryOnly() ? NODE_STOPPED : null);
+      set(Sidecar.STOPPED, group.settings.isMemoryOnly() ? NODE_STOPPED : null);
     } else {
-      stopped.set(GROUP_STOPPED);
+      set(Sidecar.STOPPED, GROUP_STOPPED);
     }
   }
 
@@ -108,7 +126,7 @@ final class LastShutdown {
       holderRecorded = true;
       long withinMs =
           Math.max(LastCopy.aloneMs(group.settings), Math.min(stepMs, MAX_ROLLOUT_STEP_MS));
-      lastHolder.set(Long.toString(group.env.clock().wallMs() + withinMs));
+      set(Sidecar.LAST_HOLDER, Long.toString(group.env.clock().wallMs() + withinMs));
     }
   }
 }

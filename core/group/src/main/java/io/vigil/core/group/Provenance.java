@@ -4,9 +4,8 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
-import io.vigil.core.persist.store.StateFile;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.persist.store.Sidecar;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,7 +129,7 @@ final class Provenance {
           + ". To make it a new group, give it a vigil-group line of its own and run CONSISTENCY"
           + " FORK. To add it to that group, empty its data directory. To replace that member,"
           + " stop both and delete "
-          + path()
+          + mark().path()
           + " here";
     }
     return isDisplaced() ? displacement() : null;
@@ -155,7 +154,7 @@ final class Provenance {
     }
     if (original != null && !isCopy()) {
       original = null;
-      deleteMark();
+      mark().set(null);
     }
     if (isCopy() && group.controls().mayChangeRole()) {
       group.controls().detach("it is a copy of another node");
@@ -232,44 +231,26 @@ final class Provenance {
     original = holder;
     copiedGroup = group.view().group();
     group.log.warning("The group has refused this node: " + problem() + ".");
-    byte[] line = (markPrefix() + holder + "\n").getBytes(StandardCharsets.ISO_8859_1);
-    String path = path();
-    group.env.offloadOrWarn(
-        StateFile.LANE,
-        "Cannot save " + path,
-        () -> group.env.disk().replace(path, path + ".tmp", line));
+    mark().set(markPrefix() + holder + "\n");
   }
 
   /** The mark lapses with other data or another list. */
   private void readMark() {
-    if (!group.env.disk().exists(path())) {
-      return;
+    String line = mark().read();
+    if (line != null && line.startsWith(markPrefix())) {
+      original = Address.parse(line.substring(markPrefix().length()).strip());
+      copiedGroup = group.view().group();
+    } else if (line != null && !line.isEmpty()) {
+      mark().set(null);
     }
-    try {
-      String line = group.env.disk().readText(path()).strip();
-      if (line.startsWith(markPrefix())) {
-        original = Address.parse(line.substring(markPrefix().length()));
-        copiedGroup = group.view().group();
-      } else {
-        deleteMark();
-      }
-    } catch (IOException e) {
-      group.log.warning("Cannot read " + path() + ": " + e.getMessage());
-    }
-  }
-
-  private void deleteMark() {
-    String path = path();
-    group.env.offloadOrWarn(
-        StateFile.LANE, "Cannot delete " + path, () -> group.env.disk().delete(path));
   }
 
   private String markPrefix() {
     return group.view().group() + " " + group.founding.listDigest() + " ";
   }
 
-  private String path() {
-    return group.settings.dbFilename.get() + ".copy";
+  private MarkerFile mark() {
+    return new MarkerFile(group.env, Sidecar.COPY.path(group.settings));
   }
 
   private List<Address> listed() {

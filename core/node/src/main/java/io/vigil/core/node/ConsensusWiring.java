@@ -6,6 +6,7 @@ import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.Storage;
 import io.vigil.core.persist.aof.AppendOnlyFile;
+import io.vigil.core.persist.store.Sidecar;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.role.ConsensusLog;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ final class ConsensusWiring {
   private record Files(Settings settings, AppendOnlyFile aof) implements Storage {
     @Override
     public String voterFile() {
-      return settings.dbFilename.get() + ".voter";
+      return Sidecar.VOTER.path(settings);
     }
 
     @Override

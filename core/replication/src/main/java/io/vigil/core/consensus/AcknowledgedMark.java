@@ -3,6 +3,7 @@ package io.vigil.core.consensus;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Offload.FileJob;
+import io.vigil.core.persist.store.Sidecar;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,7 @@ final class AcknowledgedMark {
 
   AcknowledgedMark(Env env, String voterFile) {
     this.env = env;
-    this.path = voterFile + ".ack";
+    this.path = voterFile + Sidecar.ACKNOWLEDGED.suffix;
   }
 
   /** The recorded position. A record of another identity says that this one was given up. */

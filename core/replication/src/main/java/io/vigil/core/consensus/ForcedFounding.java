@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.persist.store.Sidecar;
 import java.util.List;
 
 /**
@@ -22,7 +23,7 @@ final class ForcedFounding {
 
   void record(String group, String source) {
     groups = List.of(group, source);
-    file().write(String.join(" ", groups));
+    file().set(String.join(" ", groups));
   }
 
   boolean isRecent() {
@@ -43,6 +44,6 @@ final class ForcedFounding {
   }
 
   private MarkerFile file() {
-    return new MarkerFile(node.env, node.storage.voterFile() + ".founded");
+    return new MarkerFile(node.env, node.storage.voterFile() + Sidecar.FOUNDED.suffix);
   }
 }

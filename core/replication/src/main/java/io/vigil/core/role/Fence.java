@@ -4,6 +4,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.persist.store.Sidecar;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.replication.replica.ReplicaSide;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class Fence {
 
   /** Several nodes may share a directory. */
   private String path() {
-    return "vigil-epoch-" + settings.announcedPort();
+    return Sidecar.EPOCH.path(settings);
   }
 
   void load() {

@@ -1,6 +1,7 @@
 package io.vigil.core.role;
 
 import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.persist.store.Sidecar;
 
 /**
  * Remembers that this node's Sentinels belong to another group than its RDB file. The next run has
@@ -15,7 +16,7 @@ final class FileDispute {
   }
 
   void load() {
-    open = node.env.disk().exists(file().path());
+    open = file().exists();
   }
 
   boolean isOpen() {
@@ -25,18 +26,18 @@ final class FileDispute {
   void open() {
     if (!open) {
       open = true;
-      file().write("");
+      file().set("");
     }
   }
 
   void close() {
     if (open) {
       open = false;
-      file().delete();
+      file().set(null);
     }
   }
 
   private MarkerFile file() {
-    return new MarkerFile(node.env, node.settings.dbFilename.get() + ".disputed");
+    return new MarkerFile(node.env, Sidecar.DISPUTED.path(node.settings));
   }
 }

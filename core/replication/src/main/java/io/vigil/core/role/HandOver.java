@@ -7,6 +7,7 @@ import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.persist.store.Sidecar;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.replication.SyncOffer;
 import io.vigil.core.replication.primary.Replica;
@@ -359,7 +360,7 @@ public final class HandOver {
     if (decider() == Decider.NOBODY) {
       recorded = true;
       recording = true;
-      file().write(record.encode());
+      file().set(record.encode());
       file().afterChanges(() -> recording = false);
     }
     stepDown();
@@ -391,7 +392,7 @@ public final class HandOver {
     }
     record = HandOverRecord.parse(text);
     if (record == null || restored || node.role.isReplica() || node.lineage.isManaged()) {
-      file().delete();
+      file().set(null);
       return;
     }
     host = record.successor().host();
@@ -427,7 +428,7 @@ public final class HandOver {
   }
 
   private MarkerFile file() {
-    return new MarkerFile(node.env, node.settings.dbFilename.get() + ".successor");
+    return new MarkerFile(node.env, Sidecar.SUCCESSOR.path(node.settings));
   }
 
   /** A Sentinel has decided on the roles: a hand-over in progress ends where it is. */
@@ -463,7 +464,7 @@ public final class HandOver {
 
   private void clear() {
     if (recorded) {
-      file().delete();
+      file().set(null);
     }
     recorded = false;
     resumed = false;

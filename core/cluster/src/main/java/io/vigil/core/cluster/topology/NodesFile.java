@@ -3,6 +3,7 @@ package io.vigil.core.cluster.topology;
 import io.vigil.core.base.ObservedDelay;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.store.Sidecar;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ public final class NodesFile {
     try {
       takeLockFile();
     } catch (IOException e) {
-      if (disk.exists(path + ".lock") || !disk.exists(path)) {
+      if (disk.exists(path + Sidecar.NODES_LOCK.suffix) || !disk.exists(path)) {
         throw new IOException(path + ".lock: " + e.getMessage(), e);
       }
       // The directory is read-only, so the file is saved in place and can carry the lock itself.
@@ -82,7 +83,7 @@ public final class NodesFile {
   }
 
   private void takeLockFile() throws IOException {
-    String file = path + ".lock";
+    String file = path + Sidecar.NODES_LOCK.suffix;
     env.disk().lock(file);
     if (env.disk().keeper() != null) {
       env.disk()

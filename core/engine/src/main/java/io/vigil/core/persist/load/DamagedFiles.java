@@ -1,14 +1,15 @@
 package io.vigil.core.persist.load;
 
 import io.vigil.core.config.Settings;
-import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.store.MarkerFile;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.ReplacedFiles;
 import io.vigil.core.persist.store.SaveRecord;
+import io.vigil.core.persist.store.Sidecar;
+import io.vigil.core.persist.store.StateFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -17,18 +18,13 @@ import java.util.List;
  * would take the empty directory for a new node's.
  */
 public final class DamagedFiles {
-  private static final String LANE = "member";
-  private static final String MARKER_SUFFIX = ".repair";
-
-  private static final String MEMBER_SUFFIX = ".member";
-
   private final Env env;
   private final Settings settings;
   private final AofFiles aof;
   private final Persistence persistence;
 
   /** Fixed at the start, since {@code dbfilename} can change. */
-  private String marker;
+  private final MarkerFile repair;
 
   /** The last argument of {@link #recordManaged}, or null. */
   private Boolean recordedManaged;
@@ -38,35 +34,26 @@ public final class DamagedFiles {
     this.env = env;
     this.settings = settings;
     this.aof = aof;
+    this.repair = new MarkerFile(env, Sidecar.REPAIR.path(settings));
   }
 
-  private String marker() {
-    if (marker == null) {
-      marker = settings.dbFilename.get() + MARKER_SUFFIX;
-    }
-    return marker;
+  private MarkerFile member() {
+    return new MarkerFile(env, Sidecar.MEMBER.path(settings));
   }
 
   /** True if files were set aside, in this run or an earlier one, and nothing has replaced them. */
   public boolean awaitRepair() {
-    return env.disk().exists(marker());
+    return repair.exists();
   }
 
   /** The node holds its group's data again, or the operator has decided otherwise. */
   public void repaired() {
-    String path = marker();
-    env.offloadOrWarn(
-        LANE,
-        "Cannot delete " + path,
-        () -> {
-          env.disk().delete(path);
-          env.disk().syncDirectory(".");
-        });
+    repair.set(null);
   }
 
   /** True if Sentinels watched this node in its last run. */
   boolean wasManaged() {
-    return env.disk().exists(settings.dbFilename.get() + MEMBER_SUFFIX);
+    return member().exists();
   }
 
   /** Notes that in an empty file, since damage can destroy the same fact in the data files. */
@@ -75,29 +62,11 @@ public final class DamagedFiles {
       return;
     }
     recordedManaged = managed;
-    Disk disk = env.disk();
-    SaveRecord saves = persistence.saveRecord();
-    String path = settings.dbFilename.get() + MEMBER_SUFFIX;
-    env.offload()
-        .run(
-            LANE,
-            () -> {
-              if (managed) {
-                saves.begin();
-              }
-              if (managed && !disk.exists(path)) {
-
-                disk.create(path).close();
-                disk.syncDirectory(".");
-              } else if (!managed) {
-                disk.delete(path);
-              }
-            },
-            failure -> {
-              if (failure != null) {
-                env.log().notice("Cannot update " + path + ": " + failure.getMessage());
-              }
-            });
+    if (managed) {
+      SaveRecord saves = persistence.saveRecord();
+      env.offloadOrWarn(StateFile.LANE, "Cannot create " + saves.path(), saves::begin);
+    }
+    member().set(managed ? "" : null);
   }
 
   private List<String> aofNames() throws IOException {
@@ -116,12 +85,11 @@ public final class DamagedFiles {
 
   /** Moves the AOF and the RDB file, which the empty node would overwrite; false if that failed. */
   boolean setAside() {
-    env.offload().await(LANE);
+    env.offload().await(StateFile.LANE);
     ReplacedFiles aside = new ReplacedFiles(env);
     try {
       List<String> names = aofNames();
-      byte[] note = (aside.directory() + "\n").getBytes(StandardCharsets.ISO_8859_1);
-      env.disk().replace(marker(), marker() + ".tmp", note);
+      repair.setNow(aside.directory() + "\n");
       for (String name : names) {
         aside.move(aof.path(name));
       }

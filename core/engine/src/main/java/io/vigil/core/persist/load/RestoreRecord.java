@@ -1,11 +1,12 @@
 package io.vigil.core.persist.load;
 
 import io.vigil.core.config.Settings;
-import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.store.MarkerFile;
+import io.vigil.core.persist.store.Sidecar;
+import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.propagation.RestoreId;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 /**
  * The files from which a start learns whether {@code preload-file} is a new restore.
@@ -20,11 +21,11 @@ public record RestoreRecord(Env env, Settings settings) {
   record Entry(RestoreId id, String source) {}
 
   String path() {
-    return settings.dbFilename.get() + ".restored";
+    return Sidecar.RESTORED.path(settings);
   }
 
-  private String handOverPath() {
-    return settings.dbFilename.get() + ".handover";
+  private MarkerFile file(Sidecar name) {
+    return new MarkerFile(env, name.path(settings));
   }
 
   boolean exists() {
@@ -45,36 +46,29 @@ public record RestoreRecord(Env env, Settings settings) {
   }
 
   void write(Entry entry) throws IOException {
-    replace(path(), entry.id.encode() + " " + entry.source);
-  }
-
-  private void replace(String path, String text) throws IOException {
-    env.disk().replace(path, path + ".tmp", text.getBytes(StandardCharsets.ISO_8859_1));
+    file(Sidecar.RESTORED).setNow(entry.id.encode() + " " + entry.source);
   }
 
   /** This node was the primary until it was stopped, so it may restore its group's data. */
   public void handedOver() {
-    try {
-      replace(handOverPath(), "");
-    } catch (IOException e) {
-      env.log().warning("Cannot write " + handOverPath() + ": " + e.getMessage());
-    }
+    file(Sidecar.HANDOVER).set("");
+    env.offload().await(StateFile.LANE);
   }
 
   boolean hasHandedOver() {
-    return env.disk().exists(handOverPath());
+    return file(Sidecar.HANDOVER).exists();
   }
 
   /** This start needs the record of the last run no longer. */
   void started() {
-    Disk disk = env.disk();
     try {
       if (hasHandedOver()) {
-        disk.delete(handOverPath());
-        disk.syncDirectory(".");
+        file(Sidecar.HANDOVER).setNow(null);
       }
-      if (settings.preloadFile.get().isEmpty() && exists() && !disk.readText(path()).isEmpty()) {
-        replace(path(), "");
+      if (settings.preloadFile.get().isEmpty()
+          && exists()
+          && !env.disk().readText(path()).isEmpty()) {
+        file(Sidecar.RESTORED).setNow("");
       }
     } catch (IOException e) {
       env.log().warning("Cannot update the record of restores: " + e.getMessage());

@@ -17,11 +17,6 @@ public final class FileWatch {
   public static final String LANE = "file-watch";
   public static final long PERIOD_MS = 1_000;
 
-  /** The state files' names, after {@code dbfilename}. */
-  private static final List<String> SUFFIXES =
-      List.of(
-          ".voter", ".shared", ".state", ".lag", ".copy", ".last-holder", ".restored", ".repair");
-
   /** Whoever has moved the RDB file away may be about to copy another one into its place. */
   private static final int CHECKS_BEFORE_SAVE = 10;
 
@@ -48,8 +43,8 @@ public final class FileWatch {
 
   /** Call before any state file is read. */
   public static void startForServer(Env env, Observations observed, Persistence persistence) {
-    FileWatch watch = new FileWatch(env, observed, persistence);
-    watch.start(watch::protectionOf);
+    new FileWatch(env, observed, persistence)
+        .start(path -> Sidecar.protectionOf(path, observed.settings));
   }
 
   public static void startForSentinel(Env env, Observations observed, String configPath) {
@@ -62,18 +57,6 @@ public final class FileWatch {
       env.disk().keeper().protect(protection);
       env.timers().schedule(PERIOD_MS, this::check);
     }
-  }
-
-  private Protection protectionOf(String path) {
-    String prefix = settings.dbFilename.get();
-    if (path.startsWith("vigil-epoch-")
-        || (path.startsWith(prefix) && SUFFIXES.contains(path.substring(prefix.length())))) {
-      return Protection.EXACT;
-    }
-    // A save appends to its record, which would look like a foreign change.
-    return path.equals(settings.clusterConfigFile.get()) || path.equals(prefix + ".saved")
-        ? Protection.EDITABLE
-        : Protection.NONE;
   }
 
   private void check() {

@@ -9,37 +9,41 @@ import java.io.IOException;
  * failure is logged, and the node goes on without the file.
  */
 public record MarkerFile(Env env, String path) {
-  private static final String LANE = "marker";
-
-  /** Blocks. Returns null if there is no readable file. */
+  /** Blocks. Returns null if there is no file, and no text if it is unreadable. */
   public String read() {
     try {
       return env.disk().exists(path) ? env.disk().readText(path) : null;
     } catch (IOException e) {
       env.log().warning("Cannot read " + path + ": " + e.getMessage());
-      return null;
+      return "";
     }
   }
 
-  public void write(String text) {
-    env.offloadOrWarn(
-        LANE,
-        "Cannot write " + path,
-        () -> env.disk().replace(path, path + ".tmp", Latin1.bytes(text)));
+  /** Reads the file, since {@link FileWatch} can only put back what this run has seen. */
+  public boolean exists() {
+    return read() != null;
   }
 
-  public void delete() {
-    env.offloadOrWarn(
-        LANE,
-        "Cannot delete " + path,
-        () -> {
-          env.disk().delete(path);
-          env.disk().syncDirectory(".");
-        });
+  /** Null deletes the file. */
+  public void set(String text) {
+    env.offloadOrWarn(StateFile.LANE, "Cannot update " + path, () -> setNow(text));
+  }
+
+  /** As {@link #set}, but blocks, and does not wait for earlier changes. */
+  public void setNow(String text) throws IOException {
+    if (text != null) {
+      env.disk().replace(path, path + ".tmp", Latin1.bytes(text));
+      return;
+    }
+    boolean existed = env.disk().exists(path);
+    env.disk().delete(path);
+    if (existed) {
+      env.disk().syncDirectory(".");
+    }
   }
 
   /** Runs {@code action} once the changes so far have succeeded or failed. */
   public void afterChanges(Runnable action) {
-    env.offload().run(LANE, () -> {}, unused -> action.run());
+    env.offload().run(StateFile.LANE, () -> {}, unused -> action.run());
   }
 }

@@ -54,7 +54,7 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
   }
 
   public String path() {
-    return rdbPath + ".saved";
+    return rdbPath + Sidecar.SAVED.suffix;
   }
 
   public boolean exists() {

@@ -39,7 +39,7 @@ public record StateFile(Disk disk, Settings settings) {
   private static final int PIECE_BYTES = 3 * 8192;
 
   public String path() {
-    return settings.dbFilename.get() + ".state";
+    return Sidecar.STATE.path(settings);
   }
 
   public boolean exists() {
