@@ -156,11 +156,26 @@ final class SystemFileKeeper implements FileKeeper {
             file.suspected = change != null;
             // An owner is told only once, so its directory must be back by then.
             if (confirmed && (file.onLoss == null || Files.isDirectory(directory))) {
-              losses.add(attempt(file.name, change, () -> restore(path, file, owners)));
+              losses.add(undo(change, path, file, owners));
             }
           }
         });
     return losses;
+  }
+
+  /** A foreign file may be somebody's backup, so a copy of it is kept. */
+  private Loss undo(String change, Path path, Kept file, List<Runnable> owners) {
+    if (!change.equals("replaced")) {
+      return attempt(file.name, change, () -> restore(path, file, owners));
+    }
+    String aside = REPLACED + System.currentTimeMillis();
+    return attempt(
+        file.name,
+        "replaced, with the file that is now in " + aside + ",",
+        () -> {
+          Files.copy(path, Files.createDirectories(disk.path(aside)).resolve(path.getFileName()));
+          restore(path, file, owners);
+        });
   }
 
   /** False after a change of {@code dir} or {@code dbfilename}. */

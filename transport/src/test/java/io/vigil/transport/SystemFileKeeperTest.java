@@ -52,7 +52,10 @@ class SystemFileKeeperTest {
     vote("epoch 22\n");
     Files.writeString(folder.resolve("vote"), "epoch 1\n");
     Files.writeString(folder.resolve("conf"), "one\n");
-    assertThat(checkTwice()).containsExactly(new Loss("vote", "replaced", null));
+    List<Loss> losses = checkTwice();
+    assertThat(losses).extracting(Loss::path).containsExactly("vote");
+    String aside = losses.getFirst().change().replaceFirst("replaced.* in (.*),", "$1");
+    assertThat(folder.resolve(aside).resolve("vote")).hasContent("epoch 1");
     assertThat(folder.resolve("vote")).hasContent("epoch 22");
     assertThat(folder.resolve("conf")).hasContent("one");
     Files.writeString(folder.resolve("conf"), "");

@@ -5,6 +5,9 @@ import java.util.function.Function;
 
 /** Remembers a node's small state files, and puts them back if another program removes them. */
 public interface FileKeeper {
+  /** With the Unix time in milliseconds, the directory for files that a node displaces. */
+  String REPLACED = "vigil-replaced-";
+
   /** Which changes by other programs are undone. */
   enum Protection {
     NONE,

@@ -27,7 +27,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   private Fsync fsync = Fsync.ON_LOOP;
   private boolean syncedSinceFlush;
 
-  /** The AOF was lost with writes whose replies promise an fsync, so those wait for the new one. */
+  /** The AOF was lost with writes that no fsync has covered, so replies wait for the new one. */
   private boolean awaitsNewAof;
 
   private boolean mustHoldUnsent;
@@ -114,8 +114,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   /** A voter needs nothing here: it does not count toward a majority until it has an AOF again. */
   void aofLost() {
-    awaitsNewAof =
-        node.aof.syncsAlways() && fsync != Fsync.BEFORE_ACKNOWLEDGEMENT && !node.role.isReplica();
+    awaitsNewAof = fsync != Fsync.BEFORE_ACKNOWLEDGEMENT && !node.role.isReplica();
     mustHoldUnsent = awaitsNewAof;
   }
 

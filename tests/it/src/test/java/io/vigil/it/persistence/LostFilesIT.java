@@ -172,7 +172,8 @@ class LostFilesIT {
     assertThat(Resp.info(port, "vigil_lost_files")).isEqualTo("0");
 
     shell("echo precious > $aof/appendonly.aof.2.base.rdb; sed -i s/1/2/g $aof/*.manifest");
-    server.awaitOutput("manifest was replaced").awaitOutput("rewrite finished successfully");
+    server.awaitOutput("manifest was replaced");
+    write("key");
     assertThat(shell("cat data/vigil-replaced-*/*.2.base.rdb")).contains("precious");
     assertThat(Tool.run(folder, Programs.cli(), "-p", port, "--doctor").output())
         .contains("files-lost");

@@ -3,9 +3,11 @@ package io.vigil.core.persist.aof;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.FileStatus;
 import io.vigil.core.env.Offload.FileJob;
+import io.vigil.core.keyspace.KeyspaceStats;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.store.FileWatch;
+import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.persist.store.ReplacedFiles;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,18 +16,27 @@ import java.util.List;
 /**
  * Notices that another program has deleted or changed the AOF's files. Writes and fsyncs of an
  * unlinked file succeed, so the names are looked up after each fsync, and once a second.
+ *
+ * <p>The change may be a restore. So the node only closes its file, and replaces the AOF when a
+ * write needs one, or when nobody has put other files there. A voter always needs its AOF.
  */
 public final class AofWatch {
   /** The fsyncs in between look only at the file that they cover. */
   private static final long FULL_CHECK_EVERY_MS = 10;
 
-  /** Two nodes that share an AOF would otherwise fill the disk with each other's files. */
-  private static final int MAX_SETS_KEPT = 10;
+  /** A server with more batches of writes in one tick leaves the checks to its fsyncs. */
+  private static final int WRITE_CHECKS_PER_TICK = 20;
+
+  /** Whoever has removed the files may be about to copy others into their place. */
+  private static final int CHECKS_BEFORE_REWRITE = 8;
+
+  private static final long FOREIGN = -1;
 
   private final Env env;
   private final Observations observed;
   private final AppendOnlyFile aof;
   private final SegmentWriter writer;
+  private final Persistence persistence;
 
   /** What {@link #expected} was derived from. */
   private Manifest manifest;
@@ -39,13 +50,35 @@ public final class AofWatch {
   private boolean lost;
   private int losses;
   private Runnable onUnsyncedWrites = () -> {};
+  private int writeChecks;
+
+  /** The change for which the file is closed; null unless its rewrite is being put off. */
+  private String postponed;
+
+  private long remainingBytes;
+  private int quietChecks;
+
+  // In appended bytes: the end of the last write, and how far the files were found in place.
+  private long writtenMark;
+  private long checkedMark;
+
+  // As of the last call of hasUncheckedWrites.
+  private long seenBytes;
+  private long seenChanges;
+  private long seenExpirations;
 
   /** The path is absolute, because CONFIG SET dir leaves the files where they are. */
   private record Expected(String name, String path, FileStatus status) {}
 
   private record Finding(String name, AofChange change) {}
 
-  AofWatch(Env env, Observations observed, AppendOnlyFile aof, SegmentWriter writer) {
+  AofWatch(
+      Env env,
+      Observations observed,
+      AppendOnlyFile aof,
+      SegmentWriter writer,
+      Persistence persistence) {
+    this.persistence = persistence;
     this.env = env;
     this.observed = observed;
     this.aof = aof;
@@ -62,12 +95,26 @@ public final class AofWatch {
     return lost;
   }
 
+  boolean isPostponing() {
+    return postponed != null;
+  }
+
+  void turnedOff() {
+    postponed = null;
+  }
+
+  /** Two nodes that share an AOF would otherwise fill the disk with each other's files at once. */
+  long rewriteDelayMs() {
+    return Math.clamp(losses - 10L, 0, 30) * 1_000L;
+  }
+
   /** The node has loaded or written all files anew, so they count as they are. */
   void reset() {
     manifest = null;
     expected = List.of();
     suspected = false;
     lost = false;
+    postponed = null;
     refresh();
   }
 
@@ -111,8 +158,42 @@ public final class AofWatch {
     return new Check(full);
   }
 
+  /** Expirations are no writes here, since a restart repeats them. */
+  private boolean hasUncheckedWrites() {
+    KeyspaceStats stats = persistence.keyspace().stats();
+    long expirations = stats.expiredKeys + stats.expiredFields;
+    long changes = persistence.state().changes;
+    if (writer.appendedBytes() != seenBytes
+        && (changes != seenChanges || expirations == seenExpirations)) {
+      writtenMark = writer.appendedBytes();
+    }
+    seenBytes = writer.appendedBytes();
+    seenChanges = changes;
+    seenExpirations = expirations;
+    return writtenMark > checkedMark;
+  }
+
+  private boolean isVoter() {
+    return observed.settings.vigilGroup.isSet() || observed.settings.vigilConsistency.is("strong");
+  }
+
+  /** Without an fsync for each write, only this tells whether a write or a change came first. */
+  void beforeWrite() {
+    if (!aof.isEnabled() || !(isVoter() || hasUncheckedWrites())) {
+      return;
+    }
+    if (isPostponing()) {
+      rewrite();
+    } else if (writeChecks < WRITE_CHECKS_PER_TICK && !isVoter() && !aof.syncsAlways()) {
+      writeChecks++;
+      react(look(false));
+    }
+  }
+
   /** No write depends on this check, so it gives a program that is moving files one more period. */
   void tick() {
+    writeChecks = 0;
+    beforeWrite();
     if (!refresh() || env.clock().monotonicMs() < periodicCheckMs) {
       return;
     }
@@ -121,36 +202,80 @@ public final class AofWatch {
     env.offload()
         .run(
             FileWatch.LANE,
-            check::look,
+            isPostponing() ? check::measure : check::look,
             failure -> {
               periodicCheckMs = env.clock().monotonicMs() + FileWatch.PERIOD_MS;
-              Finding found = check.finding();
-              if (found != null && suspected) {
-                lose(found);
+              if (isPostponing()) {
+                quietChecks = check.ownBytes == remainingBytes ? quietChecks + 1 : 1;
+                remainingBytes = check.ownBytes;
+                if (remainingBytes != FOREIGN && quietChecks >= CHECKS_BEFORE_REWRITE) {
+                  rewrite();
+                }
+              } else {
+                Finding found = check.finding();
+                react(suspected ? found : null);
+                suspected = found != null;
               }
-              suspected = found != null;
             });
   }
 
-  /** Files that were replaced just before a shutdown are meant for the next start, and stay. */
+  /** Files that somebody has put in place are meant for the next start, and stay. */
   public void beforeShutdown() {
-    if (refresh()) {
+    Finding found = look(true);
+    if (found != null && !(isVoter() && found.change == AofChange.REPLACED)) {
+      react(found);
+    }
+    if (isPostponing()) {
       Check check = new Check(true);
-      check.look();
-      Finding found = check.finding();
-      if (found != null && found.change != AofChange.REPLACED) {
-        lose(found);
+      check.measure();
+      if (check.ownBytes != FOREIGN) {
+        rewrite();
       }
     }
   }
 
-  private void lose(Finding found) {
-    String loss = found.name + " was " + found.change.text;
-    observed.lostFiles.report(env, loss, "This node writes a new AOF from memory.");
-    boolean unsynced = !writer.isSynced(writer.appendedBytes());
+  /** A rewrite for any other reason must set foreign files aside too. */
+  void beforeRewrite() {
+    react(look(true));
+    if (isPostponing()) {
+      rewrite();
+    }
+  }
+
+  private Finding look(boolean full) {
+    if (!refresh()) {
+      return null;
+    }
+    Check check = new Check(full);
+    check.look();
+    return check.finding();
+  }
+
+  private void react(Finding found) {
+    if (found == null) {
+      return;
+    }
+    postponed = found.name + " was " + found.change.text;
     lost = true;
     losses++;
-    aof.abandon(loss);
+    quietChecks = 0;
+    if (isVoter() || aof.isRewriting() || hasUncheckedWrites()) {
+      observed.lostFiles.report(env, postponed, "This node writes a new AOF from memory.");
+      rewrite();
+    } else {
+      observed.lostFiles.report(
+          env,
+          postponed,
+          "To load other files, restart this node before its next write. To keep its present data,"
+              + " run BGREWRITEAOF.");
+      writer.discard();
+    }
+  }
+
+  private void rewrite() {
+    boolean unsynced = !writer.isSynced(writer.appendedBytes());
+    aof.abandon(postponed);
+    postponed = null;
     if (unsynced) {
       onUnsyncedWrites.run();
     }
@@ -165,12 +290,12 @@ public final class AofWatch {
 
   /** The job that moves away what a loss has left, since that may be somebody's backup. */
   FileJob settingAside(Segment newBase) {
-    if (!lost || losses > MAX_SETS_KEPT) {
+    if (!lost) {
       return () -> {};
     }
     AofFiles files = aof.files();
     ReplacedFiles aside = new ReplacedFiles(env);
-    env.log().notice("Any files that are left of the former AOF go to " + aside.directory());
+    env.log().warning("Any files that are left of the former AOF go to " + aside.directory());
     return () -> {
       aside.move(files.manifestPath());
       for (Segment found : files.find()) {
@@ -186,7 +311,9 @@ public final class AofWatch {
     private final List<Expected> files = expected;
     private final Manifest listed = manifest;
     private final long writtenBytes = writer.fileBytes();
+    private final long mark = writer.appendedBytes();
     private final boolean full;
+    private long ownBytes = FOREIGN;
     private Finding closed;
     private FileStatus open = FileStatus.UNKNOWN;
 
@@ -207,6 +334,38 @@ public final class AofWatch {
       open = env.disk().status(files.getLast().path);
     }
 
+    /** Sums the sizes in the AOF's directory, unless a file has content from somebody else. */
+    private void measure() {
+      long bytes = 0;
+      try {
+        String directory = aof.files().directory();
+        for (String name :
+            env.disk().exists(directory) ? env.disk().list(directory) : List.<String>of()) {
+          FileStatus now = env.disk().status(aof.files().path(name));
+          if (now.size() > 0 && name.startsWith(aof.files().fileName()) && !isOwn(name, now)) {
+            return;
+          }
+          bytes += Math.max(0, now.size());
+        }
+        ownBytes = bytes;
+      } catch (IOException unreadable) {
+        ownBytes = FOREIGN; // The next check tries again.
+      }
+    }
+
+    /** A shorter last file is a valid earlier AOF, whereas any other is of no use when cut off. */
+    private boolean isOwn(String name, FileStatus now) {
+      for (Expected file : files) {
+        if (file.name.equals(aof.files().path(name))) {
+          return now.identity().equals(file.status.identity())
+              && (file.equals(files.getLast())
+                  ? now.size() == writtenBytes
+                  : now.equals(file.status) || now.size() < file.status.size());
+        }
+      }
+      return listed.history().stream().anyMatch(each -> each.name().equals(name));
+    }
+
     /** Most manifests have the same size, so only the content tells. */
     private AofChange compareManifest(String path) {
       try {
@@ -220,22 +379,22 @@ public final class AofWatch {
     }
 
     private Finding finding() {
-      if (!refresh() || !files.equals(expected)) {
+      if (lost || !refresh() || !files.equals(expected)) {
         return null; // The node itself has changed the files meanwhile.
       }
       long maxBytes = writer.failure() == null ? writer.fileBytes() : Long.MAX_VALUE;
       AofChange change = AofChange.ofOpenFile(files.getLast().status, open, writtenBytes, maxBytes);
+      if (closed == null && change == AofChange.NONE) {
+        checkedMark = Math.max(checkedMark, mark);
+      }
       return closed != null || change == AofChange.NONE
           ? closed
           : new Finding(files.getLast().name, change);
     }
 
-    /** After {@link #look}. If the files have changed, this abandons them and returns false. */
+    /** After {@link #look}. If the files have changed, this stops using them and returns false. */
     boolean passes() {
-      Finding found = finding();
-      if (found != null) {
-        lose(found);
-      }
+      react(finding());
       return !lost;
     }
   }

@@ -117,7 +117,7 @@ public final class AppendOnlyFile {
     this.propagation = propagation;
     this.writer = new SegmentWriter(env, observed, new WriterOwner(stream));
     this.changes = new DirectoryChanges(env, writer);
-    this.watch = new AofWatch(env, observed, this, writer);
+    this.watch = new AofWatch(env, observed, this, writer, persistence);
     this.limit = new RewriteLimit(env.log());
     this.files =
         new AofFiles(env.disk(), settings.appendDirname.get(), settings.appendFilename.get());
@@ -279,6 +279,7 @@ public final class AppendOnlyFile {
       cancelRewrite();
     }
     stopRecording();
+    watch.turnedOff();
     state = State.OFF;
     abandonedFor = null;
     scheduled = false;
@@ -322,6 +323,7 @@ public final class AppendOnlyFile {
     if (state != State.WAITING || !mayRewrite() || !settings.aofUseRdbPreamble.get()) {
       return;
     }
+    manifest = watch.withFreeBaseName(manifest, true);
     String name = manifest.withNextBase(files.fileName(), true).base().name();
     try {
       disk().createUnsyncedDirectory(files.directory());
@@ -349,7 +351,7 @@ public final class AppendOnlyFile {
     if (abandonedFor == null) {
       log().warning("The AOF cannot be continued (" + reason + ") and will be rewritten.");
       retryDelayMs = 0;
-      retryMs = env.clock().monotonicMs();
+      retryMs = env.clock().monotonicMs() + watch.rewriteDelayMs();
     }
     abandonedFor = reason;
     if (rewrite != null) {
@@ -380,6 +382,7 @@ public final class AppendOnlyFile {
 
   /** Before anybody hears of a change it is in the file. */
   public void beforeOutput() {
+    watch.beforeWrite();
     writer.write(false);
   }
 
@@ -406,7 +409,7 @@ public final class AppendOnlyFile {
       if (urgent ? takeRetry() : !limit.holdsBack(nowSeconds())) {
         startRewrite();
       }
-    } else if (state == State.ON && hasGrown() && !limit.holdsBack(nowSeconds())) {
+    } else if (isComplete() && hasGrown() && !limit.holdsBack(nowSeconds())) {
       log().notice("Starting automatic rewriting of AOF on " + growthPercent() + "% growth");
       startRewrite();
     }
@@ -472,6 +475,7 @@ public final class AppendOnlyFile {
    * @return false when that cannot begin; the reason is in the log
    */
   public boolean startRewrite() {
+    watch.beforeRewrite();
     try {
       disk().createUnsyncedDirectory(files.directory());
       if (state != State.OFF) {
@@ -740,7 +744,10 @@ public final class AppendOnlyFile {
   /** Deletes what rewrites have replaced, unless {@code aof-disable-auto-gc} keeps it. */
   public void deleteHistory() {
     List<Segment> history = manifest.history();
-    if (history.isEmpty() || settings.aofDisableAutoGc.get() || changes.arePending()) {
+    if (history.isEmpty()
+        || settings.aofDisableAutoGc.get()
+        || changes.arePending()
+        || watch.isPostponing()) {
       return;
     }
     for (Segment segment : history) {
@@ -891,7 +898,7 @@ public final class AppendOnlyFile {
 
   /** True if the files have a base and take effects. */
   public boolean isComplete() {
-    return state == State.ON;
+    return state == State.ON && !watch.isPostponing();
   }
 
   public FsyncLatency fsyncLatency() {
@@ -927,7 +934,7 @@ public final class AppendOnlyFile {
 
   /** Offset of the replication stream up to which all is on the device; -1 while not on. */
   public long syncedOffset() {
-    return state == State.ON ? writer.syncedOffset() : -1;
+    return isComplete() ? writer.syncedOffset() : -1;
   }
 
   /** The replication position that a restart would find after a power cut; null if unknown. */

@@ -3,6 +3,7 @@ package io.vigil.core.persist.store;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
+import io.vigil.core.env.FileKeeper;
 import java.io.IOException;
 
 /** A new directory for files that a node takes out of use. Only the operator deletes it. */
@@ -13,7 +14,7 @@ public final class ReplacedFiles {
 
   public ReplacedFiles(Env env) {
     this.disk = env.disk();
-    this.directory = "vigil-replaced-" + env.clock().wallMs();
+    this.directory = FileKeeper.REPLACED + env.clock().wallMs();
   }
 
   public String directory() {

@@ -91,8 +91,7 @@ class LostFilesTest implements FileKeeper {
     "truncated, " + INCREMENT,
     "replaced, " + INCREMENT
   })
-  void anIdleNodeRewritesItsAofAtTheSecondCheckAndKeepsWhatIsLeft(String how, String path)
-      throws IOException {
+  void foreignFilesStayUntilAWriteAndAreThenSetAside(String how, String path) throws IOException {
     startAof("always");
     tamper(path, how);
     disk.put("appendonlydir/appendonly.aof.2.base.rdb", "somebody's backup");
@@ -101,14 +100,62 @@ class LostFilesTest implements FileKeeper {
     node.tickAfter(999);
     assertThat(lostFiles()).isZero();
     node.tickAfter(1);
+    assertThat(lostFiles()).isOne();
+    var placed = disk.files();
+    seconds(30);
+    assertThat(disk.files()).isEqualTo(placed);
+    node.runAlone("INCR", "n");
+    node.aof.beforeOutput();
     assertThat(node.aof.failure()).startsWith(path + " was " + how);
     assertThat(node.aof.awaitsFirstBase()).isTrue();
     seconds(4);
     node.run("BGREWRITEAOF");
     assertThat(lostFiles()).isOne();
-    assertThat(unsyncedReports).isZero();
+    assertThat(unsyncedReports).isOne();
     assertThat(node.setAside()).containsOnlyKeys(left).containsValue("somebody's backup");
+    assertThat(started(AOF, disk.afterPowerCut()).get("n")).isEqualTo("2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"deleted, " + MANIFEST, "truncated, " + BASE, "deleted, " + INCREMENT})
+  void anIdleNodeReplacesItsOwnRemainsAfterTenSeconds(String how, String path) {
+    startAof("always");
+    tamper(path, how);
+    seconds(9);
+    assertThat(node.aof.rewrites()).isZero();
+    seconds(2);
     assertThat(started(AOF, disk.afterPowerCut()).get("n")).isEqualTo("1");
+  }
+
+  @Test
+  void anIdleVoterGivesUpItsAofAtTheSecondCheck() {
+    startAof("always");
+    node.run("CONFIG", "SET", "vigil-consistency", "strong");
+    tamper(INCREMENT, "replaced");
+    seconds(2);
+    assertThat(node.aof.awaitsFirstBase()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"always, true", "everysec, true", "no, true", "always, false", "everysec, false"})
+  void aBackupOutlastsExpirationsAndTheShutdown(String policy, boolean removesFirst) {
+    startAof(policy);
+    var backup = disk.files();
+    node.run("INCR", "n");
+    node.run("SET", "session", "v", "EX", "20");
+    if (removesFirst) {
+      backup.keySet().forEach(disk::remove);
+      seconds(6);
+      backup.forEach(disk::put);
+    } else {
+      disk.edit(INCREMENT, text -> backup.get(INCREMENT));
+    }
+    seconds(30);
+    assertThat(node.run("EXISTS", "session")).isEqualTo(":0");
+    seconds(2);
+    node.aof.finish(false);
+    assertThat(node.aof.awaitsFirstBase()).isFalse();
+    assertThat(disk.files()).isEqualTo(backup);
   }
 
   @ParameterizedTest
@@ -188,26 +235,27 @@ class LostFilesTest implements FileKeeper {
   }
 
   @Test
-  void foreignAppendsAreNoticedAndAtMostTenSetsOfFilesKept() {
+  void foreignAppendsAreNoticedAndEverySetOfFilesIsKept() {
     startAof("always");
     for (int i = 0; i < 12; i++) {
       disk.edit(
           node.aof.files().path(node.aof.flush().increments().getLast().name()),
           text -> text + "x");
+      node.run("INCR", "n");
       seconds(3);
     }
     assertThat(lostFiles()).isEqualTo(12);
-    assertThat(node.setAside().keySet()).filteredOn(name -> name.endsWith(".rdb")).hasSize(10);
+    assertThat(node.setAside().keySet()).filteredOn(name -> name.endsWith(".rdb")).hasSize(12);
   }
 
   @ParameterizedTest
-  @CsvSource({"deleted, 1", "truncated, 1", "replaced, 0"})
-  void filesThatAreReplacedBeforeAShutdownAreMeantForTheNextStart(String how, int lost) {
+  @CsvSource({"deleted, true", "truncated, false", "replaced, false"})
+  void filesThatAreReplacedBeforeAShutdownAreMeantForTheNextStart(String how, boolean rewrites) {
     startAof("always");
     node.aof.finish(false);
     tamper(INCREMENT, how);
     node.aof.finish(false);
-    assertThat(lostFiles()).isEqualTo(lost);
+    assertThat(node.aof.awaitsFirstBase()).isEqualTo(rewrites);
   }
 
   @ParameterizedTest
@@ -271,7 +319,9 @@ class LostFilesTest implements FileKeeper {
   @Test
   void stateFilesAreProtectedAndThoseOfOperatorsStayEditable() {
     start("");
-    assertThat(Stream.of("dump.rdb.voter", "dump.rdb.state", "vigil-epoch-1").map(protection))
+    assertThat(
+            Stream.of("dump.rdb.voter", "dump.rdb.state", "dump.rdb.member", "vigil-epoch-6379")
+                .map(protection))
         .containsOnly(Protection.EXACT);
     assertThat(Stream.of("nodes.conf", "dump.rdb.saved").map(protection))
         .containsOnly(Protection.EDITABLE);
