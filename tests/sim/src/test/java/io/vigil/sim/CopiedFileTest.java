@@ -125,9 +125,16 @@ final class CopiedFileTest {
 
   @ParameterizedTest
   @CsvSource({
-    "false,own,prm,0", "false,own,prm,12000", "false,vigil,pmr,40000", "false,redis,rpm,40000",
-    "false,own,rmp,40000", "false,vigil,mrp,3000", "false,redis,mpr,3000", "false,own,prm,660000",
-    "true,own,prm,0", "true,vigil,pmr,20000", "true,redis,rpm,20000", "true,own,rmp,40000"
+    "false,own,prm,0",
+    "false,own,prm,12000",
+    "false,vigil,pmr,40000",
+    "false,redis,rpm,40000",
+    "false,vigil,mrp,0",
+    "false,redis,mpr,3000",
+    "false,own,prm,660000",
+    "true,own,prm,0",
+    "true,vigil,pmr,20000",
+    "true,redis,rpm,20000"
   })
   void itWinsAfterAFullStopAndOnlyOnce(
       boolean clustered, String source, String order, long pauseMs) {
@@ -146,17 +153,9 @@ final class CopiedFileTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "false,yes,false",
-    "true,yes,false",
-    "false,no,false",
-    "true,no,false",
-    "false,yes,true",
-    "true,no,true"
-  })
-  void aChangeOfPrimaryDuringTheStopDoesNotUndoIt(
-      boolean clustered, String handsOver, boolean everywhere) {
-    form(clustered, "vigil", "vigil-hand-over-at-shutdown " + handsOver);
+  @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+  void aHandOverDuringTheStopDoesNotUndoIt(boolean clustered, boolean everywhere) {
+    form(clustered, "vigil", "vigil-hand-over-at-shutdown yes");
     stop(List.of(first));
     scenario.run(30_000);
     assertThat(replicas).anyMatch(SimMachine::isPrimary);
@@ -176,6 +175,49 @@ final class CopiedFileTest {
         .forEach(node -> node.wipe().disk().install("dump.rdb", backup));
     start("prm", 3_000);
     assertAllHold("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,moved,never,rmp",
+    "false,moved,before,prm",
+    "false,moved,after,rmp",
+    "false,crashed,never,prm",
+    "true,crashed,never,rmp",
+    "false,copied,before,prm",
+    "true,copied,before,rmp",
+    "false,copied,after,rmp",
+    "true,copied,after,rmp"
+  })
+  void aFormerPrimaryGivesWayToItsSuccessor(
+      boolean clustered, String how, String writes, String order) {
+    form(clustered, "own", how.equals("copied") ? "vigil-hand-over-at-shutdown yes" : "");
+    if (how.equals("crashed")) {
+      first.kill();
+    } else {
+      stop(List.of(first));
+    }
+    scenario.run(30_000);
+    SimMachine successor = replicas.stream().filter(SimMachine::isPrimary).findAny().orElseThrow();
+    if (writes.equals("before")) {
+      successor.require("SET", KEY, "later");
+    }
+    stop(managers);
+    stop(replicas.stream().filter(node -> !node.equals(successor)).toList());
+    stop(List.of(successor));
+    if (how.equals("moved")) {
+      byte[] own = first.disk().contentOf("dump.rdb");
+      first.wipe().disk().install("dump.rdb", own);
+    } else {
+      first.disk().install("dump.rdb", backup(scenario, "vigil", null));
+    }
+    start(order.substring(0, 2), 12_000);
+    if (writes.equals("after")) {
+      successor.require("SET", KEY, "later");
+    }
+    start(order.substring(2), 0);
+    assertAllHold(writes.equals("never") ? "mistake" : "later");
+    assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
   }
 
   /** Removes the flag that releases up to 0.6.0 do not write, and the checksum. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +124,54 @@ final class GroupFromFileTest {
     (level.equals("always") ? shards.nodes() : List.of(first)).forEach(node -> node.kill().start());
     scenario.run(5_000);
     assertThat(List.of(first.call("GET", "a"), first.call("GET", "b"))).containsOnly("backup");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "always,own,3",
+    "always,redis,3",
+    "always,vigil,3",
+    "everysec,redis,3",
+    "always,own,1",
+    "always,redis,1",
+    "always,latest,3"
+  })
+  void theAofsAreMovedAsideForACopy(String level, String source, int copies) {
+    group =
+        OneLineGroup.start(
+            scenario, 3, "user app on >pw +@all ~*\nvigil-group-durability " + level);
+    backup = CopiedFileTest.backup(scenario, source, group.primary());
+    first = group.primary();
+    first.require("SET", KEY, source.equals("latest") ? "backup" : "mistake");
+    for (SimMachine node : Stream.concat(group.others(first).stream(), Stream.of(first)).toList()) {
+      node.terminate();
+      scenario.await("the shutdown", 90_000, () -> !node.isAlive());
+      List.copyOf(node.disk().paths()).stream()
+          .filter(path -> path.startsWith("appendonlydir/"))
+          .forEach(node.disk()::delete);
+    }
+    if (source.equals("latest")) {
+      backup = first.disk().contentOf("dump.rdb");
+    }
+    group.nodes().subList(0, copies).forEach(node -> node.disk().install("dump.rdb", backup));
+    for (SimMachine node : group.nodes()) {
+      node.start();
+      scenario.run(2_000);
+      if (copies == 1 && node.equals(group.node(0))) {
+        assertThat(node.log())
+            .anyMatch(
+                line -> line.contains("stop the others and run CONSISTENCY ACCEPT-LOSS here"));
+        first = node;
+        assertTheOthersGiveWay();
+        break;
+      }
+    }
+    assertAllHold("backup");
+    group.nodes().forEach(node -> node.require("AUTH", "app", "pw"));
+    group.primary().require("SET", KEY, "later");
+    stopAll();
+    group.nodes().forEach(SimMachine::start);
+    assertAllHold("later");
   }
 
   @Test

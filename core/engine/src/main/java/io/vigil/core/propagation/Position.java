@@ -50,6 +50,9 @@ public record Position(
    */
   public static final char RECORDED = 'd';
 
+  /** In an RDB file: this primary has taken writes since its promotion. */
+  public static final char WRITTEN = 'w';
+
   /** Handshake only: the data come from files, and not from a deployment that has kept running. */
   public static final char COLD = 'o';
 

@@ -4,6 +4,7 @@ import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.Settings;
+import io.vigil.core.consensus.Controls;
 import io.vigil.core.env.Env;
 import io.vigil.core.eviction.Eviction;
 import io.vigil.core.persist.backup.Backup;
@@ -73,6 +74,11 @@ public record Lifecycle(
   @Override
   public boolean remembersGroup() {
     return replication.member.wasInGroup();
+  }
+
+  @Override
+  public boolean keepsVote(Position data) {
+    return new Controls(replication.consensus()).keepsVote(data.view(), data.offset());
   }
 
   @Override

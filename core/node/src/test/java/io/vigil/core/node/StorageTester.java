@@ -201,6 +201,11 @@ public final class StorageTester implements DataLoader.Owner {
   }
 
   @Override
+  public boolean keepsVote(Position data) {
+    return data.offset() >= POSITION.offset();
+  }
+
+  @Override
   public void seeded(Position seeded, String formerView) {
     seed = seeded;
   }

@@ -346,11 +346,16 @@ class RestartCheckTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"in service", "Redis", "named by the operator"})
+  @ValueSource(strings = {"in service", "Redis", "named by the operator", "named by a failover"})
   void aReplicaWithACopyFollowsAPrimaryThatIs(String kind) {
-    node.disk.put("dump.rdb.handover", ""); // It was the primary until its shutdown.
-    startWithCopy(REPLICA);
-    if (kind.startsWith("named")) {
+    if (kind.endsWith("failover")) {
+      startWithCopy();
+      say(node.sentinel(), "REPLICAOF 10.0.0.1 7000");
+    } else {
+      node.disk.put("dump.rdb.handover", ""); // It was the primary until its shutdown.
+      startWithCopy(REPLICA);
+    }
+    if (kind.endsWith("operator")) {
       node.call("REPLICAOF h 1");
     }
     node.handshake();

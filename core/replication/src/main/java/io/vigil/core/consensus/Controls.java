@@ -47,6 +47,17 @@ public final class Controls {
     return VoterState.hasSavedGroup(node.env, node.storage.voterFile());
   }
 
+  /** True if data at that position have all that this node's last run acknowledged. Reads files. */
+  public boolean keepsVote(String storedView, long offset) {
+    View view = View.parse(storedView);
+    if (view == null) {
+      return false;
+    }
+    VoterState trial = new VoterState(node.env, node.storage, () -> view, true);
+    trial.load(view, new LogPosition(view.epoch(), offset), false);
+    return !trial.id().isEmpty();
+  }
+
   /** A node of this group that refuses this one's login has proved that it is in that epoch. */
   public void heardOfEpoch(long epoch) {
     node.forced.heard(epoch);

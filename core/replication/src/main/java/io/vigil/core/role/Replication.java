@@ -137,6 +137,7 @@ public final class Replication {
             role,
             new SyncPolicy(this));
     lineage = replica.lineage();
+    lineage.countChanges(execution.changes());
     restart = new RestartCheck(this, execution.changes());
     fence = new Fence(env, settings, role, replica);
     roleSwitch =

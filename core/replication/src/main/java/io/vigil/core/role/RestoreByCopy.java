@@ -9,6 +9,8 @@ import io.vigil.core.session.ClientPause;
 /**
  * Data from an RDB file that somebody has copied into place. They replace the other nodes' data
  * only after a full stop. Beside a running deployment, the copy is more likely a seed or a mistake.
+ * As on Redis, it loses to a primary that a failover has chosen. It only undoes this node's
+ * hand-over at shutdown, if the successor has taken no write.
  */
 final class RestoreByCopy {
   enum Verdict {
@@ -138,7 +140,7 @@ final class RestoreByCopy {
   }
 
   boolean overridesPrimary(Position primary) {
-    if (!wins(primary, false)) {
+    if (!wins(node.lineage.restore().fingerprint() == 0 ? null : primary, false)) {
       return false;
     }
     // The operator may have taken long to check the data before starting the others.
@@ -150,7 +152,7 @@ final class RestoreByCopy {
     return true;
   }
 
-  /** {@code other} is null for a node that tells no position, such as Redis. */
+  /** {@code other} is null for a node that keeps its data in any case, such as Redis. */
   private boolean wins(Position other, boolean certain) {
     RestoreId own = node.lineage.restore();
     Verdict verdict = other == null ? Verdict.LOSES : Verdict.of(own, other, certain);
@@ -159,8 +161,8 @@ final class RestoreByCopy {
       settled = false;
       node.log()
           .warning(
-              "The copied RDB file is not restored, because other nodes are in service with their"
-                  + " own data."
+              "The copied RDB file is not restored, because other nodes have gone on with their own"
+                  + " data."
                   + CopiedFile.ADVICE);
     }
     settled |= verdict == Verdict.WINS;

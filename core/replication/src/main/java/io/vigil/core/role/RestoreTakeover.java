@@ -68,7 +68,9 @@ final class RestoreTakeover {
     boolean claims =
         pending
             && !node.replica.holdsOtherData()
-            && (!node.copied.isHeld() || node.copied.overridesPrimary(primary));
+            && (node.copied.isHeld()
+                ? node.copied.overridesPrimary(primary)
+                : lineage.restore().fingerprint() != 0);
     RestoreId own = claims ? lineage.restore() : RestoreId.NONE;
     boolean strong = offer != null && (offer.voter() != null || node.consensus().takesPart());
     Verdict verdict = Verdict.of(own, primary, strong, node.env.clock().wallMs());

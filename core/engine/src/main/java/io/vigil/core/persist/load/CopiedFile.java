@@ -42,7 +42,7 @@ public final class CopiedFile {
   }
 
   /** Call before the load. */
-  void examine(boolean isVoter) {
+  void examine(boolean isVoter, boolean handedOver) {
     usedDirectory = managed || isVoter || record.exists();
     try {
       stamp = record.stamp();
@@ -57,7 +57,7 @@ public final class CopiedFile {
       }
       source = FileSource.of(stamp, recorded, usedDirectory);
       known = FileSource.find(stamp, recorded);
-      if (known != null && isRewritten(known)) {
+      if (known != null && !handedOver && isRewritten(known)) {
         source = FileSource.COPY;
         known = null;
       }
@@ -119,10 +119,12 @@ public final class CopiedFile {
 
   /** The copy is loaded. It gets a position that names no group, wherever it was taken. */
   void loaded(
-      Position stored, boolean isReplica, boolean wasPrimary, BiConsumer<Position, Origin> done) {
+      Position stored, boolean isReplica, boolean handedOver, BiConsumer<Position, Origin> done) {
     long nowMs = env.clock().wallMs();
-    long fingerprint = Long.parseLong(stamp.digest().substring(0, 8), 16);
-    RestoreId id = wasPrimary ? new RestoreId(nowMs, fingerprint, true) : RestoreId.NONE;
+    // Redis makes no hand-over at shutdown, so there this node would still be the primary.
+    long fingerprint = handedOver ? Long.parseLong(stamp.digest().substring(0, 8), 16) : 0;
+    RestoreId id =
+        handedOver || !isReplica ? new RestoreId(nowMs, fingerprint, true) : RestoreId.NONE;
     if (known == null) {
       note(id);
     } else {
@@ -141,7 +143,11 @@ public final class CopiedFile {
     if (seeds) {
       warn(ON_REPLICA);
     } else if (guarded && restores) {
-      env.log().warning(subject() + "It replaces the other nodes' data if they were stopped too.");
+      env.log()
+          .warning(
+              subject()
+                  + "It replaces the other nodes' data if they were stopped too, and have no other"
+                  + " primary.");
     }
     done.accept(
         position.with(Position.SYNCED, !seeds).with(Position.MANAGED, guarded).withRestore(id),

@@ -84,6 +84,9 @@ public final class DataLoader {
     /** True if that record names a group. */
     boolean remembersGroup();
 
+    /** True if it can vote as before with the data at that position. */
+    boolean keepsVote(Position data);
+
     /** A group may form with the loaded data, which are about to be saved with this position. */
     void seeded(Position position, String formerView);
 
@@ -109,12 +112,12 @@ public final class DataLoader {
             ready.run();
           }
         };
-    boolean wasPrimary = !isReplica || record.hasHandedOver();
+    boolean handedOver = record.hasHandedOver();
     if (settings.preloadFile.get().isEmpty()) {
       record.started(); // Before any client is forwarded, since it may fsync.
 
       loading.ownFiles(true);
-      loadDirectory(isReplica, wasPrimary, owner, done);
+      loadDirectory(isReplica, handedOver, owner, done);
     } else {
       new Restore(env, settings, persistence, aof, loading, this)
           .start(
@@ -140,10 +143,10 @@ public final class DataLoader {
 
   /** Loads the files in the data directory, whoever has put them there. */
   void loadDirectory(
-      boolean isReplica, boolean wasPrimary, Owner owner, BiConsumer<Position, Origin> done) {
+      boolean isReplica, boolean handedOver, Owner owner, BiConsumer<Position, Origin> done) {
     boolean managed = settings.clusterEnabled.get() || damaged.wasManaged();
     CopiedFile file = new CopiedFile(env, persistence.saveRecord(), managed);
-    file.examine(owner.isVoter());
+    file.examine(owner.isVoter(), handedOver);
     boolean usesRdb = !settings.vigilGroup.isSet() && !settings.appendOnly.get();
     boolean plain = usesRdb && !owner.isVoter();
     persistence.state().fileMayBeForeign = plain && file.mayBeForeign();
@@ -154,7 +157,7 @@ public final class DataLoader {
     Consumer<Position> loaded =
         position -> {
           if (restores) {
-            file.loaded(position, isReplica, wasPrimary, done);
+            file.loaded(position, isReplica, handedOver, done);
           } else if (plain) {
             file.adopt();
             done.accept(position, file.ordinaryOrigin());
@@ -171,7 +174,7 @@ public final class DataLoader {
           @Override
           public boolean recoversFromDamage() {
             boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
-            return member && startOver(() -> loadDirectory(isReplica, wasPrimary, owner, done));
+            return member && startOver(() -> loadDirectory(isReplica, handedOver, owner, done));
           }
 
           @Override

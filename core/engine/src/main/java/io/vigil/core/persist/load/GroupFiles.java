@@ -9,6 +9,8 @@ import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
+import io.vigil.core.persist.store.ReplacedFiles;
+import io.vigil.core.persist.store.Sidecar;
 import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
@@ -131,9 +133,30 @@ record GroupFiles(
     };
   }
 
+  /** A copy that costs this node its vote makes it start as from an emptied directory. */
   private Position onMember(Position stored) {
-    copied.warn(CopiedFile.ON_VOTER);
-    return stored;
+    if (!copied.isCopy()
+        || settings.durability() != Durability.ALWAYS
+        || (stored != null && node.keepsVote(stored))) {
+      copied.warn(CopiedFile.ON_VOTER);
+      return stored;
+    }
+    ReplacedFiles aside = new ReplacedFiles(env);
+    try {
+      aside.move(Sidecar.VOTER.path(settings));
+      aside.move(Sidecar.ACKNOWLEDGED.path(settings));
+    } catch (IOException e) {
+      copied.warn("This node's votes cannot be set aside: " + e.getMessage() + ".");
+      return stored;
+    }
+    env.log()
+        .warning(
+            "This node has a copied RDB file and no AOF, so it starts as a new node. Its votes are"
+                + " now in "
+                + aside.directory()
+                + ". To start the group from that file, do the same on every node, or stop the"
+                + " others and run CONSISTENCY ACCEPT-LOSS here.");
+    return asSeed(stored);
   }
 
   /**

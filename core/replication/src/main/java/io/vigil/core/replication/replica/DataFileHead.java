@@ -27,7 +27,14 @@ public record DataFileHead(
       facts.put("repl-offset", Long.toString(stream.offset()));
     }
     Position position = replica.lineage().stored();
-    facts.put(Position.RDB_FIELD, position.with(Position.RECORDED, !isBase).encode());
+    boolean written =
+        position.epoch() > 0
+            && !position.has(Position.HAS_VIEW)
+            && !replica.role.isReplica()
+            && replica.lineage().isWritten();
+    facts.put(
+        Position.RDB_FIELD,
+        position.with(Position.RECORDED, !isBase).with(Position.WRITTEN, written).encode());
     if (position.has(Position.HAS_VIEW)) {
       facts.put(Position.RDB_VIEW_FIELD, position.view());
     }

@@ -4,6 +4,7 @@ import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.RestoreId;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Where this node's data come from: their group and epoch, and whether a failover manager looks
@@ -17,9 +18,6 @@ import java.util.function.Consumer;
 public final class Lineage {
   /** A node stays managed for this long after its last Sentinel left. */
   private static final long MANAGED_MS = 30_000;
-
-  /** A deployment that has run for longer is no longer starting from a full stop. */
-  private static final long COLD_MS = 600_000;
 
   private final ReplicaSide side;
   private BooleanSupplier watched = () -> false;
@@ -42,6 +40,10 @@ public final class Lineage {
   private long epochStart;
 
   private long previousEpoch;
+  private LongSupplier changes = () -> 0;
+
+  /** The value of {@link #changes} when this node took its role; -1 if that is unknown. */
+  private long changesAtRole;
 
   Lineage(ReplicaSide side, long nowMs) {
     this.side = side;
@@ -51,6 +53,11 @@ public final class Lineage {
   public void managers(boolean inCluster, BooleanSupplier sentinelConnected) {
     clustered = inCluster;
     watched = sentinelConnected;
+  }
+
+  /** {@code counter} tells how many changes commands have made in this run. */
+  public void countChanges(LongSupplier counter) {
+    changes = counter;
   }
 
   public boolean isClustered() {
@@ -102,6 +109,7 @@ public final class Lineage {
       established = !group.isEmpty();
       synced = stored.has(Position.SYNCED);
       restore = stored.restore();
+      changesAtRole = stored.has(Position.WRITTEN) ? -1 : 0;
       enter(stored.epoch());
       if (stored.has(Position.MANAGED)) {
         managedUntilMs = side.nowMs() + MANAGED_MS;
@@ -177,10 +185,14 @@ public final class Lineage {
     return replicated;
   }
 
-  /** True if the present primary has lately started from its files, and taken over from nobody. */
+  /** True if the data may have changed since this node took its role, in this run or the last. */
+  boolean isWritten() {
+    return changes.getAsLong() != changesAtRole;
+  }
+
+  /** True if the present primary has started from its files, and has never taken a write. */
   public boolean isAfterFullStop() {
-    return side.nowMs() - startedMs < COLD_MS
-        && (side.role.isReplica() ? followsColdPrimary : !replicated);
+    return !isWritten() && (side.role.isReplica() ? followsColdPrimary : !replicated);
   }
 
   /** The restore turned out to be one that the group has applied long ago. */
@@ -198,6 +210,7 @@ public final class Lineage {
   /** This node is the primary of a new epoch, which is at least {@code leastEpoch}. */
   public void promoted(long leastEpoch) {
     enter(Math.max(epoch + 1, leastEpoch));
+    changesAtRole = replicated ? changes.getAsLong() : -1;
     synced = true;
     drawGroup();
   }
@@ -215,6 +228,7 @@ public final class Lineage {
    */
   void follows(Position primary, boolean replaced) {
     replicated = true;
+    changesAtRole = changes.getAsLong();
     followsColdPrimary = primary != null && primary.has(Position.COLD);
     synced = true;
     restore = primary == null ? RestoreId.NONE : primary.restore();
