@@ -26,6 +26,7 @@ public final class MemoryBudget {
   private Usage usage;
 
   private long chargedBytes;
+  private long stateBytes;
 
   /** The parts of a node that count their own memory instead of calling {@link #charge}. */
   public interface Usage {
@@ -67,6 +68,26 @@ public final class MemoryBudget {
   /** Counts memory as used, or as free again if {@code bytes} is negative. */
   public void charge(long bytes) {
     chargedBytes += bytes;
+  }
+
+  /**
+   * As {@link #charge}, for state outside the keyspace: scripts, functions, users and settings.
+   *
+   * @param spareBytes further heap that the data should leave free for it, as for copies in a save
+   */
+  public void chargeState(long bytes, long spareBytes) {
+    chargedBytes += bytes;
+    stateBytes += bytes + spareBytes;
+  }
+
+  /** The heap that state outside the keyspace needs, with its spare bytes. */
+  public long stateBytes() {
+    return stateBytes;
+  }
+
+  /** The part of the data limit that goes to that state, so that it does not use up the reserve. */
+  public long stateRoomBytes() {
+    return Math.max(0, Math.min(stateBytes - reserveBytes() / 4, dataLimitBytes() / 2));
   }
 
   public long dataLimitBytes() {
@@ -148,6 +169,11 @@ public final class MemoryBudget {
 
   public boolean isUnderPressure() {
     return slackBytes() < 0;
+  }
+
+  /** The error for state that does not fit; {@code limit} is a sentence. */
+  public String refusal(String limit) {
+    return refusal() + " " + limit;
   }
 
   /** The error for a request that does not fit. */

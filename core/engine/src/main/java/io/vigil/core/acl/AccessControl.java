@@ -152,7 +152,7 @@ public final class AccessControl {
     long growth = changed.heapBytes() - (user == null ? 0 : user.heapBytes());
     if (self != null
         && growth > 0
-        && (users.heapBytes() + growth > budget.capacityBytes() / 4
+        && (!self.memory().admitsState(users.heapBytes(), growth, 4, !self.inTransaction())
             || growth > budget.freeBytes())) {
       return "The ACL users do not fit in their quarter of vigil_memory_budget";
     }

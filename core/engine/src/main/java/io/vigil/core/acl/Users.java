@@ -45,7 +45,7 @@ final class Users {
 
   private void charge(long bytes) {
     heapBytes += bytes;
-    budget().charge(bytes);
+    budget().chargeState(bytes, 0);
   }
 
   User defaultUser() {

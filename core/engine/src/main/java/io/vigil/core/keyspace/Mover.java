@@ -108,7 +108,7 @@ public final class Mover {
     pagesAsked &= surplusBytes > pool.committedBytes() / 100 * PERCENT;
     return pagesAsked
         || surplusBytes > 0
-            && account.committedBytes() > account.writeLimitBytes()
+            && account.committedBytes() > account.targetBytes()
             && pool.slabBytes() != compactedSlabBytes
             && !keyspace.hasSnapshot();
   }

@@ -16,6 +16,8 @@ public final class MemoryAccount {
 
   private long headroomBytes;
   private long graceBytes;
+  private long stateRoomBytes;
+  private long withheldBytes;
   private long usedBytes;
   private long committedBytes;
   private long limitBytes;
@@ -74,7 +76,22 @@ public final class MemoryAccount {
    * they also leave what the overdraft lacks of 1/64 of the limit.
    */
   public long writeLimitBytes() {
-    return limitBytes - headroomBytes + graceBytes;
+    return limitBytes - headroomBytes + graceBytes - withheldBytes;
+  }
+
+  /** The pages above which compaction releases free ones, even if writes could take more. */
+  public long targetBytes() {
+    return limitBytes - headroomBytes + graceBytes - stateRoomBytes;
+  }
+
+  /**
+   * Leaves room for state outside the keyspace. Loads ignore it.
+   *
+   * @param keptBytes the limit for writes does not fall below this
+   */
+  public void leaveRoom(long bytes, long keptBytes) {
+    stateRoomBytes = bytes;
+    withheldBytes = Math.clamp(Math.max(0, limitBytes - headroomBytes) - keptBytes, 0, bytes);
   }
 
   /** The part of {@link #writeLimitBytes} that only a primary's stream may use. */

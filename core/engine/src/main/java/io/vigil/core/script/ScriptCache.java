@@ -25,6 +25,8 @@ final class ScriptCache {
   private Script last;
   private long bytes;
   private long codeBytes;
+  private long keptBytes;
+  private long keptSourceBytes;
   private long evictions;
 
   int size() {
@@ -49,9 +51,32 @@ final class ScriptCache {
     return bytes + codeBytes + (long) ENTRY_BYTES * size();
   }
 
-  /** Drops scripts cached by EVAL, oldest first, until at most {@code mostBytes} are used. */
+  /** The part of {@link #heapBytes} that SCRIPT LOAD has added. */
+  long keptBytes() {
+    return keptBytes;
+  }
+
+  /**
+   * An estimate of the string constants in those scripts, which the size of their code leaves out.
+   */
+  long keptConstantBytes() {
+    return keptSourceBytes;
+  }
+
+  private void count(Script script, int sign) {
+    long source = sign * ((long) script.body().length + DIGITS);
+    long code = sign * script.code().codeBytes();
+    bytes += source;
+    codeBytes += code;
+    if (script.kept()) {
+      keptSourceBytes += source;
+      keptBytes += source + code + (long) sign * ENTRY_BYTES;
+    }
+  }
+
+  /** Drops scripts cached by EVAL, oldest first, until they use at most {@code mostBytes}. */
   void trim(long mostBytes) {
-    while (heapBytes() > mostBytes && !passing.isEmpty()) {
+    while (heapBytes() - keptBytes > mostBytes && !passing.isEmpty()) {
       evictOldest();
     }
   }
@@ -62,6 +87,8 @@ final class ScriptCache {
     last = null;
     bytes = 0;
     codeBytes = 0;
+    keptBytes = 0;
+    keptSourceBytes = 0;
   }
 
   /** The script whose digest is the word at {@code index}, or null. */
@@ -105,8 +132,7 @@ final class ScriptCache {
     ByteString digest = ByteString.of(script.sha());
     forget(passing.remove(digest));
     forget((script.kept() ? kept : passing).put(digest, script));
-    bytes += script.body().length + DIGITS;
-    codeBytes += script.code().codeBytes();
+    count(script, 1);
     last = script;
     if (passing.size() > MOST_UNLOADED) {
       evictOldest();
@@ -128,8 +154,7 @@ final class ScriptCache {
 
   private void forget(Script script) {
     if (script != null) {
-      bytes -= script.body().length + DIGITS;
-      codeBytes -= script.code().codeBytes();
+      count(script, -1);
       last = script == last ? null : last;
     }
   }

@@ -90,11 +90,15 @@ final class ScriptCommand {
 
   private void load(Invocation in) {
     Script script = scripting.cache().bySource(in.arguments(), 2);
+    if (script == null || !script.kept()) {
+      scripting.requireRoomForScript(in);
+    }
     if (script == null) {
       script = scripting.load(in.arguments(), 2, true);
     } else if (!script.kept()) {
       script = new Script(script.sha(), script.body(), script.flags(), script.code(), true);
       scripting.cache().add(script);
+      scripting.recharge();
     }
     in.reply().bulk(script.sha());
   }

@@ -3,6 +3,7 @@ package io.vigil.core.script;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.config.Settings;
@@ -74,7 +75,15 @@ public final class Scripting {
   private final Debugger debugger;
   private ScriptMachine machine;
   private ScriptRun running;
+  // What the budget has been told of EVAL's scripts, and of loaded scripts and libraries.
   private long chargedBytes;
+  private long stateBytes;
+  private long spareBytes;
+
+  // The values that the libraries hold, and the libraries' size when those were counted.
+  private long libraryValueBytes;
+  private long countedLibraryBytes;
+
   private long runLimitBytes;
   private long nextWarningMs = Long.MIN_VALUE;
 
@@ -152,17 +161,48 @@ public final class Scripting {
 
   /** Brings the budget up to date with the script cache and the function libraries. */
   public void recharge() {
-    long bytes = cache.heapBytes() + libraryHeapBytes();
-    services.sessions().budget().charge(bytes - chargedBytes);
-    chargedBytes = bytes;
+    if (countedLibraryBytes != libraryBytes() && running == null) {
+      countedLibraryBytes = libraryBytes();
+      libraryValueBytes = functionMachineBytes();
+    }
+    long passing = cache.heapBytes() - cache.keptBytes();
+    long state = cache.keptBytes() + libraryHeapBytes();
+    // A full sync builds the libraries' values again, beside the present ones.
+    long spare = cache.keptConstantBytes() + 2 * libraryValueBytes;
+    MemoryBudget budget = services.sessions().budget();
+    budget.charge(passing - chargedBytes);
+    budget.chargeState(state - stateBytes, spare - spareBytes);
+    chargedBytes = passing;
+    stateBytes = state;
+    spareBytes = spare;
+  }
+
+  /** Refuses one more loaded script where the cache has had its share of the budget. */
+  void requireRoomForScript(Invocation in) {
+    if (!in.origin().mustObey()
+        && !in.session().memory().admitsState(cache.keptBytes(), 0, CACHE_SHARE, in.mayBlock())) {
+      throw new CommandError(
+          services
+              .sessions()
+              .budget()
+              .refusal(
+                  "Loaded scripts can take a quarter of it, if the keys leave room. SCRIPT FLUSH"
+                      + " removes them."));
+    }
   }
 
   /** Refuses a library that would leave too little of the budget for clients. */
   void requireRoomForLibrary(DataInvocation in, byte[] source) {
     long bytes = (long) COMPILER_BYTES_PER_BYTE * source.length;
-    if (!in.origin().mustObey()
-        && libraryHeapBytes() + bytes > in.budget().capacityBytes() / CACHE_SHARE) {
-      throw new CommandError(in.budget().refusal());
+    recharge();
+    if (in.origin().mustObey()) {
+      in.session().memory().makeRoomForState(source.length);
+    } else if (!in.session()
+        .memory()
+        .admitsState(libraryHeapBytes(), bytes, CACHE_SHARE, in.mayBlock())) {
+      throw new CommandError(
+          in.budget()
+              .refusal("The source of all functions can take 1/32 of it, if the keys leave room."));
     }
     in.useBuffer(bytes);
   }
@@ -224,12 +264,10 @@ public final class Scripting {
   /** Compiles a script and puts it into the cache. */
   Script load(Arguments words, int index, boolean keep) {
     MemoryBudget budget = services.sessions().budget();
-    long share = budget.capacityBytes() / CACHE_SHARE;
+    long share = (budget.capacityBytes() - stateBytes) / CACHE_SHARE;
     cache.trim(share - words.length(index));
-    boolean cacheFull = keep && cache.heapBytes() > share && cache.bySource(words, index) == null;
-    if (cacheFull
-        || words.length(index)
-            > Math.max(MemoryBudget.SMALL_BYTES, budget.freeBytes() / COMPILER_BYTES_PER_BYTE)) {
+    if (words.length(index)
+        > Math.max(MemoryBudget.SMALL_BYTES, budget.freeBytes() / COMPILER_BYTES_PER_BYTE)) {
       throw new CommandError(budget.refusal());
     }
     Script script = add(words.copy(index), keep);

@@ -212,6 +212,42 @@ public final class RequestMemory {
     return willRetry();
   }
 
+  /**
+   * True if one kind of state outside the keyspace may grow. Otherwise the command must fail, and
+   * it runs again if eviction can make room.
+   *
+   * @param share the kind may take one part in so many of the budget
+   */
+  public boolean admitsState(long usedBytes, long moreBytes, int share, boolean mayWait) {
+    MemoryBudget budget = sessions.budget();
+
+    long wantedBytes = usedBytes + moreBytes;
+    if (wantedBytes > budget.totalBytes() / share) {
+      return false;
+    }
+    // A small amount fits in the reserve, so that no kind can lock another out.
+    boolean small =
+        wantedBytes <= Math.min(budget.capacityBytes(), 2 * budget.reserveBytes()) / share;
+    long missingBytes =
+        budget.stateBytes() + moreBytes + budget.reserveBytes() / 4 - budget.capacityBytes();
+    if (small || missingBytes <= 0) {
+      return true;
+    }
+    if (mayWait) {
+      retryWith(
+          MemoryDemand.ofBuffers(
+              Math.max(0, budget.freeBytes()) + missingBytes + budget.floorBytes()));
+    }
+    return false;
+  }
+
+  /** On a replica, releases the pages of the keys that the primary has evicted for more state. */
+  public void makeRoomForState(long bytes) {
+    if (session.isPrimary()) {
+      sessions.backpressure().takeForPrimary(bytes);
+    }
+  }
+
   public boolean willRetry() {
     return retryDemand != null;
   }

@@ -117,6 +117,17 @@ public final class Eviction {
   }
 
   /**
+   * Lowers the limit for writes by what scripts, functions and users need. A replica or a load must
+   * take all data, and keys that cannot be evicted keep the pages that they have.
+   */
+  public void leaveRoomForState() {
+    MemoryAccount account = keyspace.memory();
+    long keptBytes = isEnabled() ? 0 : account.committedBytes();
+    boolean obeys = replication.role.isReplica() || loading.isActive();
+    account.leaveRoom(sessions.budget().stateRoomBytes(), obeys ? Long.MAX_VALUE : keptBytes);
+  }
+
+  /**
    * Lets keys go before a command, where memory is short.
    *
    * @return true when it is short all the same, and no key may go

@@ -1,6 +1,7 @@
 package io.vigil.core.lifecycle;
 
 import io.vigil.core.command.common.Services;
+import io.vigil.core.eviction.Eviction;
 import io.vigil.core.eviction.MemoryUse;
 import io.vigil.core.eviction.SnapshotThrottle;
 import io.vigil.core.execution.CommandCore;
@@ -30,6 +31,7 @@ public record PeriodicTasks(
     Replication replication,
     SnapshotThrottle throttle,
     MemoryUse memory,
+    Eviction eviction,
     StatsSection stats,
     Search search)
     implements Housekeeper.Tasks {
@@ -87,9 +89,11 @@ public record PeriodicTasks(
     if (!loading.isLoading()) {
       core.serveDue();
       search.tick();
+      search.recharge(services.sessions().budget());
     }
     stats.sample(services.clock().monotonicMs());
     memory.sample();
+    eviction.leaveRoomForState();
   }
 
   private void expireLocal() {

@@ -369,6 +369,7 @@ public final class Node {
             replication,
             throttle,
             memory,
+            eviction,
             stats,
             search);
     return new Housekeeper(services, keyspace, observed.steps, stats.movingTime(), tasks);
@@ -461,7 +462,12 @@ public final class Node {
                 ? lineage.stored()
                 : null,
         () -> !role().isReplica() && lineage.isManaged());
-    role().onChange(roleEffects::changed);
+    role()
+        .onChange(
+            () -> {
+              eviction.leaveRoomForState();
+              roleEffects.changed();
+            });
     role().onPrimaryConfirmed(roleEffects::redirectBlocked);
     replication.replica.onReplacement(
         () -> {

@@ -22,9 +22,18 @@ final class Entries {
 
   private static final int ENTRY_BYTES = 160;
 
+  /** A recovery exports all entries, and sends them in one reply. */
+  private static final int RECOVERY_COPIES = 2;
+
+  /** Copies of what is encoded whole: a long script, or the users in the {@link NodeFile}. */
+  private static final int FILE_COPIES = 8;
+
+  private static final int PIECE_BYTES = 256 * 1024;
+
   private final SortedMap<String, String> values = new TreeMap<>();
   private final MemoryBudget budget;
   private long heapBytes;
+  private long spareBytes;
   private boolean complete;
   private boolean replacing;
 
@@ -56,7 +65,7 @@ final class Entries {
 
   private void put(String name, String value) {
     String old = value == null ? values.remove(name) : values.put(name, value);
-    charge(bytes(name, value) - bytes(name, old));
+    charge(bytes(name, value) - bytes(name, old), copyBytes(name, value) - copyBytes(name, old));
     Invariant.check(
         values.isEmpty() == (heapBytes == 0), "the shared state's memory is miscounted");
   }
@@ -65,16 +74,27 @@ final class Entries {
     return value == null ? 0 : (long) ENTRY_BYTES + name.length() + value.length();
   }
 
-  private void charge(long bytes) {
+  /** The heap that copies of an entry take at most while it is saved or sent. */
+  private static long copyBytes(String name, String value) {
+    if (value == null) {
+      return 0;
+    }
+    long length = (long) name.length() + value.length();
+    boolean inPieces = Kind.SCRIPT.includes(name) && length <= PIECE_BYTES;
+    return length * (inPieces ? RECOVERY_COPIES : FILE_COPIES);
+  }
+
+  private void charge(long bytes, long copies) {
     heapBytes += bytes;
-    budget.charge(bytes);
+    spareBytes += copies;
+    budget.chargeState(bytes, copies);
   }
 
   void clear() {
     changes++;
     configChanges++;
     values.clear();
-    charge(-heapBytes);
+    charge(-heapBytes, -spareBytes);
     complete = false;
     replacing = false;
   }

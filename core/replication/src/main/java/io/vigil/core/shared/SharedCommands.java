@@ -365,9 +365,18 @@ final class SharedCommands {
     String name = Kind.SCRIPT.entry(LoadedScripts.digest(in.arguments(), 2));
     boolean isNew = state.entries.get(name) == null;
     MemoryBudget budget = services.sessions().budget();
-    long bytes = state.entries.heapBytes() + in.arguments().length(2);
-    if (isNew && bytes > budget.capacityBytes() / ENTRIES_SHARE) {
-      throw new CommandError(budget.refusal());
+    if (isNew
+        && !in.session()
+            .memory()
+            .admitsState(
+                state.entries.heapBytes(),
+                in.arguments().length(2),
+                ENTRIES_SHARE,
+                in.mayBlock())) {
+      throw new CommandError(
+          budget.refusal(
+              "Replicated scripts can take an eighth of it, if the keys leave room. SCRIPT FLUSH"
+                  + " removes them."));
     }
     plain.run();
     state.changed(isNew ? List.of(new SharedRecord(name, in.text(2))) : List.of());
@@ -417,7 +426,11 @@ final class SharedCommands {
       return;
     }
     in.redact(1);
-    state.received(SharedRecord.parse(in.text(1)));
+    SharedRecord record = SharedRecord.parse(in.text(1));
+    if (!record.isOfRelay()) {
+      in.session().memory().makeRoomForState(in.arguments().length(1));
+    }
+    state.received(record);
     in.forcePropagation();
     in.reply().ok();
   }

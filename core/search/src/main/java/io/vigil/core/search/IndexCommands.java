@@ -33,6 +33,8 @@ import java.util.stream.IntStream;
 
 /** The commands that create, change and drop indexes and aliases. */
 final class IndexCommands {
+  private static final int WORDS_SHARE = 4;
+
   private static final int MAX_INDEXES = 10_000;
 
   private final Search search;
@@ -105,6 +107,16 @@ final class IndexCommands {
   }
 
   private void requireRoomForIndex(DataInvocation call) {
+    if (!call.origin().mustObey()
+        && !call.session()
+            .memory()
+            .admitsState(search.recharge(call.budget()), 0, WORDS_SHARE, call.mayBlock())) {
+      throw new CommandError(
+          call.budget()
+              .refusal(
+                  "The prefixes and stopwords of all indexes can take a quarter of it, if the keys"
+                      + " leave room."));
+    }
     Search.requireWholeDatabase(
         call, call.keyspace().isSharded() && call.keyspace().slotDatabase() == 0);
     if (call.databaseIndex() != 0) {

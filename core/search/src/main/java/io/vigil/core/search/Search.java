@@ -1,6 +1,7 @@
 package io.vigil.core.search;
 
 import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.RedisVersion;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Env;
@@ -38,6 +39,7 @@ public final class Search implements KeyIndexes.Factory {
   private final Keyspace keyspace;
   private final DataTypes types;
   private final Conditions conditions;
+  private long wordBytes;
 
   public enum Room {
     FREE,
@@ -156,6 +158,17 @@ public final class Search implements KeyIndexes.Factory {
       builder.wake();
       graphs.tick();
     }
+  }
+
+  /** Tells the budget of the indexes' prefixes and stopwords, and returns their size. */
+  public long recharge(MemoryBudget budget) {
+    long bytes = 0;
+    for (SearchIndex index : all()) {
+      bytes += index.wordBytes;
+    }
+    budget.chargeState(0, 2 * (bytes - wordBytes)); // A snapshot or full sync has another copy.
+    wordBytes = bytes;
+    return bytes;
   }
 
   /** A replica has another HNSW graph than the primary. */

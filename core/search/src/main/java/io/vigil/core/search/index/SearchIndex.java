@@ -21,6 +21,7 @@ import io.vigil.core.type.DataType;
 import io.vigil.core.type.DocumentType;
 import io.vigil.core.vector.Encoding;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -32,11 +33,15 @@ import java.util.function.IntPredicate;
  */
 public final class SearchIndex extends Structure implements Cursors.Owner {
   private static final int FIELD_OBJECT_BYTES = 1024;
+  private static final int WORD_OBJECT_BYTES = 96;
 
   public final Documents documents;
   public final Terms terms;
   public final Build build = new Build(this);
   final List<VectorField> vectors = new ArrayList<>();
+
+  /** The heap that its prefixes and stopwords take, which does not count as data. */
+  public final long wordBytes;
 
   private final Storage storage = new Storage();
   private final DataType type;
@@ -68,11 +73,18 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
         prefixes.add(prefix);
       }
     }
+    wordBytes =
+        bytesOf(schema.prefixes())
+            + (schema.customStopwords() == null ? 0 : bytesOf(schema.customStopwords()));
     documents = new Documents(records().allocator, records().hasher(), storage);
     terms = new Terms(records().allocator, records().hasher(), storage);
     ranges.add(newRanges());
     extend(schema);
     contents.structures.add(this);
+  }
+
+  private static long bytesOf(Collection<String> words) {
+    return words.stream().mapToLong(word -> (long) WORD_OBJECT_BYTES + word.length()).sum();
   }
 
   /** Adopts a schema that has further fields. */
