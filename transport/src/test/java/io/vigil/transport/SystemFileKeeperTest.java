@@ -74,6 +74,23 @@ class SystemFileKeeperTest {
   }
 
   @Test
+  void aLargeFileIsComparedAndRepairedInPieces() throws IOException {
+    byte[] piece = new byte[100_000];
+    disk.replacePrivate(
+        "vote",
+        "vote.tmp",
+        out -> {
+          out.write(piece);
+          out.write(piece);
+        });
+    Files.setLastModifiedTime(folder.resolve("vote"), FileTime.fromMillis(0));
+    assertThat(checkTwice()).isEmpty();
+    Files.write(folder.resolve("vote"), piece);
+    assertThat(checkTwice()).extracting(Loss::change).containsExactly("truncated");
+    assertThat(folder.resolve("vote")).hasBinaryContent(new byte[200_000]);
+  }
+
+  @Test
   void ownChangesAndTouchesAreNoLoss() throws IOException {
     Files.setLastModifiedTime(folder.resolve("vote"), FileTime.fromMillis(0));
     assertThat(checkTwice()).isEmpty();

@@ -106,17 +106,19 @@ final class IndexCommands {
     call.reply().ok();
   }
 
-  private void requireRoomForIndex(DataInvocation call) {
-    if (!call.origin().mustObey()
-        && !call.session()
-            .memory()
-            .admitsState(search.recharge(call.budget()), 0, WORDS_SHARE, call.mayBlock())) {
+  private void requireRoomForWords(DataInvocation call) {
+    if (!call.session()
+        .memory()
+        .admitsState(search.recharge(call.budget()), 0, WORDS_SHARE, call.mayBlock())) {
       throw new CommandError(
           call.budget()
               .refusal(
                   "The prefixes and stopwords of all indexes can take a quarter of it, if the keys"
                       + " leave room."));
     }
+  }
+
+  private void requireRoomForIndex(DataInvocation call) {
     Search.requireWholeDatabase(
         call, call.keyspace().isSharded() && call.keyspace().slotDatabase() == 0);
     if (call.databaseIndex() != 0) {
@@ -153,6 +155,7 @@ final class IndexCommands {
             (call.redisVersion() == RedisVersion.V8 ? "SEARCH_INDEX_EXISTS " : "")
                 + "Index already exists");
       }
+      requireRoomForWords(call);
     }
     if (search.catalog().named(schema.name()) == null) {
       SearchIndex index = search.catalog().create(schema);

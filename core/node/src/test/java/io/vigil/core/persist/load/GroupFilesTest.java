@@ -146,7 +146,7 @@ class GroupFilesTest {
   void theFilesSayAtWhichLevelTheNodeLastRan() throws IOException {
     StorageTester last = started("", Map.of("dump.rdb", RDB));
     StateFile state = new StateFile(last.disk, last.persistence.settings());
-    List<SharedRecord> records = List.of(new SharedRecord("name", "a value"));
+    List<SharedRecord> records = List.of(new SharedRecord("name", "a value".repeat(10_000)));
     state.writing(POSITION.group(), records, List.of(Latin1.bytes(LIBRARY))).run();
     StorageTester node = new StorageTester(GROUP, last.disk.afterPowerCut());
     List<SharedRecord> shared = new ArrayList<>();
