@@ -168,6 +168,7 @@ final class PrivateKeys {
   /** Checks a reply that is no refusal. */
   void answered(Command command, String reply) {
     answered[command.database] += command.increments ? 1 : 0;
+    settleUnknown(command, reply);
     String expected = command.expected.apply(answered[command.database]);
     boolean isPrefix =
         expected.isEmpty() || expected.equals("-NOPERM") || expected.endsWith("[server");
@@ -180,6 +181,22 @@ final class PrivateKeys {
                   key,
                   abbreviate(reply),
                   abbreviate(expected)));
+    }
+  }
+
+  /**
+   * A connection that outlives an INDOUBT error learns the outcome from its next increment or GET.
+   */
+  private void settleUnknown(Command command, String reply) {
+    int index = command.database;
+    boolean showsCounter = command.words.contains(key);
+    for (long applied = 0;
+        showsCounter && unknown[index] > 0 && applied <= unknown[index];
+        applied++) {
+      if (reply.equals(command.expected.apply(answered[index] + applied))) {
+        answered[index] += applied;
+        unknown[index] = 0;
+      }
     }
   }
 

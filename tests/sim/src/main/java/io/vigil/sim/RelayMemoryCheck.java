@@ -1,5 +1,6 @@
 package io.vigil.sim;
 
+import io.vigil.core.relay.Relay;
 import java.util.List;
 
 /** Once all clients have left a healthy group, no node or proxy may keep anything for them. */
@@ -9,13 +10,13 @@ final class RelayMemoryCheck {
   private static final List<String> TABLE =
       List.of("vigil_reply_table_entries", "vigil_reply_table_bytes");
 
-  /** A primary may take 30 s to notice a silent relay, and keeps its replies for another 60 s. */
-  private static final long TIMEOUT_MS = 100_000;
+  /** A primary may take 30 s to notice a silent relay, and only then starts to time its replies. */
+  private static final long TIMEOUT_MS = 40_000 + Relay.RETENTION_MS;
 
   private static final long POLL_MS = 300;
 
-  /** Waiting for the expiry costs as much as ten runs, so only one in so many does. */
-  private static final int EXPIRY_SAMPLE = 100;
+  /** Waiting for the expiry costs as much as forty runs, so only one in so many does. */
+  private static final int EXPIRY_SAMPLE = 400;
 
   private RelayMemoryCheck() {}
 

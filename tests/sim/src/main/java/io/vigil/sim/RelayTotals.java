@@ -15,7 +15,7 @@ final class RelayTotals implements Totals<RelayTotals> {
     CLOSED_BY_DRAIN,
     CLOSED_AS_IDLE,
     CLOSED_AT_TIME_LIMIT,
-    // Connections closed with open requests while the client's own node lives. The last three
+    // Requests left in doubt while the client's own node lives. The last three
     // are rare.
     UNKNOWN_AT_TIME_LIMIT,
     UNKNOWN_AFTER_THREE_PRIMARIES,

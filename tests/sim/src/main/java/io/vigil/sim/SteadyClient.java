@@ -46,6 +46,10 @@ final class SteadyClient {
 
   private long answeredMs;
   private boolean timedOut;
+
+  /** What has entitled the endpoint to the last INDOUBT error, until a command succeeds. */
+  private Counter doubt;
+
   private boolean open = true;
 
   SteadyClient(SteadyWorkload workload, String name, SimMachine endpoint) {
@@ -73,7 +77,7 @@ final class SteadyClient {
     return !pending.isEmpty() && pending.getFirst().atMs <= timeMs;
   }
 
-  /** True if its node has closed it for lack of a primary, with a request open. */
+  /** True if its node has given up a request for lack of a primary. */
   boolean hasTimedOut() {
     return timedOut;
   }
@@ -96,7 +100,7 @@ final class SteadyClient {
     link.send(
         reply -> {
           answered(List.of(text(reply)));
-          if (!History.isRefusal(text(reply))) {
+          if (!History.isRefusal(text(reply)) && !History.isInDoubt(text(reply))) {
             served.run();
           }
         },
@@ -133,7 +137,24 @@ final class SteadyClient {
     return (reply instanceof Reply.Failure ? "-" : "") + SimClient.text(reply);
   }
 
+  private void leftInDoubt() {
+    doubt = doubt == null ? cause() : doubt;
+    Sent sent = pending.remove();
+    Violation.check(
+        doubt != null && doubt != Counter.CLOSED_BY_DRAIN,
+        "%s: %s got INDOUBT for %s".formatted(SteadyWorkload.NOTICED, this, sent));
+    workload.totals.count(doubt);
+    timedOut |= doubt == Counter.UNKNOWN_AT_TIME_LIMIT;
+    if (sent.command != null) {
+      keys.unknown(sent.command);
+    }
+  }
+
   private void answered(List<String> replies) {
+    if (History.isInDoubt(replies.getLast())) {
+      leftInDoubt();
+      return;
+    }
     Sent sent = pending.remove();
     answeredMs = scenario.nowMs();
     scenario.print(name, new Answer(sent, replies));
@@ -147,6 +168,7 @@ final class SteadyClient {
       checkRefusal(sent, refusal);
     } else if (sent.request != null || sent.command.increments()) {
       servedMs = sent.atMs;
+      doubt = null;
       workload.served(process, servedMs);
     }
     workload.totals.count(refusal == null ? Counter.ANSWERED : Counter.REFUSED);
@@ -168,7 +190,7 @@ final class SteadyClient {
 
   /** MISCONF is the true reply of a primary whose disk fails. */
   private void checkRefusal(Sent sent, String refusal) {
-    if (!refusal.startsWith("-MISCONF") && !mayHaveTimedOut()) {
+    if (!refusal.startsWith("-MISCONF") && doubt == null && !mayHaveTimedOut()) {
       throw new Violation(
           "%s: %s got %s for %s".formatted(SteadyWorkload.NOTICED, this, refusal, sent));
     }
@@ -180,18 +202,20 @@ final class SteadyClient {
 
   private void closed() {
     scenario.print(name, "closed");
-    Counter cause = cause();
+    Counter cause = cause() == null ? doubt : cause();
     if (cause == null) {
       throw new Violation(
           "%s: %s was closed with the open requests %s"
               .formatted(SteadyWorkload.NOTICED, this, pending));
     }
     workload.totals.count(cause);
-    timedOut = cause == Counter.UNKNOWN_AT_TIME_LIMIT;
+    timedOut |= cause == Counter.UNKNOWN_AT_TIME_LIMIT;
+    // A library would resend what a living endpoint leaves unanswered.
+    boolean mayHaveRun = cause == Counter.CLOSED_WITH_OWN_NODE || cause == Counter.CLOSED_AS_IDLE;
     for (Sent sent : pending) {
-      if (cause == Counter.CLOSED_BY_DRAIN && sent.request != null) {
+      if (!mayHaveRun && sent.request != null) {
         workload.history.notApplied(sent.request);
-      } else if (cause != Counter.CLOSED_BY_DRAIN && sent.command != null) {
+      } else if (mayHaveRun && sent.command != null) {
         keys.unknown(sent.command);
       }
     }

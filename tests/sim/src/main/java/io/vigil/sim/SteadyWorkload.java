@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 
 /**
  * Applications that connect to any node or proxy of a self-managed group and stay connected through
- * failovers ({@link SteadyClient}). Besides the workers, one client publishes, one subscribes and
- * one blocks for the whole run.
+ * failovers ({@link SteadyClient}). Besides the workers, one client resends, one publishes, one
+ * subscribes and one blocks for the whole run.
  *
  * <p>Each answered command must be applied once and no refused one at all, and a subscriber must
  * get each message once. A client of a surviving node may wait at most 200 ms longer than the
@@ -63,6 +63,7 @@ final class SteadyWorkload {
   private SteadyClient publisher;
   private SteadyClient subscriber;
   private SteadyClient waiter;
+  private ResendingClient resender;
   private long elections;
   private long lastLoadMs = Long.MIN_VALUE;
 
@@ -158,6 +159,7 @@ final class SteadyWorkload {
   private void step() {
     connectListeners();
     publish();
+    resend();
     int index = rng.nextInt(WORKERS);
     if (!isOpen(workers[index])) {
       workers[index] = connect();
@@ -173,6 +175,19 @@ final class SteadyWorkload {
     for (; batch > 0 && worker != null && worker.pending() < MAX_PENDING; batch--) {
       sendAny(worker);
     }
+  }
+
+  private void resend() {
+    if (resender == null) {
+      resender = new ResendingClient(scenario, this::anyEndpoint);
+    }
+    if (resender.pending() < MAX_PENDING && !readsOnly.getAsBoolean() && rng.nextInt(3) == 0) {
+      resender.increment();
+    }
+  }
+
+  private SimMachine anyEndpoint() {
+    return group.endpoints().get(rng.nextInt(group.endpoints().size()));
   }
 
   private void sendAny(SteadyClient worker) {
@@ -210,6 +225,9 @@ final class SteadyWorkload {
         subscriber.send(subscriber.keys.subscribe(CHANNEL), messages::subscribed);
       }
     }
+    if (isOpen(waiter) && waiter.pending() == 0) {
+      waiter.close(); // A proxy has kept it after an error.
+    }
     if (!isOpen(waiter)) {
       if (waiter != null && waiter.hasTimedOut()) {
         abandoned.add(waiter.keys.queue());
@@ -227,8 +245,7 @@ final class SteadyWorkload {
 
   /** Null if the chosen endpoint is down, which a load balancer would know. */
   private SteadyClient connect() {
-    List<SimMachine> endpoints = group.endpoints();
-    SimMachine endpoint = endpoints.get(rng.nextInt(endpoints.size()));
+    SimMachine endpoint = anyEndpoint();
     if (!endpoint.isAlive() || isShuttingDown(endpoint.process())) {
       return null;
     }
@@ -258,6 +275,9 @@ final class SteadyWorkload {
     pace.stop();
     awaitReplies(_ -> true, timeoutMs);
     try (SimClient client = group.primary(group.activeShard()).connect()) {
+      if (resender != null) {
+        resender.finish(client, timeoutMs);
+      }
       wakeListeners(client, timeoutMs);
       for (String queue : filled) {
         Violation.check(client.call("LLEN", queue).equals("1"), TAKEN + " of " + queue);

@@ -13,6 +13,9 @@ class RoutedForwardingTest {
   class Proxy extends ProxyTest implements GroupFixture.Routed {}
 
   @Nested
+  class Outage extends OutageTest implements GroupFixture.Routed {}
+
+  @Nested
   @Tag("slow")
   class DepartedClient extends DepartedClientTest implements GroupFixture.Routed {}
 

@@ -30,7 +30,7 @@ class StoppingCommandTest implements GroupFixture {
 
   @ParameterizedTest
   @CsvSource({"SHUTDOWN, false", "KILL, true", "KILL_ONCE_BUSY, false", "ELECTION, true"})
-  void onlyItsClientIsClosed(Ending ending, boolean functionThroughProxy) {
+  void onlyItsClientGetsAnError(Ending ending, boolean functionThroughProxy) {
     SimMachine relay =
         functionThroughProxy
             ? scenario.proxy("10.0.1.1", List.of(new Address(primary.address(), primary.port())))
@@ -58,7 +58,7 @@ class StoppingCommandTest implements GroupFixture {
       case KILL, KILL_ONCE_BUSY -> primary.kill();
       case ELECTION -> primary.pause(60_000);
     }
-    scenario.await("the client's end", 5_000, culprit::isClosed);
+    assertThat(culprit.read(5_000)).contains("-INDOUBT");
     assertThat(other.send("EXISTS {n}k").read(2_000)).isEqualTo(":2 :0");
     assertThat(relay.log()).anyMatch(line -> line.contains("name=culprit"));
   }
@@ -75,7 +75,7 @@ class StoppingCommandTest implements GroupFixture {
         4_000);
     other.send("INCR n").read(10);
 
-    assertThat(culprit.send("EXEC").read(8_000)).isEmpty();
+    assertThat(culprit.send("EXEC").read(8_000)).startsWith("-INDOUBT");
     assertThat(culprit.isClosed()).isTrue();
     assertThat(other.call("INCR n")).isEqualTo(":1 :2");
     assertThat(primary.log()).anyMatch(line -> line.contains("name=culprit"));
@@ -91,7 +91,7 @@ class StoppingCommandTest implements GroupFixture {
     culprit.send("EVAL " + LOOP + " 1 n").read(100);
     primary.kill();
     scenario.run(3_000);
-    assertThat(culprit.isClosed()).isFalse();
+    assertThat(culprit.read(0)).isEmpty();
 
     group.others(primary).stream()
         .filter(node -> node.node().sessions().exclusive().isActive())
@@ -99,7 +99,7 @@ class StoppingCommandTest implements GroupFixture {
         .orElseThrow()
         .kill();
     primary.start().slowCpu(40);
-    scenario.await("the client's end", 10_000, culprit::isClosed);
+    assertThat(culprit.readAll(1)).startsWith("-INDOUBT");
     assertThat(new RawClient(scenario, proxy).send("INCR n", "EXISTS {n}k").read(2_000))
         .isEqualTo(":2 :0");
   }

@@ -196,6 +196,14 @@ public final class OutputBuffer {
     overflow();
   }
 
+  /** Keeps what is pending, and ignores further writes. */
+  public void seal() {
+    if (tail != null) {
+      tail.open = false;
+    }
+    discarding = true;
+  }
+
   /** True once more was written than there was room for. */
   public boolean isOverflown() {
     return overflown;

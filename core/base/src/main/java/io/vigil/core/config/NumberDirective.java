@@ -68,6 +68,11 @@ public final class NumberDirective extends Directive {
     }
   }
 
+  /** True if the configuration or a command has set it, even to its default. */
+  public boolean isAssigned() {
+    return assigned;
+  }
+
   /** Leaves the value to the node, which {@link #adjust}s it, until one is configured. */
   void automate() {
     automatic = !assigned;

@@ -104,11 +104,6 @@ public interface Connection {
     return null;
   }
 
-  /** True if a relay should keep it however long there is no primary. */
-  default boolean outlastsOutage() {
-    return false;
-  }
-
   /** True for a connection over a unix socket. */
   boolean isUnixSocket();
 

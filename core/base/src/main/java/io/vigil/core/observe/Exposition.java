@@ -112,7 +112,9 @@ public final class Exposition {
               name,
               "How many kinds of command were seen that would get CROSSSLOT.",
               value.isEmpty() ? 0 : value.split(" ", -1).length);
-      case "vigil_shards_cross_slot_errors", "vigil_forwarded_commands" ->
+      case "vigil_shards_cross_slot_errors",
+          "vigil_forwarded_commands",
+          "vigil_unanswered_closes" ->
           out.counter(name + "_total", help(name), number(value));
       case "vigil_shards_used_memory" -> out.gauge(name + "_bytes", help(name), number(value));
       case "vigil_shards_count" -> shards();

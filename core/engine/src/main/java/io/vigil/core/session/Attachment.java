@@ -37,6 +37,21 @@ public interface Attachment {
     return false;
   }
 
+  /** True if a forwarded command is unanswered and may have been applied. */
+  default boolean isInDoubt() {
+    return false;
+  }
+
+  /** Gives each unanswered command an error before the client is closed; false if it cannot. */
+  default boolean refuseUnanswered(String reason) {
+    return false;
+  }
+
+  /** True if the client is in a transaction that its session no longer shows. */
+  default boolean isQueueing() {
+    return false;
+  }
+
   /** False if the client may have gone, so that its blocked command must take nothing. */
   default boolean mayBeServed() {
     return true;

@@ -22,7 +22,20 @@ public final class ClientOutput implements OutputBuffer.Bound {
   private long softLimitSinceMs = -1;
   private long sentBytes;
   private long sentMs;
+
+  /** The length of the output when all of it had last been sent. */
+  private long drainedBytes;
+
   private boolean skipsFlush;
+
+  /** Where the last held reply ends whose command must not be resent. */
+  long writesEnd;
+
+  /** Where a hold begins that may split a reply, or -1. */
+  long unalignedHold = -1;
+
+  /** Its last errors are sent after the session has closed. */
+  boolean outlivesSession;
 
   /** CLIENT REPLY. */
   public enum ReplyMode {
@@ -90,6 +103,18 @@ public final class ClientOutput implements OutputBuffer.Bound {
     if (replyMode == ReplyMode.SKIP && !session.isBlocked()) {
       replyMode = ReplyMode.ON;
     }
+  }
+
+  /** The last command is {@link InDoubt} if the client is closed while its reply is held. */
+  public void noteWrite() {
+    writesEnd = connection.written().writtenBytes();
+  }
+
+  /** All unsent output is held, whatever has produced it. */
+  public void noteUnsentHeld() {
+    noteWrite();
+    long sent = connection.written().consumedBytes();
+    unalignedHold = sent == drainedBytes ? -1 : sent;
   }
 
   /** Skips the next flush, if output is held then. The caller must see to {@link #flushNow}. */
@@ -222,6 +247,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
   }
 
   void drained() {
+    drainedBytes = connection.written().consumedBytes();
     softLimitSinceMs = -1;
   }
 
@@ -229,7 +255,9 @@ public final class ClientOutput implements OutputBuffer.Bound {
   void releaseBuffers() {
     if (writer != null) {
       OutputBuffer output = connection.output();
-      if (session.isSubjectToBackpressure() && output.pendingBytes() > MemoryBudget.SMALL_BYTES) {
+      if (!outlivesSession
+          && session.isSubjectToBackpressure()
+          && output.pendingBytes() > MemoryBudget.SMALL_BYTES) {
         output.discard();
       }
       output.leaveBudget();

@@ -287,13 +287,20 @@ public final class Session extends ClientState implements ConnectionEvents {
 
   // ---- ending
 
-  /** Closes at once; what was not sent is lost. */
+  /** Closes at once. What was not sent is lost, unless commands are {@link InDoubt}. */
   public void close(String reason) {
     if (closing) {
       return;
     }
+    boolean answered = sessions.inDoubt().answer(this, reason);
     closing = true;
-    connection.close(reason);
+    if (answered) {
+      output.outlivesSession = true;
+      connection.closeAfterFlush(reason);
+      connection.flush();
+    } else {
+      connection.close(reason);
+    }
     sessions.leave(this, reason);
   }
 

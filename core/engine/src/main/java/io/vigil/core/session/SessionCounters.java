@@ -19,6 +19,10 @@ public final class SessionCounters {
 
   public long writes;
   public long outputLimitDisconnections;
+
+  /** Clients that were closed with a write in doubt, and could get no error. */
+  public long unansweredCloses;
+
   public long queryLimitDisconnections;
 
   /** Closed since clients held more memory than they may. */
@@ -53,6 +57,7 @@ public final class SessionCounters {
     reads = 0;
     writes = 0;
     outputLimitDisconnections = 0;
+    unansweredCloses = 0;
     queryLimitDisconnections = 0;
     evictedClients = 0;
     memoryWaits = 0;

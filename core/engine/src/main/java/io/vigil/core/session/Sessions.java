@@ -44,6 +44,7 @@ public final class Sessions {
   private final Clock clock;
   private final Timers timers;
   private final Log log;
+  private final InDoubt inDoubt;
   private final Settings settings;
   private final SessionCounters counters = new SessionCounters();
   private final MemoryBudget budget = new MemoryBudget();
@@ -102,6 +103,7 @@ public final class Sessions {
     this.clock = clock;
     this.timers = timers;
     this.log = log;
+    this.inDoubt = new InDoubt(this, log);
     this.misdirected = new MisdirectedReplies(log, clock);
     this.pause = new ClientPause(clock, timers);
     this.reserve = new ConnectionReserve(this, timers);
@@ -356,6 +358,10 @@ public final class Sessions {
 
   public MemoryBudget budget() {
     return budget;
+  }
+
+  public InDoubt inDoubt() {
+    return inDoubt;
   }
 
   public Backpressure backpressure() {

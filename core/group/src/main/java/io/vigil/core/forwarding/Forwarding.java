@@ -643,6 +643,10 @@ public final class Forwarding
     List<Session> clients = new ArrayList<>(routed);
     sessions.forEach(
         session -> {
+          if (session.blockedReason() == BlockedReason.RUNNING
+              && session.attachment() instanceof Journal) {
+            relay.warnOfStop(session);
+          }
           boolean isClient =
               (session.attachment() instanceof Journal journal && journal.routed == null)
                   || session.attachment() instanceof Channel;

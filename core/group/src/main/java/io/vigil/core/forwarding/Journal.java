@@ -132,6 +132,11 @@ final class Journal implements Bypass {
   }
 
   @Override
+  public boolean isQueueing() {
+    return frozenEpoch != 0 && state.has(ConnectionState.IN_TRANSACTION);
+  }
+
+  @Override
   public boolean isExemptFromTimeout() {
     return isBusy();
   }
@@ -179,6 +184,7 @@ final class Journal implements Bypass {
       replayedEnd = replayed ? input.end() : replayedEnd;
       if (owner.busyPeriods() - busyPeriods >= Suspicion.STOPPED_REPORTS) {
         stoppingEnd = input.end();
+        session.output().noteWrite();
       }
     } else {
       attempts.clear();
@@ -463,7 +469,7 @@ final class Journal implements Bypass {
   }
 
   /** True if an effect may or may not survive. */
-  boolean isInDoubt() {
+  boolean hasUncommittedEffect() {
     return hasEffectAfter(frozenCommitted);
   }
 
@@ -484,7 +490,8 @@ final class Journal implements Bypass {
   /**
    * Takes the session back to its last effect up to {@code survivingOffset}.
    *
-   * @return where it continues, or null if the commands after that cannot be read again
+   * @return where it continues, or null if the commands after that cannot be read again. Their
+   *     replies stay held if the client must not resend them either.
    */
   Resumption rewind(long survivingOffset) {
     int survivors = 0;
@@ -500,8 +507,17 @@ final class Journal implements Bypass {
     }
     // That command's reply may have been written since, behind all others.
     boolean cutsDeferred = deferred && !(answered.isEmpty() && messages.isEmpty());
-    output.releaseUpTo(deferred && !cutsDeferred ? output.writtenBytes() : kept);
-    if (gapEnd > input.start() || cutsDeferred || kept < recordedEnd) {
+    boolean inDoubt =
+        cutsDeferred
+            || kept < recordedEnd
+            || (hasStoppingCommand() && survivingOffset != OwnClients.SAME_EPOCH);
+    if (inDoubt) {
+      output.holdFrom(kept);
+    } else {
+      output.releaseUpTo(deferred ? output.writtenBytes() : kept);
+    }
+    session.output().noteWrite();
+    if (inDoubt || gapEnd > input.start()) {
       return null;
     }
     dropMessagesBefore(kept);

@@ -140,7 +140,7 @@ final class MixedConfigSet extends NoConnection {
       node.env.log().warning("Cannot take back part of a CONFIG SET that has failed: " + failure);
     }
     if (reply.isEmpty()) {
-      node.relay.close(caller.session(), reason); // An error would claim that nothing was applied.
+      node.relay.close(caller.session(), reason);
     }
     caller.complete(
         out -> {

@@ -28,7 +28,7 @@ import java.util.SortedMap;
  */
 final class OwnClients {
   /** As a surviving offset: this node serves again, and has lost nothing. */
-  private static final long SAME_EPOCH = Long.MAX_VALUE;
+  static final long SAME_EPOCH = Long.MAX_VALUE;
 
   final CommandRunner core;
   private final Forwarding node;
@@ -166,7 +166,7 @@ final class OwnClients {
       } else if (journal.frozenEpoch < lossEpoch) {
         frozen.remove(journal);
         close(journal.session, Relay.DATA_LOST);
-      } else if (!(journal.isInDoubt() || journal.hasStoppingCommand())
+      } else if (!(journal.hasUncommittedEffect() || journal.hasStoppingCommand())
           || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
         forward(journal, journal.frozenCommitted);
       } else if (epoch == journal.frozenEpoch) {
@@ -187,9 +187,10 @@ final class OwnClients {
     Resumption from = journal.rewind(survivingOffset);
     session.flush();
     if (journal.hasStoppingCommand() && survivingOffset != SAME_EPOCH) {
-      session.attach(null);
       node.relay.warnOfStop(session);
-      node.relay.close(session, Suspicion.OBJECTION);
+      close(session, Suspicion.OBJECTION);
+    } else if (session.connection().written().isHeld()) {
+      close(session, "its commands cannot be read again");
     } else if (from == null || !Channel.readAgain(session, journal.input(), from.done())) {
       session.attach(null);
       node.relay.close(session, "its commands cannot be read again");
@@ -248,7 +249,7 @@ final class OwnClients {
       objection = malformed.getMessage();
     }
     if (objection == null && from == null) {
-      objection = Resumption.REPLY_LOST;
+      objection = Relay.REPLY_LOST;
     }
     boolean hasReplies = objection == null;
     if (hasReplies) {
@@ -264,6 +265,7 @@ final class OwnClients {
     if (objection != null) {
       if (hasReplies) {
         writeReplies(session, from, MissedReplies.LAST);
+        channel.answeredUpTo(from.done());
       }
       node.relay.close(channel, objection);
       return;

@@ -12,6 +12,7 @@ import io.vigil.core.relay.Framing;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Welcome;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
@@ -72,6 +73,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   private final ArrayDeque<RelayedConnection> ending = new ArrayDeque<>();
 
   private boolean welcomed;
+  private boolean hasResumed;
   private boolean wasFull;
   private long heardMs;
 
@@ -240,7 +242,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     }
     Resumption from = node.resume(relayId, number, opening);
     if (from == null) {
-      sendClosed(number, Resumption.REPLY_LOST);
+      sendClosed(number, Relay.REPLY_LOST, node.table.entry(relayId, number).done);
       return;
     }
     RelayedConnection channel = new RelayedConnection(node, this, number, opening, from);
@@ -251,7 +253,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       if (opening.received() == 0 && from.done() == 0) {
         sendError(number, opening, refusal);
       }
-      sendClosed(number, refusal.strip());
+      sendClosed(number, refusal.strip(), from.done());
       return;
     }
     channels.put(number, channel);
@@ -274,6 +276,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   }
 
   private void forgetUnopened() {
+    hasResumed = true;
     for (long number : node.table.channelsOf(relayId)) {
       if (!channels.containsKey(number)) {
         forget(number);
@@ -387,20 +390,30 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       forget(channel.number);
     } else if (channel.hasMoved()) {
       // It stays logged in: if this frame is lost, the channel is resumed.
-      sendClosed(channel.number, NotRun.MOVED.text);
+      sendClosed(channel.number, NotRun.MOVED.text, channel.ranEnd());
     } else {
       Invariant.check(!reason.equals(NotRun.MOVED.text), "a reason would be read as a promise");
       node.relayed.logOut(relayId, channel.number);
-      sendClosed(channel.number, reason);
+      sendClosed(channel.number, reason, channel.ranEnd());
     }
   }
 
-  private void sendClosed(long number, String reason) {
-    begin().number(number).text(reason);
+  private void sendClosed(long number, String reason, long ranEnd) {
+    begin().number(number).text(reason).number(ranEnd);
     send(Frame.CLOSED, 0);
   }
 
+  /** Keeps the messages that the relay's subscribers would miss if this link were lost. */
+  private void retainMessages() {
+    if (channels.values().stream().anyMatch(channel -> channel.session.isSubscribed())) {
+      node.subscribers.retainFor(relayId, heardMs);
+    } else if (hasResumed) {
+      node.subscribers.release(relayId);
+    }
+  }
+
   void tick(boolean mayRecord) {
+    retainMessages();
     if (node.nowMs() - heardMs > MAX_SILENCE_MS) {
       close("the relay is silent");
     }
@@ -416,6 +429,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   @Override
   public void closed(String reason) {
+    retainMessages();
     node.relayed.remove(this);
     if (leaseTimer != null) {
       leaseTimer.cancel();

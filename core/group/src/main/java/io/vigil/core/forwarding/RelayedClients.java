@@ -9,6 +9,7 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.group.Member;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Greeting;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.router.LocalSlots;
 import io.vigil.core.session.BlockedReason;
@@ -27,8 +28,6 @@ import java.util.stream.Stream;
 
 /** The primary's side of forwarding: its links from relays, and when their records are written. */
 final class RelayedClients {
-  /** For how long the replies of a relay that has not come back are kept, at least. */
-  private static final long EXPIRY_MS = 60_000;
 
   /** The table may take this fraction of the memory for buffers. */
   private static final int TABLE_SHARE = 8;
@@ -372,7 +371,7 @@ final class RelayedClients {
     List<String> absent = new ArrayList<>(node.table.relays());
     links.forEach(link -> absent.remove(link.relayId));
     absentSinceMs.keySet().retainAll(absent);
-    long limitMs = Math.max(EXPIRY_MS, 2 * node.timeoutMs());
+    long limitMs = Math.max(Relay.RETENTION_MS, 2 * node.timeoutMs());
     for (String relayId : absent) {
       long absentMs = node.nowMs() - absentSinceMs.computeIfAbsent(relayId, id -> node.nowMs());
       if (absentMs >= limitMs || (absentMs > 0 && !tableHasRoomFor(MemoryBudget.SMALL_BYTES))) {

@@ -121,6 +121,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   private boolean active;
   private String closeReason;
   private NotRun promise;
+  private long ranEnd;
 
   RelayedConnection(
       Forwarding node, RelayLink link, long number, Opening opening, Resumption from) {
@@ -740,6 +741,21 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     return link.revision >= Frame.TIMEOUT_REVISION;
   }
 
+  /** Once its session has been closed: where the input ends that may have had an effect. */
+  long ranEnd() {
+    return Math.max(ranEnd, inputAt.done());
+  }
+
+  /** If the replies are {@code delivered}, their checkpoints cover each command that has ended. */
+  private void noteRanEnd(boolean delivered) {
+    BlockedReason reason = session == null ? null : session.blockedReason();
+    if (reason == BlockedReason.RUNNING || reason == BlockedReason.WORK) {
+      ranEnd = inputAt.commandEnd();
+    } else if (session != null && !delivered) {
+      ranEnd = inputAt.base + session.input().finishedBytes();
+    }
+  }
+
   private void end() {
     link.ended(this, relayHasClosed ? null : closeReason);
     drop(closeReason == null ? "the relayed client has closed" : closeReason);
@@ -756,6 +772,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
 
   @Override
   public void close(String reason) {
+    noteRanEnd(false);
     closeReason = reason;
     closesAfterFlush = false;
     link.addEnding(this);
@@ -765,6 +782,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   public void closeAfterFlush(String reason) {
     if (closeReason == null) {
       closeReason = reason;
+      noteRanEnd(true);
       closesAfterFlush = true;
       flush();
     }

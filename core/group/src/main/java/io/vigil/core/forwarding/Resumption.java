@@ -25,8 +25,6 @@ record Resumption(
     Wait blocked,
     long messagesFrom) {
 
-  static final String REPLY_LOST = "its command has been applied, but the reply was not recorded";
-
   /** Null if the relay has missed replies that the table does not have; {@code entry} may be. */
   static Resumption of(Opening opening, ReplyTable.Entry entry) throws Malformed {
     String login = entry == null ? null : entry.login;

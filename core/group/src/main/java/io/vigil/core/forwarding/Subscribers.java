@@ -9,6 +9,7 @@ import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Opening;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
@@ -48,6 +49,9 @@ final class Subscribers implements KeyspaceEvents.Recorder {
 
   /** The client whose running transaction changes its subscriptions, or null. */
   private RelayedConnection bypassing;
+
+  /** When each relay that has subscribers was last heard, by its id. */
+  private final Map<String, Long> relaysHeardMs = new LinkedHashMap<>();
 
   private boolean recordsEvents;
   private long replayedOffset;
@@ -175,9 +179,28 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     }
   }
 
-  /** A relay gives up on its subscribers after the client timeout. */
+  void retainFor(String relayId, long heardMs) {
+    if (relaysHeardMs.put(relayId, heardMs) == null) {
+      forgetAbsentRelays();
+    }
+  }
+
+  void release(String relayId) {
+    relaysHeardMs.remove(relayId);
+  }
+
+  private void forgetAbsentRelays() {
+    relaysHeardMs.values().removeIf(heardMs -> node.nowMs() - heardMs > Relay.RETENTION_MS);
+  }
+
+  /** Keeps enough for a failover, and on the primary for a relay that is frozen or cut off. */
   private void trim() {
-    log.dropBefore(node.nowMs() - Math.max(MIN_RETENTION_MS, 2 * node.timeoutMs()));
+    if (!node.leads()) {
+      relaysHeardMs.clear();
+    }
+    forgetAbsentRelays();
+    long heardMs = relaysHeardMs.values().stream().reduce(node.nowMs(), Math::min);
+    log.dropBefore(heardMs - Math.max(MIN_RETENTION_MS, 2 * node.timeoutMs()));
     timer = log.isEmpty() ? null : node.env.timers().schedule(TRIM_MS, this::trim);
   }
 

@@ -43,6 +43,9 @@ public final class Proxy implements Relay.Site, Router.Home {
 
   private boolean spread;
 
+  /** Null until a router or a failure needs all declarations. */
+  private CommandTable allCommands;
+
   /**
    * @param commands a command that is not among them counts as a write
    * @param routedCommands supplies all that have keys or that a router treats specially
@@ -71,7 +74,7 @@ public final class Proxy implements Relay.Site, Router.Home {
 
   private void changed() {
     if (router == null && directory.isSharded()) {
-      router = new Router(env, sessions, routedCommands.get(), directory, this, 0);
+      router = new Router(env, sessions, allCommands(), directory, this, 0);
       sessions.runner(router.before(relay));
       env.network().beforeOutput(router::collect);
       router.start();
@@ -214,6 +217,21 @@ public final class Proxy implements Relay.Site, Router.Home {
           IntStream.range(0, arguments.count()).anyMatch(i -> arguments.is(i, "AUTH"));
     }
     return Route.toPrimary(command);
+  }
+
+  private CommandTable allCommands() {
+    allCommands = allCommands == null ? routedCommands.get() : allCommands;
+    return allCommands;
+  }
+
+  @Override
+  public Routing.Kind kindOf(Arguments arguments) {
+    Command command = allCommands().find(arguments, 0);
+    if (command != null) {
+      return command.routing().kind();
+    }
+    // After a request that the relay has refused, the rest of the input may be ignored.
+    return arguments.is(0, "VIGIL REFUSED") ? Routing.Kind.QUIT : Routing.Kind.NODE;
   }
 
   @Override

@@ -13,10 +13,12 @@ import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Attachment;
+import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One client of a relay. It keeps the client's input until the primary reports it done, and passes
@@ -37,6 +39,9 @@ public final class Channel implements Attachment {
 
   /** More of one reply is passed on as it comes, and then cannot survive a failover. */
   private static final int MAX_INCOMPLETE_BYTES = 16 << 20;
+
+  /** More than a primary records of the output that the relay has not acknowledged. */
+  private static final int SKIPPED_OUTPUT_BYTES = 16 << 20;
 
   final Session session;
   private final Relay relay;
@@ -115,7 +120,11 @@ public final class Channel implements Attachment {
   /** Null unless a primary has reported a slow command of it. */
   private Suspicion suspicion;
 
-  boolean hasStoppedPrimary;
+  /** Its commands may have stopped a primary, so the client must not resend even a read. */
+  private boolean harmful;
+
+  /** Null unless unanswered commands have been dropped, or are being refused. */
+  private Outline outline;
 
   /** Once the client's input has ended: a primary that is reached later gets none of it. */
   private long startDeadlineMs = NO_DEADLINE;
@@ -129,6 +138,15 @@ public final class Channel implements Attachment {
     NONE,
     ANSWERS,
     WINDOW
+  }
+
+  /** The connection of a channel that is one of a routed client's lanes. */
+  public interface Routed {
+    /** True if the relay should keep it however long there is no primary. */
+    boolean outlastsOutage();
+
+    /** True if its wait would keep the client from shards that serve. */
+    boolean delaysOtherShards();
   }
 
   Channel(Relay relay, Session session, ConnectionState state, Attempts attempts) {
@@ -197,7 +215,7 @@ public final class Channel implements Attachment {
 
   /** True if a primary without a feed would take its messages to be among its recorded replies. */
   boolean needsFeed() {
-    return hasFeed && subscribes() && state.has(ConnectionState.RESP3) && isInDoubt();
+    return hasFeed && subscribes() && state.has(ConnectionState.RESP3) && hasSentWrite();
   }
 
   @Override
@@ -229,7 +247,9 @@ public final class Channel implements Attachment {
   @Override
   public long heapBytes() {
     long resolved = resolvedCommand == null ? 0 : resolvedCommand.length();
-    return OWN_BYTES + input.heapBytes() + incomplete.heapBytes() + state.heapBytes() + resolved;
+    long buffers =
+        input.heapBytes() + incomplete.heapBytes() + (outline == null ? 0 : outline.heapBytes());
+    return OWN_BYTES + buffers + state.heapBytes() + resolved;
   }
 
   public boolean hasUnansweredWrite() {
@@ -244,14 +264,45 @@ public final class Channel implements Attachment {
   }
 
   /** True if a command that changes data may have reached a primary. */
-  boolean isInDoubt() {
-    return writesEnd > done && everSent > done;
+  boolean hasSentWrite() {
+    return writesEnd > done && hasSentCommand();
+  }
+
+  boolean hasSentCommand() {
+    return everSent > done;
+  }
+
+  boolean hasStoppedPrimary() {
+    return suspicion != null && suspicion.forbids(done, 0);
+  }
+
+  /** True if the client must not resend its unanswered commands. */
+  boolean hasUnknownOutcome() {
+    return doubtEnd() > done;
+  }
+
+  private long doubtEnd() {
+    return harmful || hasStoppedPrimary() ? everSent : Math.min(everSent, writesEnd);
+  }
+
+  /** True if it has all unanswered commands, and has passed on no part of a reply. */
+  boolean isWhole() {
+    return !isTorn() && !hasDroppedInput() && !isStreaming();
+  }
+
+  boolean isStreaming() {
+    return streamedEnd == Long.MAX_VALUE;
+  }
+
+  /** True once the client's input has ended, or this process shuts down. */
+  boolean isFinishing() {
+    return finishing;
   }
 
   // ---- commands
 
   boolean isWindowFull() {
-    if (streamedEnd == Long.MAX_VALUE) {
+    if (isStreaming()) {
       return input.end() - Math.max(sent, done) >= RequestStream.WINDOW_BYTES;
     }
     return flow.isWindowFull(input.end() - done)
@@ -284,6 +335,7 @@ public final class Channel implements Attachment {
   }
 
   RequestStream stream(Route route) {
+    outline().limit();
     streamedEnd = Long.MAX_VALUE;
     return new RequestStream() {
       @Override
@@ -300,6 +352,7 @@ public final class Channel implements Attachment {
 
       @Override
       public void end() {
+        outline().add(Outline.Kind.OTHER, input.end());
         streamedEnd = input.end();
       }
     };
@@ -341,11 +394,7 @@ public final class Channel implements Attachment {
       return;
     }
     relay.remove(this);
-    done = input.end();
-    keepFrom = done;
-    input.restartAt(done);
-    attempts.clear();
-    waitingSinceMs = NOT_WAITING;
+    forgetUnanswered();
     hold = Hold.NONE;
   }
 
@@ -358,17 +407,71 @@ public final class Channel implements Attachment {
     return session.input().readAgain(input.array(), input.indexOf(position), length);
   }
 
-  /** Answers every unanswered command with an error. */
-  void refuseAll(String error) {
-    RequestParser parser = new RequestParser();
-    parser.maxBulkBytes(Long.MAX_VALUE);
-    parser.feed(input.array(), input.indexOf(done), (int) (input.end() - done));
-    Arguments command = new Arguments();
-    while (parser.next(command) == RequestParser.Outcome.COMMAND) {
-      if (!state.has(ConnectionState.SILENT)) {
-        session.reply().error(error);
-      }
+  /** Requires {@link #isWhole}. */
+  void forEachUnanswered(Consumer<Arguments> visitor) {
+    Outline.parse(input, done, (command, end) -> visitor.accept(command));
+  }
+
+  private Outline outline() {
+    outline = outline == null ? new Outline() : outline;
+    if (!isStreaming()) {
+      outline.extend(input, done);
     }
+    return outline;
+  }
+
+  /** Null if the unanswered commands cannot be given errors. */
+  Refusal refusal() {
+    List<Outline.Entry> commands = isTorn() ? null : outline().after(done);
+    return commands == null ? null : Refusal.of(commands, state.flags(), doubtEnd());
+  }
+
+  /** As in Redis, a client that is killed while it blocks is only closed. */
+  @Override
+  public boolean isInDoubt() {
+    return (hasUnansweredWrite() || hasUnknownOutcome())
+        && (waitingSinceMs == NOT_WAITING || link == null);
+  }
+
+  @Override
+  public boolean refuseUnanswered(String reason) {
+    Refusal refusal = refusal();
+    if (refusal != null) {
+      refusal.write(session, reason, InDoubt.notApplied(reason));
+    }
+    discard();
+    return refusal != null;
+  }
+
+  /**
+   * Goes on behind the refused commands. The channel keeps its number, under which the group knows
+   * its login, and skips any output that was recorded for them.
+   */
+  void skipUnanswered() {
+    if (link != null) {
+      useWindow(0);
+    }
+    received += hasSentCommand() ? SKIPPED_OUTPUT_BYTES : 0;
+    incomplete.restartAt(received);
+    forgetUnanswered();
+    wake();
+  }
+
+  /** This node has given the client the recorded replies, and no later command has run. */
+  public void answeredUpTo(long position) {
+    done = position;
+    everSent = position;
+  }
+
+  private void forgetUnanswered() {
+    done = input.end();
+    keepFrom = done;
+    input.restartAt(done);
+    attempts.clear();
+    waitingSinceMs = NOT_WAITING;
+    resolvedCommand = null;
+    outline = null;
+    harmful = false;
   }
 
   /** Its shard is gone. Returns its commands to the router, unless a primary may have any. */
@@ -397,8 +500,8 @@ public final class Channel implements Attachment {
 
   /** Why a primary of {@code epoch} must not be sent this channel's input; null if it may. */
   public String objectionToResuming(long epoch, boolean repliesAreKnown) {
-    hasStoppedPrimary = suspicion != null && suspicion.forbids(done, epoch);
-    if (hasStoppedPrimary) {
+    harmful = attempts.objectionTo(epoch) != null;
+    if (suspicion != null && suspicion.forbids(done, epoch)) {
       return Suspicion.OBJECTION;
     }
     if (needsFeed() && !messagesApart) {
@@ -416,7 +519,7 @@ public final class Channel implements Attachment {
     if (isAbandoned()) {
       return ABANDONED;
     }
-    if (everSent > done && (unrepeatableEnd > done || (!repliesAreKnown && isInDoubt()))) {
+    if (everSent > done && (unrepeatableEnd > done || (!repliesAreKnown && hasSentWrite()))) {
       return "the outcome of its command is unknown";
     }
     return attempts.objectionTo(epoch);
@@ -497,6 +600,7 @@ public final class Channel implements Attachment {
     } else if (sent - input.start() > FlowControl.MIN_WINDOW_BYTES
         && !flow.mayKeep(input.size())
         && isBackedUp()) {
+      outline().limit();
       input.dropTo(sent);
     } else if (sent >= done && !flow.mayKeepTransaction(done - input.start())) {
       input.dropTo(done);
@@ -645,16 +749,23 @@ public final class Channel implements Attachment {
         ByteString resolved = Wait.decodeResolved(in);
         resolvedCommand = resolved == null ? resolvedCommand : resolved;
       }
-      case CLOSED -> closed(in.text());
+      case CLOSED -> closed(in.text(), in.numberOr(finishing ? done : everSent));
       default -> throw new Malformed("unexpected " + frame);
     }
     send();
   }
 
-  private void closed(String reason) {
-    if (reason.equals(NotRun.MOVED.text) && incomplete.end() == received) {
+  /** No input after {@code ranEnd} has run. Release 0.7.0 does not say where that is. */
+  private void closed(String reason, long ranEnd) {
+    if (reason.equals(Relay.REPLY_LOST)) {
+      relay.reopen(this, reason);
+      return;
+    }
+    boolean moved = reason.equals(NotRun.MOVED.text) && incomplete.end() == received;
+    if (moved) {
       NotRun.MOVED.declareFor(session);
     }
+    everSent = Math.min(everSent, moved ? done : ranEnd);
     relay.close(this, reason);
   }
 
@@ -712,6 +823,9 @@ public final class Channel implements Attachment {
     password = null;
     if (nowDone > done) {
       done = nowDone;
+      if (outline != null && outline.dropTo(done)) {
+        outline = null;
+      }
       attempts.clear();
       if (everSent > done) {
         attempts.add(relay.epoch());

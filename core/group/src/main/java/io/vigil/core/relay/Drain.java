@@ -67,7 +67,10 @@ public final class Drain {
         session.close("shutdown");
       }
     }
-    if (clients.keySet().stream().allMatch(Session::isClosing)) {
+    // Those that the deadline has closed just now may have errors to receive.
+    if (nowMs >= deadlineMs
+        ? clients.isEmpty()
+        : clients.keySet().stream().allMatch(Session::isClosing)) {
       done.run();
     } else {
       env.timers().schedule(POLL_MS, this::poll);

@@ -48,7 +48,10 @@ public enum Frame {
   CREDIT(19),
   /** Channel, resolved command or null. Its first unanswered command waits for keys or replicas. */
   WAITING(20),
-  /** Channel, reason. One reason is reserved for {@link NotRun#MOVED}. */
+  /**
+   * Channel, reason, the end of the input that may have run. Two reasons are reserved, {@link
+   * NotRun#MOVED} and {@link Relay#REPLY_LOST}.
+   */
   CLOSED(21),
   /**
    * The generation of the reply table, the link's age, whether the lease has lapsed, {@code

@@ -9,8 +9,10 @@ import io.vigil.core.session.Session;
 public enum NotRun {
   /** The next command belongs to another shard. */
   MOVED("moved"),
-  /** The relay has found no primary, and has refused every command that it had taken. */
-  NO_PRIMARY("there is no primary");
+  /**
+   * The relay has given an error to every command that it had sent, usually for lack of a primary.
+   */
+  REFUSED("there is no primary");
 
   /** For the log. That of {@link #MOVED} is also its encoding in {@link Frame#CLOSED}. */
   public final String text;

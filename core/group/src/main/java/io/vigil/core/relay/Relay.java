@@ -11,6 +11,7 @@ import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
@@ -18,6 +19,7 @@ import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.Identity;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -41,6 +43,13 @@ public final class Relay implements CommandRunner {
 
   public static final String DATA_LOST = "the group has lost data that it may have used";
 
+  /** The reason in a {@link Frame#CLOSED} after which the client can go on with other commands. */
+  public static final String REPLY_LOST =
+      "its command has been applied, but the reply was not recorded";
+
+  /** For how long the primary keeps an absent relay's replies and messages, and a proxy waits. */
+  public static final long RETENTION_MS = 300_000;
+
   private static final long TICK_MS = 250;
   private static final long FIRST_REDIAL_MS = 5;
   private static final long MAX_REDIAL_MS = 100;
@@ -59,6 +68,7 @@ public final class Relay implements CommandRunner {
 
   final Sessions sessions;
   final Roster roster;
+  private final Failures failures;
   private final Env env;
   private final Site site;
   private final String secret;
@@ -72,6 +82,10 @@ public final class Relay implements CommandRunner {
   private Address primary;
   private long epoch;
   private long generation;
+
+  /** The group of the last welcome. */
+  private String group = "";
+
   private long knownLossEpoch;
   private Runnable onLoss = () -> {};
   private Runnable onWelcome = () -> {};
@@ -125,6 +139,11 @@ public final class Relay implements CommandRunner {
     String problem();
 
     Route route(Session session, Arguments command);
+
+    /** Only a proxy needs it, to decide which clients outlast a failure. */
+    default Routing.Kind kindOf(Arguments command) {
+      return Routing.Kind.KEYED;
+    }
 
     /** Runs a command whose route allows that. */
     void runLocally(Session session, Arguments command);
@@ -188,6 +207,7 @@ public final class Relay implements CommandRunner {
     this.site = site;
     this.secret = secret;
     this.roster = new Roster(sessions, site);
+    this.failures = new Failures(this, site);
     this.unavailableSinceMs = nowMs();
     this.lastTickMs = nowMs();
   }
@@ -436,7 +456,7 @@ public final class Relay implements CommandRunner {
     if (channel.link != null) {
       channel.send();
     } else if (hasTimedOut()) {
-      giveUp(channel);
+      timeOut(channel);
     }
     if (link == null) {
       review();
@@ -451,12 +471,17 @@ public final class Relay implements CommandRunner {
             || (!link.hasFeed() && channel.needsFeed()))) {
       objection = "the primary's release cannot resume it without a gap";
     }
-    if (objection == null) {
-      channel.open(link);
-    } else {
-      close(channel, objection);
+    if (objection != null) {
+      return reopen(channel, objection);
     }
-    return objection == null;
+    channel.open(link);
+    return true;
+  }
+
+  /** Opens the channel without its unanswered commands; false if its client is closed instead. */
+  boolean reopen(Channel channel, String reason) {
+    return failures.fail(channel, reason, !channel.state.has(ConnectionState.INCOMPLETE))
+        && open(channel, true);
   }
 
   /** Makes the client's own session equal to that on the primary, for local commands. */
@@ -517,14 +542,9 @@ public final class Relay implements CommandRunner {
     channel.number = 0;
   }
 
-  /** Closes a client after the replies that it has been given. */
+  /** Closes a client after its replies, and after errors if a command is in doubt. */
   public void close(Channel channel, String reason) {
-    if (channel.hasStoppedPrimary) {
-      warnOfStop(channel.session);
-    }
-    remove(channel);
-    channel.session.attach(null);
-    close(channel.session, reason);
+    failures.fail(channel, reason, false);
   }
 
   public void close(Session session, String reason) {
@@ -550,12 +570,8 @@ public final class Relay implements CommandRunner {
   public void warnOfStop(Session session) {
     env.log()
         .warning(
-            "Closing the client id="
-                + session.id()
-                + " addr="
-                + session.connection().remoteAddress()
-                + " name="
-                + (session.name() == null ? "" : session.name())
+            "Giving up on the client "
+                + InDoubt.describe(session)
                 + " user="
                 + (session.attachment() instanceof Channel channel
                     ? channel.state.user()
@@ -681,8 +697,23 @@ public final class Relay implements CommandRunner {
         });
   }
 
+  /** After a timeout any primary is accepted, also one that lacks the waiting clients' records. */
+  private void closeStrangers(Welcome welcome) {
+    for (Channel channel : channels()) {
+      if ((channel.hasSentWrite() || channel.listens())
+          && (channel.servedEpoch > welcome.epoch()
+              || !(group.isEmpty() || group.equals(welcome.group())))) {
+        close(channel, DATA_LOST);
+      }
+    }
+  }
+
   void welcomed(Welcome welcome) {
     closeOutdated(welcome.lossEpoch());
+    if (epoch == 0) {
+      closeStrangers(welcome);
+    }
+    group = welcome.group();
     boolean known = repliesAreKnown(welcome.hasReplies(), welcome.generation());
     generation = welcome.generation();
     epoch = welcome.epoch();
@@ -755,7 +786,14 @@ public final class Relay implements CommandRunner {
       backlog.clear();
       channels.values().forEach(Channel::linkLost);
       if (env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK)) {
-        channels().stream().filter(Channel::isInDoubt).forEach(each -> close(each, reason));
+        channels().stream()
+            .filter(Channel::hasSentWrite)
+            .forEach(
+                each -> {
+                  remove(each);
+                  each.session.attach(null);
+                  close(each.session, reason);
+                });
       }
       becomeUnavailable();
     }
@@ -785,13 +823,13 @@ public final class Relay implements CommandRunner {
       } else if (channel.link == null && channel.isAbandoned()) {
         close(channel, Channel.ABANDONED);
       } else if (timedOut) {
-        giveUp(channel);
+        timeOut(channel);
       } else {
         channel.tick();
       }
     }
     if (timedOut && nowMs() >= promisedUntilMs) {
-      epoch = 0; // Nothing is in doubt any more, and the group may be formed anew.
+      epoch = 0; // No primary can start a command any more, and the group may be formed anew.
     }
     review();
   }
@@ -812,23 +850,15 @@ public final class Relay implements CommandRunner {
     unavailableSinceMs = Math.min(unavailableSinceMs, nowMs() - waitedMs);
   }
 
-  /** An error says that a command has not been applied, so one in doubt gets none. */
-  private void giveUp(Channel channel) {
-    if ((channel.isInDoubt() && nowMs() < promisedUntilMs)
-        || channel.session.connection().outlastsOutage()) {
-      return;
-    }
-    if (channel.isInDoubt() || channel.isTorn() || channel.hasDroppedInput()) {
-      close(channel, "there is no primary, and the outcome of its command is unknown");
-    } else if (channel.isBusy() || !channel.state.isPlain() || channel.session.isClosing()) {
-      String problem =
-          primary == null
-              ? site.problem()
-              : primary + " does not serve" + (failure == null ? "" : ": " + failure);
-      channel.refuseAll("MASTERDOWN No primary: " + problem);
-      NotRun.NO_PRIMARY.declareFor(channel.session);
-      close(channel, NotRun.NO_PRIMARY.text);
-    }
+  private void timeOut(Channel channel) {
+    failures.timeOut(channel, nowMs() < promisedUntilMs, nowMs() - unavailableSinceMs);
+  }
+
+  /** Why there is no link. */
+  String problem() {
+    return primary == null
+        ? site.problem()
+        : primary + " does not serve" + (failure == null ? "" : ": " + failure);
   }
 
   public void stop() {

@@ -9,6 +9,7 @@ import io.vigil.core.relay.Route;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Identity;
+import io.vigil.core.spec.Routing;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
@@ -95,6 +96,11 @@ final class Backend implements Relay.Site {
   @Override
   public Route route(Session session, Arguments arguments) {
     return router.route(arguments);
+  }
+
+  @Override
+  public Routing.Kind kindOf(Arguments command) {
+    return router.home.site().kindOf(command);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.common.LogCommands;
 import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.ReplyScanner;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -9,7 +9,7 @@ abstract class Fanout {
   final RoutedClient client;
   final Request request;
 
-  /** The first that a part has got, or null. */
+  /** The first that a part has got, unless a later part is in doubt; or null. */
   String error;
 
   /** A part has been answered without an error. */
@@ -56,7 +56,7 @@ abstract class Fanout {
       }
       if (!Replies.isError(reply)) {
         succeeded = true;
-      } else if (error == null && failsWith(reply)) {
+      } else if ((error == null || Replies.isInDoubt(reply)) && failsWith(reply)) {
         error = Replies.errorText(reply);
       }
       take(reply);

@@ -3,6 +3,7 @@ package io.vigil.core.router;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.ReplyScanner;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.BitSet;

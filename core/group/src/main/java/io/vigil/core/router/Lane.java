@@ -10,6 +10,7 @@ import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Wait;
 import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.resp.ReplyScanner;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayDeque;
@@ -18,7 +19,7 @@ import java.util.ArrayDeque;
  * A client's in-memory connection to one shard, with an ordinary session at its other end. That
  * session's calls only note what has happened: the router acts on it between commands.
  */
-final class Lane implements Connection, NotRun.Receiver {
+final class Lane implements Connection, NotRun.Receiver, Channel.Routed {
   private static final int OWN_BYTES = 400;
 
   final RoutedClient client;
@@ -116,6 +117,7 @@ final class Lane implements Connection, NotRun.Receiver {
   void await(Exchange exchange) {
     awaited.add(exchange);
     if (exchange.request() != null) {
+      exchange.request().sends++;
       inFlight++;
       client.dispatch.inFlight++;
     }
@@ -144,6 +146,13 @@ final class Lane implements Connection, NotRun.Receiver {
     }
     channels = count - patterns;
     return channels;
+  }
+
+  /** Call when nothing more will be read from it. */
+  void noteTornReply() {
+    if (!gathers && !scanner.isBetweenValues() && awaited.peek() instanceof Request request) {
+      request.torn = true;
+    }
   }
 
   boolean isBlocked() {
@@ -273,6 +282,18 @@ final class Lane implements Connection, NotRun.Receiver {
   @Override
   public boolean outlastsOutage() {
     return listens && closeReason == null && backend != client.subscriber.lead();
+  }
+
+  /** Only a lane that has all of its client's commands may wait, and not for a mere read. */
+  @Override
+  public boolean delaysOtherShards() {
+    Request oldest = client.queue.head;
+    boolean mayWait =
+        inFlight == client.dispatch.inFlight
+            && client.queue.unsent == null
+            && client.replies.keptBytes == 0
+            && (listens || isBlocked() || (oldest != null && oldest.replicates));
+    return !mayWait && client.router.backends.stream().anyMatch(Backend::isUp);
   }
 
   @Override

@@ -120,6 +120,7 @@ final class Lanes {
     if (!all.remove(lane)) {
       return; // Its client has been evicted meanwhile.
     }
+    lane.noteTornReply();
     Invariant.check(lane.backend.lanes > 0, "a shard has a lane that it has not counted");
     lane.backend.lanes--;
     if (lane.answered != null && (answered == null || lane.answered.start > answered.start)) {
@@ -154,6 +155,8 @@ final class Lanes {
       client.closeAfterReplies(reason);
     }
     ByteString resolved = lane.resolvedCommand();
+    // Unless its output was lost, a lane has answered each command that may have run.
+    boolean lostOutput = lane.output().isOverflown() || !lane.output().isEmpty();
     close(lane, reason);
     for (Exchange exchange : lane.awaited) {
       Request request = exchange.request();
@@ -162,6 +165,7 @@ final class Lanes {
       }
       lane.settle();
       request.lost = fatal;
+      request.sends -= lostOutput || request.replies > 0 ? 0 : 1;
       if (resolved != null && request.kind == Kind.BLOCKING) {
         request.resolved = resolved.array();
       }

@@ -1,12 +1,14 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.session.InDoubt;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Looks into whole RESP values. */
 final class Replies {
   static final String OK = "+OK\r\n";
+  private static final String IN_DOUBT = "-" + InDoubt.CODE + " ";
   private static final List<String> MESSAGES =
       List.of(
           "3\r\n$7\r\nmessage\r",
@@ -29,14 +31,19 @@ final class Replies {
     return new String(reply, 1, reply.length - 3, StandardCharsets.ISO_8859_1);
   }
 
-  /** True for the relay's error. Only use it for commands whose text no user can choose. */
+  /** True for the relay's errors. Only use it for commands whose text no user can choose. */
   static boolean isShardDown(byte[] reply) {
     return isShardDown(reply, 0, reply.length);
   }
 
   static boolean isShardDown(byte[] bytes, int offset, int length) {
     String code = "-MASTERDOWN ";
-    return length >= code.length() && hasAt(bytes, offset, code);
+    return length >= code.length()
+        && (hasAt(bytes, offset, code) || hasAt(bytes, offset, IN_DOUBT));
+  }
+
+  static boolean isInDoubt(byte[] reply) {
+    return hasAt(reply, 0, IN_DOUBT);
   }
 
   /** True for what a subscriber or MONITOR gets unasked. */

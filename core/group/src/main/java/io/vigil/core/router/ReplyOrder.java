@@ -3,6 +3,7 @@ package io.vigil.core.router;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.function.Consumer;
@@ -153,6 +154,30 @@ final class ReplyOrder {
   private void emit(ByteQueue kept) {
     keptBytes -= kept.size();
     emit(kept.array(), kept.indexOf(0), kept.size());
+  }
+
+  /**
+   * Writes the kept replies, and an error for each missing one; false if a reply is cut short. It
+   * leaves out the {@code unfinished} transaction, which a library then resends with its MULTI.
+   */
+  boolean refuseRest(Transaction unfinished, String reason) {
+    for (Request request = queue.head; request != null; request = request.next) {
+      if (request.torn || spool != null) {
+        return false;
+      }
+      if (unfinished != null && request.transaction == unfinished) {
+        break;
+      }
+      if (request.output != null) {
+        writeToSession(request.output.array(), request.output.indexOf(0), request.output.size());
+      }
+      boolean inDoubt = request.mayHaveWritten() || request.transaction != null;
+      int missing = request.done || request.muted ? 0 : request.commands - request.replies;
+      for (int i = 0; i < missing; i++) {
+        session.pushWriter().error(inDoubt ? InDoubt.error(reason) : InDoubt.notApplied(reason));
+      }
+    }
+    return spool == null;
   }
 
   boolean deliver() {

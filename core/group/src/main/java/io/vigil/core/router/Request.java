@@ -1,5 +1,6 @@
 package io.vigil.core.router;
 
+import io.vigil.core.relay.Route;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
@@ -64,8 +65,14 @@ final class Request extends Exchange {
 
   boolean done;
 
-  /** Its lane has closed, and it may have been applied. */
+  /** Its lane has closed for good, so it gets no reply from there. */
   boolean lost;
+
+  /** How many lanes have been given it, less those that are known not to have run it. */
+  int sends;
+
+  /** Its lane has closed in the middle of its reply. */
+  boolean torn;
 
   /** What the client gets in place of the shard's reply, or null. */
   String replacement;
@@ -113,6 +120,14 @@ final class Request extends Exchange {
     return transaction != null
         ? kind == Kind.EXEC && transaction.changesState
         : kind == Kind.WATCH || kind.order == Kind.Order.STATE;
+  }
+
+  boolean mayHaveWritten() {
+    boolean writes =
+        transaction != null
+            ? kind == Kind.EXEC
+            : replicates || Route.toPrimary(command) != Route.READ;
+    return writes && sends > 0;
   }
 
   boolean is(String name) {

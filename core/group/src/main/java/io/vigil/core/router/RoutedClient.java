@@ -161,8 +161,7 @@ final class RoutedClient implements Bypass.Client {
       lanes.checkCounts();
     } else if (replies.spool == null
         && (queue.head == null || queue.head.lost || dispatch.inFlight == 0)) {
-      lanes.closeIf(lane -> true);
-      router.home.relay().close(session, endReason);
+      end();
       return;
     }
     boolean hasWork = dispatch.isStuck() && dispatch.inFlight != inFlight;
@@ -174,6 +173,18 @@ final class RoutedClient implements Bypass.Client {
     }
     intake.review();
     session.input().closeIfFinished();
+  }
+
+  private void end() {
+    if (isInDoubt()) {
+      session.close(endReason);
+      return;
+    }
+    lanes.closeIf(lane -> true);
+    if (!session.isClosingAfterReply() && !session.connection().written().isEmpty()) {
+      router.sessions.inDoubt().linger(session);
+    }
+    router.home.relay().close(session, endReason);
   }
 
   private void reviewFlow() {
@@ -498,6 +509,22 @@ final class RoutedClient implements Bypass.Client {
   @Override
   public boolean isBusy() {
     return queue.head != null || replies.spool != null;
+  }
+
+  @Override
+  public boolean isInDoubt() {
+    for (Request request = queue.head; request != null; request = request.next) {
+      if (request.mayHaveWritten()) {
+        return true;
+      }
+    }
+    return replies.spool != null;
+  }
+
+  @Override
+  public boolean refuseUnanswered(String reason) {
+    lanes.all.forEach(Lane::noteTornReply);
+    return replies.refuseRest(intake.transaction, reason);
   }
 
   @Override

@@ -74,6 +74,7 @@ public record StatsSection(
     out.field("reply_buffer_expands", 0);
     out.field("client_query_buffer_limit_disconnections", clients.queryLimitDisconnections);
     out.field("client_output_buffer_limit_disconnections", clients.outputLimitDisconnections);
+    out.field("vigil_unanswered_closes", clients.unansweredCloses);
     denied(out, services.access().log());
     eventLoop(out, stats);
     out.field("slowlog_commands_count", stats.slowCommands);

@@ -357,14 +357,18 @@ public final class ShutdownSequence {
       awaitReplicas();
       return;
     }
+    drain(deadlineMs - env.clock().monotonicMs(), this::awaitReplicas);
+  }
+
+  private void drain(long timeoutMs, Runnable next) {
     int attempt = attempts;
     owner
         .departure()
         .drainClients(
-            deadlineMs - env.clock().monotonicMs(),
+            timeoutMs,
             () -> {
               if (attempt == attempts) {
-                awaitReplicas();
+                next.run();
               }
             });
   }
@@ -404,6 +408,23 @@ public final class ShutdownSequence {
   }
 
   private void exit() {
+    if (!owner.runsScript()) {
+      exitNow();
+      return;
+    }
+    // The script's client needs an error first, or its library would send it to the next primary.
+    drain(
+        0,
+        () -> {
+          if (owner.runsScript()) {
+            exitNow();
+          } else {
+            lookForSuccessor();
+          }
+        });
+  }
+
+  private void exitNow() {
     if (options.safe() && !options.force() && owner.departure().ownsSlots()) {
       log().warning("Refusing a safe shutdown: this primary still owns slots. Fail over first.");
       fail();

@@ -196,7 +196,7 @@ class JournalTest extends PrimaryFixture {
     waiting.send("INCR w");
     interruptService();
     finishScript();
-    assertThat(own.read()).isEmpty();
+    assertThat(own.read()).startsWith("-INDOUBT").endsWith("cannot be moved");
     assertThat(own.closeReason()).contains("cannot be moved");
     assertThat(node.world().logged())
         .filteredOn(line -> line.contains(Suspicion.OBJECTION))

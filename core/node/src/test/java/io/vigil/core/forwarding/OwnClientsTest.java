@@ -7,6 +7,7 @@ import io.vigil.core.node.TestSocket;
 import io.vigil.core.node.WiredGroup;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.EpochEnd;
+import io.vigil.core.relay.Relay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,15 @@ class OwnClientsTest extends FailoverFixture {
   }
 
   @Test
+  void anUnfinishedTransactionBehindAWriteInDoubtIsLeftToBeResentWhole() {
+    primary.configure("vigil-group-client-timeout", "1000");
+    isolatePrimary();
+    TestSocket client = group.connect(primary).send("SET a 1", "MGET a b", "MULTI", "INCR n");
+    group.await(() -> client.closeReason() != null);
+    assertThat(client.read()).matches("(-INDOUBT [^-]*){2}");
+  }
+
+  @Test
   void aWriteInDoubtWaitsForTheEndOfItsEpochButNotBeyondTheTimeout() {
     primary.configure("vigil-group-client-timeout", "1000");
     TestSocket answered = group.connect(primary).send("INCR a");
@@ -114,7 +124,8 @@ class OwnClientsTest extends FailoverFixture {
     group.advanceMs(875);
     assertThat(writer.closeReason()).isNull();
     group.advanceMs(375);
-    assertThat(writer.read() + quitter.read()).isEmpty();
+    assertThat(writer.read()).startsWith("-INDOUBT");
+    assertThat(quitter.read()).startsWith("-INDOUBT");
     assertThat(writer.closeReason()).contains("unknown");
     assertThat(reader.read()).startsWith("-MASTERDOWN");
     assertThat(WiredGroup.forwarding(primary).awaitsWelcome()).isFalse();
@@ -176,7 +187,7 @@ class OwnClientsTest extends FailoverFixture {
     deposed.own.thaw(0, new TreeMap<>(Map.of(epoch, new EpochEnd(Long.MAX_VALUE, "", ""))), epoch);
     assertThat(deposed.own.hasFrozen()).isTrue();
     deposed.own.thaw(epoch + 1, new TreeMap<>(), loss ? epoch + 1 : 0);
-    assertThat(writer.read()).isEmpty();
+    assertThat(writer.read()).startsWith("-INDOUBT");
     assertThat(writer.closeReason()).contains(reason);
   }
 
@@ -192,7 +203,7 @@ class OwnClientsTest extends FailoverFixture {
     isolatePrimary();
     TestSocket unrepeatable = group.connect(successor).send("MIGRATE 127.0.0.1 7000 none 0 1");
     failOver();
-    assertThat(unrecorded.closeReason()).isEqualTo(Resumption.REPLY_LOST);
+    assertThat(unrecorded.closeReason()).isEqualTo(Relay.REPLY_LOST);
     assertThat(unrepeatable.closeReason()).contains("unknown");
     assertThat(immovable.read()).isEqualTo("+OK :1");
     assertThat(immovable.closeReason()).contains("cannot be moved");

@@ -69,7 +69,7 @@ class RecordedRepliesTest extends PrimaryFixture {
       assertThat(resumeAfter(each, "SET k v")).isEqualTo("+OK");
       relay.deaf = true;
       assertThat(resumeAfter(each.sendBytes(secret), "SET k v")).isEmpty();
-      assertThat(each.closeReason).as(secret).isEqualTo(Resumption.REPLY_LOST);
+      assertThat(each.closeReason).as(secret).isEqualTo(Relay.REPLY_LOST);
     }
     var harmless = relay.open();
     relay.deaf = true;
@@ -119,7 +119,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     assertThat(own.call("GET n")).isEqualTo("$-1");
     relay.send(Frame.FINISH, client.number);
     assertThat(resume(client)).isEmpty();
-    assertThat(client.closeReason).isEqualTo(Resumption.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(Relay.REPLY_LOST);
   }
 
   @Test
@@ -139,7 +139,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     assertThat(client.call("GET big", "DEL n")).endsWith("x");
     assertThat(resumeAfter(client)).isEqualTo(":1");
     resumeAfter(client, longReply + 16 * KIB);
-    assertThat(client.closeReason).isEqualTo(Resumption.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(Relay.REPLY_LOST);
     other.link.hangUp();
     advanceMs(1_000);
     assertThat(forwarding.table.has(other.id)).isTrue();
@@ -152,7 +152,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     storeBig(40 * KIB);
     node.configure("client-output-buffer-limit", "normal 20000 0 0");
     assertThat(resumeAfter(client, "GETDEL big")).isEmpty();
-    assertThat(client.closeReason).isEqualTo(Resumption.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(Relay.REPLY_LOST);
   }
 
   @Test
@@ -202,13 +202,13 @@ class RecordedRepliesTest extends PrimaryFixture {
   }
 
   @Test
-  void aSilentRelayLosesItsLinkAndAMinuteLaterItsRecords() {
+  void aSilentRelayLosesItsLinkAndLaterItsRecords() {
     client.send("INCR n");
     group.skipMs(30_000);
     assertThat(relay.link.closeReason()).isNull();
     group.skipMs(1_000);
     assertThat(relay.link.closeReason()).isEqualTo("the relay is silent");
-    group.skipMs(59_000);
+    group.skipMs(Relay.RETENTION_MS - 1_000);
     assertThat(forwarding.table.generation()).isZero();
     group.skipMs(1_000);
     assertThat(entry(client)).isNull();
@@ -298,7 +298,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     finishScript();
     relay.frames.takeOnly(Frame.WELCOME);
     relay.ping();
-    assertThat(client.open().closeReason).isEqualTo(Resumption.REPLY_LOST);
+    assertThat(client.open().closeReason).isEqualTo(Relay.REPLY_LOST);
     assertThat(own.call("GET n")).isEqualTo("$1 2");
   }
 

@@ -60,15 +60,14 @@ class ReplicaCommandsTest extends FailoverFixture {
   }
 
   @Test
-  void aMixedConfigSetWhoseOutcomeIsUnknownGetsNoReply() {
+  void aMixedConfigSetWhoseOutcomeIsUnknownSaysSo() {
 
     group.hold(WiredGroup.Traffic::isRelayLink);
     assertThat(call(replica, "CONFIG SET replica-priority 7")).isEqualTo("+OK");
     TestSocket client = group.connect(replica).send("CONFIG SET timeout 80 replica-priority 8");
     Relay relay = WiredGroup.forwarding(replica).relay;
     relay.close(relay.channels().getLast(), "in doubt");
-    assertThat(client.read()).isEmpty();
-    assertThat(client.closeReason()).isEqualTo("in doubt");
+    assertThat(client.read()).startsWith("-INDOUBT");
     assertSettings("7", "0");
   }
 

@@ -8,6 +8,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.SharedBytes;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.FrameLog;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.resp.ByteQueue;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -140,7 +141,7 @@ class SubscribersTest extends PrimaryFixture {
     long from = client.messagesFrom;
     relay.link.hangUp();
     own.call("PUBLISH a 1");
-    group.skipMs(10_000);
+    group.skipMs(Relay.RETENTION_MS);
     assertThat(info("vigil_message_log_bytes")).isPositive();
     group.skipMs(1_000);
     assertThat(info("vigil_message_log_bytes")).isZero();
@@ -171,7 +172,7 @@ class SubscribersTest extends PrimaryFixture {
   void aMissedChangeOfSubscriptionsIsResumedUnlessAMessageCouldLieOnEitherSide(
       String commands, boolean resumed) {
     resumeAfter(client, commands.split(";"));
-    assertThat(client.closeReason).isEqualTo(resumed ? null : Resumption.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(resumed ? null : Relay.REPLY_LOST);
   }
 
   @Test

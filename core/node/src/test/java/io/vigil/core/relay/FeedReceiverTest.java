@@ -222,7 +222,7 @@ class FeedReceiverTest extends RelayFixture {
     publish("a", "1");
     send(Frame.RUNNING, 1, length(GET, INCR), 1);
     failOver();
-    assertThat(client.closeReason()).isEqualTo(Suspicion.OBJECTION);
+    assertThat(client.read()).isEqualTo(inDoubt(Suspicion.OBJECTION));
   }
 
   @Test

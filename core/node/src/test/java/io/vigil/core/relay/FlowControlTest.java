@@ -155,6 +155,7 @@ class FlowControlTest extends RelayFixture {
     client.send(SET);
     failOver();
     assertThat(client.reads(true).closeReason()).endsWith("a large pipeline");
+    assertThat(client.read()).contains(inDoubt("its primary was lost"));
   }
 
   @ParameterizedTest
@@ -164,9 +165,8 @@ class FlowControlTest extends RelayFixture {
     long bytes = takeAll();
     leaveSlack((long) slackKib * KIB);
     checkpoint(client, bytes, bytes, state(ConnectionState.IN_TRANSACTION), "");
-    losePrimary();
-    advanceMs(timeoutMs);
-    assertThat(client.closeReason()).endsWith(kept ? NotRun.NO_PRIMARY.text : UNKNOWN_OUTCOME);
+    failOver();
+    assertThat(client.closeReason() == null).isEqualTo(kept);
   }
 
   @ParameterizedTest
@@ -221,7 +221,16 @@ class FlowControlTest extends RelayFixture {
     losePrimary();
     advanceMs(timeoutMs);
     assertThat(client.read()).isEmpty();
-    assertThat(client.closeReason()).endsWith(UNKNOWN_OUTCOME);
+    assertThat(client.closeReason()).isEqualTo(NotRun.REFUSED.text);
+  }
+
+  @Test
+  void aWriteThatCanGetNoErrorIsLoggedAndCounted() {
+    TestSocket client = tear(connect().send(INCR));
+    failOver();
+    assertThat(client.read()).isEmpty();
+    assertThat(sessions.counters().unansweredCloses).isOne();
+    assertThat(world.logged()).anyMatch(line -> line.contains("its library may repeat it"));
   }
 
   @ParameterizedTest

@@ -11,6 +11,7 @@ import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.node.TestSocket;
 import io.vigil.core.resp.ByteQueue;
+import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Identity;
@@ -71,7 +72,7 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
     clients.forEach(TestSocket::hangUp);
     relay.stop();
     relay.review();
-    settle();
+    advanceMs(11_000); // A refused client lingers for at most so long.
     assertThat(world.pendingTimers()).isZero();
     assertThat(world.outgoing()).allMatch(TestClient::isClosed);
     assertThat(sessions.budget().chargedBytes()).isZero();
@@ -79,6 +80,10 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
 
   static ConnectionState state(int flags, String... subscriptions) {
     return FrameLog.state(flags, subscriptions);
+  }
+
+  static String inDoubt(String reason) {
+    return "-" + InDoubt.error(reason);
   }
 
   static int length(String... commands) {

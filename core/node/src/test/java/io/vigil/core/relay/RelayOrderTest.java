@@ -219,6 +219,8 @@ class RelayOrderTest extends RelayFixture {
     assertThat(clients)
         .noneMatch(each -> each.session().isClosingAfterReply() || each.session().isClosing());
     advanceMs(1);
+    assertThat(clients[1].read()).isEqualTo(inDoubt("shutdown"));
+    advanceMs(10);
     assertThat(drains).isEqualTo(1);
     assertThat(world.logged())
         .filteredOn(line -> line.endsWith("the drain has timed out"))

@@ -69,11 +69,11 @@ class RelayResumptionTest extends RelayFixture {
     generation = nextGeneration;
     hasReplies = remembersRelay;
     failOver();
-    assertThat(client.closeReason()).isEqualTo(resent ? null : UNKNOWN_OUTCOME);
+    assertThat(client.read()).isEqualTo(resent ? "" : inDoubt(UNKNOWN_OUTCOME));
     assertThat(takeInput())
         .isEqualTo(
             resent ? TestSocket.encode(command, GET, command) : TestSocket.encode(GET, command));
-    assertThat(relay.forwardedClients()).isEqualTo(resent ? 3 : 2);
+    assertThat(relay.forwardedClients()).isEqualTo(3);
   }
 
   @Test
@@ -82,6 +82,7 @@ class RelayResumptionTest extends RelayFixture {
     send(Frame.PONG, ++generation);
     failOver();
     assertThat(client.closeReason()).isNull();
+    assertThat(client.read()).isEmpty();
   }
 
   @Test
@@ -94,12 +95,13 @@ class RelayResumptionTest extends RelayFixture {
     checkpoint(client, 0, 0, null, "a push is no progress");
     assertThat(takeInput()).isEqualTo(TestSocket.encode(INCR));
     failOver();
-    assertThat(client.closeReason()).startsWith("3 primaries");
-    assertThat(frames().takeTypes()).isEmpty();
+    assertThat(client.read()).contains(inDoubt("3 primaries"));
+    assertThat(takeInput()).isEmpty();
   }
 
   @Test
   void eachCommandHasItsOwnCountOfPrimaries() {
+    node = true;
     TestSocket blocked = connect().send("BLPOP k 0");
     TestSocket pipelining = connect().send(INCR, INCR);
     TestSocket queueing = connect().send("MULTI");
@@ -130,7 +132,7 @@ class RelayResumptionTest extends RelayFixture {
       send(Frame.RUNNING, 1, length(INCR), certain ? 1 : 0);
     }
     failOver();
-    assertThat(client.closeReason()).isEqualTo(closed ? Suspicion.OBJECTION : null);
+    assertThat(client.read()).isEqualTo(closed ? inDoubt(Suspicion.OBJECTION) : "");
     assertThat(world.logged())
         .filteredOn(line -> line.contains((certain ? "name=job" : "name=") + " user=app"))
         .hasSize(closed ? 1 : 0);
@@ -163,6 +165,7 @@ class RelayResumptionTest extends RelayFixture {
   @ParameterizedTest
   @ValueSource(longs = {0, 1})
   void theFirstRevisionCannotResumeClientsThatListen(long next) {
+    node = true;
     TestSocket reader = connect().send("XREAD");
     send(Frame.WAITING, FrameLog.numbers(1).text("resolved"), "");
     List<TestSocket> listeners =
@@ -178,6 +181,7 @@ class RelayResumptionTest extends RelayFixture {
 
   @Test
   void aSubscribersWriteInDoubtNeedsAnotherPrimaryWithAFeed() {
+    node = true;
     TestSocket writer = connect(state(ConnectionState.RESP3, "a")).send(INCR);
     List<TestSocket> others =
         List.of(
@@ -203,7 +207,7 @@ class RelayResumptionTest extends RelayFixture {
     failOver();
     assertThat(takeOpening().messagesApart()).isFalse();
     failOver();
-    assertThat(writer.closeReason()).contains("two releases");
+    assertThat(writer.read()).startsWith(inDoubt("primaries of two releases"));
   }
 
   @Test
@@ -285,7 +289,8 @@ class RelayResumptionTest extends RelayFixture {
   // ---- without a primary
 
   @Test
-  void afterTheTimeoutOnlyCommandsThatCannotHaveBeenAppliedGetAnError() {
+  void afterTheTimeoutANodeAnswersItsClientsAndClosesThem() {
+    node = true;
     TestSocket writer = connect().send(INCR);
     TestSocket reader = connect().send(GET, GET);
     TestSocket idle = connect(PLAIN);
@@ -299,11 +304,11 @@ class RelayResumptionTest extends RelayFixture {
     String error = "-MASTERDOWN No primary: no majority";
     assertThat(reader.read()).isEqualTo(error + " " + error);
     assertThat(late.read()).isEqualTo(error);
-    assertThat(writer.read() + silent.read() + watching.read()).isEmpty();
-    assertThat(writer.closeReason()).endsWith(UNKNOWN_OUTCOME);
-    assertThat(List.of(reader, late, watching, silent))
+    assertThat(silent.read() + watching.read()).isEmpty();
+    assertThat(writer.read()).isEqualTo(inDoubt(NotRun.REFUSED.text));
+    assertThat(List.of(writer, reader, late, watching, silent))
         .extracting(TestSocket::closeReason)
-        .containsOnly(NotRun.NO_PRIMARY.text);
+        .containsOnly(NotRun.REFUSED.text);
     assertThat(idle.call(INCR)).isEqualTo(error);
     failOver();
     assertThat(greeting.epoch()).as("the group may have been formed anew").isZero();
@@ -311,6 +316,7 @@ class RelayResumptionTest extends RelayFixture {
 
   @Test
   void aWriterIsKeptForAsLongAsThePrimaryWasPromised() {
+    node = true;
     TestSocket writer = connect().send(INCR);
     TestSocket reader = connect().send(GET);
     long promisedMs = timeoutMs;
@@ -324,7 +330,29 @@ class RelayResumptionTest extends RelayFixture {
     acceptLink();
     assertThat(greeting.epoch()).isEqualTo(1);
     advanceMs(1);
-    assertThat(writer.closeReason()).endsWith(UNKNOWN_OUTCOME);
+    assertThat(writer.read()).isEqualTo(inDoubt(NotRun.REFUSED.text));
+  }
+
+  @Test
+  void aWaitingWriteIsNotSentToAGroupThatWasFormedAnew() {
+    failOver();
+    TestSocket writer = connect().send(INCR);
+    losePrimary();
+    advanceMs(2 * timeoutMs);
+    assertThat(writer.read()).isEmpty();
+    epoch = 0;
+    failOver();
+    assertThat(writer.read()).isEqualTo(inDoubt(Relay.DATA_LOST));
+    assertThat(takeInput()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, ''", "1, -INDOUBT.* -MASTERDOWN.*", "2, -INDOUBT.* -INDOUBT.*"})
+  void aClientThatThePrimaryClosesGetsErrorsOnlyIfAWriteMayHaveRun(long ran, String replies) {
+    TestSocket client = connect().send(INCR, INCR);
+    send(Frame.CLOSED, FrameLog.numbers(1).text("killed").number(ran * length(INCR)), "");
+    assertThat(client.read()).matches(replies);
+    assertThat(client.closeReason()).isEqualTo("killed");
   }
 
   // ---- clients that leave
@@ -439,7 +467,8 @@ class RelayResumptionTest extends RelayFixture {
   }
 
   @Test
-  void theRelayPromisesOnlyForWritesThatItHasNotSent() {
+  void aRouterMayResendWhatTheRelayHasNeitherSentNorAnswered() {
+    node = true;
     Session sent = lane(INCR);
     losePrimary();
     Session withdrawn = lane(INCR);
@@ -447,7 +476,8 @@ class RelayResumptionTest extends RelayFixture {
     assertThat(promiseTo(withdrawn)).isEqualTo(NotRun.MOVED);
     Session refused = lane(INCR);
     advanceMs(timeoutMs);
-    assertThat(promiseTo(refused)).isEqualTo(NotRun.NO_PRIMARY);
-    assertThat(promiseTo(sent)).isNull();
+    assertThat(promiseTo(refused)).isEqualTo(NotRun.REFUSED);
+    assertThat(sent.pushWriter().errors()).isOne();
+    assertThat(promiseTo(sent)).isEqualTo(NotRun.REFUSED);
   }
 }

@@ -62,7 +62,7 @@ final class HeldOutput {
   /** Holds the output of {@code session} from {@code position} on. */
   void open(Session session, long position) {
     Hold last = newest.get(session);
-    if (last != null && last.isOpen) {
+    if (session.isClosing() || (last != null && last.isOpen)) {
       return;
     }
     Hold hold = new Hold(session, position);

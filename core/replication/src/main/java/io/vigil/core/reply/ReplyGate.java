@@ -23,8 +23,8 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>A hold covers a connection's output from one byte position on, so earlier replies leave and
- * later commands keep executing. Output that cannot be released is never replaced by an error,
- * because the write may survive: the connection is closed, as by a crash.
+ * later commands keep executing. If output cannot be released, its connection is closed. A write
+ * may still survive, so its reply becomes an {@code INDOUBT} error.
  */
 public final class ReplyGate {
 
@@ -290,6 +290,9 @@ public final class ReplyGate {
     boolean extended = false;
     if (aofMark != CommitRule.NO_MARK || rule.mustHold(total, offset)) {
       if (hasReplyToHold()) {
+        if (write) {
+          client.output().noteWrite();
+        }
         extended = held.extend(client, offset, aofMark, write);
         if (!extended) {
           coalescing.beforeHold(client, replyPosition, held.size(), nowMs);
@@ -324,6 +327,7 @@ public final class ReplyGate {
       return;
     }
     boolean sealedByUnit = held.hasOpen();
+    session.output().noteUnsentHeld();
     held.open(session, output.consumedBytes());
     if (!sealedByUnit) {
       held.seal(CommitRule.NO_OFFSET, CommitRule.NO_MARK, true, env.clock().monotonicMs());

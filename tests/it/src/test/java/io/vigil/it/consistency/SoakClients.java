@@ -251,7 +251,7 @@ final class SoakClients implements AutoCloseable {
     if (!(reply instanceof Reply.Failure)) {
       return reply;
     }
-    if (History.isRefusal(text(reply))) {
+    if (History.isRefusal(text(reply)) || History.isInDoubt(text(reply))) {
       throw new IOException(text(reply));
     }
     throw new IllegalStateException("unexpected reply " + text(reply));

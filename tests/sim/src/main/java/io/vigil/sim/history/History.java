@@ -23,7 +23,7 @@ public final class History {
   private static final int MAX_REQUESTS = 400;
   private static final int MAX_OPEN_WRITES = 5;
 
-  /** Errors that promise that nothing was executed. The model rejects every other error. */
+  /** Errors that promise that nothing was executed. The model rejects all others but INDOUBT. */
   private static final Set<String> REFUSALS =
       Set.of(
           "-MOVED",
@@ -133,6 +133,9 @@ public final class History {
    */
   public synchronized boolean complete(Request request, List<String> replies) {
     String last = replies.getLast();
+    if (isInDoubt(last)) {
+      return false;
+    }
     boolean failed = last.startsWith("-");
     boolean watched = request.action == Action.WATCHED_SET && !failed;
     if (watched && (isRefusal(replies.get(0)) || isRefusal(replies.get(1)))) {
@@ -165,6 +168,11 @@ public final class History {
   /** True for an error, written {@code -CODE text}, that promises that nothing was executed. */
   public static boolean isRefusal(String reply) {
     return reply.startsWith("-") && REFUSALS.contains(reply.split(" ", 2)[0]);
+  }
+
+  /** True for the error that leaves the outcome unknown. */
+  public static boolean isInDoubt(String reply) {
+    return reply.startsWith("-INDOUBT ");
   }
 
   /** Null if the history is linearizable; otherwise a report on the first object that is not. */

@@ -4,10 +4,12 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.env.IoError;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.session.InDoubt;
 import io.vigil.transport.SystemErrors;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -46,6 +48,8 @@ public final class RedisConnection implements Closeable {
 
   /** Looks for a cause in TLS if the connection fails. Null after the first reply. */
   private volatile Diagnosis diagnosis;
+
+  private boolean closesInDoubt;
 
   /** {@code tls} is null for a plain connection. */
   private record Diagnosis(Address.Tcp address, TlsClient tls) {}
@@ -107,6 +111,12 @@ public final class RedisConnection implements Closeable {
     if (transport instanceof Socket socket) {
       socket.setSoTimeout(0);
     }
+    return this;
+  }
+
+  /** Makes INDOUBT end the connection, for a tool that takes other errors to mean "not applied". */
+  public RedisConnection closingInDoubt() {
+    closesInDoubt = true;
     return this;
   }
 
@@ -259,6 +269,10 @@ public final class RedisConnection implements Closeable {
     try {
       Reply reply = replies.read();
       diagnosis = null;
+      if (closesInDoubt && reply.isError(InDoubt.CODE)) {
+        close();
+        throw new EOFException(reply.asText());
+      }
       return reply;
     } catch (IOException e) {
       throw explained(e);

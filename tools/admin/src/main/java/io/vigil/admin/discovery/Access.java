@@ -77,7 +77,7 @@ public record Access(
 
   /** With another timeout for connecting and for each read. */
   public RedisConnection open(Address address, boolean sentinel, int timeoutMs) throws IOException {
-    RedisConnection connection = connect(route(address), timeoutMs);
+    RedisConnection connection = connect(route(address), timeoutMs).closingInDoubt();
     try {
       if (insider != null && insider.proves(address, connection)) {
         return connection;

@@ -1,4 +1,4 @@
-package io.vigil.core.router;
+package io.vigil.core.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,7 @@
-package io.vigil.core.router;
+package io.vigil.core.resp;
 
 /** Finds where each RESP value ends in a stream that arrives in pieces. It copies nothing. */
-final class ReplyScanner {
+public final class ReplyScanner {
   /** The values that the present one still needs, itself included. */
   private long values;
 
@@ -10,12 +10,12 @@ final class ReplyScanner {
   private long number;
   private boolean negative;
 
-  boolean isBetweenValues() {
+  public boolean isBetweenValues() {
     return values == 0;
   }
 
   /** Returns where the present value ends, or {@code end} if it goes on. */
-  int scan(byte[] bytes, int from, int end) {
+  public int scan(byte[] bytes, int from, int end) {
     int at = from;
     values = Math.max(values, 1);
     while (at < end && values > 0) {

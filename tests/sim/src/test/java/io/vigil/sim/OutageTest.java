@@ -1,0 +1,275 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.relay.Relay;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client waits for the true reply or gets an error, so that its library repeats no write. */
+class OutageTest implements GroupFixture {
+  private static final String DEADLINE = "vigil-group-client-timeout 5000";
+
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group = startGroup(scenario, "busy-reply-threshold 100");
+  private final SimMachine primary = group.primary();
+  private final List<SimMachine> replicas = group.others(primary);
+
+  enum Entry {
+    PRIMARY,
+    REPLICA,
+    PROXY
+  }
+
+  private SimMachine proxy(String... config) {
+    List<Address> addresses =
+        group.nodes().stream().map(node -> new Address(node.address(), node.port())).toList();
+    SimMachine proxy = scenario.proxy("10.0.1.1", addresses, config);
+    scenario.run(500);
+    return proxy;
+  }
+
+  private SimMachine machine(Entry entry) {
+    return switch (entry) {
+      case PRIMARY -> primary;
+      case REPLICA -> replicas.getFirst();
+      case PROXY -> proxy(DEADLINE);
+    };
+  }
+
+  private RawClient connect(SimMachine machine) {
+    RawClient client = new RawClient(scenario, machine);
+    client.call("GET n");
+    return client;
+  }
+
+  /** What the machine sends still arrives. */
+  private void dropPacketsTo(SimMachine machine, long durationMs) {
+    for (SimMachine node : group.others(machine)) {
+      scenario.network.cut(
+          SimNetwork.ways(node.id(), List.of(machine.id()), true, false), durationMs);
+    }
+  }
+
+  /** The replies that arrive in that time, with only the code of each error. */
+  private static String codes(RawClient client, long durationMs) {
+    return client
+        .readBytes(durationMs)
+        .replaceAll("(?m)^(-[A-Z]+) .*$", "$1")
+        .replace("\r\n", " ")
+        .strip();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {8_000, 70_000})
+  void aProxysClientsOutlastLostPackets(long outageMs) {
+    SimMachine proxy = proxy();
+    RawClient writer = connect(proxy);
+    RawClient worker = connect(proxy);
+    RawClient listener = connect(proxy);
+    RawClient subscriber = connect(proxy);
+    worker.call("BLPOP jobs 0");
+    subscriber.call("SUBSCRIBE news");
+
+    dropPacketsTo(proxy, outageMs);
+    writer.call("INCR n");
+    primary.call("RPUSH", "jobs", "j");
+    primary.call("PUBLISH", "news", "m");
+    primary.call("XADD", "s", "1-1", "f", "v");
+    scenario.run(6_000);
+    listener.send("XREAD BLOCK 100 STREAMS s 0");
+
+    assertThat(writer.read(outageMs - 4_000)).isEqualTo(":1");
+    assertThat(worker.read(0)).isEqualTo("*2 $4 jobs $1 j");
+    assertThat(listener.read(0)).contains("1-1");
+    assertThat(subscriber.read(0)).isEqualTo("*3 $7 message $4 news $1 m");
+    assertThat(writer.call("INCR n")).isEqualTo(":2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {12_000, 45_000})
+  void aFrozenProxysSubscriberMissesNothing(long frozenMs) {
+    SimMachine proxy = proxy();
+    RawClient subscriber = connect(proxy);
+    subscriber.call("SUBSCRIBE news");
+
+    proxy.pause(frozenMs);
+    primary.call("PUBLISH", "news", "m");
+
+    assertThat(subscriber.read(frozenMs + 2_000)).isEqualTo("*3 $7 message $4 news $1 m");
+    assertThat(subscriber.isClosed()).isFalse();
+    scenario.run(3_000);
+    assertThat(primary.info("vigil_message_log_bytes")).isEqualTo("0");
+  }
+
+  @Test
+  void aWriteGetsItsReplyAfterTheWholeGroupHasRestarted() {
+    SimMachine proxy = proxy();
+    RawClient client = connect(proxy);
+    dropPacketsTo(proxy, 500);
+    client.call("INCR n");
+
+    group.nodes().forEach(SimMachine::kill);
+    scenario.run(10_000);
+    group.nodes().forEach(SimMachine::start);
+    group.awaitWhole();
+
+    assertThat(client.send("INCR n").read(3_000)).isEqualTo(":1 :2");
+  }
+
+  @Test
+  @Tag("extended")
+  void aProxyWaitsNoLongerThanThePrimaryKeepsTheReply() {
+    SimMachine proxy = proxy();
+    RawClient client = connect(proxy);
+    dropPacketsTo(proxy, 500);
+    client.call("INCR n");
+    group.nodes().forEach(SimMachine::kill);
+
+    assertThat(client.read(Relay.RETENTION_MS - 5_000)).isEmpty();
+    assertThat(codes(client, 10_000)).isEqualTo("-INDOUBT");
+  }
+
+  @Test
+  void anUnsentCommandFailsInTimeAndLeavesTheConnectionOpen() {
+    SimMachine proxy = proxy();
+    RawClient client = connect(proxy);
+    dropPacketsTo(proxy, 8_000);
+    scenario.run(4_000);
+
+    assertThat(codes(client.send("INCR n"), 1_500)).isEqualTo("-MASTERDOWN");
+    assertThat(codes(client.send("INCR n"), 100)).isEqualTo("-MASTERDOWN");
+    scenario.run(4_000);
+    assertThat(client.call("INCR n")).isEqualTo(":1");
+  }
+
+  @Test
+  void aSetTimeoutEndsTheWaitAndKeepsTheLogin() {
+    primary.require("CONFIG", "SET", "requirepass", "secret");
+    SimMachine proxy = proxy(DEADLINE);
+    RawClient client = connect(proxy);
+    client.call("AUTH secret", "SELECT 3");
+    dropPacketsTo(proxy, 8_000);
+
+    client.send("INCR n").read(4_000);
+
+    assertThat(codes(client.send("INCR n"), 1_600)).isEqualTo("-INDOUBT -MASTERDOWN");
+    scenario.run(4_000);
+    dropPacketsTo(proxy, 500);
+    client.call("INCR n");
+    primary.kill();
+    assertThat(client.read(4_000)).isEqualTo(":2");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLibraryThatResendsRepeatsNothing(Entry entry) {
+    SimMachine machine = machine(entry);
+    ResendingClient client = new ResendingClient(scenario, () -> machine);
+    client.increment();
+    scenario.run(100);
+
+    dropPacketsTo(machine, 8_000);
+    client.increment();
+    client.increment();
+    scenario.run(10_000);
+
+    client.finish(group.primary().connect(), 1_000);
+    assertThat(group.primary().call("GET", ResendingClient.KEY)).isEqualTo("3");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSentTransactionIsInDoubt(Entry entry) {
+    SimMachine machine = machine(entry);
+    RawClient client = connect(machine);
+    client.call("MULTI", "INCR n");
+    dropPacketsTo(machine, 20_000);
+
+    assertThat(codes(client.send("EXEC"), 9_000)).isEqualTo("-INDOUBT");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theRestOfARefusedTransactionNeverRuns(Entry entry) {
+    SimMachine machine = machine(entry);
+    RawClient client = connect(machine);
+    dropPacketsTo(machine, 9_000);
+    scenario.run(8_000);
+
+    assertThat(codes(client.send("MULTI", "INCR n"), 4_000)).isEqualTo("+OK -MASTERDOWN");
+    assertThat(codes(client.send("INCR n", "EXEC"), 100))
+        .matches("-MASTERDOWN -(MASTERDOWN|EXECABORT)");
+    assertThat(group.primary().call("GET", "n")).isEqualTo("nil");
+  }
+
+  @Test
+  void aRefusedSelectClosesTheConnection() {
+    SimMachine proxy = proxy();
+    RawClient client = connect(proxy);
+    group.nodes().forEach(SimMachine::kill);
+    scenario.run(6_000);
+
+    assertThat(codes(client.send("SELECT 1"), 100)).isEqualTo("-MASTERDOWN");
+    assertThat(client.isClosed()).isTrue();
+  }
+
+  @Test
+  void aReplyThatWasTooLargeToRecordBecomesAnError() {
+    primary.call("RPUSH", "jobs", "x".repeat(1_100_000), "next");
+    SimMachine proxy = proxy();
+    RawClient client = connect(proxy);
+    dropPacketsTo(proxy, 500);
+    client.call("LPOP jobs");
+
+    primary.kill();
+
+    assertThat(codes(client, 4_000)).isEqualTo("-INDOUBT");
+    assertThat(client.call("LPOP jobs")).isEqualTo("$4 next");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aKilledClientLearnsOfItsUncommittedWrite(Entry entry) {
+    primary.require("ACL", "SETUSER", "app", "on", ">p", "~*", "+@all");
+    RawClient client = connect(machine(entry));
+    RawClient operator = connect(primary);
+    client.call("AUTH app p");
+    scenario.network.cut(
+        SimNetwork.ways(primary.id(), replicas.stream().map(SimMachine::id).toList(), true, false),
+        300);
+    client.send("INCR n", "INCR n").read(50);
+
+    operator.send("ACL DELUSER app");
+
+    assertThat(codes(client, 2_000)).isEqualTo("-INDOUBT -INDOUBT");
+    assertThat(client.isClosed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("extended")
+  void anEndlessScriptGetsAnErrorWhenItsPrimaryIsShutDown(Entry entry) {
+    List<String> log = new ArrayList<>();
+    scenario.onLog((_, line) -> log.add(line));
+    RawClient client = connect(machine(entry));
+    RawClient operator = connect(primary);
+    client.call("CLIENT SETNAME shop");
+    primary.slowCpu(40); // Otherwise a script takes no simulated time.
+    client.write(
+        RawClient.encode("EVAL", "redis.call('incr', KEYS[1]) while true do end", "1", "n"));
+    scenario.run(150);
+
+    operator.send("SHUTDOWN NOSAVE");
+
+    assertThat(codes(client, 3_000)).isEqualTo("-INDOUBT");
+    assertThat(log).anyMatch(line -> line.contains("name=shop user=default"));
+    assertThat(group.primary().call("INCR", "n")).isEqualTo("1");
+  }
+}
