@@ -209,6 +209,18 @@ class OutageTest implements GroupFixture {
     assertThat(group.primary().call("GET", "n")).isEqualTo("nil");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aSubscriptionFailsAsItDoesWhenRedisIsDown(Entry entry) {
+    SimMachine machine = machine(entry);
+    RawClient client = connect(machine);
+    group.others(machine).forEach(SimMachine::kill);
+    scenario.run(8_000);
+
+    assertThat(client.call("SUBSCRIBE news")).isEmpty();
+    assertThat(client.isClosed()).isTrue();
+  }
+
   @Test
   void aRefusedSelectClosesTheConnection() {
     SimMachine proxy = proxy();

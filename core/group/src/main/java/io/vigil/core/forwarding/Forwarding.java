@@ -43,8 +43,10 @@ import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.shared.SharedState;
+import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Identity;
+import io.vigil.core.spec.Routing;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -551,6 +553,12 @@ public final class Forwarding
             && group.isLoading()
             && Routes.failsToLogIn(session.lastCommand(), command, services.access());
     return needsPrimary ? Route.READ : route;
+  }
+
+  @Override
+  public Routing.Kind kindOf(Arguments arguments) {
+    Command command = services.table().find(arguments, 0);
+    return command == null ? Routing.Kind.NODE : command.routing().kind();
   }
 
   @Override

@@ -39,7 +39,8 @@ final class Failures {
     if (OutageVerdict.of(client) == OutageVerdict.WAIT) {
       return;
     }
-    if (channel.isBusy()) {
+    // Libraries subscribe again after a close, but an error ends their listeners for good.
+    if (channel.isBusy() && !kinds(channel).equals(Set.of(Kind.SUBSCRIPTION))) {
       refuse(channel, NotRun.REFUSED.text, "MASTERDOWN No primary: " + relay.problem(), true);
     } else {
       NotRun.REFUSED.declareFor(channel.session);
