@@ -30,7 +30,8 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
         --tls-key-file FILE        Its key
         --tls-port PORT            Accept clients with TLS
         --vigil-group-client-timeout MS
-                                   How long clients wait without a primary; default 5000
+                                   How long commands wait without a primary. If it is not
+                                   set: 5000, or five minutes once they have been sent
 
       These directives of the server also apply: tls-*, unixsocketperm, unixsocketgroup,
       bind-source-addr, maxclients, tcp-backlog, tcp-keepalive, shutdown-timeout, loglevel, logfile,

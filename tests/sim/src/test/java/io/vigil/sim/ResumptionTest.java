@@ -118,13 +118,13 @@ class ResumptionTest implements GroupFixture {
   }
 
   @Test
-  void aReplyTooLargeToRecordClosesItsClient() {
+  void aReplyTooLargeToRecordBecomesAnError() {
     primary.require("SET", "a", "x".repeat(1_100_000));
     RawClient client = new RawClient(scenario, replicas.getFirst());
     client.call("STRLEN a");
     loseReplies(() -> client.send("GETDEL a"));
-    assertThat(client.read(0)).isEmpty();
-    assertThat(client.isClosed()).isTrue();
+    assertThat(client.read(0)).startsWith("-INDOUBT");
+    assertThat(client.isClosed()).isNotEqualTo(this instanceof Routed);
   }
 
   @ParameterizedTest
@@ -211,7 +211,7 @@ class ResumptionTest implements GroupFixture {
     disk.syncLatency(0);
     torn.start();
 
-    assertThat(client.read(6_000)).isEmpty();
+    assertThat(client.read(6_000)).startsWith("-INDOUBT");
     assertThat(client.isClosed()).isTrue();
     assertThat(new RawClient(scenario, torn).call("GET a")).isEqualTo("$1 2");
   }
@@ -245,8 +245,8 @@ class ResumptionTest implements GroupFixture {
         "the expiry", 94_000, () -> primary.info("vigil_reply_table_entries").equals("0"));
     relay.resume();
     relay.require("CONFIG", "SET", "vigil-group-client-timeout", "60000");
-    assertThat(client.read(15_000)).isEmpty();
-    assertThat(client.isClosed()).isTrue();
+    assertThat(client.read(15_000)).startsWith("-INDOUBT");
+    assertThat(client.isClosed()).isNotEqualTo(this instanceof Routed);
     assertThat(group.primary().call("GET", "a")).isEqualTo("2");
   }
 
@@ -283,8 +283,8 @@ class ResumptionTest implements GroupFixture {
     }
     awaitLeaderAfter(lost.getLast());
     assertThat(lost.get(1)).isSameAs(own);
-    assertThat(client.read(6_000)).isEmpty();
-    assertThat(client.isClosed()).isTrue();
+    assertThat(client.read(6_000)).startsWith("-INDOUBT");
+    assertThat(client.isClosed()).isNotEqualTo(this instanceof Routed);
     assertThat(group.primary().call("EXISTS", "k")).isEqualTo("0");
   }
 
@@ -355,8 +355,8 @@ class ResumptionTest implements GroupFixture {
     assertThat(later.call("PING", "SELECT 1", "INCR a", "INCR a")).isEqualTo("+PONG +OK");
     assertThat(later.read(4_500)).matches("(-MASTERDOWN No primary: [^-]*){2}");
     assertThat(reading.read(0)).startsWith("-MASTERDOWN");
-    assertThat(writing.read(0)).isEmpty();
-    assertThat(writing.isClosed()).isTrue();
+    assertThat(writing.read(0)).startsWith("-INDOUBT");
+    assertThat(writing.isClosed()).isNotEqualTo(this instanceof Routed);
     // A router keeps a refused client, which other shards may still serve.
     assertThat(List.of(reading, later)).allMatch(each -> each.isClosed() != this instanceof Routed);
     assertThat(new RawClient(scenario, last).call("GET a")).startsWith("-MASTERDOWN");

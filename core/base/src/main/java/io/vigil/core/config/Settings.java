@@ -575,7 +575,7 @@ public final class Settings {
 
   /**
    * Milliseconds for which the clients of a group's node wait while it has no primary. They then
-   * get MASTERDOWN, and without shards are disconnected.
+   * get MASTERDOWN or INDOUBT, and without shards are disconnected.
    */
   public final NumberDirective vigilGroupClientTimeoutMs =
       number("vigil-group-client-timeout", 100, 3_600_000, 5000);

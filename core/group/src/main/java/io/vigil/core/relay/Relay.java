@@ -140,7 +140,7 @@ public final class Relay implements CommandRunner {
 
     Route route(Session session, Arguments command);
 
-    /** Only a proxy needs it, to decide which clients outlast a failure. */
+    /** Decides which clients outlast a failure. */
     default Routing.Kind kindOf(Arguments command) {
       return Routing.Kind.KEYED;
     }
@@ -570,7 +570,8 @@ public final class Relay implements CommandRunner {
   public void warnOfStop(Session session) {
     env.log()
         .warning(
-            "Giving up on the client "
+            (site.isNode() && session.client() == null ? "Closing" : "Refusing")
+                + " the client "
                 + InDoubt.describe(session)
                 + " user="
                 + (session.attachment() instanceof Channel channel

@@ -73,13 +73,13 @@ class LeasedPrimaryTest {
     tester.world().passMs(1000);
     assertThat(tester.text("EVAL", "return 1", "0")).isEqualTo(":1\r\n");
     assertThat(writer.isClosed()).isTrue();
-    assertThat(writer.takeText()).isEmpty();
+    assertThat(writer.takeText()).startsWith("-INDOUBT");
     assertThat(tester.text("SET", "a", "2")).isEqualTo(REFUSED);
     assertThat(tester.text("INFO", "replication")).contains("vigil_outlived_leases:1\r\n");
   }
 
   @Test
-  void aScriptThatOutlivesTheLeaseIsNotAnswered() {
+  void aScriptThatOutlivesTheLeaseIsInDoubt() {
     lend("first");
     lend("second");
     TestClient writer = tester.connect();
@@ -92,7 +92,7 @@ class LeasedPrimaryTest {
     tester.world().passMs(1000);
     tester.world().runTurns();
     assertThat(writer.isClosed()).isTrue();
-    assertThat(writer.takeText()).isEmpty();
+    assertThat(writer.takeText()).startsWith("-INDOUBT");
   }
 
   @Test

@@ -60,7 +60,7 @@ class ReplyGateTest {
     assertThat(client.isClosed()).isFalse();
     tester.world().advanceMs(1);
     assertThat(client.isClosed()).isTrue();
-    assertThat(client.takeText()).isEmpty();
+    assertThat(client.takeText()).startsWith("-INDOUBT");
   }
 
   private void holdOthersAfterACommitOf(long commitMs, int others) {
@@ -239,7 +239,7 @@ class ReplyGateTest {
     tester.connect().send("RPUSH", "l", "x");
     tester.world().advanceMs(10_000);
     assertThat(client.isClosed()).isTrue();
-    assertThat(client.takeText()).isEmpty();
+    assertThat(client.takeText()).startsWith("-INDOUBT");
     assertThat(tester.text("INFO", "replication"))
         .contains("vigil_held_answers:0\r\nvigil_unanswered_writes:2\r\n");
   }
@@ -281,7 +281,7 @@ class ReplyGateTest {
   void demotionClosesWritersEvenInsideTheirTransaction() {
     TestClient earlier = tester.connect().send("SET", "a", "1");
     client.send("MULTI").send("SET", "b", "1").raw("REPLICAOF", "10.0.0.2", "6379");
-    assertThat(client.raw("EXEC") + earlier.takeText()).isEmpty();
+    assertThat(client.raw("EXEC") + earlier.takeText()).matches("(-INDOUBT.*\r\n){2}");
     assertThat(List.of(client, earlier)).allMatch(TestClient::isClosed);
   }
 

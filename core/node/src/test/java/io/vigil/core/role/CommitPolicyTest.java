@@ -86,7 +86,7 @@ class CommitPolicyTest {
     }
     node.world.holdJobs(false);
     node.pass(2_000);
-    assertThat(read(writer)).isEqualTo(givenUp ? "" : "+OK");
+    assertThat(read(writer)).startsWith(givenUp ? "-INDOUBT" : "+OK");
     assertThat(writer.isClosed()).isEqualTo(givenUp);
   }
 }

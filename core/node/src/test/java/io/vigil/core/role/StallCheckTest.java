@@ -170,6 +170,7 @@ class StallCheckTest {
     assertThat(node.node.replication().isCommitted(0)).isFalse();
 
     assertThat(hello(1, 2, "10.0.0.2", 2)).isEqualTo(":1");
+    assertThat(read(unanswered)).matches("(-INDOUBT [^-]*){2}");
     assertThat(List.of(popper, unanswered, writer))
         .allMatch(each -> read(each).isEmpty() && each.isClosed());
     assertThat(idle.isClosed()).isFalse();
