@@ -24,6 +24,7 @@ final class DiskWaits {
           "persist.load.Restore",
           "persist.load.RestoredFiles",
           "persist.load.GroupFiles.convert",
+          "persist.load.GroupFiles.onMember",
           "persist.load.DataLoader.startOver",
           // The process ends, and has closed its clients.
           "lifecycle.NodeEnd");

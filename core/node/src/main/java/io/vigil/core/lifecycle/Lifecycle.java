@@ -4,7 +4,6 @@ import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.Address;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.Settings;
-import io.vigil.core.consensus.Controls;
 import io.vigil.core.env.Env;
 import io.vigil.core.eviction.Eviction;
 import io.vigil.core.persist.backup.Backup;
@@ -78,7 +77,7 @@ public record Lifecycle(
 
   @Override
   public boolean keepsVote(Position data) {
-    return new Controls(replication.consensus()).keepsVote(data.view(), data.offset());
+    return replication.member.keepsVote(data);
   }
 
   @Override

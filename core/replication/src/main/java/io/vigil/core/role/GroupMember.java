@@ -70,6 +70,10 @@ public final class GroupMember {
     return new Controls(node.consensus()).hasSavedGroup();
   }
 
+  public boolean keepsVote(Position data) {
+    return new Controls(node.consensus()).keepsVote(data.view(), data.offset());
+  }
+
   /** Lets the first AOF have the position of the RDB file that it is made from. */
   public void seeded(Position position, String formerView) {
     seeded = true;
