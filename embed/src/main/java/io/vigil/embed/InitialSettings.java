@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /** The values of a server's directives and the rules of its users, by name, when it started. */
-record InitialSettings(Map<String, String> values, Map<String, String> users) {
+record InitialSettings(
+    Map<String, String> values, Map<String, String> users, boolean hasClientTimeout) {
   static InitialSettings of(Node node) {
     Map<String, String> values = new LinkedHashMap<>();
     node.sessions().settings().all().forEach(each -> values.put(each.name(), each.text()));
-    return new InitialSettings(values, usersOf(node));
+    return new InitialSettings(
+        values, usersOf(node), node.sessions().settings().vigilGroupClientTimeoutMs.isAssigned());
   }
 
   private static Map<String, String> usersOf(Node node) {

@@ -104,12 +104,15 @@ public final class VigilGroup implements AutoCloseable {
           closed ? "the group is closed" : "a proxy needs a group that is selfManaged()");
     }
     if (proxy == null || proxy.supervisor.isStopped()) {
-      String timeout = "vigil-group-client-timeout";
-      proxy =
+      VigilProxy.Builder builder =
           VigilProxy.builder(
-                  servers.stream().limit(plan.groupSize()).map(VigilNode::address).toList())
-              .set(timeout, servers.getFirst().initialSettings().values().get(timeout))
-              .start();
+              servers.stream().limit(plan.groupSize()).map(VigilNode::address).toList());
+      InitialSettings settings = servers.getFirst().initialSettings();
+      if (settings.hasClientTimeout()) {
+        String timeout = "vigil-group-client-timeout";
+        builder.set(timeout, settings.values().get(timeout));
+      }
+      proxy = builder.start();
     }
     return proxy;
   }

@@ -9,11 +9,13 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportSelector;
 import org.springframework.core.Conventions;
+import org.springframework.core.type.AnnotationMetadata;
 
 /** Points Boot's Redis clients and a health indicator at the {@link Endpoint}. */
 @Configuration(proxyBeanMethods = false)
-@Import({Boot3Configuration.class, Boot4Configuration.class})
+@Import({Boot3Configuration.class, Boot4Configuration.class, ClientConfiguration.Libraries.class})
 final class ClientConfiguration {
   // How the names of Boot's Redis classes begin.
   static final String BOOT_3 = "org.springframework.boot.autoconfigure.data.redis.Redis";
@@ -25,6 +27,16 @@ final class ClientConfiguration {
 
   static final List<String> REDISSON_ROUTES =
       List.of("spring.redis.redisson.config", "spring.redis.redisson.file");
+
+  /** Imports by name, because either library may be missing from the class path. */
+  static final class Libraries implements ImportSelector {
+    @Override
+    public String[] selectImports(AnnotationMetadata metadata) {
+      return new String[] {
+        "io.vigil.spring.LettucePostProcessor", "io.vigil.spring.RedissonCustomizer"
+      };
+    }
+  }
 
   /**
    * Connection details have no timeout, and Redisson's starter and many applications read Boot's

@@ -9,23 +9,26 @@ import java.util.function.Supplier;
 /**
  * Where Spring's Redis clients connect, without TLS: the proxy, or the server of a test.
  *
+ * @param clientTimeout {@code vigil.client-timeout}, or null if it is not set
  * @param primaries returns their addresses, or throws if commands cannot run now
  */
 record Endpoint(
     String host,
     int port,
     RedisSettings redis,
-    Duration timeout,
+    Duration clientTimeout,
     Supplier<List<String>> primaries) {
   /** An ordinary failover should not fail a health check. */
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
 
-  static Endpoint of(VigilProxy proxy, RedisSettings redis, Duration proxyTimeout) {
+  private static final Duration DEFAULT_PROXY_TIMEOUT = Duration.ofSeconds(5);
+
+  static Endpoint of(VigilProxy proxy, RedisSettings redis, Duration clientTimeout) {
     return new Endpoint(
         proxy.host(),
         proxy.port(),
         redis,
-        redis.timeoutAbove(proxyTimeout),
+        clientTimeout,
         () -> proxy.awaitPrimaries(HEALTH_TIMEOUT));
   }
 
@@ -34,12 +37,26 @@ record Endpoint(
         server.host(),
         server.port(),
         redis,
-        redis.timeoutAbove(Duration.ZERO),
+        null,
         () -> {
           if (!server.isRunning()) {
             throw new IllegalStateException("node " + server + " is not running");
           }
           return List.of(server.address());
         });
+  }
+
+  /** How long the proxy lets a new command wait for a primary. */
+  Duration proxyTimeout() {
+    return clientTimeout != null ? clientTimeout : DEFAULT_PROXY_TIMEOUT;
+  }
+
+  /** The clients' command timeout. */
+  Duration timeout() {
+    return redis.timeoutAbove(proxyTimeout());
+  }
+
+  boolean isAt(String otherHost, int otherPort) {
+    return port == otherPort && (host.equals(otherHost) || "localhost".equals(otherHost));
   }
 }

@@ -92,7 +92,7 @@ final class TestDeployment implements AutoCloseable {
   Endpoint endpoint() {
     return group == null
         ? Endpoint.of(server, redis)
-        : Endpoint.of(group.proxy(), redis, clientTimeout);
+        : Endpoint.of(group.proxy(), redis, clientTimeout.isZero() ? null : clientTimeout);
   }
 
   synchronized void beforeTest() {

@@ -79,7 +79,7 @@ public final class VigilAutoConfiguration {
     Endpoint endpoint =
         Endpoint.of(proxy, RedisSettings.of(environment), properties.clientTimeout());
     if (endpoint.timeout().isPositive()
-        && endpoint.timeout().compareTo(properties.clientTimeout()) <= 0) {
+        && endpoint.timeout().compareTo(endpoint.proxyTimeout()) <= 0) {
       System.getLogger("io.vigil")
           .log(
               System.Logger.Level.WARNING,

@@ -19,14 +19,16 @@ import org.springframework.util.unit.DataSize;
 record VigilProperties(
     @DefaultValue List<String> nodes,
     @DefaultValue("true") boolean enabled,
-    @DefaultValue("5s") Duration clientTimeout,
+    Duration clientTimeout,
     DataSize maxMemory,
     @DefaultValue("true") boolean verifyHostNames) {
 
   VigilProxy.Builder builder() {
     VigilProxy.Builder builder =
         checked("vigil.nodes", String.join(",", nodes), VigilProxy::builder);
-    checked("vigil.client-timeout", clientTimeout, builder::clientTimeout);
+    if (clientTimeout != null) {
+      checked("vigil.client-timeout", clientTimeout, builder::clientTimeout);
+    }
     if (maxMemory != null) {
       checked("vigil.max-memory", maxMemory, size -> builder.maxMemoryBytes(size.toBytes()));
     }

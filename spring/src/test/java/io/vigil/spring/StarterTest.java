@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vigil.embed.VigilGroup;
 import io.vigil.embed.VigilProxy;
 import io.vigil.embed.VigilServer;
+import java.io.File;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -45,7 +47,7 @@ import redis.clients.jedis.Jedis;
 class StarterTest {
   private static final String ABSENT = "vigil.nodes=127.0.0.1:1";
 
-  private static ConfigurableApplicationContext start(String... properties) {
+  static ConfigurableApplicationContext start(String... properties) {
     return start(List.of(), properties);
   }
 
@@ -57,7 +59,7 @@ class StarterTest {
             .toArray(String[]::new));
   }
 
-  private static String choose(String client) {
+  static String choose(String client) {
     return (client.equals("redisson") ? "test.client=" : "spring.data.redis.client-type=") + client;
   }
 
@@ -208,6 +210,29 @@ class StarterTest {
         .run(
             context ->
                 assertThat(context).getFailure().hasStackTraceContaining(property.split("=")[0]));
+  }
+
+  @Test
+  void itNeedsNeitherLettuceNorRedisson() throws Exception {
+    String classPath =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(jar -> !jar.matches(".*(lettuce|redisson|netty)[^/]*jar"))
+            .collect(Collectors.joining(File.pathSeparator));
+    Process application =
+        new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classPath,
+                SpringApplication.class.getName(),
+                "--spring.main.sources=" + Application.class.getName(),
+                "--logging.level.io.vigil=info",
+                "--" + ABSENT)
+            .redirectErrorStream(true)
+            .start();
+    byte[] output = application.getInputStream().readAllBytes();
+    assertThat(output).asString().contains("listens on").doesNotContain("ERROR");
+    assertThat(application.waitFor()).isZero();
   }
 
   @Test

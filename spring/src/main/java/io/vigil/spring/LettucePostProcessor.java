@@ -1,0 +1,100 @@
+package io.vigil.spring;
+
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.Delay;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettucePoolingClientConfiguration;
+
+/**
+ * Gives each Lettuce factory of the {@link Endpoint} a {@link LettuceReplayGuard} and a short
+ * reconnect delay. Boot's customizers would miss hand-written factories, could be overridden, and
+ * would affect the factories of other servers.
+ */
+@ConditionalOnClass(ClientResources.class)
+final class LettucePostProcessor implements BeanPostProcessor, DisposableBean {
+  private final ObjectProvider<Endpoint> endpoint;
+
+  /** For the factories that have none, by bean name. */
+  private final Map<String, ClientResources> ownResources = new ConcurrentHashMap<>();
+
+  LettucePostProcessor(ObjectProvider<Endpoint> endpoint) {
+    this.endpoint = endpoint;
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    if (bean instanceof LettuceConnectionFactory factory
+        && endpoint.getObject().isAt(factory.getHostName(), factory.getPort())) {
+      ClientResources resources =
+          factory
+              .getClientConfiguration()
+              .getClientResources()
+              .orElseGet(() -> ownResources.computeIfAbsent(name, any -> ClientResources.create()));
+      replaceResources(factory, guarded(resources));
+      if (factory.isRunning()) { // Its @Bean method has started it.
+        factory.stop();
+        factory.start();
+      }
+    }
+    return bean;
+  }
+
+  /** A view, because {@code mutate()} would make a second owner of the threads. */
+  private ClientResources guarded(ClientResources resources) {
+    boolean hasClientTimeout = endpoint.getObject().clientTimeout() != null;
+    return overriding(
+        ClientResources.class,
+        resources,
+        Map.of(
+            "nettyCustomizer",
+            new LettuceReplayGuard(resources.nettyCustomizer(), hasClientTimeout),
+            "reconnectDelay",
+            Delay.constant(Replay.RECONNECT_DELAY)));
+  }
+
+  @SuppressWarnings("deprecation")
+  private static void replaceResources(
+      LettuceConnectionFactory factory, ClientResources resources) {
+    LettuceClientConfiguration configuration = factory.getClientConfiguration();
+    if (configuration.getClass().getEnclosingClass() == LettuceConnectionFactory.class) {
+      factory.setClientResources(resources); // Only the factory's own configuration is mutable.
+      return;
+    }
+    Class<?> type =
+        configuration instanceof LettucePoolingClientConfiguration
+            ? LettucePoolingClientConfiguration.class
+            : LettuceClientConfiguration.class;
+    new DirectFieldAccessor(factory)
+        .setPropertyValue(
+            "clientConfiguration",
+            overriding(type, configuration, Map.of("getClientResources", Optional.of(resources))));
+  }
+
+  /** A view of {@code target} in which the named methods return fixed results. */
+  private static <T> T overriding(Class<T> type, Object target, Map<String, Object> results) {
+    MethodInterceptor override =
+        call -> {
+          Object result = results.get(call.getMethod().getName());
+          return result != null ? result : call.proceed();
+        };
+    ProxyFactory view = new ProxyFactory(type, override);
+    view.setTarget(target);
+    return type.cast(view.getProxy());
+  }
+
+  @Override
+  public void destroy() {
+    ownResources.values().forEach(resources -> resources.shutdown().syncUninterruptibly());
+  }
+}

@@ -1,0 +1,131 @@
+package io.vigil.spring;
+
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisException;
+import io.lettuce.core.protocol.CommandHandler;
+import io.lettuce.core.protocol.CommandType;
+import io.lettuce.core.protocol.CommandWrapper;
+import io.lettuce.core.protocol.DefaultEndpoint;
+import io.lettuce.core.protocol.RedisCommand;
+import io.lettuce.core.protocol.RedisHandshakeHandler;
+import io.lettuce.core.protocol.TransactionalCommand;
+import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import java.lang.reflect.Method;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Fails the sent writes of a closed connection before Lettuce can queue them for the next one.
+ * Lettuce's own {@code replayFilter} does not see those, and without {@code autoReconnect}
+ * subscriptions would end.
+ *
+ * @param application the application's own customizer
+ * @param hasClientTimeout whether MASTERDOWN also fails the commands that wait for a reconnect
+ */
+record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
+    implements NettyCustomizer {
+  @Override
+  public void afterBootstrapInitialized(Bootstrap bootstrap) {
+    application.afterBootstrapInitialized(bootstrap);
+  }
+
+  @Override
+  public void afterChannelInitialized(Channel channel) {
+    CommandHandler commands = channel.pipeline().get(CommandHandler.class);
+    DefaultEndpoint endpoint = (DefaultEndpoint) commands.getEndpoint();
+    channel.pipeline().addLast(new TransactionGuard());
+    channel
+        .pipeline()
+        .addFirst(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelInactive(ChannelHandlerContext context) {
+                if (!endpoint.isClosed()) {
+                  failWrites(List.copyOf(commands.getStack()));
+                }
+                context.fireChannelInactive();
+              }
+            });
+    if (hasClientTimeout) {
+      channel
+          .pipeline()
+          .get(RedisHandshakeHandler.class)
+          .channelInitialized()
+          .whenComplete((unused, failure) -> failWaiting(endpoint, failure));
+    }
+    application.afterChannelInitialized(channel);
+  }
+
+  private static void failWrites(List<RedisCommand<?, ?, ?>> unanswered) {
+    List<String> names = unanswered.stream().map(LettuceReplayGuard::name).toList();
+    // A transaction without its EXEC has not run, and the rest of it needs the MULTI.
+    int multi = names.lastIndexOf("MULTI");
+    int end = multi > names.lastIndexOf("EXEC") ? multi : names.size();
+    for (int i = 0; i < end; i++) {
+      RedisCommand<?, ?, ?> command = unanswered.get(i);
+      String name = names.get(i);
+      if (isQueued(command) || !(Replay.isRead(name) || Replay.isPoll(name))) {
+        command.completeExceptionally(new RedisCommandExecutionException(Replay.inDoubt(name)));
+      } else if (Replay.isPoll(name) && !command.isDone()) {
+        Replay.warnOfPoll(name);
+      }
+    }
+  }
+
+  private static void failWaiting(DefaultEndpoint endpoint, Throwable handshakeFailure) {
+    if (handshakeFailure == null) {
+      return;
+    }
+    Throwable cause = NestedExceptionUtils.getMostSpecificCause(handshakeFailure);
+    if (String.valueOf(cause.getMessage()).startsWith("MASTERDOWN")) {
+      // Lettuce 7 has no public way to reach these commands.
+      Method drain = ReflectionUtils.findMethod(DefaultEndpoint.class, "drainCommands");
+      ReflectionUtils.makeAccessible(drain);
+      for (Object command : (List<?>) ReflectionUtils.invokeMethod(drain, endpoint)) {
+        ((RedisCommand<?, ?, ?>) command).completeExceptionally(cause);
+      }
+    }
+  }
+
+  private static String name(RedisCommand<?, ?, ?> command) {
+    return new String(command.getType().getBytes(), StandardCharsets.US_ASCII);
+  }
+
+  private static boolean isQueued(RedisCommand<?, ?, ?> command) {
+    return CommandWrapper.unwrap(command, TransactionalCommand.class) != null;
+  }
+
+  /** Keeps the rest of an interrupted transaction from running singly on the next connection. */
+  private static final class TransactionGuard extends ChannelOutboundHandlerAdapter {
+    private boolean sawMulti;
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+      if (message instanceof Collection<?> batch) {
+        batch.forEach(this::check);
+      } else {
+        check(message);
+      }
+      context.write(message, promise); // Lettuce skips a completed command.
+    }
+
+    private void check(Object message) {
+      if (!sawMulti && message instanceof RedisCommand<?, ?, ?> command) {
+        sawMulti = command.getType().toString().equals(CommandType.MULTI.name());
+        if (isQueued(command)) {
+          command.completeExceptionally(
+              new RedisException("The transaction was discarded because its connection closed."));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.vigil.spring;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.redisson.client.NettyHook;
+import org.redisson.client.RedisConnection;
+import org.redisson.client.RedisException;
+import org.redisson.client.RedisTryAgainException;
+import org.redisson.client.handler.CommandsQueue;
+import org.redisson.client.protocol.CommandData;
+import org.redisson.client.protocol.CommandsData;
+import org.redisson.client.protocol.QueueCommand;
+
+/**
+ * Keeps Redisson from sending a write again after a timeout or a close. Setting {@code
+ * retryAttempts} to 0 would also end the safe retries, and options of an object override it.
+ */
+final class RedissonReplayGuard implements NettyHook {
+  private final NettyHook application;
+  private final boolean hasClientTimeout;
+
+  /** The error for a command's next attempt. All attempts share one array of arguments. */
+  private final Map<Object, String> refusals = Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** With {@code hasClientTimeout}, MASTERDOWN is not retried either. */
+  RedissonReplayGuard(NettyHook application, boolean hasClientTimeout) {
+    this.application = application;
+    this.hasClientTimeout = hasClientTimeout;
+  }
+
+  @Override
+  public void afterBoostrapInitialization(Bootstrap bootstrap) {
+    application.afterBoostrapInitialization(bootstrap);
+  }
+
+  @Override
+  public void afterChannelInitialization(Channel channel) {
+    if (channel.pipeline().get(CommandsQueue.class) != null) { // Not a subscriber's connection.
+      channel.pipeline().addLast(new Handler());
+    }
+    application.afterChannelInitialization(channel);
+  }
+
+  /** One attempt at a command or a batch. */
+  private record Attempt(
+      QueueCommand request,
+      List<CommandData<?, ?>> commands,
+      CompletableFuture<?> reply,
+      ChannelPromise written) {
+    /** The name of the first command that is not a read, or null. */
+    String firstWrite() {
+      return commands.stream()
+          .map(command -> command.getCommand().getName())
+          .filter(name -> !Replay.isRead(name))
+          .findFirst()
+          .orElse(null);
+    }
+  }
+
+  private final class Handler extends ChannelDuplexHandler {
+    private final Set<Attempt> unanswered = ConcurrentHashMap.newKeySet();
+    private boolean established;
+
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise written) {
+      Attempt attempt =
+          switch (message) {
+            case CommandData<?, ?> one -> new Attempt(one, List.of(one), one.getPromise(), written);
+            case CommandsData batch ->
+                new Attempt(batch, List.copyOf(batch.getCommands()), batch.getPromise(), written);
+            default -> null;
+          };
+      if (attempt != null && established) {
+        String refusal = takeRefusal(attempt);
+        if (refusal != null) {
+          attempt.reply().completeExceptionally(new RedisException(refusal));
+          written.trySuccess();
+          return;
+        }
+        unanswered.add(attempt);
+        attempt.reply().whenComplete((unused, failure) -> ended(attempt, failure));
+        if (attempt.commands().size() > 1 && context.channel().isActive()) {
+          written.addListener(unused -> refuseIfPartlyWritten(attempt));
+        }
+      }
+      context.write(message, written);
+    }
+
+    private String takeRefusal(Attempt attempt) {
+      String refusal = null;
+      for (CommandData<?, ?> command : attempt.commands()) {
+        String own = refusals.remove(command.getParams());
+        refusal = own != null ? own : refusal;
+      }
+      return refusal;
+    }
+
+    private void ended(Attempt attempt, Throwable failure) {
+      unanswered.remove(attempt);
+      if (failure == null) {
+        return;
+      }
+      // Redisson cancels an attempt that has timed out, and then retries it.
+      if (failure instanceof CancellationException) {
+        if (attempt.written().isSuccess() && !attempt.request().isBlockingCommand()) {
+          refuseWrites(attempt);
+        }
+      } else if (hasClientTimeout
+          && String.valueOf(failure.getMessage()).startsWith("MASTERDOWN")) {
+        refuse(attempt, failure.getMessage());
+      }
+    }
+
+    /** The first commands of a batch may have run although writing the rest failed. */
+    private void refuseIfPartlyWritten(Attempt attempt) {
+      if (!attempt.written().isSuccess()) {
+        refuseWrites(attempt);
+      }
+    }
+
+    private void refuseWrites(Attempt attempt) {
+      String write = attempt.firstWrite();
+      if (write != null) {
+        refuse(attempt, Replay.inDoubt(write));
+      }
+    }
+
+    private void refuse(Attempt attempt, String error) {
+      attempt.commands().forEach(command -> refusals.put(command.getParams(), error));
+    }
+
+    /** Redisson fires this after its handshake, which has retries of its own. */
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      established = true;
+      context.fireChannelActive();
+    }
+
+    /** Redisson itself would let these commands wait for their timeout. */
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      RedisConnection connection = RedisConnection.getFrom(context.channel());
+      for (Attempt attempt : unanswered) {
+        String write = attempt.firstWrite();
+        if (attempt.request() instanceof CommandData<?, ?> one && one.isBlockingCommand()) {
+          if (write != null && !connection.isClosed()) {
+            Replay.warnOfPoll(write);
+          }
+        } else if (attempt.written().isSuccess()) {
+          attempt
+              .reply()
+              .completeExceptionally(
+                  write != null
+                      ? new RedisException(Replay.inDoubt(write))
+                      : new RedisTryAgainException("The connection closed."));
+        }
+      }
+      context.fireChannelInactive();
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.vigil.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisClient;
+import io.vigil.embed.VigilGroup;
+import io.vigil.embed.VigilProxy;
+import io.vigil.embed.VigilServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.dao.DataAccessException;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.ReactiveStringRedisTemplate;
+import org.springframework.data.redis.core.RedisCallback;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import org.springframework.data.redis.core.script.RedisScript;
+import org.springframework.test.util.ReflectionTestUtils;
+import redis.clients.jedis.Jedis;
+
+@Tag("extended")
+@Timeout(120)
+class ReplayTest {
+  @AutoClose
+  private final VigilServer server = VigilServer.builder().set("vigil-redis-version", "8").start();
+
+  @AutoClose private final Jedis direct = new Jedis(server.host(), server.port(), 60_000);
+  @AutoClose private final ReplyDropper network = new ReplyDropper(server.port());
+
+  ReplayTest() throws IOException {}
+
+  private ApplicationContextRunner application(String client, Duration timeout) {
+    RedisSettings settings = new RedisSettings(null, null, 0, timeout, null);
+    return new ApplicationContextRunner()
+        .withUserConfiguration(ClientConfiguration.class, Application.class)
+        .withPropertyValues(StarterTest.choose(client))
+        .withBean(
+            Endpoint.class,
+            () -> new Endpoint(server.host(), network.port(), settings, null, List::of));
+  }
+
+  private void assertFailsAndRunsOnce(
+      StringRedisTemplate redis, long closeAfterMs, Runnable increment) {
+    direct.set("n", "7000");
+    network.drop(":7001", closeAfterMs);
+    assertThatThrownBy(increment::run).isInstanceOf(RuntimeException.class);
+    assertThat(redis.opsForValue().get("n")).isEqualTo("7001");
+  }
+
+  /** The second column is when the connection closes: at once, or after the client's timeout. */
+  @ParameterizedTest
+  @CsvSource({"lettuce, 0", "jedis, 0", "redisson, 0", "lettuce, 3500", "redisson, 3500"})
+  void aWriteWhoseReplyIsLostFailsAndRunsOnce(String client, long closeAfterMs) {
+    RedisScript<Long> script = RedisScript.of("return redis.call('incr', KEYS[1])", Long.class);
+    RedisCallback<Object> batch =
+        connection -> {
+          connection.stringCommands().get(new byte[] {'m'});
+          return connection.stringCommands().incr(new byte[] {'n'});
+        };
+    application(client, closeAfterMs == 0 ? null : Duration.ofSeconds(3))
+        .run(
+            context -> {
+              var redis = context.getBean(StringRedisTemplate.class);
+              assertFailsAndRunsOnce(redis, closeAfterMs, () -> redis.opsForValue().increment("n"));
+              assertFailsAndRunsOnce(
+                  redis, closeAfterMs, () -> redis.execute(script, List.of("n")));
+              assertFailsAndRunsOnce(redis, closeAfterMs, () -> redis.executePipelined(batch));
+              if (!client.equals("jedis")) {
+                var reactive = context.getBean(ReactiveStringRedisTemplate.class).opsForValue();
+                assertFailsAndRunsOnce(redis, closeAfterMs, () -> reactive.increment("n").block());
+              }
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lettuce", "redisson"})
+  void readsAndWorkersOutlastAClose(String client) {
+    application(client, null)
+        .run(
+            context -> {
+              var redis = context.getBean(StringRedisTemplate.class);
+              direct.set("drink", "coffee");
+              network.drop("coffee", 0);
+              assertThat(redis.opsForValue().get("drink")).isEqualTo("coffee");
+              assertThat(network.hasDropped()).isTrue();
+
+              direct.rpush("jobs", "first", "second");
+              network.drop("first", 0);
+              assertThat(redis.opsForList().leftPop("jobs", Duration.ofSeconds(50)))
+                  .isEqualTo("second");
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHandWrittenFactoryIsGuardedUnlessItIsForAnotherServer(boolean hasOptions) {
+    var address = new RedisStandaloneConfiguration(server.host(), network.port());
+    var options =
+        LettuceClientConfiguration.builder().clientOptions(ClientOptions.create()).build();
+    var own =
+        hasOptions
+            ? new LettuceConnectionFactory(address, options)
+            : new LettuceConnectionFactory(address);
+    var other = new LettuceConnectionFactory(server.host(), server.port());
+    application("lettuce", null)
+        .withBean("own", LettuceConnectionFactory.class, () -> own, bean -> bean.setPrimary(true))
+        .withBean("other", LettuceConnectionFactory.class, () -> other)
+        .run(
+            context -> {
+              var redis = context.getBean(StringRedisTemplate.class);
+              assertFailsAndRunsOnce(redis, 0, () -> redis.opsForValue().increment("n"));
+              assertThat(other.getClientConfiguration().getClientResources()).isEmpty();
+            });
+  }
+
+  @Test
+  void aTransactionOfLettuceRunsOnceOrNotAtAll() {
+    application("lettuce", null)
+        .run(
+            context -> {
+              var factory = context.getBean(LettuceConnectionFactory.class);
+              var commands = ((RedisClient) factory.getNativeClient()).connect().async();
+              network.drop("QUEUED", 0);
+              commands.multi().get();
+              assertThatThrownBy(commands.incr("n")::get).hasMessageContaining("INDOUBT");
+              commands.incr("n");
+              assertThatThrownBy(commands.exec()::get).hasMessageContaining("without MULTI");
+              assertThat(direct.get("n")).isNull();
+
+              assertFailsAndRunsOnce(
+                  context.getBean(StringRedisTemplate.class),
+                  0,
+                  () -> {
+                    commands.multi();
+                    commands.incr("n");
+                    commands.exec().toCompletableFuture().join();
+                  });
+            });
+  }
+
+  @Test
+  void theServerKnowsEachReadAndCallsNoneAWrite() {
+    assertThat(direct.commandInfo(Replay.READS.toArray(String[]::new)).values())
+        .hasSameSizeAs(Replay.READS)
+        .allSatisfy(command -> assertThat(command.getFlags()).doesNotContain("write"));
+  }
+
+  private static void crashProxy(ApplicationContext context) {
+    Object supervisor =
+        ReflectionTestUtils.getField(context.getBean(VigilProxy.class), "supervisor");
+    ReflectionTestUtils.invokeMethod(ReflectionTestUtils.getField(supervisor, "life"), "kill");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lettuce", "jedis", "redisson"})
+  void aSetTimeoutHoldsEvenAfterTheProxyRestarts(String client) throws Exception {
+    try (VigilGroup group = VigilGroup.builder().selfManaged().start();
+        var context =
+            StarterTest.start(
+                StarterTest.choose(client),
+                "vigil.nodes=" + String.join(",", group.sentinelAddresses()),
+                "vigil.client-timeout=2s")) {
+      var values = context.getBean(StringRedisTemplate.class).opsForValue();
+      values.increment("n");
+      group.servers().forEach(VigilServer::kill);
+      for (int i = 0; i < 4; i++) {
+        if (i == 2) {
+          crashProxy(context);
+        }
+        var call = CompletableFuture.runAsync(() -> values.increment("n"));
+        // Half of the clients' own timeout.
+        assertThatThrownBy(() -> call.get(30, TimeUnit.SECONDS))
+            .hasCauseInstanceOf(DataAccessException.class);
+      }
+      group.heal(Duration.ofMinutes(1));
+      context.getBean(VigilProxy.class).awaitPrimaries(Duration.ofMinutes(1));
+      assertThat(values.increment("n")).isEqualTo(2);
+    }
+  }
+}

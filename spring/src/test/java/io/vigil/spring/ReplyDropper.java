@@ -1,0 +1,70 @@
+package io.vigil.spring;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A TCP relay to a server that loses one chosen reply. */
+final class ReplyDropper implements AutoCloseable {
+  private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+  private final AtomicReference<String> marker = new AtomicReference<>();
+  private volatile long closeAfterMs;
+
+  ReplyDropper(int serverPort) throws IOException {
+    Thread.startVirtualThread(() -> accept(serverPort));
+  }
+
+  int port() {
+    return listener.getLocalPort();
+  }
+
+  /** Drops the next reply that contains {@code text}, and then closes its connection. */
+  void drop(String text, long afterMs) {
+    closeAfterMs = afterMs;
+    marker.set(text);
+  }
+
+  boolean hasDropped() {
+    return marker.get() == null;
+  }
+
+  private void accept(int serverPort) {
+    try {
+      while (true) {
+        Socket client = listener.accept();
+        Socket server = new Socket(listener.getInetAddress(), serverPort);
+        Thread.startVirtualThread(() -> copy(client, server, false));
+        Thread.startVirtualThread(() -> copy(server, client, true));
+      }
+    } catch (IOException closed) {
+      // The test has ended.
+    }
+  }
+
+  private void copy(Socket from, Socket to, boolean replies) {
+    try (from;
+        to) {
+      byte[] buffer = new byte[8192];
+      for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
+        String text = replies ? marker.get() : null;
+        if (text != null
+            && new String(buffer, 0, count, StandardCharsets.ISO_8859_1).contains(text)
+            && marker.compareAndSet(text, null)) {
+          Thread.sleep(closeAfterMs);
+          return;
+        }
+        to.getOutputStream().write(buffer, 0, count);
+      }
+    } catch (IOException | InterruptedException closed) {
+      // The other direction has closed both sockets.
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+  }
+}
