@@ -47,7 +47,7 @@ class RouterBatchTest extends ShardFixture {
 
   @Test
   @Tag("extended")
-  void withoutAPrimaryReadsAreRefusedAndAWriteInDoubtIsNot() {
+  void withoutAPrimaryReadsAreRefusedAndASentWriteIsInDoubt() {
     start(2, "vigil-group-client-timeout 3000");
     RawClient reader = connect(replica(0));
     RawClient writer = connect(replica(0));
@@ -56,7 +56,7 @@ class RouterBatchTest extends ShardFixture {
     call(writer, "GET B", "INCR B", "GET B");
 
     assertThat(reader.read(15_000)).matches("-MASTERDOWN .* -MASTERDOWN .*");
-    assertThat(writer.read(0)).isEmpty();
-    assertThat(writer.isClosed()).isTrue();
+    assertThat(writer.read(0)).matches("-INDOUBT .* -INDOUBT .* -MASTERDOWN .*");
+    assertThat(writer.isClosed()).isFalse();
   }
 }

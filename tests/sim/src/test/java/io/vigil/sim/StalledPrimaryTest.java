@@ -128,7 +128,7 @@ class StalledPrimaryTest {
     scenario.run(3_000);
     primary.slowFsync(0);
 
-    assertThat(client.read().asText()).isEqualTo(SimClient.CLOSED);
+    assertThat(client.read().asText()).startsWith("INDOUBT");
     assertThat(group.awaitHealthy().primary()).isNotEqualTo(primary);
   }
 
