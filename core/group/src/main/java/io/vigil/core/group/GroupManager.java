@@ -9,6 +9,7 @@ import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Renewal;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
+import io.vigil.core.env.IoError;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.replication.Standby;
 import io.vigil.core.replication.replica.ReplicaSide.RefusedSync;
@@ -30,6 +31,10 @@ final class GroupManager implements Manager {
   private static final long ADVISE_AFTER_MS = 10_000;
 
   private static final long LOG_AGAIN_MS = 60_000;
+
+  private static final String TLS_HINT =
+      ". If the other nodes do not use TLS yet, undo this node's edit. First add a separate"
+          + " tls-port on every node, and only then list those ports in vigil-group";
 
   private final Group group;
   private Timer timer;
@@ -159,6 +164,19 @@ final class GroupManager implements Manager {
 
   /** See {@link Group#waitingFor}. */
   String waitingFor() {
+    return obstacle() + (failsAtTls() ? TLS_HINT : "");
+  }
+
+  /** True if this node may be outside the group because it alone has moved to TLS. */
+  private boolean failsAtTls() {
+    return group.settings.tlsReplication.get()
+        && group.consensus().leadership() == null
+        && !group.consensus().handshakes().isVoting()
+        && (group.formerAddresses.objection() != null
+            || group.roster.any(peer -> peer.contact().dialError() == IoError.TLS));
+  }
+
+  private String obstacle() {
     Consensus consensus = group.consensus();
     if (!group.controls().isRunning()) {
       return "loading the dataset";
@@ -189,7 +207,7 @@ final class GroupManager implements Manager {
   }
 
   private void logWaiting(long nowMs) {
-    boolean settled = group.primary() != null && group.self() != null;
+    boolean settled = group.primary() != null && group.self() != null && !failsAtTls();
     String reason = settled ? "" : waitingFor();
     if (!reason.equals(waitingFor)) {
       waitingFor = reason;

@@ -161,6 +161,35 @@ class ServerTasksIT {
     terminal.run("configure " + NODES + " <<< '" + GROUP + lines + "'");
   }
 
+  /** The steps of docs/security.md#move-a-group-to-tls, after a shortcut that is refused. */
+  @Test
+  void aRunningGroupMovesToTls() throws IOException {
+    prepareGroup("vigil-group-durability memory\n");
+    terminal.run(
+        """
+        openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=vigil \\
+          -addext subjectAltName=DNS:db1,DNS:db2,DNS:db3 -keyout key.pem -out cert.pem
+        for db in db1 db2 db3; do cp *.pem ~/$db/var/lib/vigil; done
+        printf '%s\\n' 'tls-cert-file cert.pem' 'tls-key-file key.pem' \\
+          'tls-ca-cert-file cert.pem' 'tls-auth-clients no' | configure db1 db2 db3
+        start db1 db2 db3; vigil status -h db1 --wait 100; redis-cli -e -h db1 set key kept
+        printf 'port 6380\\ntls-port 6379\\n' | configure db1
+        ssh db1 systemctl stop vigil-server; start db1
+        until redis-cli -h db1 -p 6380 info | grep 'First add a separate tls-port'; do sleep 1; done
+        """);
+    for (String step :
+        new String[] {
+          "printf 'port 6379\\ntls-port 6380\\n' | configure " + NODES,
+          "sed -i '/^vigil-group /s/6379/6380/g' ~/db?/etc/vigil/vigil.conf",
+          "echo port 0 | configure " + NODES
+        }) {
+      terminal.run(step);
+      terminal.run("for db in " + NODES + "; do ssh $db systemctl restart vigil-server; done");
+    }
+    assertThat(terminal.run("redis-cli -h db1 -p 6380 --tls --cacert cert.pem get key"))
+        .contains("kept");
+  }
+
   @Test
   void aSelfSignedCertificateIsReplaced() throws IOException {
     prepareGroup(
