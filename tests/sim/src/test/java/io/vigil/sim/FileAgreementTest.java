@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A group runs what a majority of its files says, and names whatever differs from a file. */
@@ -204,6 +205,101 @@ class FileAgreementTest {
     assertPasswords("app");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "requirepass first-word, aclfile users.acl",
+    "requirepass first-word, # none",
+    "requirepass first-word, user default on nopass ~* +@all",
+    "user default off, # none",
+    "user default on nopass ~public +get, user default on nopass ~* +get"
+  })
+  void oneFileOpensNoNodeAndAMajorityDoes(String closed, String open) {
+    String link = "user link on >word +@all";
+    start("masteruser link", "masterauth word", link, closed);
+    nodes.forEach(node -> writeAclFile(node, link));
+    String from = open.startsWith("aclfile") ? link + "\n" + closed : closed;
+
+    deploy(Way.EDIT, nodes.getFirst(), from, open);
+    assertThat(nodes).allMatch(node -> node.call("GET", "key").startsWith("NO"));
+    deploy(Way.EDIT, nodes.getLast(), from, open);
+    assertThat(nodes).noneMatch(node -> node.call("GET", "key").startsWith("NO"));
+  }
+
+  @Test
+  void oneFileOpensNoNodeInTwoSteps() {
+    start(
+        "masteruser link",
+        "masterauth word",
+        "user link on >word +@all",
+        "user default on >first-word ~* +@all");
+    deploy(Way.EDIT, nodes.getFirst(), "on >first-word", "off nopass");
+    deploy(Way.EDIT, nodes.getFirst(), "off nopass", "on nopass");
+
+    assertThat(nodes).allMatch(node -> node.call("GET", "key").startsWith("NOAUTH"));
+  }
+
+  @Test
+  void aclLoadOnOneNodeRestrictsButDoesNotOpen() {
+    OneLineGroup group = start("# users");
+    nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
+    rollOutAclFile(
+        Way.EDIT, "user default on >first-word ~* +@all\nuser app on nopass ~a +get +set");
+    writeAclFile(group.primary(), "user app on nopass %R~a +get");
+    SimClient client = group.primary().connect();
+    client.call("AUTH", "first-word");
+    assertThat(client.call("ACL", "LOAD")).isEqualTo("OK");
+    scenario.run(1_000);
+
+    assertPasswords("default", "first-word");
+    assertThat(nodes).noneMatch(node -> node.node().services().access().user("app").mayRun("set"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLineWithARetiredPasswordStillRevokes(Way way) {
+    start(APP + " >third-word")
+        .node(0)
+        .require("ACL", "SETUSER", "app", ">second-word", "<first-word");
+
+    rollOut(way, "+@all >third-word", "+@read");
+    assertPasswords("app", "second-word");
+    assertThat(nodes).noneMatch(node -> node.node().services().access().user("app").mayRun("set"));
+    rollOut(way, "app on", "app off");
+    assertPasswords("app");
+  }
+
+  @Test
+  void oneRolloutIntroducesAMasteruserAndDisablesTheDefaultUser() {
+    OneLineGroup group = start("requirepass first-word");
+    rollOut(
+        Way.EDIT,
+        "requirepass first-word",
+        "masteruser link\n"
+            + "masterauth word\n"
+            + "user link on >word +ping +psync +replconf\n"
+            + "user default off");
+
+    assertPasswords("default");
+    group.awaitSuccessor(group.awaitWhole().primary().kill(), 5_000);
+  }
+
+  @Tag("extended")
+  @Test
+  void aclLoadWorksOnEveryShard() {
+    nodes = ShardedGroups.start(scenario, 2, "# users").nodes();
+    nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
+    rollOutAclFile(Way.EDIT, APP);
+    for (String password : List.of("second-word", "first-word")) {
+      for (SimMachine node : nodes.reversed()) {
+        writeAclFile(node, APP.replace("first-word", password));
+        node.require("ACL", "LOAD");
+      }
+      scenario.run(2_000);
+      assertPasswords("app", password);
+      nodes.forEach(node -> assertThat(differences(node)).isEmpty());
+    }
+  }
+
   private static void writeAclFile(SimMachine node, String text) {
     node.disk().install("users.acl", (text + "\n").getBytes(StandardCharsets.ISO_8859_1));
   }
@@ -218,7 +314,7 @@ class FileAgreementTest {
   @Tag("extended")
   @ParameterizedTest
   @EnumSource
-  void aclLoadCountsAsAChangeOfAllFiles(Way way) {
+  void aclLoadIsAChangeByFile(Way way) {
     OneLineGroup group = start("# users");
     nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
     rollOutAclFile(Way.EDIT, APP);
@@ -230,7 +326,7 @@ class FileAgreementTest {
     assertPasswords("app", "first-word");
 
     nodes.forEach(node -> writeAclFile(node, wider));
-    group.primary().require("ACL", "LOAD");
+    nodes.forEach(node -> node.require("ACL", "LOAD"));
     group.primary().require("ACL", "SETUSER", "app", ">third-word");
     scenario.run(1_000);
     rollOutAclFile(way, wider);

@@ -95,7 +95,7 @@ class PasswordRotationTest {
         "ACL SETUSER app off",
         "ACL DELUSER app"
       })
-  void filesFromBeforeARewriteChangeNoUser(String change) {
+  void filesFromBeforeARewriteReviveNoLogin(String change) {
     OneLineGroup group = startGroup();
     String password = change.contains(NEW) ? NEW : OLD;
     run(OLD, group.primary(), "ACL SETUSER later on >word");
@@ -111,7 +111,7 @@ class PasswordRotationTest {
 
     assertValid(password);
     assertThat(group.primary().call("AUTH", "app", "app-1")).isEqualTo(before);
-    assertThat(group.primary().call("AUTH", "later", "word")).isEqualTo("OK");
+    assertThat(group.primary().call("AUTH", "later", "word")).startsWith("WRONGPASS");
   }
 
   @ParameterizedTest

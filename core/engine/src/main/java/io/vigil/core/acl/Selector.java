@@ -83,6 +83,22 @@ final class Selector {
     return allCommands && allKeys && allChannels && databases.all();
   }
 
+  /** True if this allows whatever {@code other} does. Patterns are compared only by their text. */
+  boolean includes(Selector other) {
+    return other.commands.stream().allMatch(commands::get)
+        && (allCommands || firstWords.entrySet().containsAll(other.firstWords.entrySet()))
+        && (allKeys || (!other.allKeys && other.keys.stream().allMatch(this::hasPattern)))
+        && (allChannels || (!other.allChannels && channels.containsAll(other.channels)))
+        && (databases.all() || databases.equals(other.databases));
+  }
+
+  private boolean hasPattern(KeyPattern wanted) {
+    return keys.stream()
+        .anyMatch(
+            key ->
+                key.pattern().equals(wanted.pattern()) && (wanted.rights() & ~key.rights()) == 0);
+  }
+
   boolean allowsAllKeys() {
     return allKeys;
   }

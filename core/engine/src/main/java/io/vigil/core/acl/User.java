@@ -96,6 +96,12 @@ public final class User implements Identity {
     return noPassword;
   }
 
+  /** False if {@code other} might be allowed something that this user is not. */
+  public boolean hasAllRightsOf(User other) {
+    return other.selectors().stream()
+        .allMatch(wanted -> selectors().stream().anyMatch(own -> own.includes(wanted)));
+  }
+
   /** Hashes of the passwords, in the order in which they were given. */
   public Collection<String> passwords() {
     return passwords;

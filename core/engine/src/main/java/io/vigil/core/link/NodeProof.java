@@ -85,6 +85,10 @@ public final class NodeProof {
     return keys.stream().filter(key -> key.publicKey().equals(publicKey)).findAny().orElse(null);
   }
 
+  public String user() {
+    return secrets.user;
+  }
+
   /** The first message. */
   public String hello() {
     return hello;

@@ -22,7 +22,6 @@ record FirstGroupCommands(Shards node, ConfigRegistry config, LoadedScripts scri
           spec.withSubcommands(each -> adapt(name + "|" + each.name(), each));
       case "acl|setuser",
           "acl|deluser",
-          "acl|load",
           "ft.config|set",
           "import-run",
           "function|load",

@@ -58,6 +58,9 @@ public final class ServedNode implements Served {
     this.status = node.mode().status();
     rename();
     node.access().loadAtStart();
+    if (node.shared() != null) {
+      node.shared().checkFiles(from.loader().fileText());
+    }
     node.mode().open();
     node.observed().executable = from.executable();
     node.services()

@@ -154,7 +154,6 @@ class OrdersTest {
         List.of(
             "ACL SETUSER ann >secret",
             "ACL DELUSER ann",
-            "ACL LOAD",
             "FT.CONFIG SET TIMEOUT 1",
             "FUNCTION LOAD x",
             "FUNCTION DELETE x",

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -105,13 +104,11 @@ final class FileAgreement {
       if (!Kind.USER.includes(change.name()) && !Kind.SETTING.includes(change.name())) {
         continue;
       }
-      FileValues before = FileValues.ofEntry(change.name(), entries.get(change.name()));
       FileValues after = FileValues.ofEntry(change.name(), change.value());
       List<String> all = FileValues.namesIn(change.name());
-      List<String> changed =
-          all.stream().filter(name -> !Objects.equals(before.get(name), after.get(name))).toList();
+      List<String> changed = FileValues.changedBy(change, entries.get(change.name()));
       for (String name : changed.isEmpty() && source != Source.FILE ? all : changed) {
-        releaseHeld(name);
+        reports.values().forEach(report -> report.held.remove(name));
         // A provisioner that repeats its command must not make new nodes count as older ones.
         boolean repeated =
             changed.isEmpty()
@@ -135,10 +132,6 @@ final class FileAgreement {
     return gone
         ? new SharedRecord(LastChange.entryOf(name), null)
         : new LastChange(source, members()).record(name, value);
-  }
-
-  private void releaseHeld(String name) {
-    reports.values().forEach(report -> report.held.remove(name));
   }
 
   /** Call while this node may publish. It does nothing unless an input has changed. */
@@ -175,13 +168,15 @@ final class FileAgreement {
     names.addAll(base.names());
     reports.values().forEach(report -> names.addAll(report.names()));
     names.removeIf(name -> running.get(name) == null);
-    Map<String, FileMerge> changes = new TreeMap<>();
+    Map<String, FileMerge> merges = new TreeMap<>();
+    Set<String> changed = new TreeSet<>();
     List<SharedRecord> records = new ArrayList<>();
     for (String name : names) {
       FileMerge merge = snapshot(name, running.get(name), base, members.size());
       Outcome outcome = merge.decide();
+      merges.put(name, merge);
       if (outcome == Outcome.APPLY) {
-        changes.put(name, merge);
+        changed.add(name.equals(FileEdits.PASSWORD) ? LiveState.DEFAULT_USER : name);
       }
       if (outcome == Outcome.RECORD || merge.baseDigest() == null) {
         base.agree(name, merge.agreed());
@@ -191,7 +186,7 @@ final class FileAgreement {
       }
     }
     if (!state.followsFirstGroup.getAsBoolean()) {
-      apply(changes, running, base);
+      apply(changed, merges, base);
     }
     return records;
   }
@@ -218,25 +213,16 @@ final class FileAgreement {
     return new FileMerge(running, change, base.digestOf(name), files, members, awaitsNode);
   }
 
-  private void apply(Map<String, FileMerge> changes, FileValues running, MergeBase base) {
-    boolean outdated =
-        changes.keySet().stream()
-            .map(name -> running.entryWith(name, changes.get(name).agreed()))
-            .anyMatch(state.retired::undoesCommand);
+  private void apply(Set<String> open, Map<String, FileMerge> merges, MergeBase base) {
     Map<String, String> refused = new TreeMap<>();
-    Set<String> open = new TreeSet<>(changes.keySet());
-    open.forEach(this::releaseHeld);
     // One setting can be the limit of another, so a refusal counts only without progress.
     for (int left = -1; left != open.size(); ) {
       left = open.size();
       refused.clear();
       for (String name : List.copyOf(open)) {
-        FileMerge merge = changes.get(name);
-        String problem = change(name, merge, running.entryWith(name, merge.agreed()), outdated);
+        String problem = change(name, merges, base);
         if (problem == null) {
           open.remove(name);
-          running.set(name, merge.agreed());
-          base.agree(name, merge.agreed());
           log.notice("A majority of the files has changed " + FileDifferences.describe(name) + ".");
         } else {
           refused.put(name, problem);
@@ -253,21 +239,42 @@ final class FileAgreement {
     refusals = refused;
   }
 
-  /** Returns why the change is refused, or null. */
-  private String change(String name, FileMerge merge, SharedRecord entry, boolean outdated) {
-    if (state.retired.undoesCommand(entry)) {
-      return "a command, or release 0.6.0, has retired that password or disabled that user.";
-    }
-    if (Kind.USER.includes(entry.name()) && merge.change().mayBeByCommand()) {
-      if (outdated) {
-        return "they have a retired password, so they may be older than the command that set it.";
+  /**
+   * Changes one entry; returns why that is refused, or null. The default user's passwords and
+   * rights change together, since a mix of two files could admit more than either.
+   */
+  private String change(String entry, Map<String, FileMerge> merges, MergeBase base) {
+    FileValues next = FileValues.ofEntry(entry, entries.get(entry));
+    List<String> taken = new ArrayList<>();
+    Source backing = Source.MAJORITY;
+    for (String name : FileValues.namesIn(entry)) {
+      FileMerge merge = merges.get(name);
+      if (merge.agreed() == null) {
+        backing = Source.FILE;
+      } else if (!merge.change().mayBeByCommand()
+          || (merge.decide() == Outcome.APPLY && !endsOverlap(name, merge))) {
+        next.set(name, merge.agreed());
+        taken.add(name);
       }
-      if (name.equals(FileEdits.PASSWORD)
-          && List.of(merge.running().split(" ", -1)).contains(merge.agreed())) {
-        return "the other passwords stay valid until you run CONFIG SET requirepass.";
+    }
+    SharedRecord record = next.entry(entry);
+    if (Kind.USER.includes(entry)) {
+      record = state.retired.keepingCommands(record);
+      if (FileValues.changedBy(record, entries.get(entry)).isEmpty()) {
+        return "they have a retired password, or lack one that a command has added. Use ACL SETUSER"
+            + " or CONFIG SET requirepass.";
       }
     }
-    String lockout = state.commands.lockoutBy(entry);
-    return lockout != null ? lockout : state.accept(entry, Source.MAJORITY);
+    String objection = state.rules.objection(record, backing);
+    String problem = objection != null ? objection : state.accept(record, Source.MAJORITY);
+    if (problem == null) {
+      taken.forEach(name -> base.agree(name, next.get(name)));
+    }
+    return problem;
+  }
+
+  private static boolean endsOverlap(String name, FileMerge merge) {
+    return name.equals(FileEdits.PASSWORD)
+        && List.of(merge.running().split(" ", -1)).contains(merge.agreed());
   }
 }

@@ -74,7 +74,7 @@ final class FileDifferences {
   }
 
   private Cause causeOf(String name, String own, String running, MergeBase base) {
-    if (state.edits.held.names().contains(name) || state.proposals.isRefused(name)) {
+    if (state.edits.held.names().contains(name)) {
       return Cause.IGNORED;
     }
     LastChange change = LastChange.read(state.entries, name, running);

@@ -4,6 +4,7 @@ import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Log;
+import io.vigil.core.shared.LastChange.Source;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,9 @@ final class FileEdits {
 
   /** Grows when the files or the pending edits change. */
   long version;
+
+  /** True if CONFIG REWRITE has written the file, which copies requirepass into a user line. */
+  boolean rewritten;
 
   /** A note for each value that the group has ignored: the digest that the other files agree on. */
   private static final String CORRECTION = "correction-";
@@ -78,10 +82,10 @@ final class FileEdits {
     boolean first = file.digests.isEmpty();
     firstStart = first;
     restoring = first && restoresWithPassword();
-    // Without requirepass, the default user's line has the passwords.
+    // As in Redis, an ACL file or the operator's own line for the default user wins.
     boolean newPassword =
         !settings.aclFile.isSet()
-            && (settings.requirePass.isSet() || !declaresDefaultUser())
+            && (!declaresDefaultUser() || restoring || (rewritten && settings.requirePass.isSet()))
             && (first ? restoring : isEdited(PASSWORD, values.get(PASSWORD)));
     Set<String> names = new TreeSet<>(values.keySet());
     names.addAll(file.digests.keySet());
@@ -107,9 +111,6 @@ final class FileEdits {
     noteLiveValues(name -> true);
     preferEditedPassword(newPassword, values.get(PASSWORD));
     pending.keySet().forEach(name -> held.removeIf(FileValues.namesIn(name)::contains));
-    if (settings.vigilGroup.isSet()) {
-      resumeUsers(NotedUsers.read(file));
-    }
     if (!pending.isEmpty()) {
       log.notice("Proposing edits of this node's files: " + String.join(", ", pending.keySet()));
     }
@@ -123,7 +124,7 @@ final class FileEdits {
       file.notes.put(EDITED_PASSWORD, both);
     } else if (!both.equals(file.notes.get(EDITED_PASSWORD))) {
       file.notes.remove(EDITED_PASSWORD);
-    } else if (inFiles.get(PASSWORD) == null) {
+    } else if (!Objects.toString(inFiles.get(PASSWORD), "").contains(hash)) {
       inFiles.set(PASSWORD, "#" + hash);
     }
   }
@@ -145,20 +146,6 @@ final class FileEdits {
     }
   }
 
-  /**
-   * ACL LOAD on the primary has changed this user. A replica cannot run that command, and its own
-   * ACL file usually has the same change, which must not count as an edit at its next start.
-   */
-  void afterPrimaryLoaded(String user, String rules) {
-    if (settings.aclFile.isSet() && !holds(user)) {
-      String read = file.digests.getOrDefault(user, List.of(digest(null))).getFirst();
-      file.digests.put(user, List.of(read, digest(rules)));
-      file.saveLater();
-      inFiles.put(user, rules);
-      version++;
-    }
-  }
-
   boolean isFirstStart() {
     return firstStart;
   }
@@ -173,7 +160,8 @@ final class FileEdits {
     // A rewritten file has both requirepass and a line for the default user. If they disagree,
     // only the file's history tells which is meant, so it has no say.
     String passwords = inFiles.get(PASSWORD);
-    if (!settings.aclFile.isSet()
+    if (rewritten
+        && !settings.aclFile.isSet()
         && passwords != null
         && !passwords.contains(values.get(PASSWORD))) {
       inFiles.put(PASSWORD, null);
@@ -205,31 +193,12 @@ final class FileEdits {
     file.saveNotes();
   }
 
-  private void resumeUsers(Map<String, String> noted) {
-    if (noted.isEmpty()) {
-      return;
-    }
-    dropOutdated(new RetiredPasswords(noted::get));
+  /** Puts the users with which this node stopped into effect, except the edited ones. */
+  void resumeUsers(Map<String, String> noted) {
     Set<String> names = new TreeSet<>(noted.keySet());
     names.addAll(live.users().keySet());
     names.removeIf(name -> !Kind.USER.includes(name) || holds(name));
     names.forEach(name -> live.apply(name, noted.get(name)));
-    applyPasswordTo(noted.get(LiveState.DEFAULT_USER));
-  }
-
-  /**
-   * A pending {@code requirepass} changes only the password of the group's default user, which may
-   * be disabled or restricted. {@code rules} is null if that user is unknown.
-   */
-  void applyPasswordTo(String rules) {
-    SharedRecord edit = pending.get(PASSWORD);
-    if (edit != null
-        && rules != null
-        && !restoring
-        && !pending.containsKey(LiveState.DEFAULT_USER)) {
-      String password = edit.value().isEmpty() ? " nopass" : " resetpass #" + edit.value();
-      live.apply(LiveState.DEFAULT_USER, rules + password);
-    }
   }
 
   /** A backup's old password must not lock the operator out of a new machine. */
@@ -242,7 +211,7 @@ final class FileEdits {
   }
 
   /** A directive that only one of two versions has is no edit, unless it asks for a lower level. */
-  private boolean isEdited(String name, String value) {
+  boolean isEdited(String name, String value) {
     List<String> known = file.digests.get(name);
     if (Kind.SETTING.includes(name) && (known == null || value == null)) {
       return Kind.SETTING.id(name).equals(settings.vigilGroupDurability.name())
@@ -302,43 +271,30 @@ final class FileEdits {
   }
 
   /**
-   * Holds the edits that would revive a password or cut a rotation short; true if there were any. A
-   * file with a retired password is an old one, so it changes no other existing user either.
+   * Holds the edits that one node may not make, and applies a pending {@code requirepass} to the
+   * group's default user. True if it has held any.
    */
-  boolean dropOutdated(RetiredPasswords retired) {
-    if (pending.isEmpty() || restoring) {
+  boolean review(EditRules rules, Source source) {
+    if (restoring && pending.containsKey(PASSWORD)) {
       return false;
     }
-    List<SharedRecord> dropped = all().stream().filter(retired::isWithinOverlap).toList();
-    if (!dropped.isEmpty()) {
-      log.warning(
-          "The edited requirepass is one of several passwords of the default user. The others stay"
-              + " valid until you run CONFIG SET requirepass.");
-      hold(dropped);
+    List<SharedRecord> edits = all();
+    for (SharedRecord edit : edits) {
+      String objection = rules.objection(edit, source);
+      if (objection != null) {
+        refuse(edit, objection);
+      } else if (edit.name().equals(PASSWORD)
+          && !pending.containsKey(LiveState.DEFAULT_USER)
+          && rules.entries().apply(LiveState.DEFAULT_USER) != null) {
+        live.apply(LiveState.DEFAULT_USER, rules.rulesAfter(edit));
+      }
     }
-    if (all().stream().anyMatch(retired::isRevivedBy)) {
-      dropped =
-          all().stream()
-              .filter(edit -> Kind.USER.includes(entryOf(edit)))
-              .filter(
-                  edit ->
-                      retired.isRevivedBy(edit) || retired.entries().apply(entryOf(edit)) != null)
-              .toList();
-      warnOfRetired("this node", dropped);
-      hold(dropped);
-    }
-    return !dropped.isEmpty();
+    return pending.size() < edits.size();
   }
 
-  void warnOfRetired(String node, List<SharedRecord> ignored) {
-    log.warning(
-        "The configuration of "
-            + node
-            + " would bring back a retired password, a disabled user or access without a password."
-            + " Ignoring its edits of "
-            + String.join(", ", ignored.stream().map(SharedRecord::name).toList())
-            + ". What files have changed goes back once a majority of the files agrees. What a"
-            + " command has retired needs CONFIG SET requirepass or ACL SETUSER.");
+  void refuse(SharedRecord edit, String why) {
+    log.warning("This node's edit of " + FileDifferences.describe(edit.name()) + " waits. " + why);
+    hold(List.of(edit));
   }
 
   /** A newer change of {@code entry} wins over its pending edits. */
@@ -376,11 +332,20 @@ final class FileEdits {
         && outlastsRewrite.test(Kind.SETTING.includes(name) ? Kind.SETTING.id(name) : name);
   }
 
-  /** ACL LOAD has replaced the live users. */
-  void afterUsersRead() {
+  /** ACL LOAD has replaced the live users. Each that differs from the group's is an edit. */
+  void afterUsersRead(Entries entries) {
     Map<String, String> users = live.users();
-    pending.keySet().removeIf(Kind.USER::includes);
-    names(users, Kind.USER::includes).forEach(name -> remember(name, users.get(name)));
+    Set<String> names = new TreeSet<>(entries.names(Kind.USER));
+    names.addAll(names(users, Kind.USER::includes));
+    pending.keySet().stream().filter(Kind.USER::includes).forEach(names::add);
+    for (String name : names) {
+      held.removeIf(FileValues.namesIn(name)::contains);
+      if (holds(name) || !Objects.equals(users.get(name), entries.get(name))) {
+        pending.put(name, new SharedRecord(name, users.get(name)));
+      } else {
+        remember(name, users.get(name));
+      }
+    }
     noteLiveValues(Kind.USER::includes);
     file.save();
   }

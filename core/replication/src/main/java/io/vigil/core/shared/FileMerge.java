@@ -58,7 +58,7 @@ record FileMerge(
     long newer =
         supporters.stream().filter(file -> !change.members().contains(file.member)).count();
     if (change.isByFile()) {
-      return replacesEdit(filesChanged, newer > 0) ? Outcome.APPLY : Outcome.KEEP;
+      return filesChanged || (newer > 0 && isInNoFile()) ? Outcome.APPLY : Outcome.KEEP;
     }
     if (!filesChanged) {
       return Outcome.KEEP;
@@ -71,9 +71,8 @@ record FileMerge(
   }
 
   /** One node's edit is withdrawn by replacing that node, but not by merely losing it. */
-  private boolean replacesEdit(boolean filesChanged, boolean hasNewerFile) {
-    boolean inNoFile = files.size() == members && !awaitsNode && filesWith(running).isEmpty();
-    return inNoFile ? filesChanged || hasNewerFile : filesChanged && hasNewerFile;
+  private boolean isInNoFile() {
+    return files.size() == members && !awaitsNode && filesWith(running).isEmpty();
   }
 
   private List<File> filesWith(String value) {

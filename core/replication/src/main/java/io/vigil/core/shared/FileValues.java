@@ -4,6 +4,7 @@ import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.base.SharedRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,6 +51,15 @@ final class FileValues {
         : List.of(entry);
   }
 
+  /** The names of the values that {@code change} alters in an entry. */
+  static List<String> changedBy(SharedRecord change, String former) {
+    FileValues before = ofEntry(change.name(), former);
+    FileValues after = ofEntry(change.name(), change.value());
+    return namesIn(change.name()).stream()
+        .filter(name -> !Objects.equals(before.get(name), after.get(name)))
+        .toList();
+  }
+
   /** A null {@code value} removes the entry. */
   void put(String entry, String value) {
     if (value == null) {
@@ -67,7 +77,7 @@ final class FileValues {
     return Stream.of(text.split(" ", -1)).filter(rule -> !rule.equals("sanitize-payload"));
   }
 
-  private static boolean isPassword(String rule) {
+  static boolean isPassword(String rule) {
     return rule.startsWith("#") || rule.equals("nopass");
   }
 
@@ -88,20 +98,13 @@ final class FileValues {
     return new TreeSet<>(values.keySet());
   }
 
-  /** The entry that results if one of these values changes. */
-  SharedRecord entryWith(String name, String value) {
-    if (name.equals(FileEdits.PASSWORD)) {
-      return defaultUser(get(LiveState.DEFAULT_USER), value);
-    }
+  /** The entry that these values make up. */
+  SharedRecord entry(String name) {
+    String value = get(name);
     if (name.equals(LiveState.DEFAULT_USER)) {
-      return defaultUser(value, get(FileEdits.PASSWORD));
+      value = (value + " " + get(FileEdits.PASSWORD)).trim();
     }
     return new SharedRecord(name, Kind.USER.includes(name) && value.equals(NO_USER) ? null : value);
-  }
-
-  private static SharedRecord defaultUser(String rules, String passwords) {
-    return new SharedRecord(
-        LiveState.DEFAULT_USER, passwords.isEmpty() ? rules : rules + " " + passwords);
   }
 
   static String digest(String value) {

@@ -14,15 +14,16 @@ import java.util.List;
 final class GroupAuth {
   final VoterKeys keys;
   final NodeLogins logins;
+  final NodeProver prover;
 
-  private final NodeProver prover;
-
+  private final Entries entries;
   private final AccessControl access;
   private final Replication node;
 
   GroupAuth(
       NodeFile file, Entries entries, Services services, Settings settings, Replication node) {
     this.access = services.access();
+    this.entries = entries;
     this.node = node;
     keys = new VoterKeys(file, entries, access, node, services.env().entropy());
     prover = new NodeProver(keys, file, services, settings, node);
@@ -66,7 +67,7 @@ final class GroupAuth {
   /** {@code inEffect}: the shared entries are complete and loaded. */
   void tick(boolean inEffect) {
     if (inEffect) {
-
+      prover.reviewUser(entries);
       keys.step(access.user(prover.user()));
     }
     if (node.role.isReplica()) {

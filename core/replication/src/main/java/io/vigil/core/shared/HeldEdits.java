@@ -11,54 +11,40 @@ import java.util.stream.Stream;
 record HeldEdits(NodeFile file) {
   private static final String ALL = "held-edits";
 
-  /** Those that were made together, and last. */
-  private static final String LATEST = "held-latest";
-
-  /** A digest of the group's values for the latest ones, from when they were first reported. */
-  private static final String AGAINST = "held-against";
+  /** Begins a note with the digest of the group's value when an edit was first reported. */
+  private static final String AGAINST = "held-against-";
 
   List<String> names() {
-    return note(ALL);
+    return file.notes.getOrDefault(ALL, List.of());
   }
 
   void add(String edit) {
-    if (file.notes.remove(AGAINST) != null) {
-      file.notes.remove(LATEST);
-    }
-    for (String list : List.of(ALL, LATEST)) {
-      store(list, Stream.concat(note(list).stream(), FileValues.namesIn(edit).stream()));
+    for (String name : FileValues.namesIn(edit)) {
+      remember(name);
+      file.notes.put(AGAINST + name, List.of());
     }
   }
 
   /** Keeps a difference known through restarts, without asking the group to end it. */
   void remember(String name) {
-    store(ALL, Stream.concat(names().stream(), Stream.of(name)));
+    store(Stream.concat(names().stream(), Stream.of(name)));
   }
 
   void removeIf(Predicate<String> done) {
-    for (String list : List.of(ALL, LATEST)) {
-      store(list, note(list).stream().filter(done.negate()));
-    }
+    names().stream().filter(done).forEach(name -> file.notes.remove(AGAINST + name));
+    store(names().stream().filter(done.negate()));
   }
 
-  /** Those that a majority may still make: none once the group has changed one of the values. */
-  List<String> requested(FileValues running) {
-    List<String> latest = note(LATEST);
-    if (latest.isEmpty()) {
-      return latest;
-    }
-    List<String> now = List.of(file.digest(latest.stream().map(running::get).toList().toString()));
-    file.notes.putIfAbsent(AGAINST, now);
+  /** True if a majority may still make the edit, since the group's value has not changed. */
+  boolean isRequested(String name, String running) {
+    List<String> now = List.of(file.digest(running));
+    file.notes.replace(AGAINST + name, List.of(), now);
     file.saveNotes();
-    return now.equals(note(AGAINST)) ? latest : List.of();
+    return now.equals(file.notes.get(AGAINST + name));
   }
 
-  private List<String> note(String name) {
-    return file.notes.getOrDefault(name, List.of());
-  }
-
-  private void store(String name, Stream<String> words) {
-    List<String> distinct = words.distinct().toList();
-    file.notes.compute(name, (any, old) -> distinct.isEmpty() ? null : distinct);
+  private void store(Stream<String> names) {
+    List<String> distinct = names.distinct().toList();
+    file.notes.compute(ALL, (any, old) -> distinct.isEmpty() ? null : distinct);
   }
 }

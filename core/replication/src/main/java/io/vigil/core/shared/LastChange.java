@@ -20,6 +20,8 @@ record LastChange(Source source, List<String> members) {
     COMMAND,
     /** An edit of one node's file. */
     FILE,
+    /** ACL LOAD on the primary. */
+    LOAD,
     /** A majority of the files. */
     MAJORITY,
     /** An earlier release, or the deployment that a backup comes from. */
@@ -52,7 +54,7 @@ record LastChange(Source source, List<String> members) {
   }
 
   boolean isByFile() {
-    return source == Source.FILE || source == Source.MAJORITY;
+    return source != Source.COMMAND && source != Source.UNKNOWN;
   }
 
   boolean mayBeByCommand() {

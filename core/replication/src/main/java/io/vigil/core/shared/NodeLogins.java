@@ -39,7 +39,8 @@ final class NodeLogins {
   private static final CommandError WRONG_SECRET =
       new CommandError(
           "WRONGPASS The two nodes share neither a key nor a password. Put the group's current"
-              + " requirepass, or masteruser and masterauth, into the configuration of both.");
+              + " requirepass, or masteruser and masterauth, into the configuration of both."
+              + " A new machine cannot introduce them: first add them with ACL SETUSER.");
 
   /** One connection's hello, and what it has proved since. */
   private static final class Login {
@@ -253,8 +254,13 @@ final class NodeLogins {
   private boolean isCurrent(Login login) {
     identify(login);
     User user = access.user(login.userName);
-    if (user == null || user.hasNoPassword()) {
-      return user != null;
+    VoterKeys.Holder holder = keys.holderOf(login.keys.getFirst());
+    boolean moved = holder != null && !holder.user().equals(login.userName);
+    if (user == null || (moved && !SharedCommands.isFitForNodes(user))) {
+      return false;
+    }
+    if (user.hasNoPassword()) {
+      return true;
     }
     return isAddressedHere(login)
         && (!keys.isKeyed()

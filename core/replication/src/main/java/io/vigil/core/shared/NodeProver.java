@@ -15,8 +15,10 @@ import io.vigil.core.role.Replication;
 import io.vigil.core.role.Voters;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /** What a group's node proves on the links that it dials, and when it may use plain AUTH. */
 final class NodeProver implements Prover {
@@ -46,6 +48,18 @@ final class NodeProver implements Prover {
 
   private long refusedMs = Long.MIN_VALUE / 2;
   private boolean dialedByLegacyNode;
+
+  /**
+   * The user of this node's key while its files introduce another {@code masteruser}, or null. The
+   * node has to log in before it can propose that one.
+   */
+  private String formerUser;
+
+  /** True if the last refused login was as {@link #formerUser}, which may have ended meanwhile. */
+  private boolean formerRefused;
+
+  /** The user with which the link to the primary has logged in. */
+  private String linkUser;
 
   NodeProver(
       VoterKeys keys, NodeFile file, Services services, Settings settings, Replication node) {
@@ -80,6 +94,9 @@ final class NodeProver implements Prover {
     if (forcedEpoch > 0) {
       // Later, since that may close the link which is calling.
       env.timers().schedule(0, () -> voters.heardOfEpoch(forcedEpoch));
+    }
+    if (proof.problem().startsWith("WRONGPASS")) {
+      formerRefused = proof.user().equals(formerUser);
     }
     boolean isFull = Phrase.TOO_MANY_CLIENTS.begins(proof.problem());
     if (!isFull && sendsLegacyAuth()) {
@@ -118,6 +135,43 @@ final class NodeProver implements Prover {
 
   /** The user that this node's links authenticate as. */
   String user() {
+    return formerUser == null || formerRefused ? configuredUser() : formerUser;
+  }
+
+  /** Call while the live users are those of the files. */
+  void findFormerUser(Map<String, String> noted) {
+    VoterKeys.Holder holder = keys.holderOf(keys.current());
+    if (holder != null
+        && !holder.user().equals(user())
+        && admitsNode(access.user(user()))
+        && !hasUser(noted::get)) {
+      formerUser = holder.user();
+    }
+    linkUser = user();
+  }
+
+  /** Moves to the configured user once the group has it. The new link tells the primary. */
+  void reviewUser(Entries entries) {
+    if (formerUser != null && hasUser(entries::get)) {
+      formerUser = null;
+    }
+    if (!linkUser.equals(user()) && node.role.isReplica()) {
+      node.replica.reconnect();
+    }
+    linkUser = user();
+  }
+
+  private boolean hasUser(UnaryOperator<String> entries) {
+    String rules = entries.apply(Kind.USER.entry(configuredUser()));
+    return rules != null && admitsNode(access.portable().preview(configuredUser(), rules));
+  }
+
+  private boolean admitsNode(User user) {
+    String password = Objects.requireNonNullElse(node.links.credentials().password(), "");
+    return user != null && user.accepts(password) && user.mayRun("psync");
+  }
+
+  private String configuredUser() {
     return Objects.requireNonNullElse(node.links.credentials().user(), "default");
   }
 

@@ -11,8 +11,6 @@ import io.vigil.core.role.Replication;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * What a node asks of its primary after a start or a failover, over a short-lived link.
@@ -39,9 +37,6 @@ final class Proposals implements RespLink.Events {
 
   /** Edits that the primary has taken, with the offsets at which they are in its stream. */
   private final Map<SharedRecord, Long> taken = new LinkedHashMap<>();
-
-  /** Edits that it has refused, with the group's value at that time. */
-  private final Map<SharedRecord, String> refused = new LinkedHashMap<>();
 
   /** The replication id and role for which {@link #taken} holds. */
   private String history = "";
@@ -70,6 +65,13 @@ final class Proposals implements RespLink.Events {
       state.agreement.forgetReports();
       close();
     }
+  }
+
+  /** ACL LOAD can repeat an edit that the group has taken and undone since. */
+  void startOver() {
+    taken.keySet().removeIf(edit -> Kind.USER.includes(edit.name()));
+    retryAtMs = Long.MIN_VALUE;
+    close();
   }
 
   /** Call only while no script or load runs. */
@@ -117,33 +119,26 @@ final class Proposals implements RespLink.Events {
   }
 
   private String report() {
-    return state.edits.inFiles.encode(state.edits.held.requested(FileValues.of(state.entries)));
+    FileValues running = FileValues.of(state.entries);
+    HeldEdits held = state.edits.held;
+    return state.edits.inFiles.encode(
+        held.names().stream().filter(name -> held.isRequested(name, running.get(name))).toList());
   }
 
   private List<SharedRecord> open() {
-    return state.edits.all().stream()
-        .filter(edit -> !taken.containsKey(edit) && !refused.containsKey(edit))
-        .toList();
+    return state.edits.all().stream().filter(edit -> !taken.containsKey(edit)).toList();
   }
 
   /** True if an edit of this value has yet to reach the entries. */
   boolean isUnderWay(String name) {
-    return editsOf(name).anyMatch(edit -> !refused.containsKey(edit));
-  }
-
-  boolean isRefused(String name) {
-    return editsOf(name).anyMatch(refused::containsKey);
-  }
-
-  private Stream<SharedRecord> editsOf(String name) {
     return state.edits.all().stream()
-        .filter(edit -> FileValues.namesIn(edit.name()).contains(name));
+        .anyMatch(edit -> FileValues.namesIn(edit.name()).contains(name));
   }
 
   private void settle() {
     List<SharedRecord> done =
         state.edits.all().stream()
-            .filter(edit -> taken.containsKey(edit) ? isSafe(taken.get(edit)) : isOutdated(edit))
+            .filter(edit -> taken.containsKey(edit) && isSafe(taken.get(edit)))
             .toList();
     if (!done.isEmpty()) {
       if (state.followsFirstGroup.getAsBoolean()) {
@@ -159,14 +154,6 @@ final class Proposals implements RespLink.Events {
     return node.role.isReplica()
         ? stream.offset() >= offset
         : state.mayPublish() && node.isCommitted(offset);
-  }
-
-  private boolean isOutdated(SharedRecord edit) {
-    return refused.containsKey(edit) && !Objects.equals(refused.get(edit), groupValue(edit));
-  }
-
-  private String groupValue(SharedRecord edit) {
-    return state.entries.get(FileEdits.entryOf(edit));
   }
 
   @Override
@@ -187,15 +174,7 @@ final class Proposals implements RespLink.Events {
     if (reply instanceof Reply.Int offset) {
       taken.put(edit, offset.value());
     } else if (reply instanceof Reply.Failure error && isFinal(error)) {
-      refused.put(edit, groupValue(edit));
-      state.edits.version++;
-      env.log()
-          .warning(
-              "The primary refused the edit of '"
-                  + edit.name()
-                  + "', which holds only on this node until it is the primary or the group changes"
-                  + " that value: "
-                  + error.text());
+      state.edits.refuse(edit, "It needs a majority, as the primary replied: " + error.text());
     }
   }
 

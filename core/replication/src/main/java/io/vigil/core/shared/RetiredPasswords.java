@@ -42,7 +42,7 @@ record RetiredPasswords(UnaryOperator<String> entries) {
     String suffix =
         switch (source) {
           case FILE -> TENTATIVE;
-          case MAJORITY -> BY_FILES;
+          case LOAD, MAJORITY -> BY_FILES;
           case COMMAND, UNKNOWN -> "";
         };
     Map<String, List<String>> lists = new TreeMap<>();
@@ -94,19 +94,39 @@ record RetiredPasswords(UnaryOperator<String> entries) {
    * access without one.
    */
   boolean isRevivedBy(SharedRecord edit) {
-    return revives(edit, true);
+    return proposed(edit).stream().anyMatch(retired(edit, true)::contains);
   }
 
-  /** The same, for only what a command has retired, which not even a majority can bring back. */
-  boolean undoesCommand(SharedRecord edit) {
-    return revives(edit, false);
-  }
-
-  private boolean revives(SharedRecord edit, boolean retiredByFilesToo) {
-    String user = FileEdits.entryOf(edit);
-    if (!Kind.USER.includes(user)) {
-      return false;
+  /**
+   * A user's entry without what would undo a command, so that the rest of it, such as a revocation,
+   * can take effect. The user's newest password replaces those that a command has removed.
+   */
+  SharedRecord keepingCommands(SharedRecord entry) {
+    List<String> retired = retired(entry, false);
+    List<String> inFile = words(entry.value()).filter(FileValues::isPassword).toList();
+    List<String> kept = new ArrayList<>(inFile);
+    if (!kept.removeIf(rule -> retired.containsAll(digests(entry.name(), rule)))) {
+      return entry;
     }
+    String running = entries.apply(entry.name());
+    if (running == null
+        || (isDisabled(running) && stored(entryFor(entry.name())).contains(DISABLED))) {
+      return new SharedRecord(entry.name(), running);
+    }
+    words(running)
+        .filter(FileValues::isPassword)
+        .reduce((older, newer) -> newer)
+        .filter(rule -> rule.equals(NO_PASSWORD) ? kept.isEmpty() : !kept.contains(rule))
+        .ifPresent(kept::add);
+    List<String> rules = new ArrayList<>(words(entry.value()).toList());
+    int place = rules.indexOf(inFile.getFirst());
+    rules.removeAll(inFile);
+    rules.addAll(place, kept);
+    return new SharedRecord(entry.name(), String.join(" ", rules));
+  }
+
+  private List<String> retired(SharedRecord edit, boolean retiredByFilesToo) {
+    String user = FileEdits.entryOf(edit);
     List<String> retired = stored(entryFor(user));
     retired.addAll(stored(DELETED));
     boolean enables =
@@ -118,7 +138,7 @@ record RetiredPasswords(UnaryOperator<String> entries) {
     if (enables) {
       retired.addAll(current(user));
     }
-    return proposed(edit).stream().anyMatch(retired::contains);
+    return retired;
   }
 
   private static boolean isEnabled(String rules) {
@@ -151,7 +171,7 @@ record RetiredPasswords(UnaryOperator<String> entries) {
 
   private static List<String> digests(String user, String rules) {
     return words(rules)
-        .filter(rule -> rule.startsWith("#") || rule.equals(NO_PASSWORD))
+        .filter(FileValues::isPassword)
         .map(rule -> PortableUsers.hash(user + " " + rule).substring(0, DIGEST_DIGITS))
         .toList();
   }

@@ -186,30 +186,40 @@ final class SharedCommands {
         : List.of();
   }
 
-  /** A group whose nodes cannot log in loses its quorum, and with it the means to undo that. */
   private void keepNodesConnected(String name, User next) {
-    if (!guardedUsers().contains(name)) {
-      return;
-    }
-    if (name.equals("default") && next != null && next.hasNoPassword()) {
-      keepPassword();
-    }
-    boolean fit = next != null && next.isEnabled() && NODE_RIGHTS.stream().allMatch(next::mayRun);
-    if (!fit && name.equals(state.keys.ownUser())) {
-      throw new CommandError(
-          "ERR The nodes of the group connect as the user '"
-              + state.keys.ownUser()
-              + "', which must stay on with +ping +psync +replconf. First set masteruser and"
-              + " masterauth to another user on every node.");
+    String problem = lockout(name, next, name.equals(state.keys.ownUser()));
+    if (problem != null) {
+      throw new CommandError("ERR " + problem);
     }
   }
 
-  private void keepPassword() {
-    if (config.settings().protectedMode.get() && config.settings().vigilGroup.isBeyondLoopback()) {
-      throw new CommandError(
-          "ERR The default user must keep a password: without one, protected mode refuses the"
-              + " other nodes of the group.");
+  /** Files reach the nodes one by one, so each member's user counts. */
+  String lockoutByFile(String name, User next) {
+    boolean used = state.auth != null && state.auth.keys.hasKeyFor(name);
+    return lockout(name, next, used || name.equals(state.keys.ownUser()));
+  }
+
+  /**
+   * Why a group's nodes could not log in after this change, or null. They would lose their quorum,
+   * and with it the means to undo that.
+   */
+  private String lockout(String name, User next, boolean usedByNodes) {
+    if (state.auth != null && usedByNodes && !isFitForNodes(next)) {
+      return "The nodes of the group connect as the user '"
+          + name
+          + "', which must stay on with +ping +psync +replconf. First set masteruser and"
+          + " masterauth to another user on every node.";
     }
+    boolean isProtected =
+        config.settings().protectedMode.get() && config.settings().vigilGroup.isBeyondLoopback();
+    return isProtected && name.equals("default") && next != null && next.hasNoPassword()
+        ? "The default user must keep a password: without one, protected mode refuses the"
+            + " other nodes of the group."
+        : null;
+  }
+
+  static boolean isFitForNodes(User user) {
+    return user != null && user.isEnabled() && NODE_RIGHTS.stream().allMatch(user::mayRun);
   }
 
   private void deleteUsers(Invocation in, Runnable plain) {
@@ -235,25 +245,32 @@ final class SharedCommands {
     state.changed(difference(named, new TreeMap<>()));
   }
 
+  /** The primary publishes the file's users before it replies, and a replica proposes them. */
   private void loadUsers(Invocation in, Runnable plain) {
-    if (node.role.isReplica()) {
+    if (node.role.isReplica() && !state.isInEffect()) {
       onReplica(in, plain);
       return;
     }
     if (services.access().hasFile()) {
       guardedUsers().forEach(name -> keepNodesConnected(name, services.access().previewFile(name)));
     }
-    Map<String, String> before = live.users();
+    if (!state.entries.isComplete()) {
+      state.publish(List.of());
+    }
     plain.run();
-    state.edits.all().stream()
-        .map(SharedRecord::name)
-        .filter(Kind.USER::includes)
-        .forEach(name -> before.put(name, state.entries.get(name)));
-    List<SharedRecord> changes = difference(before, live.users());
-    List<SharedRecord> records = new ArrayList<>(changes);
-    changes.forEach(each -> records.add(new SharedRecord(SharedState.LOADED + each.name(), null)));
-    state.changed(records);
-    state.edits.afterUsersRead();
+    state.edits.afterUsersRead(state.entries);
+    state.proposals.startOver();
+    if (state.followsFirstGroup.getAsBoolean()) {
+      state.edits.hold(state.edits.all());
+    } else if (!node.role.isReplica()) {
+      state.edits.review(state.rules, Source.LOAD);
+      List<SharedRecord> users =
+          state.edits.all().stream().filter(edit -> Kind.USER.includes(edit.name())).toList();
+      state.edits.settle(users);
+      state.publish(users, Source.LOAD);
+      node.gate.wrote();
+    }
+    state.match();
   }
 
   private void saveUsers(Invocation in, Runnable plain) {
@@ -289,7 +306,7 @@ final class SharedCommands {
       if (config.directive(in.text(i)) == config.settings().requirePass
           && in.text(i + 1).isEmpty()) {
         in.redactFrom(2);
-        keepPassword();
+        keepNodesConnected("default", services.access().preview("default", List.of("nopass")));
       }
     }
     Map<String, String> before = live.settings();
@@ -472,23 +489,6 @@ final class SharedCommands {
     in.reply().ok();
   }
 
-  /** The error for an edit that would lock the nodes out, or null. */
-  String lockoutBy(SharedRecord edit) {
-    try {
-      if (Kind.USER.includes(edit.name())) {
-        String name = Kind.USER.id(edit.name());
-        keepNodesConnected(
-            name,
-            edit.value() == null ? null : services.access().portable().preview(name, edit.value()));
-      } else if (edit.name().equals(FileEdits.PASSWORD) && "".equals(edit.value())) {
-        keepPassword();
-      }
-      return null;
-    } catch (CommandError refusal) {
-      return refusal.text();
-    }
-  }
-
   /** Handles REPLCONF SHARED. */
   void takeEdit(Invocation in) {
     requirePublisher(in);
@@ -500,20 +500,16 @@ final class SharedCommands {
     if (services.table().findTop(Arguments.of(command), 0) == null) {
       throw new CommandError("NOPERM " + command + " is renamed or disabled");
     }
-    String lockout = lockoutBy(edit);
-    if (lockout != null) {
-      throw new CommandError(lockout);
-    }
+    state.publish(List.of()); // A new group has no entries to compare the edit with.
     String origin = state.notices.nameOf(in.session());
-    // A node that is behind, or runs 0.5.0, does not drop these itself. After an error it would
-    // keep them in effect.
-    if (state.retired.isRevivedBy(edit)) {
-      state.edits.warnOfRetired("the node " + origin, List.of(edit));
-      in.reply().integer(state.offset());
-    } else if (state.retired.isWithinOverlap(edit)) {
-      in.reply().integer(state.offset());
-    } else {
+    String objection = state.rules.objection(edit, Source.FILE);
+    if (objection == null) {
       state.notices.around(edit, origin, () -> accept(in, edit));
+    } else {
+      String what = FileDifferences.describe(edit.name());
+      services.log().warning("The edit of " + what + " on " + origin + " waits. " + objection);
+      // After an error, a node of an earlier release would keep the edit in effect.
+      in.reply().integer(state.offset());
     }
   }
 

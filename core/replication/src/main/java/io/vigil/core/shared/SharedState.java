@@ -1,9 +1,12 @@
 package io.vigil.core.shared;
 
 import io.vigil.core.acl.PortableUsers;
+import io.vigil.core.acl.User;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Services;
+import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.ConfigFile;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.link.NodeProof;
@@ -44,15 +47,13 @@ public final class SharedState implements SharedStore {
   private static final long TICK_MS = 100;
   private static final long STEADY_REVIEW_MS = 1_000;
 
-  /** Begins a record without a value, which says that ACL LOAD has just changed an entry. */
-  static final String LOADED = Kind.FILES.entry("loaded:");
-
   final Entries entries;
   final LiveState live;
   final NodeKeys keys;
   final FileEdits edits;
   final EditNotices notices;
   final RetiredPasswords retired;
+  final EditRules rules;
   final FileAgreement agreement;
   final Proposals proposals;
   final SharedCommands commands;
@@ -82,6 +83,9 @@ public final class SharedState implements SharedStore {
   private long reviewedChanges;
   private long reviewedFiles;
   private long reviewedMs;
+
+  /** The version of the edits at the last {@link #match}. */
+  private long matchedFiles;
 
   /** Null outside a self-managed group. */
   private RelayRecords relayRecords;
@@ -134,6 +138,7 @@ public final class SharedState implements SharedStore {
     agreement = new FileAgreement(this, node, services.log());
     differences = new FileDifferences(this, services.log());
     commands = new SharedCommands(this, services, config, node);
+    rules = new EditRules(entries::get, services.access().portable(), commands::lockoutByFile);
     services.sessions().onDeparture(keys::forget);
     data.loading.onEnd(
         () -> {
@@ -181,10 +186,29 @@ public final class SharedState implements SharedStore {
     rewriter.around(() -> edits.beforeWrite(written), () -> edits.afterWrite(written));
   }
 
+  /** Takes the configuration's text, and refuses new files with which no node could log in. */
+  public void checkFiles(String text) throws ConfigError {
+    edits.rewritten = text.contains(ConfigFile.MARK);
+    String name = keys.ownUser();
+    User user = services.access().user(name);
+    boolean unfit = auth != null && user != null && !(user.isEnabled() && user.mayRun("psync"));
+    if (unfit && edits.isEdited(Kind.USER.entry(name), live.rulesOf(name))) {
+      throw new ConfigError(commands.lockoutByFile(name, user));
+    }
+  }
+
   /** Call before the data are loaded. */
   public void start() {
     services.access().ensureLoaded();
+    Map<String, String> noted = NotedUsers.read(file);
+    if (auth != null) {
+      auth.prover.findFormerUser(noted);
+    }
     edits.find();
+    if (auth != null && !noted.isEmpty()) {
+      edits.review(new EditRules(noted::get, rules.users(), rules.lockout()), Source.FILE);
+      edits.resumeUsers(noted);
+    }
     if (level != null) {
       node.recoverWith(new RecoveredState(this, data, services.log()));
     }
@@ -209,13 +233,18 @@ public final class SharedState implements SharedStore {
     }
   }
 
+  /** True if the entries are complete and loaded. */
+  boolean isInEffect() {
+    return entries.isComplete() && !pinned && !data.loading.isActive();
+  }
+
   private boolean isIdle() {
     return !data.loading.isActive() && !services.sessions().exclusive().isActive();
   }
 
   private void review() {
     if (auth != null) {
-      auth.tick(entries.isComplete() && !pinned && !data.loading.isActive());
+      auth.tick(isInEffect());
     }
     if (mayPublish()) {
       publish(notices.expired());
@@ -223,7 +252,7 @@ public final class SharedState implements SharedStore {
       keys.forgetAbsences();
     }
     if (isIdle()) {
-      if (!pinned && edits.dropOutdated(retired)) {
+      if (!pinned && (edits.review(rules, Source.FILE) || matchedFiles != edits.version)) {
         match();
       }
       if (!pinned && entries.isComplete() && (mayPublish() || node.replica.isConnected())) {
@@ -291,7 +320,7 @@ public final class SharedState implements SharedStore {
     publish(records, Source.COMMAND);
   }
 
-  private void publish(List<SharedRecord> records, Source source) {
+  void publish(List<SharedRecord> records, Source source) {
     List<SharedRecord> unit = new ArrayList<>(entries.isComplete() ? records : everything());
     unit.addAll(retired.after(records, source));
     unit.addAll(agreement.after(records, source));
@@ -402,13 +431,10 @@ public final class SharedState implements SharedStore {
       live.flushScripts();
     } else if (Kind.NODE_KEY.includes(record.name()) || Kind.VOTER_KEY.includes(record.name())) {
       keys.refresh();
-    } else if (record.name().startsWith(LOADED)) {
-      String user = record.name().substring(LOADED.length());
-      edits.afterPrimaryLoaded(user, entries.get(user));
     } else if (!edits.holds(record.name())) {
       live.apply(record.name(), record.value());
-    } else if (record.name().equals(LiveState.DEFAULT_USER)) {
-      edits.applyPasswordTo(record.value());
+    } else if (edits.all().contains(record) && !followsFirstGroup.getAsBoolean()) {
+      edits.settle(List.of(record)); // Proposing it now could undo a later command.
     }
     keep(List.of(record));
   }
@@ -451,8 +477,8 @@ public final class SharedState implements SharedStore {
     if (pinned) {
       return;
     }
-    edits.dropOutdated(retired);
-    edits.applyPasswordTo(entries.get(LiveState.DEFAULT_USER));
+    edits.review(rules, Source.FILE);
+    matchedFiles = edits.version;
     live.match(entries, edits::holds);
     importRun.refresh();
     if (entries.isComplete()) {

@@ -144,6 +144,12 @@ final class VoterKeys {
         && trusted.values().stream().anyMatch(holder -> holder.voterId.equals(voterId));
   }
 
+  /** True if a member logs in as this user. */
+  boolean hasKeyFor(String user) {
+    return trusted.values().stream()
+        .anyMatch(each -> !each.voterId.isEmpty() && each.user.equals(user));
+  }
+
   /** True once every voter has had a key, which ends the logins of 0.3.0. */
   boolean isKeyed() {
     return stage == Stage.KEYED;

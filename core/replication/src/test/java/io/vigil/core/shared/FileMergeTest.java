@@ -35,7 +35,7 @@ class FileMergeTest {
           the edited node is down               | b    | FILE     | a    | a           | a           | KEEP
           the edited node is removed            | b    | FILE     | a    | a a a       |             | KEEP
           the edited node is replaced           | b    | FILE     | a    | a a         | a           | APPLY
-          an edit that is newer than the others | b    | FILE     | a    | b c c       |             | KEEP
+          a new majority outvotes an edit       | b    | FILE     | a    | b c c       |             | APPLY
           all files have moved on               | b    | FILE     | b    | a a a       |             | APPLY
           a rollback of two machines in three   | b    | MAJORITY | b    | b a         | a           | APPLY
           """)
