@@ -104,7 +104,7 @@ public final class UserRollouts {
   }
 
   private void operate() {
-    Version current = edit(edit(new Version("", Map.of(), rng.nextInt(2) == 0)));
+    Version current = edit(edit(new Version("", new TreeMap<>(), rng.nextInt(2) == 0)));
     history.add(groupLines + current);
     for (int i = 0; i < 3; i++) {
       install(group.add().kill().wipe(), groupLines, current).start();

@@ -49,14 +49,17 @@ record FileMerge(
       return filesChanged ? Outcome.RECORD : Outcome.KEEP;
     }
     List<File> supporters = filesWith(agreed);
-    if (supporters.stream().anyMatch(File::held)) {
+    long newer =
+        supporters.stream()
+            .filter(file -> file.held || !change.members().contains(file.member))
+            .count();
+    if (supporters.stream().anyMatch(File::held)
+        && (!change.mayBeByCommand() || isMajority(newer))) {
       return Outcome.APPLY;
     }
     if (baseDigest == null) {
       return Outcome.RECORD;
     }
-    long newer =
-        supporters.stream().filter(file -> !change.members().contains(file.member)).count();
     if (change.isByFile()) {
       return filesChanged || (newer > 0 && isInNoFile()) ? Outcome.APPLY : Outcome.KEEP;
     }

@@ -3,6 +3,7 @@ package io.vigil.core.shared;
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.store.Sidecar;
 import io.vigil.core.persist.store.StateFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,7 @@ final class NodeFile {
   }
 
   private String path() {
-    return settings.dbFilename.get() + ".shared";
+    return Sidecar.SHARED.path(settings);
   }
 
   /** What follows the checksum; null if that does not match. */

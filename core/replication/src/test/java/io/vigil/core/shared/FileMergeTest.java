@@ -62,9 +62,21 @@ class FileMergeTest {
   void aHeldEditNeedsAMajority(String others, int members, Outcome expected) {
     List<FileMerge.File> files = files("older", others);
     files.add(new FileMerge.File("older", "a", true));
+    LastChange change = new LastChange(Source.FILE, List.of("older"));
+
+    assertThat(new FileMerge("b", change, FileValues.digest("a"), files, members, false).decide())
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, KEEP", "true, APPLY"})
+  void untouchedFilesDoNotHelpToUndoACommand(boolean secondIsEdited, Outcome expected) {
+    List<FileMerge.File> files = files("older", "a");
+    files.add(new FileMerge.File("older", "a", true));
+    files.add(new FileMerge.File("older", "a", secondIsEdited));
     LastChange change = new LastChange(Source.COMMAND, List.of("older"));
 
-    assertThat(new FileMerge("b", change, FileValues.digest("b"), files, members, false).decide())
+    assertThat(new FileMerge("b", change, FileValues.digest("a"), files, 3, false).decide())
         .isEqualTo(expected);
   }
 
