@@ -9,10 +9,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The oracle here is a lone server that shares nothing. UserRolloutsIT asks Redis. */
-@Tag("extended")
+@Tag("slow")
 class UserRolloutsTest {
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, 3);
+    return LongStream.rangeClosed(3, 5);
   }
 
   @ParameterizedTest

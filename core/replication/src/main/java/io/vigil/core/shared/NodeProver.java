@@ -140,7 +140,12 @@ final class NodeProver implements Prover {
 
   /** Call while the live users are those of the files. */
   void findFormerUser(Map<String, String> noted) {
-    VoterKeys.Holder holder = keys.holderOf(keys.current());
+    VoterKeys.Holder holder =
+        keys.own().stream()
+            .map(key -> keys.holderOf(key.publicKey()))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
     if (holder != null
         && !holder.user().equals(user())
         && admitsNode(access.user(user()))

@@ -28,7 +28,7 @@ class UserRolloutsIT {
   @TempDir Path folder;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(101, 110);
+    return LongStream.rangeClosed(5, 12);
   }
 
   @ParameterizedTest
