@@ -85,7 +85,7 @@ final class NodeProver implements Prover {
   @Override
   public Outcome ended(Address dialed, NodeProof proof) {
     legacyPeers.remove(dialed);
-    if (proof.problem() == null || (isOpen() && proof.isAdmitted())) {
+    if (proof.problem() == null || (isOpen(user()) && proof.isAdmitted())) {
       logged.remove(dialed);
       return Outcome.READY;
     }
@@ -103,7 +103,7 @@ final class NodeProver implements Prover {
       legacyPeers.add(dialed);
       return Outcome.LEGACY;
     }
-    if (!isFull && isOpen()) {
+    if (!isFull && isOpen(user())) {
       return Outcome.READY;
     }
     refusedMs = env.clock().monotonicMs();
@@ -119,8 +119,8 @@ final class NodeProver implements Prover {
   }
 
   /** Without a password there is nothing to prove. */
-  private boolean isOpen() {
-    User user = access.user(user());
+  private boolean isOpen(String name) {
+    User user = access.user(name);
     return user != null && user.hasNoPassword();
   }
 
@@ -168,7 +168,9 @@ final class NodeProver implements Prover {
 
   private boolean hasUser(UnaryOperator<String> entries) {
     String rules = entries.apply(Kind.USER.entry(configuredUser()));
-    return rules != null && admitsNode(access.portable().preview(configuredUser(), rules));
+    User shared = rules == null ? null : access.portable().preview(configuredUser(), rules);
+    // A node that has a password does not believe peers that have none.
+    return admitsNode(shared) && (!shared.hasNoPassword() || isOpen(configuredUser()));
   }
 
   private boolean admitsNode(User user) {
