@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
@@ -104,7 +105,7 @@ public final class SnapshotRun {
     for (int i = 0; i < IMAGES; i++) {
       free.add(new ImageBuffer(STEP_BYTES));
     }
-    head.add(new HeadPart(0, () -> writer.begin(Map.of())));
+    head.add(new HeadPart(0, () -> writer.begin(new TreeMap<>())));
     facts.forEach(
         (name, value) ->
             head.add(new HeadPart(name.length() + value.length(), () -> writer.aux(name, value))));
