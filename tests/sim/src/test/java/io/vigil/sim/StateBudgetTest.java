@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.memory.MemoryAccount;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +93,25 @@ class StateBudgetTest {
     group.awaitWhole();
     assertThat(primary.node().scripting().cachedScripts()).isEqualTo(scripts);
     assertThat(primary.node().scripting().libraryCount()).isEqualTo(libraries);
+  }
+
+  @Test
+  void aFullSyncBesideOldDataLeavesTheRoomOfScripts() {
+    SimMachine primary = scenario.server("10.0.0.1");
+    SimMachine replica = scenario.server("10.0.0.2");
+    for (int n = 0; n < 600; n++) {
+      State.SCRIPTS.add(replica, n);
+    }
+    fill(primary, 900);
+    fill(replica, 800);
+    replica.require("REPLICAOF", primary.address(), "6379");
+    MemoryAccount memory = replica.node().keyspace().memory();
+    memory.setSource(
+        bytes -> {
+          assertThat(memory.committedBytes()).isLessThan(40 << 20);
+          return new byte[bytes];
+        });
+    scenario.await("the sync", 60_000, () -> replica.node().keyspace().size() == 900);
   }
 
   @Test

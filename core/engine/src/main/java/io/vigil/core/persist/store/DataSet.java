@@ -227,7 +227,13 @@ public final class DataSet {
     }
 
     private boolean hasRoom(long bytes) {
-      return alone ? makeRoomIn(beside, bytes) : beside.canTake(beside.database(0), bytes);
+      if (alone) {
+        return makeRoomIn(beside, bytes);
+      }
+      // Two datasets must not take the room of scripts and users. The old one can still be dropped.
+      MemoryAccount memory = keyspace.memory();
+      return beside.canTake(beside.database(0), bytes)
+          && memory.committedBytes() + beside.newPageBytes(bytes) <= memory.targetBytes();
     }
 
     /** A part of a long string, which goes straight into the database. */
