@@ -20,10 +20,18 @@ final class SkippedStepCheck {
         .audit(
             step -> {
               List<Object> before = decisionsOf(machine);
+              int logged = machine.log().size();
               step.run();
               List<Object> after = decisionsOf(machine);
-              if (!before.equals(after)) {
-                throw new Violation(machine + " " + VIOLATION + ": " + before + " became " + after);
+              // The shards' coordinator also runs when the step is skipped.
+              List<String> lines =
+                  machine.log().subList(logged, machine.log().size()).stream()
+                      .filter(line -> !line.startsWith("The shard "))
+                      .toList();
+              if (!before.equals(after) || !lines.isEmpty()) {
+                throw new Violation(
+                    "%s %s: %s became %s, with the log %s"
+                        .formatted(machine, VIOLATION, before, after, lines));
               }
             });
   }
@@ -50,7 +58,6 @@ final class SkippedStepCheck {
         group.primary(),
         group.health().problem(),
         group.health().verdict().outcome(),
-        machine.node().replication().handOver.isActive(),
-        machine.log().size());
+        machine.node().replication().handOver.isActive());
   }
 }
