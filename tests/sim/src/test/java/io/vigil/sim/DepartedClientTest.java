@@ -44,14 +44,14 @@ class DepartedClientTest implements GroupFixture {
 
   @ParameterizedTest
   @ValueSource(longs = {100, 5_000})
-  void aWorkerThatItsRelayHasClosedTakesNoJob(long timeoutMs) {
+  void aWorkerThatItsRelayHasGivenUpTakesNoJob(long timeoutMs) {
     for (Endpoint endpoint : Endpoint.values()) {
       SimMachine relay = start(endpoint, timeoutMs);
       RawClient worker = new RawClient(scenario, relay);
       worker.call("BRPOP jobs 0");
       scenario.run(500);
       cutOff(relay, 12_000);
-      scenario.await("the worker's end", 10_000, worker::isClosed);
+      assertThat(worker.readAll(1)).startsWith("-INDOUBT");
       primary.call("LPUSH", "jobs", "job");
       scenario.run(20_000);
       assertThat(primary.call("RPOP", "jobs")).isEqualTo("job");

@@ -151,7 +151,8 @@ class MessageFeedTest implements GroupFixture {
     deafenProxy(60_000);
     client.call((pipeline + ";INCRBY a 7").split(";"));
     primary.kill();
-    assertThat(client.read(3_000)).matches(closes ? "" : ":1 >3 .7 message .1 c .1 m [^m]* :7");
+    assertThat(client.read(3_000))
+        .matches(closes ? "(-INDOUBT [^-]*)+" : ":1 >3 .7 message .1 c .1 m [^m]* :7");
     assertThat(client.isClosed()).isEqualTo(closes);
     assertThat(group.primary().call("GET", "a")).contains("7");
   }

@@ -2,6 +2,7 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.relay.Relay;
 import io.vigil.core.resp.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -238,11 +239,15 @@ class ResumptionTest implements GroupFixture {
     SimMachine relay = replicas.getFirst();
     RawClient client = new RawClient(scenario, relay);
     client.call("INCR a");
-    scenario.network.cut(SimNetwork.ways(primary.id(), List.of(relay.id()), true, false), 96_000);
+    scenario.network.cut(
+        SimNetwork.ways(primary.id(), List.of(relay.id()), true, false),
+        Relay.RETENTION_MS + 36_000);
     client.send("INCR a").read(50);
-    relay.pause(95_000);
+    relay.pause(Relay.RETENTION_MS + 35_000);
     scenario.await(
-        "the expiry", 94_000, () -> primary.info("vigil_reply_table_entries").equals("0"));
+        "the expiry",
+        Relay.RETENTION_MS + 34_000,
+        () -> primary.info("vigil_reply_table_entries").equals("0"));
     relay.resume();
     relay.require("CONFIG", "SET", "vigil-group-client-timeout", "60000");
     assertThat(client.read(15_000)).startsWith("-INDOUBT");
