@@ -280,6 +280,16 @@ final class NodeLogins {
                     && !node.isMember(GroupMember.voterId(replica)));
   }
 
+  /** True if a member replicates as this user. */
+  boolean hasReplicaAs(String user) {
+    return logins.keySet().stream()
+        .anyMatch(
+            session ->
+                session.peer() instanceof Replica replica
+                    && node.isMember(GroupMember.voterId(replica))
+                    && session.identity().name().equals(user));
+  }
+
   private void forget(Session session) {
     Login login = logins.remove(session);
     if (login != null && !node.role.isReplica()) {

@@ -160,7 +160,10 @@ final class NodeProver implements Prover {
     if (formerUser != null && hasUser(entries::get)) {
       formerUser = null;
     }
-    if (!linkUser.equals(user()) && node.role.isReplica()) {
+    if (linkUser.equals(user()) || (formerUser == null && !admitsNode(access.user(user())))) {
+      return; // CONFIG SET masterauth may be yet to come, so the working link stays.
+    }
+    if (node.role.isReplica()) {
       node.replica.reconnect();
     }
     linkUser = user();

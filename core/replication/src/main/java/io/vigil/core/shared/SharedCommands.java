@@ -68,7 +68,8 @@ final class SharedCommands {
       case "acl|deluser" -> write(spec, words -> true, this::deleteUsers);
       case "acl|load" -> write(spec, words -> true, this::loadUsers);
       case "acl|save" -> wrap(spec, this::saveUsers);
-      case "config|set" -> write(spec, this::setsGroupWide, this::configure);
+      case "config|set" ->
+          write(wrap(spec, this::followMasterUser), this::setsGroupWide, this::configure);
       case "ft.config|set" -> write(spec, this::setsGroupWideSearch, this::configureSearch);
       case "script|load" -> write(spec, words -> true, this::loadScript);
       case "script|flush" -> write(spec, words -> true, this::flushScripts);
@@ -171,7 +172,7 @@ final class SharedCommands {
     }
     String name = in.text(2);
     in.redactFrom(2);
-    if (guardedUsers().contains(name)) {
+    if (guardedUsers().contains(name) || isInUse(name)) {
       List<String> rules = in.texts(3);
       keepNodesConnected(name, services.access().preview(name, rules));
     }
@@ -186,8 +187,17 @@ final class SharedCommands {
         : List.of();
   }
 
+  /** A member that is down does not count, since it must not hold up a revocation. */
+  private boolean isInUse(String name) {
+    return state.auth != null
+        && (name.equals(state.keys.ownUser()) || state.auth.logins.hasReplicaAs(name));
+  }
+
   private void keepNodesConnected(String name, User next) {
-    String problem = lockout(name, next, name.equals(state.keys.ownUser()));
+    refuseIf(lockout(name, next, isInUse(name)));
+  }
+
+  private static void refuseIf(String problem) {
     if (problem != null) {
       throw new CommandError("ERR " + problem);
     }
@@ -252,7 +262,10 @@ final class SharedCommands {
       return;
     }
     if (services.access().hasFile()) {
-      guardedUsers().forEach(name -> keepNodesConnected(name, services.access().previewFile(name)));
+      for (String name : guardedUsers()) {
+        refuseIf(
+            lockout(name, services.access().previewFile(name), name.equals(state.keys.ownUser())));
+      }
     }
     if (!state.entries.isComplete()) {
       state.publish(List.of());
@@ -291,6 +304,14 @@ final class SharedCommands {
       }
     }
     return false;
+  }
+
+  /** The link changes its user before the reply, so the next command may disable the former one. */
+  private void followMasterUser(Invocation in, Runnable plain) {
+    plain.run();
+    if (state.auth != null && state.isInEffect() && !in.origin().mustObey()) {
+      state.auth.prover.reviewUser(state.entries);
+    }
   }
 
   private void configure(Invocation in, Runnable plain) {
