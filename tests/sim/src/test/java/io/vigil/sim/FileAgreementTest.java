@@ -268,6 +268,35 @@ class FileAgreementTest {
     assertPasswords("app");
   }
 
+  @ParameterizedTest
+  @CsvSource({"user:app,false", "user:app,true", "user:other,false"})
+  void anUpgradeMakesTheRevocationThatWasIgnored(String latest, boolean changedSince) {
+    start(APP.replace(" on ", " off "))
+        .node(0)
+        .require("ACL", "SETUSER", "app", "on", "resetpass", ">second-word");
+    scenario.run(1_000);
+    for (SimMachine node : nodes) {
+      // The notes with which 0.7.0 holds an edit back.
+      String text =
+          new String(node.kill().disk().contentOf("dump.rdb.shared"), StandardCharsets.ISO_8859_1);
+      String body =
+          text.split("\n", 2)[1]
+              + "config:vigil-note-held-edits user:app\nconfig:vigil-note-held-latest "
+              + latest
+              + (changedSince ? "\nconfig:vigil-note-held-against 0\n" : "\n");
+      node.disk()
+          .install(
+              "dump.rdb.shared",
+              (PortableUsers.hash(body) + "\n" + body).getBytes(StandardCharsets.ISO_8859_1));
+      node.start();
+      scenario.run(5_000);
+    }
+
+    assertThat(nodes)
+        .extracting(node -> node.node().services().access().user("app").isEnabled())
+        .containsOnly(changedSince);
+  }
+
   /** See docs/group-passwords.md#disable-the-default-user. */
   @Test
   void oneRolloutIntroducesAMasteruserAndDisablesTheDefaultUser() {
@@ -327,7 +356,8 @@ class FileAgreementTest {
     assertPasswords("app", "first-word");
 
     nodes.forEach(node -> writeAclFile(node, wider));
-    nodes.forEach(node -> node.require("ACL", "LOAD"));
+    (way == Way.EDIT ? List.of(group.primary()) : nodes)
+        .forEach(node -> node.require("ACL", "LOAD"));
     group.primary().require("ACL", "SETUSER", "app", ">third-word");
     scenario.run(1_000);
     rollOutAclFile(way, wider);

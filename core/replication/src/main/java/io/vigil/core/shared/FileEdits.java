@@ -146,6 +146,18 @@ final class FileEdits {
     }
   }
 
+  /**
+   * The group has taken this user from the primary's ACL file. The same line in this node's file is
+   * then no new edit, which would undo the commands that follow.
+   */
+  void afterPrimaryLoaded(String user, String rules) {
+    if (settings.aclFile.isSet() && !holds(user)) {
+      String read = file.digests.getOrDefault(user, List.of(digest(null))).getFirst();
+      file.digests.put(user, List.of(read, digest(rules)));
+      file.saveLater();
+    }
+  }
+
   boolean isFirstStart() {
     return firstStart;
   }

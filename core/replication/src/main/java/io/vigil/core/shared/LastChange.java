@@ -48,6 +48,18 @@ record LastChange(Source source, List<String> members) {
     return new LastChange(source, words.subList(2, words.size()));
   }
 
+  /** The user's entry that ACL LOAD has changed according to this record, or null. */
+  static String loadedUser(SharedRecord record) {
+    String prefix = entryOf("");
+    if (!record.name().startsWith(prefix)
+        || record.value() == null
+        || !record.value().startsWith(Source.LOAD + " ")) {
+      return null;
+    }
+    String name = record.name().substring(prefix.length());
+    return name.equals(FileEdits.PASSWORD) ? LiveState.DEFAULT_USER : name;
+  }
+
   SharedRecord record(String name, String value) {
     return new SharedRecord(
         entryOf(name), source + " " + FileValues.digest(value) + " " + String.join(" ", members));

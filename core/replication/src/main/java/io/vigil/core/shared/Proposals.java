@@ -121,6 +121,7 @@ final class Proposals implements RespLink.Events {
   private String report() {
     FileValues running = FileValues.of(state.entries);
     HeldEdits held = state.edits.held;
+    held.upgrade(state.edits.inFiles, running);
     return state.edits.inFiles.encode(
         held.names().stream().filter(name -> held.isRequested(name, running.get(name))).toList());
   }

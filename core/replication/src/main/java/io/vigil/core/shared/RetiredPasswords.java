@@ -145,7 +145,7 @@ record RetiredPasswords(UnaryOperator<String> entries) {
     return words(rules).anyMatch("on"::equals);
   }
 
-  private static boolean isDisabled(String rules) {
+  static boolean isDisabled(String rules) {
     return words(rules).anyMatch(DISABLED::equals);
   }
 

@@ -431,6 +431,8 @@ public final class SharedState implements SharedStore {
       live.flushScripts();
     } else if (Kind.NODE_KEY.includes(record.name()) || Kind.VOTER_KEY.includes(record.name())) {
       keys.refresh();
+    } else if (LastChange.loadedUser(record) instanceof String user) {
+      edits.afterPrimaryLoaded(user, entries.get(user));
     } else if (!edits.holds(record.name())) {
       live.apply(record.name(), record.value());
     } else if (edits.all().contains(record) && !followsFirstGroup.getAsBoolean()) {
