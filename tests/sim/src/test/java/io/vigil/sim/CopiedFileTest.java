@@ -220,6 +220,31 @@ final class CopiedFileTest {
     assertThat(first.log()).anyMatch(line -> line.contains(COMMAND));
   }
 
+  @ParameterizedTest
+  @CsvSource({"false,later", "true,later", "false,backup", "true,backup"})
+  void itUndoesTwoHandOversUnlessAWriteCameBetween(boolean clustered, String expected) {
+    form(clustered, "vigil", "vigil-hand-over-at-shutdown yes");
+    // The node that gets the copy has itself been promoted, and has taken a write since.
+    stop(List.of(first));
+    start("p", 30_000);
+    first = primary();
+    replicas = nodes.stream().filter(node -> !node.equals(first)).toList();
+    write("mistake");
+    stop(List.of(first));
+    scenario.run(30_000);
+    SimMachine middle = replicas.stream().filter(SimMachine::isPrimary).findAny().orElseThrow();
+    if (expected.equals("later")) {
+      middle.require("SET", KEY, "later");
+    }
+    stop(List.of(middle));
+    scenario.run(30_000);
+    stop(managers);
+    stop(replicas.stream().filter(SimMachine::isAlive).toList());
+    first.disk().install("dump.rdb", backup);
+    start("rmp", 5_000);
+    assertAllHold(expected);
+  }
+
   /** Removes the flag that releases up to 0.6.0 do not write, and the checksum. */
   private static byte[] asOfEarlierRelease(byte[] file) {
     String text = new String(file, 0, file.length - 8, ISO_8859_1);

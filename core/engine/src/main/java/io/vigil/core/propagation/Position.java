@@ -13,6 +13,7 @@ import io.vigil.core.base.Numbers;
  * @param flags one letter for each of the constants that applies; unknown letters are ignored
  * @param view in strong mode, the voters at this position; stored beside the token, never in it
  * @param restore the last restore in this history
+ * @param writtenEpoch the latest epoch in which the data are known to have changed
  */
 public record Position(
     String group,
@@ -22,7 +23,8 @@ public record Position(
     int database,
     String flags,
     String view,
-    RestoreId restore) {
+    RestoreId restore,
+    long writtenEpoch) {
   /** The name of the RDB auxiliary field for {@link #view}. */
   public static final String RDB_VIEW_FIELD = "vigil-view";
 
@@ -49,9 +51,6 @@ public record Position(
    * handshake: the replica knows where its files come from.
    */
   public static final char RECORDED = 'd';
-
-  /** In an RDB file: this primary has taken writes since its promotion. */
-  public static final char WRITTEN = 'w';
 
   /** Handshake only: the data come from files, and not from a deployment that has kept running. */
   public static final char COLD = 'o';
@@ -82,7 +81,7 @@ public record Position(
 
   public Position(
       String group, long epoch, String replicationId, long offset, int database, String flags) {
-    this(group, epoch, replicationId, offset, database, flags, "", RestoreId.NONE);
+    this(group, epoch, replicationId, offset, database, flags, "", RestoreId.NONE, 0);
   }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -98,7 +97,8 @@ public record Position(
       return null;
     }
     return new Position(fields[0], epoch, fields[2], offset, (int) database, fields[5])
-        .withRestore(fields.length > FIELDS ? RestoreId.parse(fields[FIELDS]) : RestoreId.NONE);
+        .withRestore(fields.length > FIELDS ? RestoreId.parse(fields[FIELDS]) : RestoreId.NONE)
+        .writtenIn(fields.length > FIELDS + 1 ? Math.max(0, number(fields[FIELDS + 1])) : 0);
   }
 
   /** A decimal number from 0 to {@link #MAX_NUMBER}, or -1 for anything else. */
@@ -117,7 +117,10 @@ public record Position(
   }
 
   public String encode() {
-    String last = restore.equals(RestoreId.NONE) ? flags : flags + ":" + restore.encode();
+    String more =
+        (restore.equals(RestoreId.NONE) ? "" : restore.encode())
+            + (writtenEpoch == 0 ? "" : ":" + writtenEpoch);
+    String last = more.isEmpty() ? flags : flags + ":" + more;
     return group + ":" + epoch + ":" + replicationId + ":" + offset + ":" + database + ":" + last;
   }
 
@@ -131,20 +134,29 @@ public record Position(
       return this;
     }
     String changed = set ? flags + flag : flags.replace(String.valueOf(flag), "");
-    return new Position(group, epoch, replicationId, offset, database, changed, view, restore);
+    return new Position(
+        group, epoch, replicationId, offset, database, changed, view, restore, writtenEpoch);
   }
 
   /** A copy at another offset of the same history. */
   public Position at(long otherOffset) {
-    return new Position(group, epoch, replicationId, otherOffset, database, flags, view, restore);
+    return new Position(
+        group, epoch, replicationId, otherOffset, database, flags, view, restore, writtenEpoch);
   }
 
   public Position withView(String otherView) {
-    return new Position(group, epoch, replicationId, offset, database, flags, otherView, restore);
+    return new Position(
+        group, epoch, replicationId, offset, database, flags, otherView, restore, writtenEpoch);
   }
 
   public Position withRestore(RestoreId other) {
-    return new Position(group, epoch, replicationId, offset, database, flags, view, other);
+    return new Position(
+        group, epoch, replicationId, offset, database, flags, view, other, writtenEpoch);
+  }
+
+  public Position writtenIn(long otherEpoch) {
+    return new Position(
+        group, epoch, replicationId, offset, database, flags, view, restore, otherEpoch);
   }
 
   /** True if this position of a group is later than {@code other}. */

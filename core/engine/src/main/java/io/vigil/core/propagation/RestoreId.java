@@ -5,8 +5,8 @@ package io.vigil.core.propagation;
  * tell a new restore from one that it has applied already.
  *
  * @param timeMs when the backup was loaded, by the wall clock
- * @param fingerprint identifies the path and the content of the backup; 0 for a copied RDB file
- *     that never takes the role of another primary
+ * @param fingerprint identifies the path and the content of the backup. For a copied RDB file, it
+ *     is the first epoch after the node's hand-over at shutdown, or 0 without one.
  * @param repeatable true if the node knew of its earlier restores, so a repetition is intended
  */
 public record RestoreId(long timeMs, long fingerprint, boolean repeatable) {

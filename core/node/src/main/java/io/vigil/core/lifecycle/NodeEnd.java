@@ -130,7 +130,7 @@ public record NodeEnd(
 
   /** The node starts as a replica next time: clients must not find two primaries. */
   private void rememberRole() {
-    new RestoreRecord(env, settings).handedOver();
+    new RestoreRecord(env, settings).handedOver(replication.lineage.ownEpoch());
     ConfigRewriter file = mode.roleFile();
     try {
       if (file != null) {

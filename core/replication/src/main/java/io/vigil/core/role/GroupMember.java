@@ -216,6 +216,7 @@ public final class GroupMember {
           lineage
               .announced()
               .with(Position.COLD, lineage.isAfterFullStop() && !node.copied.isHeld())
+              .writtenIn(voter == null ? lineage.writtenEpoch() : 0)
               .at(epochStart)
               .encode();
       PrimarySide.say(

@@ -10,7 +10,7 @@ import io.vigil.core.session.ClientPause;
  * Data from an RDB file that somebody has copied into place. They replace the other nodes' data
  * only after a full stop. Beside a running deployment, the copy is more likely a seed or a mistake.
  * As on Redis, it loses to a primary that a failover has chosen. It only undoes this node's
- * hand-over at shutdown, if the successor has taken no write.
+ * hand-over at shutdown, if no successor has taken a write.
  */
 final class RestoreByCopy {
   enum Verdict {
@@ -140,7 +140,9 @@ final class RestoreByCopy {
   }
 
   boolean overridesPrimary(Position primary) {
-    if (!wins(node.lineage.restore().fingerprint() == 0 ? null : primary, false)) {
+    long successorEpoch = node.lineage.restore().fingerprint();
+    boolean unwritten = primary != null && primary.writtenEpoch() < successorEpoch;
+    if (!wins(unwritten ? primary : null, false)) {
       return false;
     }
     // The operator may have taken long to check the data before starting the others.

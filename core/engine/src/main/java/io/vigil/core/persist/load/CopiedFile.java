@@ -119,12 +119,13 @@ public final class CopiedFile {
 
   /** The copy is loaded. It gets a position that names no group, wherever it was taken. */
   void loaded(
-      Position stored, boolean isReplica, boolean handedOver, BiConsumer<Position, Origin> done) {
+      Position stored, boolean isReplica, long successorEpoch, BiConsumer<Position, Origin> done) {
     long nowMs = env.clock().wallMs();
     // Redis makes no hand-over at shutdown, so there this node would still be the primary.
-    long fingerprint = handedOver ? Long.parseLong(stamp.digest().substring(0, 8), 16) : 0;
     RestoreId id =
-        handedOver || !isReplica ? new RestoreId(nowMs, fingerprint, true) : RestoreId.NONE;
+        successorEpoch > 0 || !isReplica
+            ? new RestoreId(nowMs, successorEpoch, true)
+            : RestoreId.NONE;
     if (known == null) {
       note(id);
     } else {

@@ -112,12 +112,12 @@ public final class DataLoader {
             ready.run();
           }
         };
-    boolean handedOver = record.hasHandedOver();
+    long successorEpoch = record.successorEpoch();
     if (settings.preloadFile.get().isEmpty()) {
       record.started(); // Before any client is forwarded, since it may fsync.
 
       loading.ownFiles(true);
-      loadDirectory(isReplica, handedOver, owner, done);
+      loadDirectory(isReplica, successorEpoch, owner, done);
     } else {
       new Restore(env, settings, persistence, aof, loading, this)
           .start(
@@ -143,10 +143,10 @@ public final class DataLoader {
 
   /** Loads the files in the data directory, whoever has put them there. */
   void loadDirectory(
-      boolean isReplica, boolean handedOver, Owner owner, BiConsumer<Position, Origin> done) {
+      boolean isReplica, long successorEpoch, Owner owner, BiConsumer<Position, Origin> done) {
     boolean managed = settings.clusterEnabled.get() || damaged.wasManaged();
     CopiedFile file = new CopiedFile(env, persistence.saveRecord(), managed);
-    file.examine(owner.isVoter(), handedOver);
+    file.examine(owner.isVoter(), successorEpoch > 0);
     boolean usesRdb = !settings.vigilGroup.isSet() && !settings.appendOnly.get();
     boolean plain = usesRdb && !owner.isVoter();
     persistence.state().fileMayBeForeign = plain && file.mayBeForeign();
@@ -157,7 +157,7 @@ public final class DataLoader {
     Consumer<Position> loaded =
         position -> {
           if (restores) {
-            file.loaded(position, isReplica, handedOver, done);
+            file.loaded(position, isReplica, successorEpoch, done);
           } else if (plain) {
             file.adopt();
             done.accept(position, file.ordinaryOrigin());
@@ -174,7 +174,7 @@ public final class DataLoader {
           @Override
           public boolean recoversFromDamage() {
             boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
-            return member && startOver(() -> loadDirectory(isReplica, handedOver, owner, done));
+            return member && startOver(() -> loadDirectory(isReplica, successorEpoch, owner, done));
           }
 
           @Override

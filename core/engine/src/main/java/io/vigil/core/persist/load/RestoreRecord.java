@@ -1,5 +1,6 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.base.Numbers;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.store.MarkerFile;
@@ -13,7 +14,7 @@ import java.io.IOException;
  *
  * <pre>
  *   dump.rdb.restored   the id and the source of the last restore; empty once a start had no source
- *   dump.rdb.handover   exists from a hand-over at shutdown until the next start
+ *   dump.rdb.handover   the epoch that a hand-over at shutdown ended, until the next start
  * </pre>
  */
 public record RestoreRecord(Env env, Settings settings) {
@@ -50,13 +51,19 @@ public record RestoreRecord(Env env, Settings settings) {
   }
 
   /** This node was the primary until it was stopped, so it may restore its group's data. */
-  public void handedOver() {
-    file(Sidecar.HANDOVER).set("");
+  public void handedOver(long epoch) {
+    file(Sidecar.HANDOVER).set(Long.toString(epoch));
     env.offload().await(StateFile.LANE);
   }
 
   boolean hasHandedOver() {
     return file(Sidecar.HANDOVER).exists();
+  }
+
+  /** The first epoch after the hand-over, or 0 without one. Up to 0.7.0, the file is empty. */
+  long successorEpoch() {
+    String text = file(Sidecar.HANDOVER).read();
+    return text == null ? 0 : Numbers.longOr(text, Integer.MAX_VALUE) + 1;
   }
 
   /** This start needs the record of the last run no longer. */

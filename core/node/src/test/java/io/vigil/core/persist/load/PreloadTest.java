@@ -45,7 +45,7 @@ class PreloadTest {
 
   private void handOver() {
     StorageTester node = new StorageTester("", files);
-    new RestoreRecord(node.world.env(node.disk), node.persistence.settings()).handedOver();
+    new RestoreRecord(node.world.env(node.disk), node.persistence.settings()).handedOver(0);
     files = node.disk.afterPowerCut();
   }
 

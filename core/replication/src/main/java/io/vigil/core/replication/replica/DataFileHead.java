@@ -27,14 +27,9 @@ public record DataFileHead(
       facts.put("repl-offset", Long.toString(stream.offset()));
     }
     Position position = replica.lineage().stored();
-    boolean written =
-        position.epoch() > 0
-            && !position.has(Position.HAS_VIEW)
-            && !replica.role.isReplica()
-            && replica.lineage().isWritten();
+    long written = position.has(Position.HAS_VIEW) ? 0 : replica.lineage().writtenEpoch();
     facts.put(
-        Position.RDB_FIELD,
-        position.with(Position.RECORDED, !isBase).with(Position.WRITTEN, written).encode());
+        Position.RDB_FIELD, position.with(Position.RECORDED, !isBase).writtenIn(written).encode());
     if (position.has(Position.HAS_VIEW)) {
       facts.put(Position.RDB_VIEW_FIELD, position.view());
     }

@@ -45,6 +45,9 @@ public final class Lineage {
   /** The value of {@link #changes} when this node took its role; -1 if that is unknown. */
   private long changesAtRole;
 
+  private long writtenEpochAtRole;
+  private long ownEpoch;
+
   Lineage(ReplicaSide side, long nowMs) {
     this.side = side;
     this.startedMs = nowMs;
@@ -109,7 +112,8 @@ public final class Lineage {
       established = !group.isEmpty();
       synced = stored.has(Position.SYNCED);
       restore = stored.restore();
-      changesAtRole = stored.has(Position.WRITTEN) ? -1 : 0;
+      writtenEpochAtRole = stored.writtenEpoch();
+      changesAtRole = stored.epoch() > 0 && stored.writtenEpoch() == stored.epoch() ? -1 : 0;
       enter(stored.epoch());
       if (stored.has(Position.MANAGED)) {
         managedUntilMs = side.nowMs() + MANAGED_MS;
@@ -186,8 +190,18 @@ public final class Lineage {
   }
 
   /** True if the data may have changed since this node took its role, in this run or the last. */
-  boolean isWritten() {
+  private boolean isWritten() {
     return changes.getAsLong() != changesAtRole;
+  }
+
+  /** The latest epoch in which the data are known to have changed, under whichever primary. */
+  public long writtenEpoch() {
+    return isWritten() ? epoch : writtenEpochAtRole;
+  }
+
+  /** On a former primary: the epoch that it led. */
+  public long ownEpoch() {
+    return ownEpoch;
   }
 
   /** True if the present primary has started from its files, and has never taken a write. */
@@ -209,6 +223,7 @@ public final class Lineage {
 
   /** This node is the primary of a new epoch, which is at least {@code leastEpoch}. */
   public void promoted(long leastEpoch) {
+    writtenEpochAtRole = writtenEpoch();
     enter(Math.max(epoch + 1, leastEpoch));
     changesAtRole = replicated ? changes.getAsLong() : -1;
     synced = true;
@@ -217,6 +232,7 @@ public final class Lineage {
 
   private void enter(long next) {
     epoch = next;
+    ownEpoch = next;
     epochStart = 0;
   }
 
@@ -229,6 +245,7 @@ public final class Lineage {
   void follows(Position primary, boolean replaced) {
     replicated = true;
     changesAtRole = changes.getAsLong();
+    writtenEpochAtRole = primary == null ? 0 : primary.writtenEpoch();
     followsColdPrimary = primary != null && primary.has(Position.COLD);
     synced = true;
     restore = primary == null ? RestoreId.NONE : primary.restore();
