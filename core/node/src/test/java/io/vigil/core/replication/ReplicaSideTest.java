@@ -373,8 +373,9 @@ class ReplicaSideTest extends PlayedPrimary {
       lastLink().sendRaw(select + bad);
       failures++;
       assertThat(lastLink().isClosed()).isTrue();
-      assertThat(get("after")).isEqualTo("$-1\r\n");
-      assertThat(get("kept")).as("served as stale").isEqualTo(bulk("yes"));
+      boolean whole = bad.equals(nonsense);
+      assertThat(tester.text("INFO", "keyspace")).contains(whole ? "keys=1," : "keys=2,");
+      assertThat(get("kept")).startsWith(whole ? bulk("yes") : "-MASTERDOWN");
       assertThat(tester.node().stream().id()).isNotEqualTo(ID);
       assertThat(tester.node().stream().offset()).isEqualTo(select.length());
       assertThat(tester.text("INFO", "replication"))
@@ -388,6 +389,24 @@ class ReplicaSideTest extends PlayedPrimary {
     }
     assertThat(tester.node().sessions().counters().unexpectedFailures).isEqualTo(6);
     assertThat(tester.world().exitStatus()).isEqualTo(-1);
+  }
+
+  @Test
+  void halfOfATransactionIsNotServed() {
+    follow();
+    handshake();
+    synchronise("from", "100", "to", "text");
+    for (String command : new String[] {"MULTI", "DECRBY from 100", "INCRBY to 100", "EXEC"}) {
+      lastLink().sendRaw(TestClient.encode(command.split(" ")));
+    }
+    assertThat(get("from")).startsWith("-MASTERDOWN");
+
+    tester.world().advanceMs(2000);
+    handshake();
+    synchronise("from", "0", "to", "text");
+    lastLink().sendRaw(TestClient.encode("INCR", "to"));
+    assertThat(lastLink().isClosed()).isTrue();
+    assertThat(get("from")).as("a refused command has changed nothing").isEqualTo(bulk("0"));
   }
 
   @Test

@@ -21,6 +21,9 @@ import java.util.stream.IntStream;
  * anything was written.
  */
 public class Invocation extends CommandContext {
+  /** The {@link Session#failure} after a bug, which may have interrupted a change. */
+  public static final String UNEXPECTED_FAILURE = "unexpected failure";
+
   /** How the error begins that sends a client to another node, whose host and port follow. */
   public static final String REDIRECTION = "REDIRECT ";
 
@@ -372,7 +375,7 @@ public class Invocation extends CommandContext {
     stopIfHalfDone(failure);
     services.sessions().counters().unexpectedFailures++;
     services.log().warning(describe(failure) + "; closing the client");
-    session.fail("unexpected failure");
+    session.fail(UNEXPECTED_FAILURE);
   }
 
   /** Stops the node if {@code failure} may have left changes that its replicas and AOF lack. */

@@ -123,6 +123,8 @@ public final class ReplicaSide implements SyncTarget {
   /** This node has been a primary since it last synchronized. */
   boolean tookWrites;
 
+  boolean holdsPartialWrite;
+
   /** Verifies who answers at the primary's address before any data are requested from it. */
   @FunctionalInterface
   public interface SyncPermit {
@@ -377,6 +379,7 @@ public final class ReplicaSide implements SyncTarget {
     resumable = false;
     holdsOtherData = false;
     syncError = "";
+    holdsPartialWrite = false;
     primarySide.restartBacklogTtl();
     downSinceMs = -1;
   }
@@ -503,6 +506,11 @@ public final class ReplicaSide implements SyncTarget {
   /** True until the data of the present primary have come, if those here are of another. */
   public boolean holdsOtherData() {
     return holdsOtherData;
+  }
+
+  /** True from a failure inside a replicated command or transaction until the next sync. */
+  public boolean holdsPartialWrite() {
+    return holdsPartialWrite;
   }
 
   /** True when the history at hand may be gone on with. */
@@ -680,6 +688,7 @@ public final class ReplicaSide implements SyncTarget {
   /** The data are the primary's up to the stream's offset: a link may go on from there. */
   void historyHeld() {
     syncError = "";
+    holdsPartialWrite = false;
     resumable = true;
     holdsOtherData = false;
     heldId = stream.id();

@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
@@ -82,6 +83,8 @@ final class StreamApplier {
       arguments.immutable(shared);
       side.runner.run(session, arguments);
       if (session.hasFailed()) {
+        side.holdsPartialWrite =
+            arguments.is(0, "EXEC") || session.failure().equals(Invocation.UNEXPECTED_FAILURE);
         arguments.clear();
         index.clear();
         side.streamFailed(session.failure());
