@@ -627,6 +627,11 @@ public final class ClientInput {
     dialog = value;
   }
 
+  /** True if some of a further command has been read. */
+  public boolean hasMore() {
+    return postponed != null || parser.pendingBytes() > 0 || parser.isSkipping();
+  }
+
   public boolean hasDialog() {
     return dialog != null;
   }

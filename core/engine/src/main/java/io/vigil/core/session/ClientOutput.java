@@ -28,7 +28,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
 
   private boolean skipsFlush;
 
-  /** Where the last held reply ends whose command must not be resent. */
+  /** Where the last reply ends whose command must not be resent. */
   long writesEnd;
 
   /** Where a hold begins that may split a reply, or -1. */
@@ -105,7 +105,7 @@ public final class ClientOutput implements OutputBuffer.Bound {
     }
   }
 
-  /** The last command is {@link InDoubt} if the client is closed while its reply is held. */
+  /** The last command is {@link InDoubt} if the client is closed before its reply has left. */
   public void noteWrite() {
     writesEnd = connection.written().writtenBytes();
   }

@@ -37,7 +37,7 @@ public final class InDoubt {
     return "MASTERDOWN The client's command was not applied: " + reason;
   }
 
-  /** For a client that the server closes now: true if it has errors to receive first. */
+  /** For a client that the server closes now: true if it has replies to receive first. */
   boolean answer(Session session, String reason) {
     Attachment attachment = session.attachment();
     boolean forwarded = attachment != null && attachment.isInDoubt();
@@ -63,8 +63,10 @@ public final class InDoubt {
   /** Relays and other nodes learn an outcome through their own protocols. */
   private static boolean holdsWrite(Session session) {
     OutputBuffer output = session.connection().written();
-    return output.isHeld()
-        && (session.output().writesEnd > releasedEnd(output) || isAtWork(session))
+    // A close also drops released replies that have not left yet. A router still reads a lane's.
+    long safeEnd = session.client() == null ? output.consumedBytes() : releasedEnd(output);
+    return (Math.min(session.output().writesEnd, output.writtenBytes()) > safeEnd
+            || (output.isHeld() && isAtWork(session)))
         && session.isSubjectToBackpressure()
         && !session.isRelayed()
         && !session.isNodeLink()
@@ -84,8 +86,11 @@ public final class InDoubt {
   }
 
   /** Replaces each held reply with the error; false if they cannot be counted. */
-  private static boolean replaceHeld(Session session, String reason) {
+  public static boolean replaceHeld(Session session, String reason) {
     OutputBuffer output = session.connection().output();
+    if (!output.isHeld()) {
+      return true;
+    }
     if (releasedEnd(output) == session.output().unalignedHold) {
       return false;
     }

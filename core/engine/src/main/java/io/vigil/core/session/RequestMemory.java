@@ -137,6 +137,7 @@ public final class RequestMemory {
     if (parser.partialWords() >= 2
         && !parser.isSkipping()
         && !session.isBlocked()
+        && !session.input().hasDialog()
         && !session.needsAuthentication()) {
       stream = sessions.runner().stream(session, parser.outline());
     }

@@ -463,6 +463,11 @@ final class Journal implements Bypass {
     return null;
   }
 
+  /** True if each command so far has a reply, and more wait outside a transaction. */
+  boolean isFrozenInPipeline() {
+    return openFrom < 0 && !deferred && !isQueueing() && session.input().hasMore();
+  }
+
   /** True if a command that has stopped this node is unanswered. */
   boolean hasStoppingCommand() {
     return stoppingEnd > done;

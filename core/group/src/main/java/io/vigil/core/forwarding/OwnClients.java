@@ -10,6 +10,7 @@ import io.vigil.core.relay.Suspicion;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
+import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -175,7 +176,7 @@ final class OwnClients {
         forward(journal, end.offset());
       } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
         frozen.remove(journal);
-        close(journal.session, "the outcome of its command is unknown");
+        giveUp(journal, "the outcome of its command is unknown");
       }
     }
   }
@@ -207,6 +208,18 @@ final class OwnClients {
           from.blocked(),
           from.messagesFrom(),
           journal.attempts);
+    }
+  }
+
+  private void giveUp(Journal journal, String reason) {
+    Session session = journal.session;
+    boolean routed = journal.routed != null || session.client() != null;
+    if (!routed && journal.isFrozenInPipeline() && InDoubt.replaceHeld(session, reason)) {
+      session.attach(null);
+      node.relay.closeAfterPipeline(session, reason);
+      session.pushed();
+    } else {
+      close(session, reason);
     }
   }
 

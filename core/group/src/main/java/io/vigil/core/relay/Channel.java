@@ -126,6 +126,9 @@ public final class Channel implements Attachment {
   /** Null unless unanswered commands have been dropped, or are being refused. */
   private Outline outline;
 
+  /** Once it is set, a request that is being streamed is dropped, and refused there. */
+  RefusedClient refusedClient;
+
   /** Once the client's input has ended: a primary that is reached later gets none of it. */
   private long startDeadlineMs = NO_DEADLINE;
 
@@ -340,18 +343,24 @@ public final class Channel implements Attachment {
     return new RequestStream() {
       @Override
       public void write(byte[] bytes, int offset, int length) {
-        append(bytes, offset, length, route == Route.WRITE ? length : 0);
+        if (refusedClient == null) {
+          append(bytes, offset, length, route == Route.WRITE ? length : 0);
+        }
       }
 
       @Override
       public void pace() {
-        if (isWindowFull()) {
+        if (refusedClient == null && isWindowFull()) {
           hold(Hold.WINDOW, null);
         }
       }
 
       @Override
       public void end() {
+        if (refusedClient != null) {
+          refusedClient.refuse();
+          return;
+        }
         outline().add(Outline.Kind.OTHER, input.end());
         streamedEnd = input.end();
       }
@@ -821,6 +830,7 @@ public final class Channel implements Attachment {
     }
     presumed = false;
     password = null;
+    boolean answersWrite = nowDone > done && hasUnansweredWrite();
     if (nowDone > done) {
       done = nowDone;
       if (outline != null && outline.dropTo(done)) {
@@ -842,6 +852,9 @@ public final class Channel implements Attachment {
     }
     received = incomplete.end() + in.remaining();
     passOn(in);
+    if (answersWrite) {
+      session.output().noteWrite();
+    }
     wake();
     session.input().closeIfFinished();
   }

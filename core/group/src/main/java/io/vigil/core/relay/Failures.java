@@ -7,6 +7,7 @@ import static io.vigil.core.relay.ConnectionState.SILENT;
 import static io.vigil.core.relay.ConnectionState.TRACKING;
 import static io.vigil.core.relay.ConnectionState.WATCHING;
 
+import io.vigil.core.env.Timers;
 import io.vigil.core.relay.OutageVerdict.Policy;
 import io.vigil.core.relay.OutageVerdict.Work;
 import io.vigil.core.session.InDoubt;
@@ -22,10 +23,12 @@ import java.util.Set;
 final class Failures {
   private final Relay relay;
   private final Relay.Site site;
+  private final Timers timers;
 
-  Failures(Relay relay, Relay.Site site) {
+  Failures(Relay relay, Relay.Site site, Timers timers) {
     this.relay = relay;
     this.site = site;
+    this.timers = timers;
   }
 
   /** Call while the relay {@linkplain Relay#hasTimedOut has timed out}. */
@@ -141,16 +144,40 @@ final class Failures {
     }
     relay.remove(channel);
     session.attach(null);
-    Runnable close =
-        () -> {
-          relay.sessions.inDoubt().linger(session);
-          relay.close(session, reason);
-        };
-    if (channel.isStreaming() || channel.isFinishing()) {
-      close.run();
-    } else {
-      refusal.endTransaction(session, error, close);
+    boolean isLane = session.client() != null; // Its router keeps the client.
+    if (channel.isFinishing() || (isLane && channel.isStreaming())) {
+      lingerAndClose(session, reason);
+      return;
     }
+    refusal.writeUnfinished(session, error);
+    boolean inPipeline =
+        refusal.inDoubt() > 0 && session.input().hasMore() && !channel.state.has(SILENT);
+    if (isLane || !(inPipeline || refusal.unfinished())) {
+      lingerAndClose(session, reason);
+      return;
+    }
+    channel.refusedClient = refuseRest(session, reason, error, refusal.unfinished());
+    if (inPipeline) {
+      channel.refusedClient.awaitPipeline(timers);
+    }
+  }
+
+  void closeAfterPipeline(Session session, String reason) {
+    refuseRest(session, reason, InDoubt.notApplied(reason), false).awaitPipeline(timers);
+  }
+
+  private RefusedClient refuseRest(
+      Session session, String reason, String error, boolean inTransaction) {
+    var rest =
+        new RefusedClient(session, error, inTransaction, () -> lingerAndClose(session, reason));
+    session.input().dialog(rest);
+    session.input().resume();
+    return rest;
+  }
+
+  private void lingerAndClose(Session session, String reason) {
+    relay.sessions.inDoubt().linger(session);
+    relay.close(session, reason);
   }
 
   /** True for a proxy's client whose next commands mean the same without the refused ones. */

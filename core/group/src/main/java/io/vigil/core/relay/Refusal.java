@@ -1,8 +1,6 @@
 package io.vigil.core.relay;
 
-import io.vigil.core.base.Arguments;
 import io.vigil.core.relay.Outline.Kind;
-import io.vigil.core.session.Dialog;
 import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.Session;
 import java.util.List;
@@ -53,43 +51,19 @@ record Refusal(int inDoubt, int notApplied, boolean opens, int queued, boolean u
     repeat(session, notAppliedError, notApplied);
   }
 
-  /**
-   * Fails the unfinished transaction, and then runs {@code ended}. Its MULTI succeeds and its
-   * client stays until EXEC, because a library would send the rest singly on its next connection. A
-   * router sees to that itself.
-   */
-  void endTransaction(Session session, String error, Runnable ended) {
-    if (!unfinished || session.client() != null) {
-      repeat(session, error, queued + (opens ? 1 : 0));
-      ended.run();
-      return;
-    }
-    if (opens) {
+  /** Writes the replies of the unfinished transaction. Its MULTI succeeds, except in a lane. */
+  void writeUnfinished(Session session, String error) {
+    if (opens && session.client() == null) {
       session.pushWriter().ok();
+    } else if (opens) {
+      session.pushWriter().error(error);
     }
     repeat(session, error, queued);
-    session.input().dialog(new FailedTransaction(session, error, ended));
-    session.input().resume();
   }
 
   private static void repeat(Session session, String error, int count) {
     for (int i = 0; i < count; i++) {
       session.pushWriter().error(error);
     }
-  }
-
-  /** Refuses a client's commands up to the end of its transaction. */
-  private record FailedTransaction(Session session, String error, Runnable ended)
-      implements Dialog {
-    @Override
-    public void said(Arguments command) {
-      session.pushWriter().error(error);
-      if (Kind.of(command) == Kind.END_OF_TRANSACTION || command.is(0, "QUIT")) {
-        ended.run();
-      }
-    }
-
-    @Override
-    public void left() {}
   }
 }

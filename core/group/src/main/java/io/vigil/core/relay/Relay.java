@@ -207,7 +207,7 @@ public final class Relay implements CommandRunner {
     this.site = site;
     this.secret = secret;
     this.roster = new Roster(sessions, site);
-    this.failures = new Failures(this, site);
+    this.failures = new Failures(this, site, env.timers());
     this.unavailableSinceMs = nowMs();
     this.lastTickMs = nowMs();
   }
@@ -553,6 +553,11 @@ public final class Relay implements CommandRunner {
       env.log().verbose("Closing the relayed client " + address + ": " + reason);
       session.dismiss(reason);
     }
+  }
+
+  /** Refuses the rest of a pipeline whose earlier commands have their replies, and then closes. */
+  public void closeAfterPipeline(Session session, String reason) {
+    failures.closeAfterPipeline(session, reason);
   }
 
   void closeForLackOfMemory(Collection<Channel> subscribers) {

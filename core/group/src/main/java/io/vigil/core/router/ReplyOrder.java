@@ -193,6 +193,9 @@ final class ReplyOrder {
         break;
       }
       streaming = false;
+      if (request.mayHaveWritten()) {
+        session.output().noteWrite();
+      }
       if (request.pushes != null) {
         emit(request.pushes);
         request.pushes = null;

@@ -100,6 +100,16 @@ class OwnClientsTest extends FailoverFixture {
   }
 
   @Test
+  void aKilledClientStillGetsTheReplyOfACommittedWrite() {
+    for (TestSocket client : onEachNode("GET n")) {
+      client.reads(false).send("INCR n");
+      client.session().close("killed");
+      assertThat(client.reads(true).read()).matches(":[1-3]");
+      assertThat(client.closeReason()).isEqualTo("killed");
+    }
+  }
+
+  @Test
   void anUnfinishedTransactionBehindAWriteInDoubtIsLeftToBeResentWhole() {
     primary.configure("vigil-group-client-timeout", "1000");
     isolatePrimary();
@@ -124,8 +134,9 @@ class OwnClientsTest extends FailoverFixture {
     group.advanceMs(875);
     assertThat(writer.closeReason()).isNull();
     group.advanceMs(375);
-    assertThat(writer.read()).startsWith("-INDOUBT");
+    assertThat(writer.read()).matches("-INDOUBT [^-]*-MASTERDOWN [^-]*");
     assertThat(quitter.read()).startsWith("-INDOUBT");
+    group.advanceMs(1_000);
     assertThat(writer.closeReason()).contains("unknown");
     assertThat(reader.read()).startsWith("-MASTERDOWN");
     assertThat(WiredGroup.forwarding(primary).awaitsWelcome()).isFalse();

@@ -154,6 +154,7 @@ class FlowControlTest extends RelayFixture {
     assertThat(channel(client).hasDroppedInput()).isFalse();
     client.send(SET);
     failOver();
+    advanceMs(1_000);
     assertThat(client.reads(true).closeReason()).endsWith("a large pipeline");
     assertThat(client.read()).contains(inDoubt("its primary was lost"));
   }
