@@ -54,7 +54,9 @@ public final class InDoubt {
     if (answered) {
       output.seal(); // A command that is still running must not add its reply.
       linger(session);
-    } else {
+    }
+    // redis-py resends all of a pipeline that is answered only in part.
+    if (!answered || (session.client() == null && session.input().hasMore())) {
       reportUnanswered(session, reason);
     }
     return answered;
@@ -140,7 +142,7 @@ public final class InDoubt {
     return queueing && type != '*' ? beforeMulti : count;
   }
 
-  /** Logs and counts a client that is closed in doubt without an error. */
+  /** Logs and counts a client that is closed in doubt without all of its errors. */
   public void reportUnanswered(Session session, String reason) {
     if (session.client() != null) {
       session.connection().output().discard(); // The router answers for a lane that lost output.

@@ -43,7 +43,7 @@ final class Failures {
       return;
     }
     // Libraries subscribe again after a close, but an error ends their listeners for good.
-    if (channel.isBusy() && !kinds(channel).equals(Set.of(Kind.SUBSCRIPTION))) {
+    if (channel.isBusy() && !kinds(channel).equals(EnumSet.of(Kind.SUBSCRIPTION))) {
       refuse(channel, NotRun.REFUSED.text, "MASTERDOWN No primary: " + relay.problem(), true);
     } else {
       NotRun.REFUSED.declareFor(channel.session);

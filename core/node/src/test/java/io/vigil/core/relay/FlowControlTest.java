@@ -226,6 +226,17 @@ class FlowControlTest extends RelayFixture {
   }
 
   @Test
+  void aPipelineThatAKillCutsShortIsCounted() {
+    TestSocket whole = connect().send(INCR);
+    TestSocket cut = connect().send(times(70, SET));
+    whole.session().close("client kill");
+    assertThat(sessions.counters().unansweredCloses).isZero();
+    cut.session().close("client kill");
+    assertThat(cut.read()).startsWith(inDoubt("client kill"));
+    assertThat(sessions.counters().unansweredCloses).isOne();
+  }
+
+  @Test
   void aWriteThatCanGetNoErrorIsLoggedAndCounted() {
     TestSocket client = tear(connect().send(INCR));
     failOver();
