@@ -151,8 +151,8 @@ public final class InDoubt {
     log.warning(
         "Closing the client "
             + describe(session)
-            + " without a reply to a write that may have been applied, so its library may repeat it"
-            + " ("
+            + " with replies missing after a write that may have been applied, so its library may"
+            + " repeat it ("
             + ++sessions.counters().unansweredCloses
             + " such clients so far): "
             + reason
