@@ -198,7 +198,7 @@ class HeldRepliesTest {
     world.advanceMs(1);
     assertThat(client.isClosing()).isTrue();
     assertThat(gate.timeouts()).isEqualTo(1);
-    assertThat(received(client)).isEmpty();
+    assertThat(received(client)).startsWith("-INDOUBT");
   }
 
   @Test
@@ -373,7 +373,7 @@ class HeldRepliesTest {
     gate.holdUnsent(client);
     assertThat(socket(client).takeText()).isEmpty();
     role.lease = lease;
-    assertThat(received(client)).isEqualTo(lease ? "2" : "");
+    assertThat(received(client)).matches(lease ? "2" : "-INDOUBT .*\r\n");
   }
 
   @Test

@@ -58,7 +58,7 @@ class FileMergeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"b b, 3, KEEP", "a b, 3, APPLY", "a b b, 4, KEEP", "a a b b, 5, APPLY"})
+  @CsvSource({"b b, 3, RECORD", "a b, 3, APPLY", "a b b, 4, KEEP", "a a b b, 5, APPLY"})
   void aHeldEditNeedsAMajority(String others, int members, Outcome expected) {
     List<FileMerge.File> files = files("older", others);
     files.add(new FileMerge.File("older", "a", true));
