@@ -268,7 +268,7 @@ class ResumptionTest implements GroupFixture {
       assertThat(client.isClosed()).isFalse();
       group.primary().kill().start().slowCpu(5);
     }
-    scenario.await("the client's end", 10_000, client::isClosed);
+    assertThat(client.readAll(1)).startsWith("-INDOUBT");
     assertThat(group.nodes()).noneMatch(ResumptionTest::runsScript);
   }
 
@@ -289,7 +289,7 @@ class ResumptionTest implements GroupFixture {
     awaitLeaderAfter(lost.getLast());
     assertThat(lost.get(1)).isSameAs(own);
     assertThat(client.read(6_000)).startsWith("-INDOUBT");
-    assertThat(client.isClosed()).isNotEqualTo(this instanceof Routed);
+    assertThat(client.isClosed()).isTrue();
     assertThat(group.primary().call("EXISTS", "k")).isEqualTo("0");
   }
 
