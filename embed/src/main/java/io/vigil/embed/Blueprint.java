@@ -32,7 +32,11 @@ record Blueprint(
     Consumer<String> log,
     ProxyPlan proxy) {
   /** {@code tls} is null unless the application supplies the engines. */
-  record ProxyPlan(List<Address> nodes, long maxMemoryBytes, Function<String, SSLEngine> tls) {}
+  record ProxyPlan(
+      List<Address> nodes,
+      long maxMemoryBytes,
+      Function<String, SSLEngine> tls,
+      boolean ownProcessOnly) {}
 
   static final String LOOPBACK = "127.0.0.1";
 

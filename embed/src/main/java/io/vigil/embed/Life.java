@@ -276,7 +276,12 @@ final class Life {
     if (plan.tls() != null) {
       transport.encryptOutgoing(plan.tls());
     }
-    return new ServedProxy(transport.env(), settings, plan.nodes());
+    Env env = transport.env();
+    ServedProxy served = new ServedProxy(env, settings, plan.nodes());
+    if (plan.ownProcessOnly()) {
+      served.filterClients(next -> new OwnProcessAcceptor(next, env.offload(), blueprint.port()));
+    }
+    return served;
   }
 
   private Env environment(Env real, Disk disk, Watches watches) {

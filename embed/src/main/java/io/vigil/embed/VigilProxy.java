@@ -154,6 +154,7 @@ public final class VigilProxy implements AutoCloseable {
     private int port;
     private long maxMemoryBytes = Math.max(MIN_MEMORY_BYTES, Runtime.getRuntime().maxMemory() / 8);
     private Function<String, SSLEngine> tls;
+    private boolean ownProcessOnly;
 
     private Builder(List<Address> nodes) {
       this.nodes = nodes;
@@ -214,6 +215,21 @@ public final class VigilProxy implements AutoCloseable {
     }
 
     /**
+     * Refuses connections from other processes, which could otherwise use the proxy's client
+     * certificate. The check delays each new connection by a few milliseconds.
+     *
+     * @throws UnsupportedOperationException without Linux's {@code /proc}
+     */
+    public Builder ownProcessOnly() {
+      if (!OwnSockets.areVisible()) {
+        throw new UnsupportedOperationException(
+            "the proxy needs /proc/self/net to identify a client's process");
+      }
+      ownProcessOnly = true;
+      return this;
+    }
+
+    /**
      * Sets a directive that {@code vigil proxy} accepts. For example, {@code tls-ca-cert-file}
      * turns on TLS to the nodes.
      *
@@ -233,6 +249,9 @@ public final class VigilProxy implements AutoCloseable {
      * @throws VigilException if startup fails; all resources are released
      */
     public VigilProxy start() {
+      if (ownProcessOnly && directives.has("unixsocket|tls-port")) {
+        throw new VigilException("ownProcessOnly() cannot be used with unixsocket or tls-port");
+      }
       if (tls != null && directives.has("tls-.*")) {
         throw new VigilException("use either tls(...) or the tls-* directives");
       }
@@ -250,7 +269,8 @@ public final class VigilProxy implements AutoCloseable {
         lines.add("tls-replication yes");
       }
       lines.addAll(directives.lines());
-      Blueprint.ProxyPlan plan = new Blueprint.ProxyPlan(nodes, maxMemoryBytes, tls);
+      Blueprint.ProxyPlan plan =
+          new Blueprint.ProxyPlan(nodes, maxMemoryBytes, tls, ownProcessOnly);
       return new VigilProxy(
           new Blueprint(false, Blueprint.LOOPBACK, chosenPort, lines, null, null, plan));
     }

@@ -77,6 +77,11 @@ public final class VigilServer extends VigilNode {
     life().faults().advanceClock(amount);
   }
 
+  /** Undoes {@link #advanceClock}. The keys stay, with their absolute expiry times. */
+  public void resetClock() {
+    life().faults().resetClock();
+  }
+
   /**
    * Deletes all keys, functions and cached scripts, and resets the clock. The configuration is
    * unchanged. In a self-managed group, it deletes those of the whole group.

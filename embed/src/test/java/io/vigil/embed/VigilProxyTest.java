@@ -14,9 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
@@ -57,6 +60,25 @@ class VigilProxyTest {
     for (VigilServer server : servers) {
       server.kill();
       group.heal(PATIENCE);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void itCanRefuseOtherProcesses() throws Exception {
+    try (VigilServer node = groupOfOne(freePort()).start();
+        VigilProxy proxy = VigilProxy.builder(node.address()).ownProcessOnly().start()) {
+      proxy.awaitPrimaries(PATIENCE);
+      String script = "exec 3<>/dev/tcp/127.0.0.1/$0; echo INCR n >&3; head -1 <&3";
+      Process other = new ProcessBuilder("bash", "-c", script, "" + proxy.port()).start();
+      assertThat(other.getInputStream().readAllBytes()).asString().startsWith("-DENIED");
+
+      List<Jedis> own = Stream.generate(() -> client(proxy)).parallel().limit(50).toList();
+      long count = 0;
+      for (Jedis client : own) {
+        assertThat(client.incr("n")).isEqualTo(++count);
+        client.close();
+      }
     }
   }
 

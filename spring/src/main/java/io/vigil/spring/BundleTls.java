@@ -17,6 +17,7 @@ final class BundleTls implements Function<String, SSLEngine> {
   private record Loaded(SSLContext context, SslOptions options) {}
 
   private final boolean verifyHostNames;
+  private final boolean hasCertificate;
   private volatile Loaded loaded;
 
   /** Without a {@code name}, it trusts what the JVM trusts. */
@@ -24,15 +25,25 @@ final class BundleTls implements Function<String, SSLEngine> {
     this.verifyHostNames = verifyHostNames;
     try {
       if (StringUtils.hasText(name)) {
-        load(bundles.getObject().getBundle(name));
+        SslBundle bundle = bundles.getObject().getBundle(name);
+        load(bundle);
+        // A bundle without any store has managers of its own, which may hold a key.
+        hasCertificate =
+            bundle.getStores().getKeyStore() != null || bundle.getStores().getTrustStore() == null;
         bundles.getObject().addBundleUpdateHandler(name, this::load);
       } else {
         load(SslBundle.systemDefault());
+        hasCertificate = System.getProperty("javax.net.ssl.keyStore") != null;
       }
     } catch (NoSuchSslBundleException | IllegalArgumentException e) {
       throw new InvalidConfigurationPropertyValueException(
           "spring.data.redis.ssl.bundle", name, e.getMessage());
     }
+  }
+
+  /** Whether the engines may present a client certificate. */
+  boolean hasCertificate() {
+    return hasCertificate;
   }
 
   private void load(SslBundle bundle) {

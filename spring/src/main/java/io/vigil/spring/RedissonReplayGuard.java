@@ -52,6 +52,16 @@ final class RedissonReplayGuard implements NettyHook {
     application.afterChannelInitialization(channel);
   }
 
+  /** Guards a connection that was established before this hook was set. */
+  void adopt(Channel channel) {
+    if (channel.pipeline().get(CommandsQueue.class) != null
+        && channel.pipeline().get(Handler.class) == null) {
+      Handler handler = new Handler();
+      handler.established = true;
+      channel.pipeline().addLast(handler);
+    }
+  }
+
   /** One attempt at a command or a batch. */
   private record Attempt(
       QueueCommand request,

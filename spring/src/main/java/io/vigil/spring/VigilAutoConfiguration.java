@@ -69,9 +69,27 @@ public final class VigilAutoConfiguration {
     VigilProxy.Builder builder = properties.builder();
     RedisSettings.Ssl ssl = RedisSettings.of(environment).ssl();
     if (ssl.isOn()) {
-      builder.tls(new BundleTls(ssl.bundle(), bundles, properties.verifyHostNames()));
+      BundleTls tls = new BundleTls(ssl.bundle(), bundles, properties.verifyHostNames());
+      builder.tls(tls);
+      if (tls.hasCertificate()) {
+        refuseOtherProcesses(builder);
+      }
     }
     return builder.start();
+  }
+
+  private static void refuseOtherProcesses(VigilProxy.Builder builder) {
+    try {
+      builder.ownProcessOnly();
+    } catch (UnsupportedOperationException e) {
+      System.getLogger("io.vigil")
+          .log(
+              System.Logger.Level.WARNING,
+              "Other processes on this machine can use the application's client certificate,"
+                  + " because "
+                  + e.getMessage()
+                  + ". Make the group require a password too.");
+    }
   }
 
   @Bean

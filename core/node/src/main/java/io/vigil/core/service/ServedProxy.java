@@ -9,15 +9,23 @@ import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.ProxyNode;
 import io.vigil.core.proxy.Proxy;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A proxy for the group that has some or all of {@code nodes}. */
 public final class ServedProxy implements Served {
   private final Settings settings;
   private final Proxy proxy;
+  private Acceptor acceptor;
 
   public ServedProxy(Env env, Settings settings, List<Address> nodes) {
     this.settings = settings;
     this.proxy = ProxyNode.create(env, settings, nodes);
+    this.acceptor = proxy.sessions()::accept;
+  }
+
+  /** Wraps the acceptor of new connections. Call it before the ports open. */
+  public void filterClients(UnaryOperator<Acceptor> filter) {
+    acceptor = filter.apply(acceptor);
   }
 
   public Proxy proxy() {
@@ -36,7 +44,7 @@ public final class ServedProxy implements Served {
 
   @Override
   public Acceptor acceptor() {
-    return proxy.sessions()::accept;
+    return acceptor;
   }
 
   @Override
