@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.transport.Daemons;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,7 +24,7 @@ final class AsyncLogger {
             1,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_QUEUED_LINES),
-            Thread.ofPlatform().daemon().name(threadName).factory(),
+            job -> Daemons.unstarted(threadName, job),
             (unusedLine, unusedWriter) -> dropped.incrementAndGet());
   }
 

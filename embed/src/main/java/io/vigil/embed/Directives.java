@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.core.base.Sequences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +53,7 @@ final class Directives {
 
   /** True if the last {@code vigil-consistency} among the lines is {@code strong}. */
   boolean areStrong() {
-    return lines.reversed().stream()
+    return Sequences.reversed(lines).stream()
         .map(line -> line.toLowerCase(Locale.ROOT))
         .filter(line -> line.startsWith("vigil-consistency "))
         .limit(1)

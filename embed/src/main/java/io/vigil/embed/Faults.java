@@ -128,7 +128,7 @@ final class Faults {
     if (duration.isNegative() || duration.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException(duration + ": must be from zero to 1,000 years");
     }
-    if (duration.isPositive() && duration.toMillis() == 0) {
+    if (duration.compareTo(Duration.ZERO) > 0 && duration.toMillis() == 0) {
       GuestLog.noEffect(
           "A duration of " + duration, "delays and the clock count whole milliseconds");
     }

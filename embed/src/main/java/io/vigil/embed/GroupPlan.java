@@ -81,7 +81,7 @@ record GroupPlan(
   }
 
   Blueprint server(int index) {
-    String follow = Blueprint.line("replicaof", Blueprint.LOOPBACK, ports.getFirst());
+    String follow = Blueprint.line("replicaof", Blueprint.LOOPBACK, ports.get(0));
     return members.server(ports.get(index), replicas + 1, index == 0 ? List.of() : List.of(follow));
   }
 
@@ -102,8 +102,7 @@ record GroupPlan(
     lines.add(Blueprint.line("bind", Blueprint.LOOPBACK));
     lines.add(Blueprint.line("port", port));
     int quorum = sentinels / 2 + 1;
-    lines.addAll(
-        group.directives(port, ports.getFirst(), quorum, downAfterMs, FAILOVER_TIMEOUT_MS));
+    lines.addAll(group.directives(port, ports.get(0), quorum, downAfterMs, FAILOVER_TIMEOUT_MS));
     return Blueprint.inMemory(true, Blueprint.LOOPBACK, port, lines, members.log);
   }
 }

@@ -119,7 +119,7 @@ final class Life {
     ready.handle((unusedResult, unusedFailure) -> null).join();
     if (ready.isCompletedExceptionally()) {
       awaitEnd();
-      Throwable problem = ready.exceptionNow();
+      Throwable problem = ready.handle((unused, failure) -> failure).join();
       throw new VigilException(
           (isProxy() ? "proxy " : "node ")
               + blueprint.address()

@@ -1,5 +1,6 @@
 package io.vigil.embed;
 
+import io.vigil.transport.Daemons;
 import io.vigil.transport.Transport;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -22,11 +23,7 @@ final class ProxySupervisor {
     Waiting.pause(0); // Links the code that must work when the heap is full.
     life = Life.begin(blueprint, new Faults());
     life.awaitReady();
-    thread =
-        Thread.ofPlatform()
-            .daemon()
-            .name("vigil-supervisor-" + blueprint.port())
-            .start(this::supervise);
+    thread = Daemons.start("vigil-supervisor-" + blueprint.port(), this::supervise);
   }
 
   Life life() {

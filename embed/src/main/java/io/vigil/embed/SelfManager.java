@@ -45,7 +45,7 @@ final class SelfManager implements GroupManager {
   void awaitWhole(Deadline deadline) {
     servers.forEach(server -> server.life().awaitReady());
     Waiting.all(
-        List.of(servers.getFirst().when(node -> node.group().primary() != null)),
+        List.of(servers.get(0).when(node -> node.group().primary() != null)),
         deadline,
         "the first election in " + plan.name());
     heal(deadline);
@@ -73,7 +73,7 @@ final class SelfManager implements GroupManager {
     if (seen != null && (latest == null || seen.epoch >= latest.epoch)) {
       latest = seen;
     }
-    return latest == null ? servers.getFirst() : latest.primary;
+    return latest == null ? servers.get(0) : latest.primary;
   }
 
   private static boolean names(Node node, VigilServer server) {
@@ -92,7 +92,7 @@ final class SelfManager implements GroupManager {
     return voters.isEmpty()
         ? faults.largestSide(running)
         : running.stream()
-            .filter(each -> !faults.isPartitioned(each.port(), voters.getFirst().port()))
+            .filter(each -> !faults.isPartitioned(each.port(), voters.get(0).port()))
             .toList();
   }
 

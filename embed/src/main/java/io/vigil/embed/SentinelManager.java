@@ -34,11 +34,11 @@ final class SentinelManager implements GroupManager {
       Blueprint blueprint = plan.server(i);
       servers.add(new VigilServer(blueprint, Life.begin(blueprint, faults)));
       if (i == 0) {
-        servers.getFirst().life().awaitReady(); // Else the replicas would look for it in vain.
+        servers.get(0).life().awaitReady(); // Else the replicas would look for it in vain.
       }
     }
     servers.forEach(server -> server.life().awaitReady());
-    servers.getFirst().awaitReplicas(servers.subList(1, servers.size()), deadline);
+    servers.get(0).awaitReplicas(servers.subList(1, servers.size()), deadline);
     for (Blueprint blueprint : plan.sentinelNodes()) {
       sentinels.add(new VigilSentinel(blueprint, Life.begin(blueprint, faults), name));
     }
@@ -46,7 +46,7 @@ final class SentinelManager implements GroupManager {
     if (strong) {
       awaitVoters(deadline);
     } else {
-      awaitSentinels(view -> isWhole(view, servers.getFirst()), deadline);
+      awaitSentinels(view -> isWhole(view, servers.get(0)), deadline);
     }
   }
 
@@ -110,7 +110,7 @@ final class SentinelManager implements GroupManager {
 
   @Override
   public void requestFailover(VigilServer primary, Deadline deadline) {
-    VigilSentinel leader = responsive().getFirst();
+    VigilSentinel leader = responsive().get(0);
     Waiting.all(
         List.of(leader.when(view -> view.fitReplicas() > 0 && !view.changing())),
         deadline,

@@ -65,7 +65,7 @@ final class ShardsManager implements GroupManager {
 
   @Override
   public VigilServer primary() {
-    return shards.getFirst().primary();
+    return shards.get(0).primary();
   }
 
   @Override

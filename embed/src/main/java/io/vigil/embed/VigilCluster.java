@@ -84,7 +84,7 @@ public final class VigilCluster implements AutoCloseable {
     }
     awaitAll(node -> node.cluster().isWhole(), deadline, "the nodes of the cluster");
     for (Shard shard : shards) {
-      VigilServer primary = strong ? awaitAgreement(shard, deadline) : shard.servers().getFirst();
+      VigilServer primary = strong ? awaitAgreement(shard, deadline) : shard.servers().get(0);
       primary.awaitReplicas(shard.others(primary), deadline);
     }
   }
@@ -246,7 +246,7 @@ public final class VigilCluster implements AutoCloseable {
     if (left.isEmpty() || ownerOf(shard.firstSlot()).isRunning()) {
       return;
     }
-    VigilServer next = left.getFirst();
+    VigilServer next = left.get(0);
     next.tell(
         node -> {
           if (node.role().isReplica()) {
@@ -271,8 +271,8 @@ public final class VigilCluster implements AutoCloseable {
   public void reset() {
     for (Shard shard : shards) {
       VigilServer primary = ownerOf(shard.firstSlot());
-      if (primary != shard.servers().getFirst()) {
-        shard.servers().getFirst().call("CLUSTER", "FAILOVER");
+      if (primary != shard.servers().get(0)) {
+        shard.servers().get(0).call("CLUSTER", "FAILOVER");
         awaitFailover(primary, LONGEST_START);
         heal(LONGEST_START);
       }

@@ -107,7 +107,7 @@ public final class VigilGroup implements AutoCloseable {
       VigilProxy.Builder builder =
           VigilProxy.builder(
               servers.stream().limit(plan.groupSize()).map(VigilNode::address).toList());
-      InitialSettings settings = servers.getFirst().initialSettings();
+      InitialSettings settings = servers.get(0).initialSettings();
       if (settings.hasClientTimeout()) {
         String timeout = "vigil-group-client-timeout";
         builder.set(timeout, settings.values().get(timeout));
@@ -120,7 +120,7 @@ public final class VigilGroup implements AutoCloseable {
   /** The URI of the {@link #proxy}, with the password if the servers require one. */
   public String uriWithPassword() {
     VigilServer any =
-        servers.stream().filter(VigilNode::isRunning).findFirst().orElse(servers.getFirst());
+        servers.stream().filter(VigilNode::isRunning).findFirst().orElse(servers.get(0));
     return Blueprint.uri(proxy().address(), any.life().password());
   }
 
@@ -259,7 +259,7 @@ public final class VigilGroup implements AutoCloseable {
     if (activeSite().equals("west")) {
       throw new VigilException("a reset cannot undo a switch of sites");
     }
-    if (!plan.isSelfManaged() && primary() != servers.getFirst()) {
+    if (!plan.isSelfManaged() && primary() != servers.get(0)) {
       failBack();
     }
     VigilServer.reset(servers, this::clear);
@@ -267,13 +267,13 @@ public final class VigilGroup implements AutoCloseable {
 
   private void failBack() {
     servers.forEach(VigilServer::resetSettings);
-    servers.getFirst().call("CONFIG", "SET", "replica-priority", "1");
+    servers.get(0).call("CONFIG", "SET", "replica-priority", "1");
     // The Sentinels may choose before they have read the new priority.
     for (int attempt = 0; attempt < 3; attempt++) {
       sentinels.forEach(each -> each.tell(node -> node.sentinel().lookNow(name())));
       failover();
       heal(LONGEST_START);
-      if (primary() == servers.getFirst()) {
+      if (primary() == servers.get(0)) {
         return;
       }
     }

@@ -258,7 +258,7 @@ public final class VigilProxy implements AutoCloseable {
       if (directives.has("tls-.*") && !directives.has("tls-ca-cert-.*|tls-port|tls-replication")) {
         throw new VigilException("TLS to the nodes needs tls-ca-cert-file or tls-ca-cert-dir");
       }
-      return port == 0 ? Ports.startAtFree(1, free -> startAt(free.getFirst())) : startAt(port);
+      return port == 0 ? Ports.startAtFree(1, free -> startAt(free.get(0))) : startAt(port);
     }
 
     private VigilProxy startAt(int chosenPort) {

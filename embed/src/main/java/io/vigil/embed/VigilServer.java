@@ -330,7 +330,7 @@ public final class VigilServer extends VigilNode {
      * @throws VigilException if startup fails; all resources are released
      */
     public VigilServer start() {
-      return port == 0 ? Ports.startAtFree(1, free -> startAt(free.getFirst())) : startAt(port);
+      return port == 0 ? Ports.startAtFree(1, free -> startAt(free.get(0))) : startAt(port);
     }
 
     private VigilServer startAt(int chosenPort) {

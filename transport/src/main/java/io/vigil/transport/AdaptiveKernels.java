@@ -51,10 +51,7 @@ final class AdaptiveKernels implements Kernels {
 
     Kernels scalar(int bytes) {
       if (demand < DEMAND_BYTES && demand + bytes >= DEMAND_BYTES) {
-        Thread.ofPlatform()
-            .daemon()
-            .name("vigil-kernels")
-            .start(() -> loadSimd().ifPresent(this::tryOut));
+        Daemons.start("vigil-kernels", () -> loadSimd().ifPresent(this::tryOut));
       }
       demand += bytes;
       return scalars.get();

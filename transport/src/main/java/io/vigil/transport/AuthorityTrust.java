@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Sequences;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -103,7 +104,7 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
   private Authority complete(
       List<X509Certificate> chain, List<X509Certificate> shown, Purpose purpose)
       throws IOException {
-    X509Certificate peer = chain.getFirst();
+    X509Certificate peer = chain.get(0);
     Authority known = null;
     if (isSelfSigned(peer)) {
       known =
@@ -125,7 +126,7 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
       known = issuer(chain, authorities, Authority::certificate);
       X509Certificate next =
           known == null ? issuer(chain, fallback, each -> each) : known.certificate();
-      require(next != null, "no trusted issuer", chain.getLast());
+      require(next != null, "no trusted issuer", Sequences.last(chain));
       chain.add(next);
     }
   }
@@ -135,7 +136,7 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
       List<X509Certificate> chain, List<T> candidates, Function<T, X509Certificate> certificate) {
     return candidates.stream()
         .filter(each -> !chain.contains(certificate.apply(each)))
-        .filter(each -> hasSigned(certificate.apply(each), chain.getLast()))
+        .filter(each -> hasSigned(certificate.apply(each), Sequences.last(chain)))
         .min(Comparator.comparing(each -> !isValidToday(certificate.apply(each))))
         .orElse(null);
   }

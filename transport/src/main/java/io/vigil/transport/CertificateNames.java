@@ -66,7 +66,7 @@ final class CertificateNames {
       return List.of();
     }
     return names.stream()
-        .filter(name -> types.contains((Integer) name.getFirst()))
+        .filter(name -> types.contains((Integer) name.get(0)))
         .map(name -> (String) name.get(1))
         .toList();
   }

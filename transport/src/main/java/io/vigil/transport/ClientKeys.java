@@ -33,7 +33,7 @@ final class ClientKeys extends X509ExtendedKeyManager {
     if (identity.chain().isEmpty()) {
       return "the server requires a client certificate. Pass one with its key";
     }
-    X509Certificate own = identity.chain().getFirst();
+    X509Certificate own = identity.chain().get(0);
     return "the server did not accept the client certificate "
         + own.getSubjectX500Principal()
         + ", issued by "
@@ -47,7 +47,7 @@ final class ClientKeys extends X509ExtendedKeyManager {
     asked.add(socket);
     return identity.chain().isEmpty()
         ? null
-        : ((X509ExtendedKeyManager) identity.managers().getFirst())
+        : ((X509ExtendedKeyManager) identity.managers().get(0))
             .chooseClientAlias(keyTypes, issuers, socket);
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.IoCounters;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -143,7 +144,7 @@ final class Core<T> {
     counters.lockedNanos += System.nanoTime() - enteredNanos;
     lock.unlock();
     while (!toWake.isEmpty()) {
-      toWake.removeLast().wakeUp.run();
+      Sequences.removeLast(toWake).wakeUp.run();
     }
   }
 

@@ -42,7 +42,7 @@ final class Der {
 
   static Der first(byte[] bytes) throws IOException {
     require(bytes.length > 0);
-    return all(bytes).getFirst();
+    return all(bytes).get(0);
   }
 
   private static void require(boolean complete) throws IOException {

@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Sequences;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -37,8 +38,8 @@ final class DistinguishedName {
     for (Der part : parts) {
       for (Der attribute : part.children()) {
         List<Der> pair = attribute.children();
-        String text = text(pair.getLast());
-        if (text != null && HexFormat.of().formatHex(pair.getFirst().content).equals(type)) {
+        String text = text(Sequences.last(pair));
+        if (text != null && HexFormat.of().formatHex(pair.get(0).content).equals(type)) {
           values.add(text);
         }
       }
@@ -54,7 +55,7 @@ final class DistinguishedName {
       for (Der attribute : part.children()) {
         List<Der> pair = attribute.children();
         attributes.add(
-            Der.encode(Der.SEQUENCE, pair.getFirst().encoded(), canonical(pair.getLast())));
+            Der.encode(Der.SEQUENCE, pair.get(0).encoded(), canonical(Sequences.last(pair))));
       }
       attributes.sort(Arrays::compareUnsigned);
       digest.update(Der.encode(part.tag, attributes.toArray(byte[][]::new)));

@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.IoCounters;
@@ -57,7 +58,7 @@ final class EventLoop implements Runnable {
 
   /** Free blocks are outside the memory budget, so a small heap keeps fewer. */
   private static final int POOLED_BLOCKS =
-      Math.clamp(
+      Arithmetic.clamp(
           Runtime.getRuntime().maxMemory() / 256 / OutputBuffer.BLOCK_BYTES,
           64,
           BlockPool.DEFAULT_BLOCKS);

@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,9 @@ final class HandshakePool {
   private boolean stopped;
 
   HandshakePool(Consumer<Throwable> onFailure) {
-    this(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_THREADS), onFailure);
+    this(
+        Arithmetic.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_THREADS),
+        onFailure);
   }
 
   HandshakePool(int threadLimit, Consumer<Throwable> onFailure) {

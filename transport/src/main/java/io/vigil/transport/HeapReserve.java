@@ -1,5 +1,7 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Arithmetic;
+
 /** Heap set aside so that a node can report and clean up after an {@link OutOfMemoryError}. */
 public final class HeapReserve {
   /** G1 reuses only whole regions, and gives an array of half a region one to itself. */
@@ -21,7 +23,8 @@ public final class HeapReserve {
    * For an application's JVM, where a region is 1/2048 of the heap rounded up to a power of two.
    */
   public static HeapReserve forEmbeddedNode() {
-    return new HeapReserve(Math.clamp(Runtime.getRuntime().maxMemory() / 2048, 1 << 19, 16 << 20));
+    return new HeapReserve(
+        Arithmetic.clamp(Runtime.getRuntime().maxMemory() / 2048, 1 << 19, 16 << 20));
   }
 
   /** For an embedded proxy, which instead waits until {@link #isHeapFull} is false. */

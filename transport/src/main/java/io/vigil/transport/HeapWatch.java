@@ -53,7 +53,7 @@ final class HeapWatch {
 
   private static void startBeside(Runnable job) {
     try {
-      Thread.ofPlatform().daemon().name("vigil-collect").start(job);
+      Daemons.start("vigil-collect", job);
     } catch (OutOfMemoryError e) { // of threads, the JDK means
       throw new RejectedExecutionException(e);
     }

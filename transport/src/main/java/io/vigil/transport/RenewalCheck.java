@@ -37,9 +37,9 @@ record RenewalCheck(TlsContexts current, TlsContexts next, LoadedTls.Use use) {
       List<X509Certificate> before, List<X509Certificate> after, Purpose purpose)
       throws IOException {
     String role = purpose.name().toLowerCase(Locale.ROOT);
-    if (AuthorityTrust.isValidToday(before.getFirst())
-        && purpose.suitsPeer(before.getFirst())
-        && !purpose.suitsPeer(after.getFirst())) {
+    if (AuthorityTrust.isValidToday(before.get(0))
+        && purpose.suitsPeer(before.get(0))
+        && !purpose.suitsPeer(after.get(0))) {
       throw new IOException(
           "peers would reject the new certificate, whose key usage does not allow a TLS " + role);
     }
@@ -65,9 +65,9 @@ record RenewalCheck(TlsContexts current, TlsContexts next, LoadedTls.Use use) {
 
   /** A shared certificate may drop the name of a retired node, but not this node's own. */
   private void checkHosts() throws IOException {
-    X509Certificate inUse = current.server.chain().getFirst();
+    X509Certificate inUse = current.server.chain().get(0);
     List<String> before = CertificateNames.hosts(inUse);
-    List<String> after = CertificateNames.hosts(next.server.chain().getFirst());
+    List<String> after = CertificateNames.hosts(next.server.chain().get(0));
     List<String> lost = new ArrayList<>();
     for (String host : use.hosts()) {
       // Certificates spell addresses out. A literal needs no lookup.
@@ -95,15 +95,14 @@ record RenewalCheck(TlsContexts current, TlsContexts next, LoadedTls.Use use) {
   }
 
   private void checkUser() throws IOException {
-    X509Certificate inUse = current.client.chain().getFirst();
+    X509Certificate inUse = current.client.chain().get(0);
     if (use.userField() == null || !AuthorityTrust.isValidToday(inUse)) {
       return;
     }
     List<String> before = CertificateNames.of(inUse, use.userField());
-    List<String> after = CertificateNames.of(next.client.chain().getFirst(), use.userField());
+    List<String> after = CertificateNames.of(next.client.chain().get(0), use.userField());
     if (!before.isEmpty() && Collections.disjoint(before, after)) {
-      throw new IOException(
-          "the new certificate would not log in to peers as " + before.getFirst());
+      throw new IOException("the new certificate would not log in to peers as " + before.get(0));
     }
   }
 

@@ -19,7 +19,7 @@ public final class SerialHeap {
 
   public static void keepSmall() {
     if (USUAL_MIB != null) {
-      Thread.ofPlatform().daemon().name("vigil-collect").start(SerialHeap::watch);
+      Daemons.start("vigil-collect", SerialHeap::watch);
     }
   }
 

@@ -29,7 +29,7 @@ final class SpareArray {
       return new byte[bytes];
     }
     if (maker == null) {
-      maker = Thread.ofPlatform().daemon().name("vigil-spare").unstarted(() -> make(bytes));
+      maker = Daemons.unstarted("vigil-spare", () -> make(bytes));
       startMaker();
     }
     byte[] ready = spare.getAndSet(null);

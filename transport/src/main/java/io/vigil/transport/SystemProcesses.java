@@ -39,7 +39,7 @@ final class SystemProcesses implements Processes {
     List<String> words = new ArrayList<>();
     command.forEach(word -> words.add(SystemText.decoded(word)));
     // The JDK looks for a name without a slash in PATH; it means a file of the working directory.
-    words.set(0, SystemHost.resolve(host, command.getFirst()).toString());
+    words.set(0, SystemHost.resolve(host, command.get(0)).toString());
     ProcessBuilder builder = new ProcessBuilder(words);
     builder.directory(SystemHost.resolve(host, "").toFile());
     // What our own starters tell a server is not meant for its children.

@@ -71,7 +71,7 @@ record TlsFiles(Function<String, Path> locate) {
     }
     try {
       PrivateKey key = Pem.privateKey(read(pair.keyFile()), pair.password());
-      if (!belongTogether(key, chain.getFirst().getPublicKey())) {
+      if (!belongTogether(key, chain.get(0).getPublicKey())) {
         throw new IOException("key values mismatch: it is not the key of the certificate");
       }
       KeyStore store = emptyStore();

@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Sequences;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -49,7 +50,7 @@ record UncachedResolver(Path hostsFile, Path resolvConf, int dnsPort, int timeou
       return InetAddress.getByName(host);
     }
     if (current.size() <= 1) {
-      return current.isEmpty() ? InetAddress.getByName(host) : current.getFirst();
+      return current.isEmpty() ? InetAddress.getByName(host) : current.get(0);
     }
     try {
       InetAddress cached = InetAddress.getByName(host);
@@ -60,7 +61,7 @@ record UncachedResolver(Path hostsFile, Path resolvConf, int dnsPort, int timeou
   }
 
   private static InetAddress firstOfFamily(List<InetAddress> addresses, Class<?> family) {
-    return addresses.stream().filter(family::isInstance).findFirst().orElse(addresses.getFirst());
+    return addresses.stream().filter(family::isInstance).findFirst().orElse(addresses.get(0));
   }
 
   /** Empty if neither source knows the host. */
@@ -68,7 +69,7 @@ record UncachedResolver(Path hostsFile, Path resolvConf, int dnsPort, int timeou
     List<InetAddress> listed = new ArrayList<>();
     for (List<String> line : lines(hostsFile)) {
       if (line.stream().skip(1).anyMatch(host::equalsIgnoreCase)
-          && Addresses.literal(line.getFirst()) instanceof InetAddress address) {
+          && Addresses.literal(line.get(0)) instanceof InetAddress address) {
         listed.add(address);
       }
     }
@@ -79,8 +80,8 @@ record UncachedResolver(Path hostsFile, Path resolvConf, int dnsPort, int timeou
     List<List<String>> lines = lines(resolvConf);
     IOException failure = null;
     for (List<String> line : lines) {
-      if (line.getFirst().equals("nameserver")
-          && Addresses.literal(line.getLast()) instanceof InetAddress server) {
+      if (line.get(0).equals("nameserver")
+          && Addresses.literal(Sequences.last(line)) instanceof InetAddress server) {
         try {
           return new NameServer(new InetSocketAddress(server, dnsPort), timeoutMs)
               .firstKnown(searchList(host, lines));
@@ -103,7 +104,7 @@ record UncachedResolver(Path hostsFile, Path resolvConf, int dnsPort, int timeou
     List<String> names = new ArrayList<>();
     int ndots = 1;
     for (List<String> line : lines) {
-      if (line.getFirst().matches("search|domain")) {
+      if (line.get(0).matches("search|domain")) {
         names.clear();
         line.stream().skip(1).forEach(domain -> names.add(host + "." + domain));
       }

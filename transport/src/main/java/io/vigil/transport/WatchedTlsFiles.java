@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.LoadedTls;
 import io.vigil.core.env.TlsOptions;
@@ -42,7 +43,7 @@ final class WatchedTlsFiles implements LoadedTls {
     Stream<X509Certificate> roots =
         Stream.of(path(contexts.server), path(contexts.client))
             .filter(path -> !path.isEmpty())
-            .map(List::getLast)
+            .map(Sequences::last)
             .filter(authorities::contains);
     trust = new Trust(fingerprints(authorities.stream()), fingerprints(roots));
     certificates =
@@ -89,7 +90,7 @@ final class WatchedTlsFiles implements LoadedTls {
     List<X509Certificate> issuers = new ArrayList<>(identity.chain());
     issuers.addAll(List.of(contexts.trust.getAcceptedIssuers()));
     List<X509Certificate> path = new ArrayList<>();
-    X509Certificate next = identity.chain().isEmpty() ? null : identity.chain().getFirst();
+    X509Certificate next = identity.chain().isEmpty() ? null : identity.chain().get(0);
     while (next != null) {
       X509Certificate signed = next;
       path.add(signed);

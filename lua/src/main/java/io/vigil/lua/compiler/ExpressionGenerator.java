@@ -404,8 +404,8 @@ final class ExpressionGenerator {
           && inner.isAnd()
           && inner.operands().size() == 2) {
         // x and y or z: where x is false the value of the first part does not matter.
-        List<Integer> skips = jumps(inner.operands().getFirst(), false);
-        toRegister(inner.operands().getLast(), target);
+        List<Integer> skips = jumps(inner.operands().get(0), false);
+        toRegister(inner.operands().get(inner.operands().size() - 1), target);
         ends.add(code.branch(Op.JMPIF, target, 0, 0, line));
         code.patchHere(skips);
       } else {

@@ -162,8 +162,9 @@ final class FunctionGenerator {
 
   /** The variables from a register on are seen no more. */
   private void hideFrom(int register) {
-    while (!visible.isEmpty() && variables.get(visible.getLast()).register() >= register) {
-      int last = visible.removeLast();
+    while (!visible.isEmpty()
+        && variables.get(visible.get(visible.size() - 1)).register() >= register) {
+      int last = visible.remove(visible.size() - 1);
       variables.set(last, variables.get(last).until(code.size()));
     }
   }
@@ -198,7 +199,7 @@ final class FunctionGenerator {
       case NumericForStatement loop -> numericFor(loop);
       case GenericForStatement loop -> genericFor(loop);
       case ReturnStatement values -> returnValues(values);
-      case BreakStatement at -> breaks.getLast().add(code.jump(at.line()));
+      case BreakStatement at -> breaks.get(breaks.size() - 1).add(code.jump(at.line()));
     }
   }
 
@@ -232,7 +233,7 @@ final class FunctionGenerator {
     List<Expression> targets = statement.targets();
     List<Expression> values = statement.values();
     if (targets.size() == 1 && values.size() == 1) {
-      assignOne(targets.getFirst(), values.getFirst(), statement.line());
+      assignOne(targets.get(0), values.get(0), statement.line());
       return;
     }
     int[][] places = new int[targets.size()][];
@@ -315,7 +316,7 @@ final class FunctionGenerator {
     block(loop.block());
     code.loopTo(start, loop.block().endLine());
     code.patchHere(exits);
-    code.patchHere(breaks.removeLast());
+    code.patchHere(breaks.remove(breaks.size() - 1));
   }
 
   private void repeatLoop(RepeatStatement loop) {
@@ -326,7 +327,7 @@ final class FunctionGenerator {
     List<Integer> exits = expressions.jumps(loop.condition(), true);
     code.loopTo(start, code.line());
     code.patchHere(exits);
-    code.patchHere(breaks.removeLast());
+    code.patchHere(breaks.remove(breaks.size() - 1));
     hideFrom(saved);
     locals = saved;
     free = saved;
@@ -345,7 +346,7 @@ final class FunctionGenerator {
       code.patchHere(skips);
     }
     if (statement.blocks().size() > conditions) {
-      block(statement.blocks().getLast());
+      block(statement.blocks().get(statement.blocks().size() - 1));
     }
     code.patchHere(ends);
   }
@@ -367,7 +368,7 @@ final class FunctionGenerator {
     hideFrom(base + 3);
     code.patchHere(prepare);
     code.patch(code.branch(Op.FORLOOP, base, 0, 0, line), start);
-    code.patchHere(breaks.removeLast());
+    code.patchHere(breaks.remove(breaks.size() - 1));
     hideFrom(saved);
     locals = saved;
   }
@@ -394,7 +395,7 @@ final class FunctionGenerator {
     code.patchHere(enter);
     code.abc(Op.TFORCALL, base, 0, count, line);
     code.patch(code.branch(Op.TFORLOOP, base, 0, 0, line), start);
-    code.patchHere(breaks.removeLast());
+    code.patchHere(breaks.remove(breaks.size() - 1));
     hideFrom(saved);
     locals = saved;
   }
@@ -406,7 +407,7 @@ final class FunctionGenerator {
       code.abc(Op.RETURN0, 0, 0, 0, line);
       return;
     }
-    Expression last = values.getLast();
+    Expression last = values.get(values.size() - 1);
     if (values.size() == 1) {
       if (last instanceof CallExpression || last instanceof MethodExpression) {
         expressions.tailCall(last);

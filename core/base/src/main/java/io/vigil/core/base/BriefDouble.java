@@ -127,7 +127,7 @@ public final class BriefDouble {
   /** The upper half of the product, rounded. */
   private static long times(long bits, int power) {
     long factor = POWER_BITS[power];
-    return Math.unsignedMultiplyHigh(bits, factor) + (bits * factor >>> 63);
+    return Arithmetic.unsignedMultiplyHigh(bits, factor) + (bits * factor >>> 63);
   }
 
   /**

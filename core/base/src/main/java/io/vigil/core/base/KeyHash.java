@@ -73,6 +73,6 @@ public final class KeyHash {
   }
 
   private static long fold(long a, long b) {
-    return (a * b) ^ Math.unsignedMultiplyHigh(a, b);
+    return (a * b) ^ Arithmetic.unsignedMultiplyHigh(a, b);
   }
 }

@@ -55,7 +55,7 @@ public final class MemoryBudget {
     }
     return bytes < REGION_BYTES / 2
         ? REGION_BYTES / (REGION_BYTES / bytes)
-        : Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES;
+        : Arithmetic.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES;
   }
 
   /** One request or reply needs so much. A proxy's budget then grows; a node's is fixed. */
@@ -96,7 +96,7 @@ public final class MemoryBudget {
 
   /** The part of the budget that data never take. */
   public long reserveBytes() {
-    return Math.clamp(dataLimitBytes() / 16, 4 * MIB, 64 * MIB);
+    return Arithmetic.clamp(dataLimitBytes() / 16, 4 * MIB, 64 * MIB);
   }
 
   public long totalBytes() {
@@ -115,7 +115,7 @@ public final class MemoryBudget {
     long free = dataLimitBytes() - pageBytes;
     return free >= 0
         ? borrowable(free) + reserveBytes()
-        : reserveBytes() - Math.clamp(-free - 4 * MIB, 0, reserveBytes() / 2);
+        : reserveBytes() - Arithmetic.clamp(-free - 4 * MIB, 0, reserveBytes() / 2);
   }
 
   /** An eighth of what is borrowed goes to the collector, which packs buffers worse than pages. */

@@ -16,7 +16,7 @@ public final class ObservedDelay {
 
   /** An operation that took {@code delayMs} has ended at {@code nowMs}, of a monotonic clock. */
   public void record(long nowMs, long delayMs) {
-    long halvings = Math.clamp((nowMs - peakAtMs) / HALF_LIFE_MS, 0, Long.SIZE - 1);
+    long halvings = Arithmetic.clamp((nowMs - peakAtMs) / HALF_LIFE_MS, 0, Long.SIZE - 1);
     currentMs = peakMs >> halvings;
     if (delayMs >= currentMs) {
       peakMs = Math.min(delayMs, MAX_MS);

@@ -322,7 +322,7 @@ public final class OutputBuffer {
   }
 
   private void overflow() {
-    long kept = Math.clamp(markedBytes - consumedBytes, 0, pendingBytes);
+    long kept = Arithmetic.clamp(markedBytes - consumedBytes, 0, pendingBytes);
     droppedBytes = pendingBytes - kept;
     if (kept == 0) {
       clear();
@@ -425,7 +425,7 @@ public final class OutputBuffer {
       slice.shared = bytes;
       bytes.retain(budget);
     }
-    int share = Math.ceilDiv(length, bytes.receivers);
+    int share = Arithmetic.ceilDiv(length, bytes.receivers);
     slice.limit += length;
     slice.held += share;
     pendingBytes += length;

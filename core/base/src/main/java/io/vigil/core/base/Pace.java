@@ -40,7 +40,7 @@ public final class Pace {
    * short.
    */
   public void took(long nanos, long otherNanos) {
-    long target = Math.clamp(otherNanos / 2, SHORT_TARGET_NANOS, TARGET_NANOS);
+    long target = Arithmetic.clamp(otherNanos / 2, SHORT_TARGET_NANOS, TARGET_NANOS);
     if (nanos > target) {
       units = (int) Math.max(least, Math.max(units / 4, units * target / nanos));
     } else if (nanos < target / 2) {

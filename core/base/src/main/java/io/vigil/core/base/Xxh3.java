@@ -87,7 +87,7 @@ public final class Xxh3 {
 
   /** Both halves of a product of 128 bits, folded into one. */
   private static long fold(long one, long other) {
-    return one * other ^ Math.unsignedMultiplyHigh(one, other);
+    return one * other ^ Arithmetic.unsignedMultiplyHigh(one, other);
   }
 
   private static long avalanche(long hash) {

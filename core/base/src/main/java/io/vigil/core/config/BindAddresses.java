@@ -44,7 +44,7 @@ public final class BindAddresses extends ListDirective<String> {
     if (words.size() > MOST) {
       return "Too many bind addresses specified.";
     }
-    boolean none = words.size() == 1 && words.getFirst().isEmpty();
+    boolean none = words.size() == 1 && words.get(0).isEmpty();
     values = none ? List.of() : List.copyOf(words);
     return null;
   }

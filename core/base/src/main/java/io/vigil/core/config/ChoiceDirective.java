@@ -1,5 +1,6 @@
 package io.vigil.core.config;
 
+import io.vigil.core.base.Sequences;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,11 +103,11 @@ public final class ChoiceDirective extends Directive {
       return exclusiveError;
     }
     if (has(Rule.MULTIPLE)) {
-      chosen.remove(choices.getFirst());
+      chosen.remove(choices.get(0));
     }
     List<String> sorted = new ArrayList<>(choices);
     sorted.retainAll(chosen);
-    value = sorted.isEmpty() ? choices.getFirst() : String.join(" ", sorted);
+    value = sorted.isEmpty() ? choices.get(0) : String.join(" ", sorted);
     isChosen = true;
     return null;
   }
@@ -114,7 +115,9 @@ public final class ChoiceDirective extends Directive {
   private String find(String word) {
     for (String choice : choices) {
       if (choice.equalsIgnoreCase(word)) {
-        return !synonym.isEmpty() && choice.equals(synonym.getFirst()) ? synonym.getLast() : choice;
+        return !synonym.isEmpty() && choice.equals(synonym.get(0))
+            ? Sequences.last(synonym)
+            : choice;
       }
     }
     return null;

@@ -296,7 +296,7 @@ public final class ConfigLoader {
     if (words.isEmpty()) {
       return;
     }
-    String name = words.getFirst().toLowerCase(Locale.ROOT);
+    String name = words.get(0).toLowerCase(Locale.ROOT);
     Directive directive = registry.directive(name);
     if (directive != null) {
       assign(directive, words.subList(1, words.size()));
@@ -318,8 +318,8 @@ public final class ConfigLoader {
               "wrong number of arguments", directive.name(), String.join(" ", values)));
     }
     List<String> words = values;
-    if (multiple && values.size() == 1 && !values.getFirst().isEmpty()) {
-      words = SplitArguments.of(values.getFirst());
+    if (multiple && values.size() == 1 && !values.get(0).isEmpty()) {
+      words = SplitArguments.of(values.get(0));
       if (words == null) {
         throw new Malformed("Unbalanced quotes in configuration line");
       }
@@ -328,7 +328,7 @@ public final class ConfigLoader {
     if (error != null) {
       boolean lacksUnit = directive instanceof NumberDirective number && !number.hasOwnErrors();
       throw new Malformed(
-          lacksUnit ? DurationUnit.explain(error, directive.name(), words.getFirst()) : error);
+          lacksUnit ? DurationUnit.explain(error, directive.name(), words.get(0)) : error);
     }
   }
 

@@ -229,7 +229,7 @@ public final class ConfigRegistry {
     for (Directive directive : settings.all()) {
       String why = directive.unavailable();
       if (why != null) {
-        String name = targets.getFirst().name();
+        String name = targets.get(0).name();
         for (Entry target : targets) {
           name = target.directive() == directive ? target.name() : name;
         }

@@ -106,7 +106,7 @@ public final class ConfigRewriter {
 
   /** The option that a line belongs to, or null when nobody knows its directive. */
   private String option(List<String> words) {
-    String name = words.getFirst().toLowerCase(Locale.ROOT);
+    String name = words.get(0).toLowerCase(Locale.ROOT);
     Directive directive = registry.directive(name);
     if (directive != null) {
       return directive.name();

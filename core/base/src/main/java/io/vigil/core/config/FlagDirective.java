@@ -34,8 +34,8 @@ public final class FlagDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    boolean yes = words.getFirst().equalsIgnoreCase("yes");
-    if (!yes && !words.getFirst().equalsIgnoreCase("no")) {
+    boolean yes = words.get(0).equalsIgnoreCase("yes");
+    if (!yes && !words.get(0).equalsIgnoreCase("no")) {
       return "argument must be 'yes' or 'no'";
     }
     value = yes;

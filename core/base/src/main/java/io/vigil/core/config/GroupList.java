@@ -62,9 +62,9 @@ public final class GroupList extends ListDirective<Address> {
     if (earlier.stream().anyMatch(each -> each.joined().equalsIgnoreCase(address.joined()))) {
       return "is listed twice. Give each node its own host or port.";
     }
-    if (!earlier.isEmpty() && isLoopback(earlier.getFirst().host()) != isLoopback(address.host())) {
+    if (!earlier.isEmpty() && isLoopback(earlier.get(0).host()) != isLoopback(address.host())) {
       return "and '"
-          + earlier.getFirst().joined()
+          + earlier.get(0).joined()
           + "' mix loopback with other addresses. All nodes share one list, so name each as the"
           + " others reach it.";
     }
@@ -87,6 +87,6 @@ public final class GroupList extends ListDirective<Address> {
 
   /** True if there is a group, and its nodes reach each other over the network. */
   public boolean isBeyondLoopback() {
-    return isSet() && !isLoopback(get().getFirst().host());
+    return isSet() && !isLoopback(get().get(0).host());
   }
 }

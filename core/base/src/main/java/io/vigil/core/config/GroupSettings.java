@@ -198,7 +198,7 @@ final class GroupSettings {
   /** The listed ports may be forwarded ones, so only a clear mismatch is an error. */
   private void applyPorts() {
     if (settings.tlsPort.get() == 0) {
-      int first = list.get().getFirst().port();
+      int first = list.get().get(0).port();
       if (list.get().stream().allMatch(each -> each.port() == first)) {
         suggest(settings.port, Integer.toString(first));
       }
@@ -236,7 +236,7 @@ final class GroupSettings {
   }
 
   private void checkReach() {
-    Address first = list.get().getFirst();
+    Address first = list.get().get(0);
     if (GroupList.isLoopback(first.host())) {
       return;
     }

@@ -41,10 +41,10 @@ public final class NotifyEvents extends Directive {
   @Override
   String assign(List<String> words) {
     int given = 0;
-    for (char c : words.getFirst().toCharArray()) {
+    for (char c : words.get(0).toCharArray()) {
       int index = CLASSES.indexOf(c);
       if (c != 'A' && index < 0) {
-        return refusal(words.getFirst());
+        return refusal(words.get(0));
       }
       given |= c == 'A' ? ALL : 1 << index;
     }

@@ -1,5 +1,6 @@
 package io.vigil.core.config;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import java.util.List;
 import java.util.OptionalLong;
@@ -115,9 +116,9 @@ public final class NumberDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    String error = assign(words.getFirst());
+    String error = assign(words.get(0));
     return error != null && hasOwnErrors()
-        ? DurationUnit.explain(error, name(), words.getFirst())
+        ? DurationUnit.explain(error, name(), words.get(0))
         : error;
   }
 
@@ -139,7 +140,7 @@ public final class NumberDirective extends Directive {
     }
     String error = range(parsed.getAsLong());
     if (error == null) {
-      value = Math.clamp(parsed.getAsLong(), least, most);
+      value = Arithmetic.clamp(parsed.getAsLong(), least, most);
       assigned = true;
       automatic = false;
     }

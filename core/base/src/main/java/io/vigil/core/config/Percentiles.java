@@ -31,7 +31,7 @@ public final class Percentiles extends ListDirective<Double> {
   @Override
   String assign(List<String> words) {
     List<Double> given = new ArrayList<>();
-    boolean none = words.size() == 1 && words.getFirst().isEmpty();
+    boolean none = words.size() == 1 && words.get(0).isEmpty();
     for (String word : none ? List.<String>of() : words) {
       byte[] bytes = word.getBytes(StandardCharsets.ISO_8859_1);
       double value = Numbers.parseDouble(bytes, 0, bytes.length);

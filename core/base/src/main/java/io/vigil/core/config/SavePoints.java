@@ -51,7 +51,7 @@ public final class SavePoints extends Directive {
 
   @Override
   String assign(List<String> words) {
-    boolean none = words.isEmpty() || words.size() == 1 && words.getFirst().isEmpty();
+    boolean none = words.isEmpty() || words.size() == 1 && words.get(0).isEmpty();
     List<SavePoint> added = new ArrayList<>();
     if (!none) {
       if (words.size() % 2 != 0) {

@@ -46,7 +46,7 @@ final class SentinelHints {
   /** A sentence about a malformed number in a {@code sentinel} line, or null. */
   static String ofNumbers(String line) {
     List<String> words = SplitArguments.of(line);
-    if (words == null || words.size() < 3 || !words.getFirst().equalsIgnoreCase("sentinel")) {
+    if (words == null || words.size() < 3 || !words.get(0).equalsIgnoreCase("sentinel")) {
       return null;
     }
     String option = words.get(1).toLowerCase(Locale.ROOT);

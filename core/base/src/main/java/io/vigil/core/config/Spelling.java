@@ -1,5 +1,6 @@
 package io.vigil.core.config;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -12,7 +13,7 @@ final class Spelling {
   /** The nearest of {@code names}, or null if none is near. */
   static String nearest(String typed, Stream<String> names) {
     String word = typed.replace('_', '-');
-    int allowed = Math.clamp(word.length() / 4, 1, MAX_EDITS);
+    int allowed = Arithmetic.clamp(word.length() / 4, 1, MAX_EDITS);
     return names
         .filter(name -> Math.abs(name.length() - word.length()) <= allowed)
         .filter(name -> edits(word, name) <= allowed)

@@ -61,7 +61,7 @@ public final class TextDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    String word = lowerCase ? words.getFirst().toLowerCase(Locale.ROOT) : words.getFirst();
+    String word = lowerCase ? words.get(0).toLowerCase(Locale.ROOT) : words.get(0);
     String error = check.apply(word);
     if (error == null) {
       value = word.isEmpty() && initial == null ? null : word;

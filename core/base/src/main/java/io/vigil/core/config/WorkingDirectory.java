@@ -28,7 +28,7 @@ public final class WorkingDirectory extends Directive {
   @Override
   String assign(List<String> words) {
     try {
-      host.changeDirectory(words.getFirst());
+      host.changeDirectory(words.get(0));
       return null;
     } catch (IOException e) {
       return e.getMessage();

@@ -27,7 +27,7 @@ public final class FailoverHistory {
     if (timeline.to == null) {
       completed++;
       if (!timeline.steps().isEmpty()) {
-        lastMs = nowMs - timeline.steps().getFirst().atMs();
+        lastMs = nowMs - timeline.steps().get(0).atMs();
         totalMs += lastMs;
         timed++;
       }

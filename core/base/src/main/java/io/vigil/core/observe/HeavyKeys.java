@@ -72,7 +72,7 @@ public final class HeavyKeys {
   }
 
   private Place takeOver(ByteString key) {
-    Place least = heap.getFirst();
+    Place least = heap.get(0);
     byKey.remove(least.key);
     Place place = new Place(key, least.weight, 0);
     heap.set(0, place);

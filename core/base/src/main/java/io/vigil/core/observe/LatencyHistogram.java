@@ -1,5 +1,7 @@
 package io.vigil.core.observe;
 
+import io.vigil.core.base.Arithmetic;
+
 /**
  * How often a duration occurred, in nanoseconds up to one second, with two significant digits: a
  * histogram after Gil Tene's HdrHistogram, with the bucket limits that Redis shows.
@@ -18,7 +20,7 @@ public final class LatencyHistogram {
 
   /** Counts one duration; one outside of the range counts as the nearest limit. */
   public void record(long nanos) {
-    counts[index(Math.clamp(nanos, 1, LONGEST_NANOS))]++;
+    counts[index(Arithmetic.clamp(nanos, 1, LONGEST_NANOS))]++;
     total++;
   }
 

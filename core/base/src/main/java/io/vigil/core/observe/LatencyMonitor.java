@@ -1,5 +1,6 @@
 package io.vigil.core.observe;
 
+import io.vigil.core.base.Sequences;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,14 +27,14 @@ public final class LatencyMonitor {
 
     private void add(long seconds, long latencyMs) {
       worstMs = Math.max(worstMs, latencyMs);
-      if (!samples.isEmpty() && samples.getLast().seconds() == seconds) {
-        if (latencyMs > samples.getLast().latencyMs()) {
+      if (!samples.isEmpty() && Sequences.last(samples).seconds() == seconds) {
+        if (latencyMs > Sequences.last(samples).latencyMs()) {
           samples.set(samples.size() - 1, new Sample(seconds, latencyMs));
         }
         return;
       }
       if (samples.size() == HISTORY) {
-        samples.removeFirst();
+        samples.remove(0);
       }
       samples.add(new Sample(seconds, latencyMs));
     }

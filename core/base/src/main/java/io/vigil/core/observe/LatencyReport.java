@@ -120,7 +120,7 @@ public final class LatencyReport {
     long average = samples.stream().mapToLong(Sample::latencyMs).sum() / count;
     long deviation =
         samples.stream().mapToLong(s -> Math.abs(average - s.latencyMs())).sum() / count;
-    long seconds = Math.max(1, nowSeconds - samples.getFirst().seconds());
+    long seconds = Math.max(1, nowSeconds - samples.get(0).seconds());
     out.append(count).append(" latency spikes (average ").append(average);
     out.append("ms, mean deviation ").append(deviation).append("ms, period ");
     out.append(Numbers.fixed((double) seconds / count, 2));

@@ -1,6 +1,7 @@
 package io.vigil.core.resp;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
@@ -91,7 +92,7 @@ public final class ByteQueue {
       return;
     }
     long needed = (long) size() + length;
-    long wanted = Math.clamp(needed + size() / 2, MIN_BYTES, MAX_BYTES);
+    long wanted = Arithmetic.clamp(needed + size() / 2, MIN_BYTES, MAX_BYTES);
     moveTo(wanted <= bytes.length ? bytes : new byte[(int) wanted]);
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.resp;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SplitArguments;
@@ -272,7 +273,7 @@ public final class RequestParser {
 
   /** Moves the pending bytes to an array of {@code capacity}. */
   public void grow(long capacity) {
-    moveTo(new byte[Math.clamp(capacity, pendingBytes(), Integer.MAX_VALUE - 8)]);
+    moveTo(new byte[Arithmetic.clamp(capacity, pendingBytes(), Integer.MAX_VALUE - 8)]);
     burstStart = 0;
   }
 

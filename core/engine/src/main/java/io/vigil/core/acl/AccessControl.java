@@ -328,7 +328,7 @@ public final class AccessControl {
   private void loadConfigured(List<UserLine> lines) throws ConfigError {
     Set<String> names = new HashSet<>();
     for (UserLine line : lines) {
-      String name = line.words().getFirst();
+      String name = line.words().get(0);
       if (!names.add(name)) {
         throw wrong(line, name, RuleException.Problem.DUPLICATE_USER.text);
       }

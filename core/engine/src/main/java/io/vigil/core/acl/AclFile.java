@@ -79,7 +79,7 @@ final class AclFile {
   }
 
   private void line(List<String> words, String place, int number) {
-    if (!words.getFirst().equals("user") || words.size() < 2) {
+    if (!words.get(0).equals("user") || words.size() < 2) {
       errors.append(place).append(" should start with user keyword followed by the username. ");
       return;
     }

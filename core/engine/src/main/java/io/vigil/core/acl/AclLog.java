@@ -1,5 +1,6 @@
 package io.vigil.core.acl;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -164,7 +165,7 @@ public final class AclLog {
     if (all.addAll(ofOtherNodes)) {
       all.sort(Comparator.comparingLong(Entry::atMs).reversed());
     }
-    return all.subList(0, Math.clamp(count, 0, all.size()));
+    return all.subList(0, Arithmetic.clamp(count, 0, all.size()));
   }
 
   /** Until the next call, {@link #newest} includes these entries of a group's other nodes. */

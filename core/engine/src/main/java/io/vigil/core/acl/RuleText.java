@@ -123,7 +123,7 @@ final class RuleText {
 
   private static String asGiven(Selector selector) {
     List<String> rules = new ArrayList<>(selector.commandRules());
-    rules.addFirst(selector.allowsFutureCommands() ? "+@all" : "-@all");
+    rules.add(0, selector.allowsFutureCommands() ? "+@all" : "-@all");
     return String.join(" ", rules);
   }
 

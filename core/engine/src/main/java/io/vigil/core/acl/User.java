@@ -131,7 +131,7 @@ public final class User implements Identity {
 
   /** The selector of the user itself. */
   Selector root() {
-    return selectors.getFirst();
+    return selectors.get(0);
   }
 
   /** All selectors, the root first. */

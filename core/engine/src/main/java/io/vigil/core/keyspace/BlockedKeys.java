@@ -1,13 +1,14 @@
 package io.vigil.core.keyspace;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
+import java.util.Set;
 
 /**
  * Keys that somebody waits for, and those of them that have come to be since the last look. Who
@@ -15,7 +16,7 @@ import java.util.SequencedSet;
  */
 public final class BlockedKeys {
   private final Map<Key, List<Waiter>> waiters = new LinkedHashMap<>();
-  private final SequencedSet<Key> ready = new LinkedHashSet<>();
+  private final Set<Key> ready = new LinkedHashSet<>();
 
   /** When a key is signalled by the clock. */
   private final Map<Key, Long> dueMs = new LinkedHashMap<>();
@@ -73,7 +74,7 @@ public final class BlockedKeys {
   public void add(Key key, Waiter waiter) {
     List<Waiter> row = waiters.computeIfAbsent(key, absent -> new ArrayList<>());
     // A command adds all its keys at once, so a repeated key finds it last.
-    if (row.isEmpty() || row.getLast() != waiter) {
+    if (row.isEmpty() || Sequences.last(row) != waiter) {
       row.add(waiter);
       waitingForMore += waiter.need() == Need.MORE ? 1 : 0;
     }
@@ -152,6 +153,6 @@ public final class BlockedKeys {
 
   /** Takes the key that was signalled first. */
   public Key nextReady() {
-    return ready.removeFirst();
+    return Sequences.removeFirst(ready);
   }
 }

@@ -213,7 +213,7 @@ public final class SlotKeys {
     if (record != 0) {
       return database.key(record);
     }
-    return count(slot) == 0 ? null : list(slot, 1).getFirst();
+    return count(slot) == 0 ? null : list(slot, 1).get(0);
   }
 
   /**

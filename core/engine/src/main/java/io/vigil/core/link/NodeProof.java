@@ -126,7 +126,7 @@ public final class NodeProof {
     for (int i = 0; i < Math.min(peerKeys.size(), noticeMacs.size()); i++) {
       String key = peerKeys.get(i);
       if (secrets.trusted.contains(key)
-          && ProofKeys.matches(crypto.sign(secrets.own.getFirst(), key, text), noticeMacs.get(i))) {
+          && ProofKeys.matches(crypto.sign(secrets.own.get(0), key, text), noticeMacs.get(i))) {
         return noticeEpoch;
       }
     }

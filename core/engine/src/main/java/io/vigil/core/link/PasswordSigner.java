@@ -1,6 +1,7 @@
 package io.vigil.core.link;
 
 import io.vigil.core.base.Latin1;
+import io.vigil.core.base.Sequences;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -50,7 +51,7 @@ public final class PasswordSigner {
       key = new SecretKeySpec(factory.generateSecret(spec).getEncoded(), MAC);
       keys.put(password, key);
       if (keys.size() > MOST_KEYS) {
-        keys.pollFirstEntry();
+        Sequences.removeFirst(keys.entrySet());
       }
     }
     return key;

@@ -1,6 +1,7 @@
 package io.vigil.core.link;
 
 import io.vigil.core.base.Latin1;
+import io.vigil.core.base.Sequences;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -31,7 +32,7 @@ public final class ProofKeys {
       if (!pairs.containsKey(pair)) {
         pairs.put(pair, MessageDigest.getInstance("SHA-256").digest(own.agree(other)));
         if (pairs.size() > MOST_PAIRS) {
-          pairs.pollFirstEntry();
+          Sequences.removeFirst(pairs.entrySet());
         }
       }
       Mac mac = Mac.getInstance(MAC);

@@ -170,7 +170,7 @@ public final class RespLink extends Link {
           case Reply.PushReply push -> push.elements();
           default -> List.of();
         };
-    boolean isMessage = elements.size() == 3 && "message".equals(text(elements.getFirst()));
+    boolean isMessage = elements.size() == 3 && "message".equals(text(elements.get(0)));
     return isMessage ? elements : null;
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.memory;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
@@ -91,7 +92,7 @@ public final class MemoryAccount {
    */
   public void leaveRoom(long bytes, long keptBytes) {
     stateRoomBytes = bytes;
-    withheldBytes = Math.clamp(Math.max(0, limitBytes - headroomBytes) - keptBytes, 0, bytes);
+    withheldBytes = Arithmetic.clamp(Math.max(0, limitBytes - headroomBytes) - keptBytes, 0, bytes);
   }
 
   /** The part of {@link #writeLimitBytes} that only a primary's stream may use. */
@@ -126,12 +127,12 @@ public final class MemoryAccount {
    * order. It comes out of the reserve for buffers, which are idle meanwhile.
    */
   public long overdraftBytes() {
-    return Math.clamp(limitBytes / 32, Pages.PAGE_BYTES, 32L << 20);
+    return Arithmetic.clamp(limitBytes / 32, Pages.PAGE_BYTES, 32L << 20);
   }
 
   /** The buffer that a load may use for one element, however full the pages are. */
   public long readBufferBytes() {
-    return Math.clamp(limitBytes / 32, LEAST_READ_BUFFER_BYTES, 32L << 20);
+    return Arithmetic.clamp(limitBytes / 32, LEAST_READ_BUFFER_BYTES, 32L << 20);
   }
 
   /** Bytes below the limit that loading an element of this length needs besides the element. */

@@ -1,5 +1,7 @@
 package io.vigil.core.memory;
 
+import io.vigil.core.base.Arithmetic;
+
 /** Counts blocks by size class, to tell how many slabs one allocator would need for them. */
 public final class SlabCensus {
   private final long[] blocks = new long[SizeClasses.COUNT];
@@ -24,7 +26,7 @@ public final class SlabCensus {
   public long pageBytes() {
     long slabs = 0;
     for (int sizeClass = 0; sizeClass < blocks.length; sizeClass++) {
-      slabs += Math.ceilDiv(blocks[sizeClass], SizeClasses.blocksPerSlab(sizeClass));
+      slabs += Arithmetic.ceilDiv(blocks[sizeClass], SizeClasses.blocksPerSlab(sizeClass));
     }
     return slabs * (Pages.PAGE_BYTES / SlabPool.SLABS_PER_PAGE);
   }

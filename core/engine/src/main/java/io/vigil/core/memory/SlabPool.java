@@ -1,5 +1,6 @@
 package io.vigil.core.memory;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -65,7 +66,7 @@ public final class SlabPool {
     // An eighth for the waste of classes and slabs, and a slab begun for each of a record, a chunk,
     // an index and two segments.
     long missing = bytes / SizeClasses.SLAB_BYTES * 9 / 8 + 6 - freeSlabCount;
-    return missing <= 0 ? 0 : Math.ceilDiv(missing, SLABS_PER_PAGE) * Pages.PAGE_BYTES;
+    return missing <= 0 ? 0 : Arithmetic.ceilDiv(missing, SLABS_PER_PAGE) * Pages.PAGE_BYTES;
   }
 
   /** A free slab, from a new page if there is none. */

@@ -1,5 +1,6 @@
 package io.vigil.core.propagation;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.OutputBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -309,7 +310,8 @@ public final class ReplicationStream {
   public int blockBytes() {
     return backlogBytes >= LARGE_BLOCKS_FROM_BYTES
         ? LARGE_BLOCK_BYTES
-        : Math.clamp(backlogBytes / BLOCKS_PER_BACKLOG, SMALLEST_BLOCK_BYTES, USUAL_BLOCK_BYTES);
+        : Arithmetic.clamp(
+            backlogBytes / BLOCKS_PER_BACKLOG, SMALLEST_BLOCK_BYTES, USUAL_BLOCK_BYTES);
   }
 
   private void recycle(Block block) {
@@ -396,7 +398,7 @@ public final class ReplicationStream {
    */
   public boolean spilled(Run run, String file) {
     Block from = afterFiles();
-    if (from == null || from.bytes != run.pieces.getFirst()) {
+    if (from == null || from.bytes != run.pieces.get(0)) {
       return false;
     }
     Block whole = new Block(file, run.length, from.firstOffset);

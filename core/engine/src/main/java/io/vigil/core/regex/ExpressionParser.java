@@ -1,5 +1,6 @@
 package io.vigil.core.regex;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.regex.Expression.Place;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ public final class ExpressionParser {
         ends.add(program.fork());
         program.either(fork, fork + 1, program.position());
       }
-      parts.getLast().write(program);
+      Sequences.last(parts).write(program);
       ends.forEach(end -> program.either(end, program.position(), program.position()));
     }
   }
@@ -153,7 +154,7 @@ public final class ExpressionParser {
     do {
       choices.add(sequence());
     } while (skip('|'));
-    return choices.size() == 1 ? choices.getFirst() : new Choice(choices);
+    return choices.size() == 1 ? choices.get(0) : new Choice(choices);
   }
 
   private Part sequence() {

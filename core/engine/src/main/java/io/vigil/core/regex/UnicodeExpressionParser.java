@@ -134,7 +134,7 @@ public final class UnicodeExpressionParser {
       }
       choices.add(new Sequence(parts));
     } while (skip('|'));
-    return choices.size() == 1 ? choices.getFirst() : new Choice(choices);
+    return choices.size() == 1 ? choices.get(0) : new Choice(choices);
   }
 
   private Part repeated(Part part, int nesting) throws Invalid {

@@ -1,6 +1,7 @@
 package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.script.DebugSession.State;
 import io.vigil.lua.LuaClosure;
@@ -85,7 +86,7 @@ final class DebugCommands {
     }
     byte[] digits = text.substring(0, end).getBytes(StandardCharsets.ISO_8859_1);
     long number = Numbers.parseLong(digits, 0, digits.length, 0);
-    return (int) Math.clamp(number, Integer.MIN_VALUE + 1L, Integer.MAX_VALUE);
+    return (int) Arithmetic.clamp(number, Integer.MIN_VALUE + 1L, Integer.MAX_VALUE);
   }
 
   private void breakpoints(Arguments words) {
@@ -122,7 +123,7 @@ final class DebugCommands {
       printOne(words.text(1));
       return;
     }
-    List<StackLevel.Variable> variables = run.stack().getFirst().variables();
+    List<StackLevel.Variable> variables = run.stack().get(0).variables();
     for (StackLevel.Variable variable : variables) {
       console.addCut("<value> " + variable.name() + " = " + text(variable.value()));
     }

@@ -2,6 +2,7 @@ package io.vigil.core.script;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.base.Sha1;
 import java.util.Arrays;
 import java.util.Collection;
@@ -140,7 +141,7 @@ final class ScriptCache {
   }
 
   private void evictOldest() {
-    forget(passing.pollFirstEntry().getValue());
+    forget(Sequences.removeFirst(passing.entrySet()).getValue());
     evictions++;
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Timers;
@@ -158,7 +159,7 @@ public final class Backpressure {
   /** Call between bursts, after buffers have grown or shrunk. */
   public void update() {
     long slack = budget.slackBytes();
-    int bytes = Math.clamp(slack / READS_PER_SLACK, MIN_READ_BYTES, MAX_READ_BYTES);
+    int bytes = Arithmetic.clamp(slack / READS_PER_SLACK, MIN_READ_BYTES, MAX_READ_BYTES);
     if (bytes != readBytes) {
       readBytes = bytes;
     }

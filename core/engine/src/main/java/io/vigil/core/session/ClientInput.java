@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.resp.ProtocolError;
@@ -160,7 +161,8 @@ public final class ClientInput {
     long enough =
         pressure
             ? THROTTLE_BYTES
-            : output.pendingBytes() + Math.clamp(slack / 16, THROTTLE_BYTES, BURST_OUTPUT_BYTES);
+            : output.pendingBytes()
+                + Arithmetic.clamp(slack / 16, THROTTLE_BYTES, BURST_OUTPUT_BYTES);
     while (!session.isBlocked() && !session.isClosing() && !session.isClosingAfterReply()) {
       if (commands >= (dialog == null ? BURST_COMMANDS : DIALOG_BURST_COMMANDS)
           || output.pendingBytes() >= enough

@@ -1,5 +1,6 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
@@ -244,6 +245,6 @@ public final class ClientMemory {
   private static int sizeClass(Session session) {
     Share share = session;
     int bits = Long.SIZE - Long.numberOfLeadingZeros(share.bytes + share.awaitedBytes);
-    return Math.clamp(bits, LEAST_BITS, MOST_BITS);
+    return Arithmetic.clamp(bits, LEAST_BITS, MOST_BITS);
   }
 }

@@ -1,5 +1,6 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
 
@@ -18,7 +19,7 @@ public final class ClientSettings {
     long forGroup =
         settings.vigilGroup.isSet() ? ConnectionReserve.Share.total() + DIALED_LINKS : 0;
     return Host.FILES_BESIDE_CLIENTS
-        + Math.clamp((limit - Host.FILES_BESIDE_CLIENTS) / 2, 0, forGroup);
+        + Arithmetic.clamp((limit - Host.FILES_BESIDE_CLIENTS) / 2, 0, forGroup);
   }
 
   /** Why {@code maxclients} cannot be what it has just been set to; null if it can. */

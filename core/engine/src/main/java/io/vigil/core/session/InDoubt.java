@@ -1,5 +1,6 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Log;
@@ -48,7 +49,7 @@ public final class InDoubt {
     boolean answered =
         !output.isOverflown()
             && output.sendableBytes()
-                <= Math.clamp(sessions.budget().slackBytes(), 0, MAX_UNREAD_BYTES)
+                <= Arithmetic.clamp(sessions.budget().slackBytes(), 0, MAX_UNREAD_BYTES)
             && (forwarded ? attachment.refuseUnanswered(reason) : replaceHeld(session, reason))
             && !output.isOverflown();
     if (answered) {

@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class SubscriptionLog {
     for (SubscriptionLog each = latest; each != null && each != base; each = each.previous) {
       changes.add(each);
     }
-    return changes.reversed();
+    return Sequences.reversed(changes);
   }
 
   /** The subscriptions that only one of the two has. Null stands for none. */

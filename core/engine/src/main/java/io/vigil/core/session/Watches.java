@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,7 +51,7 @@ public final class Watches {
 
   /** Bytes of memory that what a client watches takes: asked for after every command. */
   static long memoryBytes(List<Watched> watched) {
-    return watched.isEmpty() ? 0 : watched.getLast().bytesSoFar;
+    return watched.isEmpty() ? 0 : Sequences.last(watched).bytesSoFar;
   }
 
   private Map<ByteString, Map<ClientState, Watched>> of(int database) {

@@ -1,5 +1,7 @@
 package io.vigil.core.vector;
 
+import io.vigil.core.base.Arithmetic;
+import io.vigil.core.base.HalfFloat;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -28,7 +30,9 @@ public enum Encoding {
   }
 
   public int componentBytes(int dimension) {
-    return this == BINARY ? Math.ceilDiv(dimension, Long.SIZE) * Long.BYTES : dimension * width;
+    return this == BINARY
+        ? Arithmetic.ceilDiv(dimension, Long.SIZE) * Long.BYTES
+        : dimension * width;
   }
 
   public int bytes(int dimension) {
@@ -47,7 +51,7 @@ public enum Encoding {
     switch (this) {
       case FLOAT32 -> out.putFloat(at, (float) value);
       case FLOAT64 -> out.putDouble(at, value);
-      case FLOAT16 -> out.putShort(at, Float.floatToFloat16((float) value));
+      case FLOAT16 -> out.putShort(at, HalfFloat.of((float) value));
       case BFLOAT16 -> {
         int bits = Float.floatToRawIntBits((float) value);
         out.putShort(at, (short) ((bits + 0x7fff + (bits >> 16 & 1)) >> 16)); // Ties go to even.

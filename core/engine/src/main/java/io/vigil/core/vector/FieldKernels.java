@@ -1,5 +1,6 @@
 package io.vigil.core.vector;
 
+import io.vigil.core.base.HalfFloat;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -40,7 +41,7 @@ final class FieldKernels {
       return (double) DOUBLE.get(bytes, at);
     }
     short half = (short) SHORT.get(bytes, at);
-    return type == Encoding.FLOAT16 ? Float.float16ToFloat(half) : Float.intBitsToFloat(half << 16);
+    return type == Encoding.FLOAT16 ? HalfFloat.toFloat(half) : Float.intBitsToFloat(half << 16);
   }
 
   /** 32,768 squares of 255 still fit. */

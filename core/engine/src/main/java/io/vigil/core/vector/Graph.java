@@ -1,5 +1,6 @@
 package io.vigil.core.vector;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.env.Kernels;
 import io.vigil.core.memory.Allocator;
@@ -49,7 +50,7 @@ public final class Graph {
     this(
         allocator,
         new Vectors(allocator, kernels, dimension, metric, type),
-        new Layers(allocator, m == 0 ? 0 : Math.clamp(m, 2, MAX_M)),
+        new Layers(allocator, m == 0 ? 0 : Arithmetic.clamp(m, 2, MAX_M)),
         efConstruction);
   }
 
@@ -60,7 +61,7 @@ public final class Graph {
     this(
         allocator,
         new Vectors(allocator, kernels, dimension, Metric.COSINE, encoding),
-        new Layers(allocator, Math.clamp(m, 2, MAX_M)),
+        new Layers(allocator, Arithmetic.clamp(m, 2, MAX_M)),
         0);
   }
 
@@ -277,7 +278,7 @@ public final class Graph {
 
     /** Only after {@link Graph#freezeWithVectors}. Earlier nodes cannot be read afterwards. */
     public void releaseBefore(int node) {
-      layers.rows().getFirst().releaseBefore(node);
+      layers.rows().get(0).releaseBefore(node);
       vectors.rows().forEach(rows -> rows.releaseBefore(node));
     }
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.vector;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.Arrays;
 
 /**
@@ -160,7 +161,7 @@ final class Linker {
     int count = orphans.length;
     int[] groups = new int[count];
     Arrays.setAll(groups, i -> i);
-    int window = Math.clamp(work / 2 / count, 1, count);
+    int window = Arithmetic.clamp(work / 2 / count, 1, count);
     LongHeap pairs = new LongHeap(count * window / 2);
     for (int i = 0; i < count; i++) {
       for (int j = i + 1; j < count && j <= i + window; j++, work--) {

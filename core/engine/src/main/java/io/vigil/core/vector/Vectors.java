@@ -1,5 +1,6 @@
 package io.vigil.core.vector;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.env.Kernels;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.Pages;
@@ -46,7 +47,7 @@ final class Vectors {
     this.metric = metric;
     this.encoding = encoding;
     this.componentBytes = encoding.componentBytes(dimension);
-    this.segments = new Rows[Math.ceilDiv(componentBytes, SEGMENT_BYTES)];
+    this.segments = new Rows[Arithmetic.ceilDiv(componentBytes, SEGMENT_BYTES)];
     Arrays.setAll(segments, i -> new Rows(allocator, rowBytes(i)));
   }
 

@@ -1,8 +1,9 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.Set;
 
 /**
  * The latest scripts that EVAL has cached on a primary. A client whose connection stays open
@@ -14,7 +15,7 @@ final class EvalScripts {
   private static final int MAX_BYTES = 1 << 20;
   private static final int MAX_SCRIPTS = 500;
 
-  private final SequencedSet<ByteString> sources = new LinkedHashSet<>();
+  private final Set<ByteString> sources = new LinkedHashSet<>();
   private long bytes;
 
   /** Oldest first. */
@@ -28,9 +29,9 @@ final class EvalScripts {
 
   void add(ByteString source) {
     bytes += sources.contains(source) ? 0 : source.length();
-    sources.addLast(source);
+    Sequences.addLast(sources, source);
     while (bytes > MAX_BYTES || sources.size() > MAX_SCRIPTS) {
-      bytes -= sources.removeFirst().length();
+      bytes -= Sequences.removeFirst(sources).length();
     }
   }
 

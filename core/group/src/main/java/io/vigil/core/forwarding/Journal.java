@@ -1,6 +1,7 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
@@ -526,7 +527,7 @@ final class Journal implements Bypass {
       return null;
     }
     dropMessagesBefore(kept);
-    long messagesFrom = Math.clamp(survivingOffset, frozenCommitted, frozenOffset);
+    long messagesFrom = Arithmetic.clamp(survivingOffset, frozenCommitted, frozenOffset);
     if (!messages.isEmpty()) {
       messagesFrom = Math.min(messagesFrom, messages.needs(0));
     }

@@ -1,7 +1,9 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.base.SharedBytes;
 import io.vigil.core.config.OutputLimits;
 import io.vigil.core.pubsub.Outlet;
@@ -216,7 +218,7 @@ final class MessageFeed implements Outlet {
     }
     int left = name.length + message.length() - sentBytes;
     int length = Math.min(left, Frame.CHUNK_BYTES);
-    int ofName = Math.clamp((long) name.length - sentBytes, 0, length);
+    int ofName = Arithmetic.clamp((long) name.length - sentBytes, 0, length);
     link.send(Frame.MESSAGE, length);
     link.output().write(name, sentBytes, ofName);
     if (length > ofName) {
@@ -286,8 +288,10 @@ final class MessageFeed implements Outlet {
     List<ByteString> names = new ArrayList<>(bytes.keySet());
     names.sort(Comparator.comparing(bytes::get));
     Set<ByteString> busiest = new LinkedHashSet<>();
-    for (long left = queuedBytes; left > queuedBytes / 2; left -= bytes.get(names.removeLast())) {
-      busiest.add(names.getLast());
+    for (long left = queuedBytes;
+        left > queuedBytes / 2;
+        left -= bytes.get(Sequences.removeLast(names))) {
+      busiest.add(Sequences.last(names));
     }
     return busiest;
   }

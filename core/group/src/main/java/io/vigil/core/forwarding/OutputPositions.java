@@ -1,5 +1,6 @@
 package io.vigil.core.forwarding;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.relay.Frame;
@@ -59,7 +60,7 @@ final class OutputPositions {
   /** The relay has the output up to {@code position}, and takes more up to {@code newLimit}. */
   void acknowledge(long position, long newLimit) {
     Invariant.check(acknowledged <= sent(), "sent output has been taken back");
-    acknowledged = Math.clamp(position, acknowledged, sent());
+    acknowledged = Arithmetic.clamp(position, acknowledged, sent());
     limit = newLimit;
   }
 
@@ -69,7 +70,9 @@ final class OutputPositions {
     return (int)
         Math.min(
             checkpoint - sent(),
-            ignoresLimit ? Frame.CHUNK_BYTES : Math.clamp(limit - sent(), 0, Frame.CHUNK_BYTES));
+            ignoresLimit
+                ? Frame.CHUNK_BYTES
+                : Arithmetic.clamp(limit - sent(), 0, Frame.CHUNK_BYTES));
   }
 
   /** True if no checkpoint has {@link #end} yet. */

@@ -2,6 +2,7 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.EpochEnd;
@@ -74,7 +75,7 @@ final class OwnClients {
       }
     }
     while (listed.size() > kept) {
-      listed.removeLast();
+      Sequences.removeLast(listed);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
@@ -695,7 +696,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
         outputAt.mayRecord(end) && mayKeep(length)
             ? outputAt.unrecordedFrom()
             : Math.max(outputAt.unrecordedFrom(), end - Frame.ACKNOWLEDGED_BYTES);
-    int skipped = Math.clamp(keptFrom - outputAt.sent(), 0, length);
+    int skipped = Arithmetic.clamp(keptFrom - outputAt.sent(), 0, length);
     unacknowledged.dropTo(Math.min(end, Math.max(keptFrom, unacknowledged.start())));
     if (skipped < length) {
       unacknowledged.append(output, skipped, length - skipped);

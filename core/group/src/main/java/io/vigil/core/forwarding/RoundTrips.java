@@ -2,6 +2,7 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.group.Member;
 import io.vigil.core.group.status.Workload;
 import io.vigil.core.relay.Channel;
@@ -126,8 +127,8 @@ public final class RoundTrips implements CommandRunner {
         workload.answered(
             (node.env.clock().monotonicNanos() - trip.startNanos) / 1000, trip.weight);
       }
-      pending.set(i, pending.getLast());
-      pending.removeLast();
+      pending.set(i, Sequences.last(pending));
+      Sequences.removeLast(pending);
     }
   }
 

@@ -65,7 +65,7 @@ final class FormerAddresses {
     if (running.isEmpty()) {
       return null;
     }
-    Address member = running.getFirst();
+    Address member = running.get(0);
     return () ->
         "the data are in the memory of members that still run at their old addresses, such as "
             + member

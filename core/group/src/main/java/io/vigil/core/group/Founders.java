@@ -150,8 +150,8 @@ record Founders(
     }
     List<Founder> holders = all().filter(each -> each.data != null).sorted(FIRST).toList();
     for (Founder other : holders) {
-      if (!other.data.isRelatedTo(holders.getFirst().data.histories())) {
-        return Kind.UNRELATED_DATA.with(holders.getFirst().address, other.address);
+      if (!other.data.isRelatedTo(holders.get(0).data.histories())) {
+        return Kind.UNRELATED_DATA.with(holders.get(0).address, other.address);
       }
     }
     return Kind.READY.with();

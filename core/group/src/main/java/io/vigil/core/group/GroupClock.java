@@ -1,5 +1,6 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Clock;
@@ -49,7 +50,7 @@ public final class GroupClock implements Clock {
       return own;
     }
     long agreed = (originMs + local.skippedMs()) * 1000 + local.monotonicNanos() / 1000;
-    return Math.clamp(own, agreed - TOLERANCE_MICROS, agreed + TOLERANCE_MICROS);
+    return Arithmetic.clamp(own, agreed - TOLERANCE_MICROS, agreed + TOLERANCE_MICROS);
   }
 
   /** False until a majority of clocks has agreed, or a node that has seen that has replied. */
@@ -72,7 +73,7 @@ public final class GroupClock implements Clock {
 
   /** Continues the time that another node has established. */
   void adopt(Origin other) {
-    originMs = Math.clamp(started ? originMs : ownOrigin().minMs, other.minMs, other.maxMs);
+    originMs = Arithmetic.clamp(started ? originMs : ownOrigin().minMs, other.minMs, other.maxMs);
     started = true;
     established = true;
   }
@@ -90,7 +91,7 @@ public final class GroupClock implements Clock {
     if (clocks.size() >= majority) {
       long atLeastMs = mins[mins.length - majority];
       long atMostMs = maxes[majority - 1];
-      originMs = Math.clamp(originMs, atLeastMs, atMostMs);
+      originMs = Arithmetic.clamp(originMs, atLeastMs, atMostMs);
       established |= atMostMs - atLeastMs <= AGREEMENT_MS;
     }
   }

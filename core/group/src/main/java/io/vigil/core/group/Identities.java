@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Objection;
 import io.vigil.core.consensus.Status;
@@ -65,7 +66,7 @@ final class Identities {
             ? new Refused(group.nowMs(), certain)
             : new Refused(before.sinceMs, certain || before.logged));
     if (refused.size() > MAX_REFUSED) {
-      refused.pollFirstEntry();
+      Sequences.removeFirst(refused.entrySet());
     }
   }
 

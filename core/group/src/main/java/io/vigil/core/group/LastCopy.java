@@ -1,6 +1,7 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
@@ -133,13 +134,13 @@ public final class LastCopy {
             .filter(peer -> isOther(peer) && !peer.id().isEmpty())
             .sorted(Comparator.comparingLong(peer -> peer.contact().heardMs()))
             .toList();
-    if (left.isEmpty() || !roster.hasVanished(left.getLast())) {
+    if (left.isEmpty() || !roster.hasVanished(Sequences.last(left))) {
       return false;
     }
-    long lastMs = left.getLast().contact().heardMs();
+    long lastMs = Sequences.last(left).contact().heardMs();
     return beganMs - lastMs >= ROLLOUT_STEP_MS
         && (!callers.lastHolderMayRun()
-            || lastMs - left.getFirst().contact().heardMs() >= ROLLOUT_STEP_MS);
+            || lastMs - left.get(0).contact().heardMs() >= ROLLOUT_STEP_MS);
   }
 
   private boolean isUnsaved() {

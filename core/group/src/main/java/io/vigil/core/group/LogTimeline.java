@@ -1,5 +1,6 @@
 package io.vigil.core.group;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.consensus.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ final class LogTimeline {
   private final List<Sample> samples = new ArrayList<>();
 
   void add(LogPosition position, long atMs) {
-    if (!samples.isEmpty() && atMs - samples.getLast().atMs < MIN_GAP_MS) {
+    if (!samples.isEmpty() && atMs - Sequences.last(samples).atMs < MIN_GAP_MS) {
       return;
     }
     samples.add(new Sample(position, atMs));

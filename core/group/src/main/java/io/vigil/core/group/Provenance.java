@@ -219,7 +219,7 @@ final class Provenance {
         id ->
             known.containsKey(id)
                 ? known.get(id).toString()
-                : vacant.isEmpty() ? "" : vacant.removeFirst().toString());
+                : vacant.isEmpty() ? "" : vacant.remove(0).toString());
   }
 
   // ---- the file that keeps a copy out even if it restarts while its original is down

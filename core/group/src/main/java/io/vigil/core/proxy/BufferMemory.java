@@ -1,5 +1,6 @@
 package io.vigil.core.proxy;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Host;
 import io.vigil.core.session.MemoryDemand;
@@ -31,7 +32,7 @@ final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
   public void growFor(long bytes) {
     if (bytes > usualBytes / 2) {
       // Clients are slowed down before they have used a budget up, hence the factor.
-      limitBytes = Math.clamp(usualBytes + 2 * bytes, limitBytes, maxBytes);
+      limitBytes = Arithmetic.clamp(usualBytes + 2 * bytes, limitBytes, maxBytes);
       quietTicks = 0;
     }
   }

@@ -44,7 +44,7 @@ final class Audiences {
     SubscriptionLog base =
         before.has(ConnectionState.RESP3) == resp3 ? before.subscriptions() : null;
     List<SubscriptionLog> changes = SubscriptionLog.since(log, base);
-    if (base == null || (changes.isEmpty() ? log : changes.getFirst().previous()) != base) {
+    if (base == null || (changes.isEmpty() ? log : changes.get(0).previous()) != base) {
       remove(channel);
     }
     changes.forEach(change -> set(channel, change, resp3, change.isAdded()));

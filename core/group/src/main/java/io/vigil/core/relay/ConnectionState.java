@@ -185,7 +185,7 @@ public record ConnectionState(
     SubscriptionLog base = known == null ? null : known.subscriptions;
     List<SubscriptionLog> changes = SubscriptionLog.since(subscriptions, base);
     boolean extendsBase =
-        base != null && (changes.isEmpty() ? subscriptions : changes.getFirst().previous()) == base;
+        base != null && (changes.isEmpty() ? subscriptions : changes.get(0).previous()) == base;
     out.number(extendsBase ? 1 : 0);
     for (SubscriptionLog change : changes) {
       out.number(change.kind()).number(change.isAdded() ? 1 : 0).bytes(change.name().array());

@@ -2,6 +2,7 @@ package io.vigil.core.relay;
 
 import io.vigil.core.base.Ascii;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.base.SharedBytes;
 import io.vigil.core.relay.Audiences.Audience;
 import io.vigil.core.resp.ByteQueue;
@@ -76,13 +77,13 @@ final class Deliveries {
         appendLine(block.bytes, payload);
       }
       runBytes += block.bytes.size() - from;
-      Range last = ranges.isEmpty() || apart != null ? null : ranges.getLast();
+      Range last = ranges.isEmpty() || apart != null ? null : Sequences.last(ranges);
       if (last != null
           && last.audience == audience
           && last.payload == null
           && last.excluded == message.excluded()
           && last.replayedAt == message.replayedAt()) {
-        from = ranges.removeLast().from;
+        from = Sequences.removeLast(ranges).from;
       }
       ranges.add(
           new Range(

@@ -1,7 +1,9 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.base.SharedBytes;
 import io.vigil.core.config.OutputLimits;
 import io.vigil.core.relay.Audiences.Audience;
@@ -77,7 +79,7 @@ final class FeedReceiver {
     if (readBytes + length > totalBytes) {
       throw new Malformed("a message is longer than announced");
     }
-    int ofName = Math.clamp(name.length - readBytes, 0, length);
+    int ofName = Arithmetic.clamp(name.length - readBytes, 0, length);
     int from = in.skip(length);
     if (ofName > 0) {
       System.arraycopy(in.array(), from, name, (int) readBytes, ofName);
@@ -184,8 +186,8 @@ final class FeedReceiver {
     sorted.sort(Comparator.comparing(bytes::get));
     for (long left = chargedBytes;
         left > targetBytes && !sorted.isEmpty();
-        left -= bytes.get(sorted.removeLast())) {
-      relay.closeForLackOfMemory(sorted.getLast().members);
+        left -= bytes.get(Sequences.removeLast(sorted))) {
+      relay.closeForLackOfMemory(Sequences.last(sorted).members);
     }
     dropUnwantedMessages();
   }

@@ -3,6 +3,7 @@ package io.vigil.core.relay;
 import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
@@ -898,7 +899,7 @@ public final class Relay implements CommandRunner {
   /** What all channels may be sent at once has to fit in the memory budget. */
   private void updateWindow() {
     long share = budget().slackBytes() / (4L * Math.max(channels.size(), 16));
-    outputWindow = Math.clamp(share, MIN_OUTPUT_WINDOW, MAX_OUTPUT_WINDOW);
+    outputWindow = Arithmetic.clamp(share, MIN_OUTPUT_WINDOW, MAX_OUTPUT_WINDOW);
   }
 
   int outputWindow() {

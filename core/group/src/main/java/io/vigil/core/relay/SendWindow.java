@@ -1,5 +1,7 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.base.Arithmetic;
+
 /**
  * Bounds the input that the primary may have to buffer for all channels of a link. Each channel may
  * always send a little, so clients that wait on the primary cannot block the others.
@@ -24,7 +26,7 @@ final class SendWindow {
 
   /** The window of a channel that uses {@code ownBytes} now. */
   int bytesFor(long ownBytes) {
-    return Math.clamp(
+    return Arithmetic.clamp(
         allowedBytes - (usedBytes - ownBytes),
         Frame.MIN_INPUT_WINDOW_BYTES,
         Frame.INPUT_WINDOW_BYTES);

@@ -48,7 +48,7 @@ final class Broadcast extends Fanout {
   }
 
   private String anySuccess() {
-    if (replies.getFirst()[0] != ':') {
+    if (replies.get(0)[0] != ':') {
       return Replies.OK;
     }
     return replies.stream().anyMatch(each -> Replies.number(each, 0) > 0) ? ":1\r\n" : ":0\r\n";
@@ -57,7 +57,7 @@ final class Broadcast extends Fanout {
   private String least() {
     long first = Long.MAX_VALUE;
     long second = Long.MAX_VALUE;
-    boolean pair = replies.getFirst()[0] == '*';
+    boolean pair = replies.get(0)[0] == '*';
     for (byte[] reply : replies) {
       int at = pair ? Replies.nextLine(reply, 0) : 0;
       first = Math.min(first, Replies.number(reply, at));

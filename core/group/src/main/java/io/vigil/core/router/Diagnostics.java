@@ -2,6 +2,7 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.common.LogCommands;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.ReplyScanner;
@@ -81,7 +82,7 @@ final class Diagnostics extends Fanout {
     all.removeIf(each -> succeeded && Replies.isError(each));
     List<byte[]> results =
         all.stream().filter(each -> "*:+".indexOf(each[0]) >= 0).toList(); // Neither nil nor error.
-    byte[] first = (results.isEmpty() ? all : results).getFirst();
+    byte[] first = (results.isEmpty() ? all : results).get(0);
     if (first[0] == ':') {
       write(out, ":" + results.stream().mapToLong(each -> Replies.number(each, 0)).sum() + "\r\n");
     } else if (first[0] == '*' && request.command.spec().name().equals("get")) {
@@ -152,7 +153,9 @@ final class Diagnostics extends Fanout {
     List<Element> elements = new ArrayList<>();
     ReplyScanner scanner = new ReplyScanner();
     for (byte[] array : arrays) {
-      for (int at = Replies.nextLine(array, 0); at < array.length; at = elements.getLast().end) {
+      for (int at = Replies.nextLine(array, 0);
+          at < array.length;
+          at = Sequences.last(elements).end) {
         elements.add(new Element(array, at, scanner.scan(array, at, array.length)));
       }
     }

@@ -83,7 +83,7 @@ public final class Directory {
   }
 
   public KnownShard first() {
-    return shards.getFirst();
+    return shards.get(0);
   }
 
   /** Null if there is no such shard. */

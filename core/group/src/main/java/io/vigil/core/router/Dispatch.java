@@ -4,6 +4,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.spec.Routing.Kind;
@@ -340,7 +341,7 @@ final class Dispatch {
   }
 
   void noteWritten(Backend backend) {
-    if (written.isEmpty() || written.getLast() != backend) {
+    if (written.isEmpty() || Sequences.last(written) != backend) {
       written.removeIf(each -> each == backend || each.hasLeft);
       written.add(backend);
     }

@@ -417,7 +417,7 @@ public final class Router implements CommandRunner {
   // ---- the shards
 
   Backend first() {
-    return backends.getFirst();
+    return backends.get(0);
   }
 
   /** Null while nobody owns it. What is no slot belongs to the first group. */

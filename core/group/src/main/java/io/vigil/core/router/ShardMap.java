@@ -17,7 +17,7 @@ public record ShardMap(long version, int database, boolean spread, List<Shard> s
   private static final int HEAD_FIELDS = 3;
 
   public Shard first() {
-    return shards.getFirst();
+    return shards.get(0);
   }
 
   /** Null if there is no such shard. */

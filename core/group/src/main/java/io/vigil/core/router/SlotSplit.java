@@ -103,8 +103,7 @@ final class SlotSplit extends Fanout {
       List<byte[]> keys =
           replies.stream().filter(each -> each[0] == '$' && each[1] != '-').toList();
       long random = client.router.env.entropy().nextLong();
-      byte[] key =
-          keys.isEmpty() ? replies.getFirst() : keys.get(Math.floorMod(random, keys.size()));
+      byte[] key = keys.isEmpty() ? replies.get(0) : keys.get(Math.floorMod(random, keys.size()));
       out.append(key, 0, key.length);
     } else {
       long sum = replies.stream().mapToLong(each -> Replies.number(each, 0)).sum();

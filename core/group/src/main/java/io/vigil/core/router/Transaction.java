@@ -1,6 +1,7 @@
 package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
@@ -284,8 +285,9 @@ final class Transaction {
     } else if (failure != null) {
       failed |= isQueued(request);
     } else if (isQueued(request)) {
-      boolean adjacent = !queued.isEmpty() && queued.getLast().end == request.start;
-      Span before = adjacent ? queued.removeLast() : new Span(request.start, request.start, 0);
+      boolean adjacent = !queued.isEmpty() && Sequences.last(queued).end == request.start;
+      Span before =
+          adjacent ? Sequences.removeLast(queued) : new Span(request.start, request.start, 0);
       queued.add(new Span(before.start, request.start + request.length, before.commands + 1));
     }
   }

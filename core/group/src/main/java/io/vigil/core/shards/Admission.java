@@ -252,11 +252,11 @@ final class Admission {
         return "it is a new group at the addresses of the shard "
             + shard.name()
             + ". If that shard's data are gone, run SHARDS ACCEPT-LOSS "
-            + shard.nodes().getFirst().joined();
+            + shard.nodes().get(0).joined();
       }
       if (loss == Loss.GONE) {
         drop(shard);
-        noteLoss(shard.nodes().getFirst());
+        noteLoss(shard.nodes().get(0));
       }
     }
     requireCompleteMap();

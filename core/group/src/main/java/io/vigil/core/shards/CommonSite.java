@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.observe.InfoFields;
 import java.util.List;
@@ -68,7 +69,7 @@ record CommonSite(String name, long generations, long rollbacks) {
     List<String> active = shards.stream().map(each -> each.sites.active()).distinct().toList();
     long sum = shards.stream().mapToLong(ShardState::generation).sum();
     if (active.size() <= 1) {
-      CommonSite now = active.isEmpty() ? this : new CommonSite(active.getFirst(), sum, 0);
+      CommonSite now = active.isEmpty() ? this : new CommonSite(active.get(0), sum, 0);
       return now.equals(this) ? Leave.TOGETHER : new Store(now);
     }
     if (sum != generations || !active.contains(name)) {
@@ -78,7 +79,7 @@ record CommonSite(String name, long generations, long rollbacks) {
         shards.stream().filter(each -> !each.sites.active().equals(name)).toList();
     Invariant.check(moved.size() < shards.size(), "shards go back to a site that all have left");
     return moved.stream().allMatch(each -> each.sites.canSwitchTo().equals(name))
-        ? new RollBack(moved, FIRST_DELAY_MS << Math.clamp(rollbacks, 0, MOST_DOUBLINGS))
+        ? new RollBack(moved, FIRST_DELAY_MS << Arithmetic.clamp(rollbacks, 0, MOST_DOUBLINGS))
         : Leave.CANNOT_GO_BACK;
   }
 }

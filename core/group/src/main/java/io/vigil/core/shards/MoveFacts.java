@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.observe.InfoFields;
 import java.util.List;
 
@@ -21,7 +22,7 @@ record MoveFacts(long bytes, boolean observed, String sites, String activeSite) 
   static MoveFacts parse(String word, String text) {
     InfoFields fields = InfoFields.pairs(word.equals(WORD) ? text : "", ",");
     return new MoveFacts(
-        Math.clamp(fields.number("bytes"), 0, MOST_BYTES),
+        Arithmetic.clamp(fields.number("bytes"), 0, MOST_BYTES),
         fields.is("observed", "1"),
         fields.all().getOrDefault("sites", ""),
         fields.all().getOrDefault("active", ""));

@@ -2,6 +2,7 @@ package io.vigil.core.shards;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.migration.SlotMigration;
 import io.vigil.core.command.common.Invocation;
@@ -259,7 +260,7 @@ final class Orders {
     for (int at = 6; at < words.size() - 2; at += 2) {
       slots.or(slots(words.get(at) + "-" + words.get(at + 1)));
     }
-    MoveFacts facts = MoveFacts.parse(words.get(words.size() - 2), words.getLast());
+    MoveFacts facts = MoveFacts.parse(words.get(words.size() - 2), Sequences.last(words));
     ShardMap map = node.map();
     String source = words.get(2);
     if (!guard().mayTake(source, node.own.groupId(), slots)) {

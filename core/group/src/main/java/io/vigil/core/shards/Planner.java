@@ -1,5 +1,6 @@
 package io.vigil.core.shards;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.SlotRanges;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ final class Planner {
 
   /** The fuller a shard is, the less it may differ from another. */
   static double tolerance(double fill) {
-    return Math.clamp(1 - fill, LEAST_TOLERANCE, MOST_TOLERANCE);
+    return Arithmetic.clamp(1 - fill, LEAST_TOLERANCE, MOST_TOLERANCE);
   }
 
   long bytes(BitSet slots) {
@@ -129,7 +130,7 @@ final class Planner {
     alone.set(slot);
     List<Holder> roomy = targets.stream().filter(t -> sizes[slot] <= t.drainRoomBytes()).toList();
     Holder target =
-        sorted(roomy, each -> fill(each) + (double) sizes[slot] / each.capacityBytes).getFirst();
+        sorted(roomy, each -> fill(each) + (double) sizes[slot] / each.capacityBytes).get(0);
     return plan(source, target, alone);
   }
 

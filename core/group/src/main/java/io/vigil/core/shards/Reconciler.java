@@ -76,7 +76,7 @@ record Reconciler(Shards node, Coordinator coordinator) {
     }
     // One with data goes last, since it also gets what nobody claims.
     ShardReport next =
-        doubted.stream().min(Comparator.comparingInt(ShardReport::slots)).orElse(all.getFirst());
+        doubted.stream().min(Comparator.comparingInt(ShardReport::slots)).orElse(all.get(0));
     List<ShardReport> others = all.stream().filter(each -> !each.equals(next)).toList();
     SlotLedger ledger = next.ledger();
     if (doubted.isEmpty()) {
@@ -111,7 +111,7 @@ record Reconciler(Shards node, Coordinator coordinator) {
           next.name(), SlotRanges.text(free), SlotRanges.text(ledger.owned()));
     }
     if (!givenUp(next.report.stored(), ledger, free).isEmpty()) {
-      coordinator.admission.noteLoss(next.report.nodes().getFirst());
+      coordinator.admission.noteLoss(next.report.nodes().get(0));
     }
     next.order("GRANT", Long.toString(next.report.version()), free);
   }

@@ -28,7 +28,7 @@ public record ShardsLine(List<Address> listed, List<Address> group, List<Address
   /** A line for the first group alone may still begin with a node that has been replaced. */
   boolean namesOwnGroupFirst() {
     long own = listed.stream().filter(this::isOwn).count();
-    return isOwn(listed.getFirst()) || (listed.size() <= group.size() && 2 * own > listed.size());
+    return isOwn(listed.get(0)) || (listed.size() <= group.size() && 2 * own > listed.size());
   }
 
   /** In the first group: the other shards' nodes. */

@@ -144,7 +144,7 @@ final class Succession {
   }
 
   private String describe(Snapshot seen) {
-    String remedy = "SHARDS ACCEPT-LOSS " + node.nodes().getFirst().joined();
+    String remedy = "SHARDS ACCEPT-LOSS " + node.nodes().get(0).joined();
     return switch (seen.verdict()) {
       case FREE -> "";
       case AWAITS_LISTED_NODES ->
@@ -199,7 +199,7 @@ final class Succession {
     Verdict verdict = seen.verdict();
     Invariant.check(verdict != Verdict.FREE, "a first group ignores an earlier one's shard");
     if (verdict == Verdict.TAKES_OVER) {
-      node.coordinator.admission.acceptLoss(node.nodes().getFirst());
+      node.coordinator.admission.acceptLoss(node.nodes().get(0));
     }
     return verdict == Verdict.AWAITS_OPERATOR ? "it waits for " + describe(seen) : null;
   }

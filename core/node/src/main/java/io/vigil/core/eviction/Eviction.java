@@ -1,5 +1,6 @@
 package io.vigil.core.eviction;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.command.common.Services;
@@ -209,7 +210,7 @@ public final class Eviction {
   private State run() {
     long excess = excessBytes();
     long most = Math.max(excess, softExcessBytes());
-    toleratedBytes = Math.clamp(most, 0, toleratedBytes);
+    toleratedBytes = Arithmetic.clamp(most, 0, toleratedBytes);
     State state = most <= toleratedBytes ? State.KEPT : free(most - toleratedBytes);
     // Without evictable keys the data may still fill their pages.
     state = excess <= toleratedBytes ? State.KEPT : state;
@@ -396,7 +397,7 @@ public final class Eviction {
    */
   private long messageBytes() {
     boolean recent = toldBytes > 0 && clock.monotonicNanos() - toldNanos < MESSAGES_LEAVE_NANOS;
-    return recent ? Math.clamp(memory.clientBytes() - otherClientBytes, 0, toldBytes) : 0;
+    return recent ? Arithmetic.clamp(memory.clientBytes() - otherClientBytes, 0, toldBytes) : 0;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.vigil.core.eviction;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.env.Log;
@@ -110,7 +111,7 @@ public final class MemoryReclaim implements MemorySupply {
       return false;
     }
     long data = kept + demand.dataBytes();
-    long pages = Math.ceilDiv(data, Pages.PAGE_BYTES) * Pages.PAGE_BYTES;
+    long pages = Arithmetic.ceilDiv(data, Pages.PAGE_BYTES) * Pages.PAGE_BYTES;
     return (demand.dataBytes() == 0 || data <= budget.dataLimitBytes())
         && demand.bufferBytes() <= budget.capacityBeside(pages);
   }

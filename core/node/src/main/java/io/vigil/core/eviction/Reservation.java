@@ -1,5 +1,6 @@
 package io.vigil.core.eviction;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.cluster.local.ImportRoom;
 import io.vigil.core.session.Session;
@@ -54,7 +55,7 @@ final class Reservation implements ImportRoom {
   long unusedBytes() {
     long backlogGrowth = backlogRoomBytes - eviction.backlogRoomBytes();
     long lost = Math.max(0, limitBytes - eviction.importLimitBytes());
-    return Math.clamp(reservedBytes - importedBytes - backlogGrowth - lost, 0, reservedBytes);
+    return Arithmetic.clamp(reservedBytes - importedBytes - backlogGrowth - lost, 0, reservedBytes);
   }
 
   @Override

@@ -1,11 +1,12 @@
 package io.vigil.core.execution;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ExpiryMode;
 import io.vigil.core.keyspace.Keyspace;
 import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.Set;
 
 /**
  * Keys with a deadline that clients of a writable replica made. Its primary knows nothing of them,
@@ -15,7 +16,7 @@ public final class LocalDeadlines {
   private static final int KEYS_PER_RUN = 200;
 
   private final Keyspace keyspace;
-  private final SequencedSet<Place> places = new LinkedHashSet<>();
+  private final Set<Place> places = new LinkedHashSet<>();
 
   private boolean active;
 
@@ -60,7 +61,7 @@ public final class LocalDeadlines {
     ExpiryMode mode = keyspace.expiryMode();
     keyspace.setExpiryMode(ExpiryMode.DELETE);
     for (int i = Math.min(KEYS_PER_RUN, places.size()); i > 0; i--) {
-      Place place = places.removeFirst();
+      Place place = Sequences.removeFirst(places);
       Database keys = keyspace.database(place.database);
       byte[] key = place.key.array();
       long record = keys.peekStored(key, 0, key.length);

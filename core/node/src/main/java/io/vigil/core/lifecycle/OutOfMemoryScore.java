@@ -1,5 +1,6 @@
 package io.vigil.core.lifecycle;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
@@ -54,6 +55,6 @@ public final class OutOfMemoryScore {
     if (!settings.oomScoreAdj.is("absolute")) {
       value += base;
     }
-    return Math.clamp(value, -LIMIT, LIMIT);
+    return Arithmetic.clamp(value, -LIMIT, LIMIT);
   }
 }

@@ -1,5 +1,7 @@
 package io.vigil.core.service;
 
+import io.vigil.core.base.Arithmetic;
+
 /** Decides when the log mentions a certificate's expiry. A proxy has no other way to report it. */
 final class ExpiryWarning {
   private static final long DAY_MS = 86_400_000;
@@ -11,7 +13,7 @@ final class ExpiryWarning {
 
   /** The warning if one is due, which is once a day; otherwise null. */
   String next(long leftMs) {
-    long days = Math.ceilDiv(leftMs, DAY_MS);
+    long days = Arithmetic.ceilDiv(leftMs, DAY_MS);
     boolean due = days <= NOTICE_DAYS && days != lastDays;
     lastDays = days;
     if (!due) {

@@ -2,6 +2,7 @@ package io.vigil.core.service;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.info.StandaloneStatus;
 import io.vigil.core.link.Credentials;
@@ -66,7 +67,7 @@ final class ServerTelemetry implements Telemetry {
         .events()
         .forEach(
             (event, series) -> {
-              LatencyMonitor.Sample spike = series.samples().getLast();
+              LatencyMonitor.Sample spike = Sequences.last(series.samples());
               out.gauge(
                   "redis_latency_spike_last",
                   "Unix time of the latest latency spike.",
@@ -147,7 +148,7 @@ final class ServerTelemetry implements Telemetry {
     List<JsonObject> sentinels = new ArrayList<>();
     node.sessions().forEach(session -> StandaloneStatus.addSentinel(session, sentinels));
     return new LocalView(
-        new Peers(members.getFirst(), logins, secrets),
+        new Peers(members.get(0), logins, secrets),
         "",
         text,
         status.nodesText(),

@@ -82,7 +82,7 @@ final class Ballot {
   /** A winner that did not need this vote must not wait for it to hear from this node. */
   void step() {
     while (!replies.isEmpty() && !isSavingFor(votedFor)) {
-      replies.removeFirst().run();
+      replies.remove(0).run();
     }
   }
 

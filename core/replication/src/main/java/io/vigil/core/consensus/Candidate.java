@@ -544,7 +544,7 @@ final class Candidate implements State {
   /** The rival may have withdrawn before it replied, but it is among the voters that refuse. */
   private void rankUnseenRival(List<String> refusing) {
     if (rivalsAhead.isEmpty() && refusing.stream().allMatch(id -> id.compareTo(node.id()) < 0)) {
-      rivalsAhead.add(refusing.getFirst());
+      rivalsAhead.add(refusing.get(0));
     }
   }
 }

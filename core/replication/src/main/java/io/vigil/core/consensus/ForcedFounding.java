@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.persist.store.MarkerFile;
 import io.vigil.core.persist.store.Sidecar;
 import java.util.List;
@@ -36,11 +37,11 @@ final class ForcedFounding {
       String text = file().read();
       groups = List.of((text == null ? "" : text).split(" ", -1));
     }
-    return groups.getFirst().equals(view.group());
+    return groups.get(0).equals(view.group());
   }
 
   boolean hasRestoredFileOf(String group) {
-    return isRecent() && groups.getLast().equals(group);
+    return isRecent() && Sequences.last(groups).equals(group);
   }
 
   private MarkerFile file() {

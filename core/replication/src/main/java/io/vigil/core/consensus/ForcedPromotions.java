@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Generations;
 import io.vigil.core.base.PlantedBug;
 
@@ -43,7 +44,7 @@ record ForcedPromotions(Consensus node) {
     long next =
         Math.max(
             Generations.of(node.highestKnownEpoch()) + 1,
-            Math.clamp(seconds, Generations.FIRST, MAX_SECONDS));
+            Arithmetic.clamp(seconds, Generations.FIRST, MAX_SECONDS));
     if (node.view().sites().exist() && !siteOf(next).equals(node.manager.site())) {
       next++;
     }

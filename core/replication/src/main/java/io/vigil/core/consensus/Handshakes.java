@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.replication.Standby;
 import io.vigil.core.spec.Identity;
 import java.util.Collection;
@@ -71,7 +72,7 @@ public final class Handshakes {
     } else if (replica.isRelatedTo(own)) {
       refused.add(link.address());
       if (refused.size() > MAX_REFUSED) {
-        refused.removeFirst();
+        Sequences.removeFirst(refused);
       }
       if (node.confirmation.isNeededFor(user)) {
         node.confirmation.ofRefused(replica);

@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.ArrayDeque;
 
 /**
@@ -32,7 +33,7 @@ final class OwnStalls {
   long leftMs(long timeoutMs, long sinceMs, long nowMs) {
     long countedMs = timeoutMs / STALLS_PER_TIMEOUT;
     long excusedMs =
-        Math.max(0, nowMs - Math.clamp(ranMs, Math.min(sinceMs, nowMs), nowMs) - countedMs);
+        Math.max(0, nowMs - Arithmetic.clamp(ranMs, Math.min(sinceMs, nowMs), nowMs) - countedMs);
     for (Stall stall : stalls) {
       excusedMs += Math.max(0, stall.endMs - Math.max(stall.startMs, sinceMs) - countedMs);
     }

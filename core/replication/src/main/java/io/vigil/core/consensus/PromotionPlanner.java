@@ -29,7 +29,7 @@ record PromotionPlanner(
       return Obstacle.NOT_NEEDED;
     }
     List<String> present = participants();
-    if (apart || !present.contains(all.getFirst().id())) {
+    if (apart || !present.contains(all.get(0).id())) {
       return Obstacle.NOT_A_MEMBER;
     }
     if (!promoted().hasMajority(present::contains)

@@ -1,5 +1,7 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Arithmetic;
+
 /**
  * The time for which a primary may serve reads without asking its voters.
  *
@@ -37,11 +39,13 @@ final class ReadLease {
 
   /** The length for this round trip to a majority. A small decrease keeps {@code currentMs}. */
   static long fit(long currentMs, long roundTripMs) {
-    return Math.clamp(currentMs, lengthFor(roundTripMs), lengthFor(roundTripMs + roundTripMs / 4));
+    return Arithmetic.clamp(
+        currentMs, lengthFor(roundTripMs), lengthFor(roundTripMs + roundTripMs / 4));
   }
 
   private static long lengthFor(long roundTripMs) {
-    return Math.clamp(Math.ceilDiv(ROUND_TRIPS * roundTripMs, STEP_MS) * STEP_MS, MIN_MS, MAX_MS);
+    return Arithmetic.clamp(
+        Arithmetic.ceilDiv(ROUND_TRIPS * roundTripMs, STEP_MS) * STEP_MS, MIN_MS, MAX_MS);
   }
 
   /** How long a new primary waits for a lease with {@code leftMs} to run on a voter's clock. */

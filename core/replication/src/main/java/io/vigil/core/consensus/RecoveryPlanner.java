@@ -3,6 +3,7 @@ package io.vigil.core.consensus;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.RecoveryVerdict.Kind;
 import io.vigil.core.consensus.RecoveryVerdict.None;
@@ -119,7 +120,7 @@ record RecoveryPlanner(
   }
 
   private Status own() {
-    return all.getLast();
+    return Sequences.last(all);
   }
 
   private boolean any(Predicate<Status> which) {

@@ -1,6 +1,7 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.env.Clock;
 import io.vigil.core.spec.Refusal;
@@ -50,7 +51,7 @@ public final class SentinelHints implements Manager {
     hints.values().removeIf(old -> hint.atMs() - old.atMs() > KEPT_MS);
     hints.put(sentinel, hint);
     if (hints.size() > MAX_SENTINELS) {
-      hints.pollFirstEntry();
+      Sequences.removeFirst(hints.entrySet());
     }
   }
 
@@ -103,7 +104,7 @@ public final class SentinelHints implements Manager {
 
   @Override
   public Address ownAddress() {
-    return hints.isEmpty() ? announced.get() : hints.firstEntry().getValue().self();
+    return hints.isEmpty() ? announced.get() : Sequences.first(hints.entrySet()).getValue().self();
   }
 
   @Override

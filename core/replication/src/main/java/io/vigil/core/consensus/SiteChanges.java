@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Sequences;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,9 +52,9 @@ record SiteChanges(View view, Attendance nodes) {
       return Sites.NONE;
     }
 
-    long here = voters.stream().filter(each -> each.site().equals(names.getFirst())).count();
-    String larger = 2 * here >= voters.size() ? names.getFirst() : names.getLast();
-    return new Sites(names.getFirst(), larger, 0, List.copyOf(online));
+    long here = voters.stream().filter(each -> each.site().equals(names.get(0))).count();
+    String larger = 2 * here >= voters.size() ? names.get(0) : Sequences.last(names);
+    return new Sites(names.get(0), larger, 0, List.copyOf(online));
   }
 
   private Sites updated() {

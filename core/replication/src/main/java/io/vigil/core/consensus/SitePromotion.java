@@ -83,7 +83,7 @@ public final class SitePromotion {
 
   PromotionPlanner planner(List<Status> others) {
     List<Status> all = new ArrayList<>(others);
-    all.addFirst(node.status());
+    all.add(0, node.status());
     View view = node.view();
     boolean canElect = !node.forced.overruleView() && view.hasMajority(node::canVote);
     return new PromotionPlanner(

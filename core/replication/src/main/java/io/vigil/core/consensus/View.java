@@ -2,6 +2,7 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Generations;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -140,8 +141,8 @@ public record View(
     rest.add(leaseMs > ReadLease.MIN_MS ? Long.toString(leaseMs) : "");
     rest.add(sites.exist() ? sites.encode() : "");
     rest.add(replacement ? "1" : "");
-    while (rest.size() > 1 && rest.getLast().isEmpty()) {
-      rest.removeLast();
+    while (rest.size() > 1 && Sequences.last(rest).isEmpty()) {
+      Sequences.removeLast(rest);
     }
     String end = String.join(";", rest);
     return group.isEmpty() ? "" : group + ";" + epoch + ";" + version + ";" + list + ";" + end;

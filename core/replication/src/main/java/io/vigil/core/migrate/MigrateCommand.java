@@ -14,6 +14,7 @@ import static io.vigil.core.spec.KeySpec.keyword;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.EffectSink;
@@ -227,7 +228,7 @@ public final class MigrateCommand {
 
   /** As a number as far as it is one; what is none fails to connect. */
   private static int port(String text) {
-    return Math.clamp(Numbers.longOr(text, 0), 0, 65535);
+    return Arithmetic.clamp(Numbers.longOr(text, 0), 0, 65535);
   }
 
   /** The key in its place, or those behind KEYS, which passwords before it may look like. */

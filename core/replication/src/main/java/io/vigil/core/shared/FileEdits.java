@@ -152,7 +152,7 @@ final class FileEdits {
    */
   void afterPrimaryLoaded(String user, String rules) {
     if (settings.aclFile.isSet() && !holds(user)) {
-      String read = file.digests.getOrDefault(user, List.of(digest(null))).getFirst();
+      String read = file.digests.getOrDefault(user, List.of(digest(null))).get(0);
       file.digests.put(user, List.of(read, digest(rules)));
       file.saveLater();
     }
@@ -219,7 +219,7 @@ final class FileEdits {
   }
 
   private boolean declaresDefaultUser() {
-    return settings.userLines.stream().anyMatch(line -> line.words().getFirst().equals("default"));
+    return settings.userLines.stream().anyMatch(line -> line.words().get(0).equals("default"));
   }
 
   /** A directive that only one of two versions has is no edit, unless it asks for a lower level. */

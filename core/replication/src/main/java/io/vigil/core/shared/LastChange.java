@@ -42,7 +42,7 @@ record LastChange(Source source, List<String> members) {
     boolean current = words.get(1).equals(FileValues.digest(running));
     Source source =
         Stream.of(Source.values())
-            .filter(each -> current && each.name().equals(words.getFirst()))
+            .filter(each -> current && each.name().equals(words.get(0)))
             .findFirst()
             .orElse(Source.UNKNOWN);
     return new LastChange(source, words.subList(2, words.size()));

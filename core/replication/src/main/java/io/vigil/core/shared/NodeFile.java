@@ -86,11 +86,11 @@ final class NodeFile {
     }
     saved = body;
     List<String> lines = List.of(saved.split("\n"));
-    key = lines.getFirst();
+    key = lines.get(0);
     for (String line : lines.subList(1, lines.size())) {
       List<String> words = List.of(line.split(" "));
       if (!line.startsWith(NOTE)) {
-        digests.put(words.getFirst(), words.subList(1, words.size()));
+        digests.put(words.get(0), words.subList(1, words.size()));
       }
     }
     notes.putAll(notesIn(body));
@@ -102,7 +102,7 @@ final class NodeFile {
     for (String line : body.split("\n", -1)) {
       if (line.startsWith(NOTE)) {
         List<String> words = List.of(line.substring(NOTE.length()).split(" "));
-        found.put(words.getFirst(), words.subList(1, words.size()));
+        found.put(words.get(0), words.subList(1, words.size()));
       }
     }
     return found;

@@ -206,17 +206,15 @@ final class NodeLogins {
     }
     String notice = NodeProof.notice(voters.group(), voters.epoch(), transcript);
     List<String> macs =
-        keys.own().stream()
-            .map(own -> prover.crypto.sign(own, login.keys.getFirst(), notice))
-            .toList();
+        keys.own().stream().map(own -> prover.crypto.sign(own, login.keys.get(0), notice)).toList();
     return macs.contains(null) ? "" : " FORCED " + voters.epoch() + " " + String.join(",", macs);
   }
 
   /** A node announces a new key by logging in again, while its other links stay open. */
   private void takeKeys(Login login) {
-    keys.met(login.keys.getFirst(), login.userName);
+    keys.met(login.keys.get(0), login.userName);
     for (Login other : logins.values()) {
-      if (other.userName.equals(login.userName) && login.keys.indexOf(other.keys.getFirst()) > 0) {
+      if (other.userName.equals(login.userName) && login.keys.indexOf(other.keys.get(0)) > 0) {
         other.keys = login.keys;
       }
     }
@@ -254,7 +252,7 @@ final class NodeLogins {
   private boolean isCurrent(Login login) {
     identify(login);
     User user = access.user(login.userName);
-    VoterKeys.Holder holder = keys.holderOf(login.keys.getFirst());
+    VoterKeys.Holder holder = keys.holderOf(login.keys.get(0));
     boolean moved = holder != null && !holder.user().equals(login.userName);
     if (user == null || (moved && !SharedCommands.isFitForNodes(user))) {
       return false;
@@ -305,7 +303,7 @@ final class NodeLogins {
       return "";
     }
     String voterId = GroupMember.voterId(replica);
-    keys.offer(voterId, login.keys.getFirst(), session.identity().name());
+    keys.offer(voterId, login.keys.get(0), session.identity().name());
     return voterId;
   }
 

@@ -119,7 +119,7 @@ record RetiredPasswords(UnaryOperator<String> entries) {
         .filter(rule -> rule.equals(NO_PASSWORD) ? kept.isEmpty() : !kept.contains(rule))
         .ifPresent(kept::add);
     List<String> rules = new ArrayList<>(words(entry.value()).toList());
-    int place = rules.indexOf(inFile.getFirst());
+    int place = rules.indexOf(inFile.get(0));
     rules.removeAll(inFile);
     rules.addAll(place, kept);
     return new SharedRecord(entry.name(), String.join(" ", rules));

@@ -75,7 +75,7 @@ final class VoterKeys {
       own.add(NodeKey.generate(entropy));
       stage = file.digests.isEmpty() ? Stage.NEW : Stage.UPGRADING;
     } else {
-      stage = Stage.valueOf(file.notes.get(STAGE).getFirst());
+      stage = Stage.valueOf(file.notes.get(STAGE).get(0));
     }
     trusted.putAll(trustedIn(file.notes));
     note();
@@ -87,7 +87,7 @@ final class VoterKeys {
     if (keys.isEmpty()) {
       return null;
     }
-    String current = keys.getFirst().publicKey();
+    String current = keys.get(0).publicKey();
     Holder holder = trustedIn(notes).get(current);
     return new NodeProof.Secrets(
         holder == null ? "default" : holder.user, null, keys, new TreeSet<>(List.of(current)));
@@ -124,7 +124,7 @@ final class VoterKeys {
   }
 
   String current() {
-    return own.getFirst().publicKey();
+    return own.get(0).publicKey();
   }
 
   /** Includes this node's own, since it dials itself. */
@@ -210,7 +210,7 @@ final class VoterKeys {
     note();
     file.saveNotes();
     if (unsaved != null && !file.isSaving()) {
-      own.addFirst(unsaved);
+      own.add(0, unsaved);
       own.subList(Math.min(own.size(), MOST_OWN), own.size()).clear();
       unsaved = null;
     }

@@ -12,6 +12,7 @@ import static io.vigil.core.spec.KeySpec.unknown;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.RedisVersion.Message;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ItemParts;
@@ -170,7 +171,7 @@ public final class SortCommands {
         }
       } else if (call.is(i, "GET") && left >= 1) {
         options.gets.add(new SortPattern(call.arguments().copy(++i), options.fields));
-        requireAccess(call, "GET", options.gets.getLast());
+        requireAccess(call, "GET", Sequences.last(options.gets));
       } else {
         throw CommandError.SYNTAX;
       }
@@ -325,8 +326,8 @@ public final class SortCommands {
       for (SortPattern get : options.gets) {
         byte[] value = get.valueOf(call, element.text);
         values.add(value == null ? new byte[0] : value);
-        bytes += values.getLast().length;
-        call.useBuffer(values.getLast().length);
+        bytes += Sequences.last(values).length;
+        call.useBuffer(Sequences.last(values).length);
       }
     }
     // The values lie on the heap as well until they are stored.

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.gossip;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusMessage;
@@ -62,7 +63,7 @@ public final class ForgottenNodes {
   void forgottenElsewhere(BusMessage.Forgotten entry) {
     ClusterNode node = context.map().find(entry.id());
     if (node != null && node != context.myself() && node != context.myself().primary()) {
-      long stayMs = Math.clamp(entry.seconds() * 1000, 0, Math.max(STAY_AWAY_MS, banMs()));
+      long stayMs = Arithmetic.clamp(entry.seconds() * 1000, 0, Math.max(STAY_AWAY_MS, banMs()));
       add(node.id(), context.nowMs() + stayMs);
       remove(node);
     }

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.gossip;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -97,7 +98,7 @@ public final class Health {
   }
 
   long rejoinDelayMs() {
-    return Math.clamp(context.timeoutMs(), LEAST_REJOIN_MS, MOST_REJOIN_MS);
+    return Arithmetic.clamp(context.timeoutMs(), LEAST_REJOIN_MS, MOST_REJOIN_MS);
   }
 
   private boolean allSlotsAreServed() {

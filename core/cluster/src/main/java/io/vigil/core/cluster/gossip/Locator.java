@@ -1,6 +1,7 @@
 package io.vigil.core.cluster.gossip;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusLink;
 import io.vigil.core.cluster.bus.BusMessage.Header;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -37,7 +37,7 @@ final class Locator {
   private final Map<NodeAddress, ClusterNode> probes = new LinkedHashMap<>();
 
   /** Addresses that members have left, which another member may have taken; probed in rotation. */
-  private final SequencedSet<NodeAddress> formerAddresses = new LinkedHashSet<>();
+  private final Set<NodeAddress> formerAddresses = new LinkedHashSet<>();
 
   /** Nodes whose hostname is being looked up. */
   private final Set<ClusterNode> resolving = new LinkedHashSet<>();
@@ -143,10 +143,10 @@ final class Locator {
 
   private void remember(NodeAddress address) {
     if (!address.host().isEmpty()) {
-      formerAddresses.addLast(address);
+      Sequences.addLast(formerAddresses, address);
     }
     if (formerAddresses.size() > MAX_FORMER_ADDRESSES) {
-      formerAddresses.removeFirst();
+      Sequences.removeFirst(formerAddresses);
     }
   }
 
@@ -168,8 +168,8 @@ final class Locator {
       probeHostname(node);
     }
     if (!formerAddresses.isEmpty() && unreachable.stream().anyMatch(ClusterNode::isDoubted)) {
-      NodeAddress next = formerAddresses.getFirst();
-      formerAddresses.addLast(next);
+      NodeAddress next = Sequences.first(formerAddresses);
+      Sequences.addLast(formerAddresses, next);
       probe(next);
     }
   }

@@ -155,7 +155,7 @@ public final class OpenSlotReplication {
   /** The arguments of a SETSLOT in the replication stream. */
   public void changeReceived(List<String> change) {
     primaryReplicates = true;
-    long slot = change.size() < 2 ? -1 : Numbers.parseLong(change.getFirst()).orElse(-1);
+    long slot = change.size() < 2 ? -1 : Numbers.parseLong(change.get(0)).orElse(-1);
     String action = slot < 0 || slot >= KeySlot.COUNT ? "" : change.get(1).toUpperCase(Locale.ROOT);
     String id = change.size() > 2 && ClusterNode.isId(change.get(2)) ? change.get(2) : null;
     if (action.equals("STABLE")) {

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.migration;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.ArrayDeque;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -35,7 +36,7 @@ final class Pace {
   Pace(long bufferBytes, LongPredicate isUncommitted, LongSupplier nowMs) {
     this.isUncommitted = isUncommitted;
     this.nowMs = nowMs;
-    maxWindowBytes = Math.clamp(bufferBytes / 4, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
+    maxWindowBytes = Arithmetic.clamp(bufferBytes / 4, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
   }
 
   Pace(MigrationSite site) {

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.migration;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
@@ -120,7 +121,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
     this.maxRestoreBytes =
         betweenShards
             ? PART_BYTES
-            : Math.clamp(budget.availableBytes() / 16, PART_BYTES, MAX_RESTORE_BYTES);
+            : Arithmetic.clamp(budget.availableBytes() / 16, PART_BYTES, MAX_RESTORE_BYTES);
     this.rewriter = new CommandsTarget(types, new Rewritten(), new byte[0]);
     rewriter.limit(maxElementBytes, Long.MAX_VALUE);
     rewriterInput.signature(RdbFormat.NEWEST_VERSION);

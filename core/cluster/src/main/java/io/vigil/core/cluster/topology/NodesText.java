@@ -205,7 +205,7 @@ public final class NodesText {
     if (words.isEmpty()) {
       return;
     }
-    if (words.getFirst().equalsIgnoreCase("vars")) {
+    if (words.get(0).equalsIgnoreCase("vars")) {
       readVariables(words);
     } else {
       readNode(words);
@@ -271,7 +271,7 @@ public final class NodesText {
     if (words.size() < 8) {
       throw new Damaged("a line of " + words.size() + " words");
     }
-    ClusterNode node = named(words.getFirst());
+    ClusterNode node = named(words.get(0));
     readAddress(node, words.get(1));
     int flags = NodeFlag.parse(words.get(2));
     if (flags < 0) {

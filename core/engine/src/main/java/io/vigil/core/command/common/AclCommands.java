@@ -122,14 +122,14 @@ public final class AclCommands {
     }
     List<AccessControl.Permissions> all = access(in).permissions(user);
     List<String> flags = user.flags(in.redisVersion());
-    reply.map(3 + fieldCount(all.getFirst()));
+    reply.map(3 + fieldCount(all.get(0)));
     reply.bulk("flags");
     reply.set(flags.size());
     flags.forEach(reply::bulk);
     reply.bulk("passwords");
     reply.array(user.passwords().size());
     user.passwords().forEach(reply::bulk);
-    permissions(reply, all.getFirst());
+    permissions(reply, all.get(0));
     reply.bulk("selectors");
     reply.array(all.size() - 1L);
     for (AccessControl.Permissions each : all.subList(1, all.size())) {

@@ -8,6 +8,7 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.observe.LatencyHistogram;
 import io.vigil.core.observe.LatencyMonitor;
 import io.vigil.core.observe.LatencyReport;
@@ -128,7 +129,7 @@ public final class LatencyCommands {
     in.reply().array(events.size());
     events.forEach(
         (event, series) -> {
-          LatencyMonitor.Sample last = series.samples().getLast();
+          LatencyMonitor.Sample last = Sequences.last(series.samples());
           in.reply().array(4);
           in.reply().bulk(event);
           in.reply().integer(last.seconds());

@@ -1,5 +1,7 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.Arithmetic;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.FileStatus;
 import io.vigil.core.env.Offload.FileJob;
@@ -105,7 +107,7 @@ public final class AofWatch {
 
   /** Two nodes that share an AOF would otherwise fill the disk with each other's files at once. */
   long rewriteDelayMs() {
-    return Math.clamp(losses - 10L, 0, 30) * 1_000L;
+    return Arithmetic.clamp(losses - 10L, 0, 30) * 1_000L;
   }
 
   /** The node has loaded or written all files anew, so they count as they are. */
@@ -132,7 +134,7 @@ public final class AofWatch {
                 .findAny()
                 .orElseGet(() -> expect(name));
         boolean keepsStatus =
-            closed.contains(known) || segment.equals(current.increments().getLast());
+            closed.contains(known) || segment.equals(Sequences.last(current.increments()));
         next.add(
             keepsStatus ? known : new Expected(name, known.path, env.disk().status(known.path)));
       }
@@ -331,7 +333,7 @@ public final class AofWatch {
                 : AofChange.ofClosedFile(file.status, now);
         closed = change == AofChange.NONE ? null : new Finding(file.name, change);
       }
-      open = env.disk().status(files.getLast().path);
+      open = env.disk().status(Sequences.last(files).path);
     }
 
     /** Sums the sizes in the AOF's directory, unless a file has content from somebody else. */
@@ -358,7 +360,7 @@ public final class AofWatch {
       for (Expected file : files) {
         if (file.name.equals(aof.files().path(name))) {
           return now.identity().equals(file.status.identity())
-              && (file.equals(files.getLast())
+              && (file.equals(Sequences.last(files))
                   ? now.size() == writtenBytes
                   : now.equals(file.status) || now.size() < file.status.size());
         }
@@ -383,13 +385,14 @@ public final class AofWatch {
         return null; // The node itself has changed the files meanwhile.
       }
       long maxBytes = writer.failure() == null ? writer.fileBytes() : Long.MAX_VALUE;
-      AofChange change = AofChange.ofOpenFile(files.getLast().status, open, writtenBytes, maxBytes);
+      AofChange change =
+          AofChange.ofOpenFile(Sequences.last(files).status, open, writtenBytes, maxBytes);
       if (closed == null && change == AofChange.NONE) {
         checkedMark = Math.max(checkedMark, mark);
       }
       return closed != null || change == AofChange.NONE
           ? closed
-          : new Finding(files.getLast().name, change);
+          : new Finding(Sequences.last(files).name, change);
     }
 
     /** After {@link #look}. If the files have changed, this stops using them and returns false. */

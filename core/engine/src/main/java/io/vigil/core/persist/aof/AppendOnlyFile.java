@@ -1,5 +1,6 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
@@ -182,7 +183,7 @@ public final class AppendOnlyFile {
     if (!opens) {
       next = next.withNextIncrement(files.fileName());
     }
-    String name = next.increments().getLast().name();
+    String name = Sequences.last(next.increments()).name();
     if (!opens) {
       // A new one may have the name of a file that no manifest lists.
       writer.open(files.createIncrement(files.path(name)), -1);
@@ -544,7 +545,7 @@ public final class AppendOnlyFile {
       throw new IOException("the last incremental AOF cannot be finished");
     }
     Manifest next = manifest.withNextIncrement(files.fileName());
-    String name = next.increments().getLast().name();
+    String name = Sequences.last(next.increments()).name();
     long lastBytes = writer.fileBytes();
     // The manifest may get into place although that cannot be synced, so the empty file stays.
     disk().create(files.path(name)).close();
@@ -684,7 +685,8 @@ public final class AppendOnlyFile {
             disk().syncDirectory("."); // The AOF's directory may be new.
           }
           if (from == State.WAITING) {
-            disk().rename(temporaryIncrement(), files.path(next.increments().getLast().name()));
+            disk()
+                .rename(temporaryIncrement(), files.path(Sequences.last(next.increments()).name()));
           }
           files.writeManifest(next);
         };
@@ -787,7 +789,7 @@ public final class AppendOnlyFile {
   /** The files were loaded again, which may have truncated the last one. */
   public void loadedAgain(AofScan.Verdict last) throws IOException {
     if (state == State.ON) {
-      writer.resume(files.path(manifest.increments().getLast().name()), last.tail());
+      writer.resume(files.path(Sequences.last(manifest.increments()).name()), last.tail());
       watch.reset();
     }
   }

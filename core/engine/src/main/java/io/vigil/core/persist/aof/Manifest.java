@@ -2,6 +2,7 @@ package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.Quote;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.base.SplitArguments;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -177,7 +178,7 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
     switch (segment.kind) {
       case BASE -> check(base == null, "Found duplicate base file information");
       case INCREMENT -> {
-        long last = increments.isEmpty() ? 0 : increments.getLast().sequence;
+        long last = increments.isEmpty() ? 0 : Sequences.last(increments).sequence;
         check(segment.sequence > last, "Found a non-monotonic sequence number");
       }
       case HISTORY -> {
@@ -211,7 +212,7 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
   public List<Segment> toLoad() {
     List<Segment> all = new ArrayList<>(increments);
     if (base != null) {
-      all.addFirst(base);
+      all.add(0, base);
     }
     return all;
   }
@@ -267,7 +268,7 @@ public record Manifest(Segment base, List<Segment> history, List<Segment> increm
   private Manifest withBase(String name, long sequence) {
     List<Segment> replaced = new ArrayList<>(history);
     if (base != null) {
-      replaced.addFirst(base.asHistory());
+      replaced.add(0, base.asHistory());
     }
     return new Manifest(new Segment(name, sequence, Kind.BASE), List.copyOf(replaced), increments);
   }

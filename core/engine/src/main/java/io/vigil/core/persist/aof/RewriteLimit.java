@@ -1,5 +1,6 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.env.Log;
 
 /**
@@ -50,7 +51,7 @@ final class RewriteLimit {
       nextSeconds = 0;
       return false;
     }
-    delayMinutes = Math.clamp(delayMinutes * 2L, 1, MOST_MINUTES);
+    delayMinutes = Arithmetic.clamp(delayMinutes * 2L, 1, MOST_MINUTES);
     nextSeconds = nowSeconds + delayMinutes * 60L;
     log.warning(
         "Background AOF rewrite has repeatedly failed and triggered the limit, will retry in "

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
@@ -584,7 +585,7 @@ final class SegmentWriter implements AofSink {
   /** What cannot be taken back is written no second time: the rest belongs right behind it. */
   private void goOnBehind(long pending) {
     try {
-      long arrived = Math.clamp(file.size() - fileBytes, 0, pending);
+      long arrived = Arithmetic.clamp(file.size() - fileBytes, 0, pending);
       buffer.consume(arrived);
       sealedBytes -= arrived;
       fileBytes += arrived;

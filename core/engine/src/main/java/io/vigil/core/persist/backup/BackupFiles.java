@@ -1,5 +1,6 @@
 package io.vigil.core.persist.backup;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Disk;
 import io.vigil.core.persist.aof.AofFiles;
 import io.vigil.core.persist.aof.Manifest;
@@ -40,7 +41,7 @@ final class BackupFiles {
   }
 
   String increment() {
-    return files.path(manifest.increments().getLast().name());
+    return files.path(Sequences.last(manifest.increments()).name());
   }
 
   String manifest() {
@@ -73,7 +74,7 @@ final class BackupFiles {
         new Manifest(
             manifest.base().withSeal(base.seal(parts)),
             List.of(),
-            List.of(manifest.increments().getLast().withSeal(changes.seal(parts)))));
+            List.of(Sequences.last(manifest.increments()).withSeal(changes.seal(parts)))));
   }
 
   /** Removes what a backup has written, whole or not; the manifest first. */

@@ -1,6 +1,7 @@
 package io.vigil.core.persist.load;
 
 import io.vigil.core.base.PlantedBug;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
@@ -257,7 +258,7 @@ public final class AofLoad {
   }
 
   private String describeDamage(Segment file, String problem) {
-    boolean fixable = file.equals(segments.getLast()) && file.kind() != Manifest.Kind.BASE;
+    boolean fixable = file.equals(Sequences.last(segments)) && file.kind() != Manifest.Kind.BASE;
     return "The append only file "
         + files.path(file.name())
         + " is damaged: "

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AppendOnlyFile;
@@ -17,7 +18,7 @@ public record AofTruncation(Env env, Settings settings, AppendOnlyFile aof, Data
   /** Writes what is buffered, and returns the path of the file that is appended to. */
   public String flush() {
     Manifest manifest = aof.flush();
-    return aof.files().path(manifest.increments().getLast().name());
+    return aof.files().path(Sequences.last(manifest.increments()).name());
   }
 
   /**

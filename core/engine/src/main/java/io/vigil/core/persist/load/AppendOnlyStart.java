@@ -1,5 +1,6 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
@@ -167,7 +168,7 @@ final class AppendOnlyStart {
     }
     AofFiles files = file.files();
     Manifest next = manifest.withoutSeals().withNextIncrement(files.fileName());
-    String path = files.path(next.increments().getLast().name());
+    String path = files.path(Sequences.last(next.increments()).name());
     if (env.disk().exists(path) && unlisted.holdsData(path)) {
       new ReplacedFiles(env).move(path);
     }

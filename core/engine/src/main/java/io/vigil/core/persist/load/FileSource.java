@@ -1,5 +1,6 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.persist.store.FileStamp;
 import io.vigil.core.persist.store.SaveRecord.Entry;
 import io.vigil.core.propagation.Position;
@@ -55,7 +56,7 @@ enum FileSource {
     if (file.position() == null || file.has(Position.RECORDED)) {
       return false;
     }
-    Entry last = recorded.isEmpty() ? new Entry("", 0, "", null, 0) : recorded.getLast();
+    Entry last = recorded.isEmpty() ? new Entry("", 0, "", null, 0) : Sequences.last(recorded);
     return file.seconds() >= last.seconds()
         && (last.group().isEmpty()
             ? file.has(Position.MANAGED)

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
@@ -76,7 +77,7 @@ final class RestoredFiles {
         new FileTarget(env.disk(), "temp-rewriteaof-bg-" + env.host().processId() + ".aof", base),
         after(
             () -> {
-              env.disk().create(files.path(next.increments().getLast().name())).close();
+              env.disk().create(files.path(Sequences.last(next.increments()).name())).close();
               replaced.copy(files.manifestPath());
               files.writeManifest(next);
               for (Segment each : old) {

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
@@ -179,7 +180,7 @@ public final class DataSet {
     @Override
     public long longestStringBytes() {
       MemoryAccount memory = keyspace.memory();
-      long beyondLimit = Math.clamp(memory.limitBytes() / 10, 4L << 20, 100L << 20);
+      long beyondLimit = Arithmetic.clamp(memory.limitBytes() / 10, 4L << 20, 100L << 20);
       return (memory.limitBytes() - memory.committedBytes()) / 2 + beyondLimit / 2;
     }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
@@ -51,7 +52,7 @@ final class ImageEncoder {
       SnapshotRun.Format format,
       long dataLimitBytes) {
     this.values = target instanceof ValueTarget byValue ? byValue : null;
-    this.packedBytes = Math.clamp(dataLimitBytes / 512, 128 << 10, 16 << 20);
+    this.packedBytes = Arithmetic.clamp(dataLimitBytes / 512, 128 << 10, 16 << 20);
     this.writer = writer;
     this.sizes = sizes;
     this.format = format;

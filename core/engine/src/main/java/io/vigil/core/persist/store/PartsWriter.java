@@ -1,6 +1,7 @@
 package io.vigil.core.persist.store;
 
 import io.vigil.core.base.Ascii;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.rdb.ByteSink;
 import io.vigil.core.rdb.RdbEncoder;
 import java.io.IOException;
@@ -68,7 +69,9 @@ public final class PartsWriter implements ByteSink {
     List<byte[]> set =
         new ArrayList<>(
             List.of(
-                Ascii.bytes("SET"), stored.getLast(), Arrays.copyOf(part.array(), part.size())));
+                Ascii.bytes("SET"),
+                Sequences.last(stored),
+                Arrays.copyOf(part.array(), part.size())));
     set.addAll(setOptions);
     part.clear();
     sink.accept(set);

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.IndexRecord;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Keyspace;
@@ -74,7 +75,9 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
       holeBytes += each.pageBytes() - each.blockBytes();
     }
     if (writtenByVigil && statedBytes > 0) {
-      bytes = Math.clamp(statedBytes, bytes - extrapolatedBytes / 4, bytes + extrapolatedBytes / 4);
+      bytes =
+          Arithmetic.clamp(
+              statedBytes, bytes - extrapolatedBytes / 4, bytes + extrapolatedBytes / 4);
     }
     return bytes + holeBytes + live.headroomFor(longestElementBytes);
   }
@@ -86,7 +89,7 @@ public final class SizeEstimate implements RdbVisitor, ValueVisitor {
 
   @Override
   public void indexRecord(byte[] record) {
-    extrapolatedBytes += Math.clamp(IndexRecord.indexBytes(record), 0, 1L << 48);
+    extrapolatedBytes += Arithmetic.clamp(IndexRecord.indexBytes(record), 0, 1L << 48);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vigil.core.group.health;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -118,7 +119,7 @@ public record Vitals(
   }
 
   private static long number(String text) {
-    return Math.clamp(Long.parseLong(text), 0, Integer.MAX_VALUE);
+    return Arithmetic.clamp(Long.parseLong(text), 0, Integer.MAX_VALUE);
   }
 
   public String encode() {

@@ -1,6 +1,7 @@
 package io.vigil.core.group.status;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Log;
 import io.vigil.core.group.GroupEvent;
@@ -157,7 +158,7 @@ final class FailoverRecorder {
     if (steps.size() > SHARED_STEPS) {
       steps.subList(SHARED_STEPS / 2, steps.size() - SHARED_STEPS / 2).clear();
     }
-    long startMs = steps.getFirst().atMs();
+    long startMs = steps.get(0).atMs();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("epoch", epoch);
     fields.put("from", promoted.from());
@@ -166,8 +167,8 @@ final class FailoverRecorder {
       fields.put("reason", promoted.reason());
     }
     // A node that missed the start cannot say how long it took.
-    if (serves && !steps.getFirst().label().equals(FailoverTimeline.PROMOTED)) {
-      fields.put("outageMs", steps.getLast().atMs() - startMs);
+    if (serves && !steps.get(0).label().equals(FailoverTimeline.PROMOTED)) {
+      fields.put("outageMs", Sequences.last(steps).atMs() - startMs);
     }
     for (int i = 0; i < steps.size(); i++) {
       fields.put("at" + i, steps.get(i).atMs() - startMs);

@@ -2,6 +2,7 @@ package io.vigil.core.group.status;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
@@ -176,7 +177,7 @@ public final class GroupActivity {
   /** Null if no node of that shard has just recorded one. */
   JsonObject latestPoint(GroupHistory shard) {
     List<JsonObject> points = HistoryView.points(last(List.of(shard), 2 * SAMPLE_MS, Kind.SAMPLE));
-    return points.isEmpty() ? null : points.getLast();
+    return points.isEmpty() ? null : Sequences.last(points);
   }
 
   /** The charts' points of the last hour. The result may be called outside the core. */

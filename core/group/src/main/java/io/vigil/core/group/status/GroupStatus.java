@@ -191,10 +191,10 @@ public final class GroupStatus implements DeploymentStatus {
     List<Shard> chosen = chosen(shard);
     List<JsonObject> failovers = new ArrayList<>(HistoryView.failovers(histories(chosen)));
     if (recorder.unfinished() != null && chosen.stream().anyMatch(each -> each.other == null)) {
-      failovers.addFirst(recorder.unfinished().toJson().put("outcome", "running"));
+      failovers.add(0, recorder.unfinished().toJson().put("outcome", "running"));
     }
     out.put("shards", all.size() > 1 ? all.stream().map(this::describe).toList() : null)
-        .putBytes("shard", chosen.size() < all.size() ? chosen.getFirst().name() : null)
+        .putBytes("shard", chosen.size() < all.size() ? chosen.get(0).name() : null)
         .put("activity", activity.recent(histories(chosen)))
         .put("failovers", failovers);
   }

@@ -62,7 +62,7 @@ public final class ClusterFacade {
     List<Node> nodes = nodesOf(owner);
     return nodes.isEmpty()
         ? "CLUSTERDOWN No node with vigil-shards-cluster-port is known among " + owner.name()
-        : "MOVED " + slot + " " + nodes.getFirst().address;
+        : "MOVED " + slot + " " + nodes.get(0).address;
   }
 
   private boolean isOwn(KnownShard shard) {
@@ -254,7 +254,7 @@ public final class ClusterFacade {
             .forEach(reply::bulk);
         reply.bulk(settings.tlsReplication.get() ? "tls-port" : "port");
         reply.integer(node.address.port());
-        reply.field("role", node == view.nodes.getFirst() ? "master" : "replica");
+        reply.field("role", node == view.nodes.get(0) ? "master" : "replica");
         reply.field("replication-offset", 0);
         reply.field("health", node.reachable ? "online" : "fail");
       }
@@ -265,7 +265,7 @@ public final class ClusterFacade {
     String ownId = ownId();
     StringBuilder text = new StringBuilder();
     for (View view : views()) {
-      Node primary = view.nodes.getFirst();
+      Node primary = view.nodes.get(0);
       for (Node node : view.nodes) {
         text.append(node.id).append(' ').append(node.address).append("@0 ");
         text.append(node.id.equals(ownId) ? "myself," : "");
@@ -292,7 +292,7 @@ public final class ClusterFacade {
     int assigned = views.stream().mapToInt(view -> view.slots.cardinality()).sum();
     int failed =
         views.stream()
-            .filter(view -> !view.nodes.getFirst().reachable)
+            .filter(view -> !view.nodes.get(0).reachable)
             .mapToInt(view -> view.slots.cardinality())
             .sum();
     return String.join(

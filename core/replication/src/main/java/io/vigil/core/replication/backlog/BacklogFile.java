@@ -1,5 +1,6 @@
 package io.vigil.core.replication.backlog;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
@@ -215,8 +216,8 @@ public final class BacklogFile {
         return;
       }
       long index = records.getLong(at) - (stored.offset() + 1 - end.length);
-      int from = Math.clamp(index, 0, end.length);
-      int to = Math.clamp(index + length, 0, end.length);
+      int from = Arithmetic.clamp(index, 0, end.length);
+      int to = Arithmetic.clamp(index + length, 0, end.length);
       if (from < to) {
         records.get(at + HEADER_BYTES + (int) (from - index), end, from, to - from);
         known.set(from, to);

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.backlog;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.config.Settings;
 import io.vigil.core.propagation.ReplicationStream;
@@ -38,6 +39,6 @@ public final class BacklogSize {
   }
 
   private static long rounded(long bytes) {
-    return Math.clamp(bytes - bytes % MIN_BYTES, MIN_BYTES, MAX_BYTES);
+    return Arithmetic.clamp(bytes - bytes % MIN_BYTES, MIN_BYTES, MAX_BYTES);
   }
 }

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.backlog;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk.DiskFile;
@@ -141,7 +142,7 @@ public final class BacklogSpill {
         writing || failed && env.clock().monotonicMs() < retryMs
             ? null
             : stream.oldestRun(
-                Math.clamp(budget.reserveBytes() / 16, SMALL_FILE_BYTES, FILE_BYTES));
+                Arithmetic.clamp(budget.reserveBytes() / 16, SMALL_FILE_BYTES, FILE_BYTES));
     if (run == null) {
       return;
     }

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.backlog;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
@@ -71,12 +72,12 @@ public final class LostTail {
 
   /** Between two commands, once a second. */
   public void mark() {
-    if (!stream.isActive() || !marks.isEmpty() && marks.getLast().offset == stream.offset()) {
+    if (!stream.isActive() || !marks.isEmpty() && Sequences.last(marks).offset == stream.offset()) {
       return;
     }
     marks.add(new Mark(stream.offset(), stream.database()));
-    while (marks.getFirst().offset + 1 < stream.firstInMemory() || isSecondAcknowledged()) {
-      marks.removeFirst();
+    while (marks.get(0).offset + 1 < stream.firstInMemory() || isSecondAcknowledged()) {
+      marks.remove(0);
     }
     if (marks.size() > MARKS) {
       thinOut();

@@ -159,7 +159,7 @@ final class FullSync {
   }
 
   private int streamedVersion(List<Replica> receivers, FieldTtlFormat ttls) {
-    int version = receivers.getFirst().formats.preferredVersion();
+    int version = receivers.get(0).formats.preferredVersion();
     for (Replica replica : receivers) {
       version = RdbFormat.commonVersion(version, replica.formats.preferredVersion());
     }
@@ -175,7 +175,7 @@ final class FullSync {
     }
     boolean hasTtls = persistence.hasFieldDeadlines();
     FieldTtlFormat fileTtls = persistence.fieldTtls();
-    FieldTtlFormat ttls = hasTtls ? formatFor(waiting.getFirst(), fileTtls) : fileTtls;
+    FieldTtlFormat ttls = hasTtls ? formatFor(waiting.get(0), fileTtls) : fileTtls;
     waiting.removeIf(each -> hasTtls && formatFor(each, fileTtls) != ttls);
     boolean diskless =
         (prefersDiskless() || ttls != fileTtls)

@@ -1,5 +1,6 @@
 package io.vigil.core.replication.primary;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.config.Settings;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.SyncOffer;
@@ -76,7 +77,7 @@ public final class ReplicaRedial {
     }
     long spare =
         Math.min(settings.vigilBacklogMemoryBytes.get(), settings.vigilBacklogLimitBytes.get()) / 4;
-    return Math.clamp(
+    return Arithmetic.clamp(
         replica.acknowledgedOffset + 1, next - Math.min(MAX_IN_FLIGHT_BYTES, spare), next);
   }
 }

@@ -1,5 +1,6 @@
 package io.vigil.core.search.aggregate;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Earth;
 import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.search.text.Tokenizer;
@@ -100,7 +101,7 @@ final class Functions {
 
   private Expression exists() {
     requireArguments(1, 1);
-    return arguments.getFirst() instanceof Expression.Property property
+    return arguments.get(0) instanceof Expression.Property property
         ? (row, meter) -> ExpressionParser.truth(!Values.isNull(row[property.column()]))
         : of(1, 1, v -> ExpressionParser.truth(!Values.isNull(v[0])));
   }
@@ -109,7 +110,7 @@ final class Functions {
     requireArguments(3, 3);
     return (row, meter) ->
         arguments
-            .get(Values.isTrue(arguments.getFirst().evaluate(row, meter)) ? 1 : 2)
+            .get(Values.isTrue(arguments.get(0).evaluate(row, meter)) ? 1 : 2)
             .evaluate(row, meter);
   }
 
@@ -206,7 +207,8 @@ final class Functions {
       return "";
     }
     return text.substring(
-        (int) from, (int) Math.clamp(count < 0 ? length + count : from + count, from, length));
+        (int) from,
+        (int) Arithmetic.clamp(count < 0 ? length + count : from + count, from, length));
   }
 
   private static void requireLength(long bytes) {

@@ -327,7 +327,7 @@ public final class Pipeline {
       }
     }
     row[row.length - 1] = loadsAll ? values[loads.size()] : null;
-    return stages.getFirst().accept(row);
+    return stages.get(0).accept(row);
   }
 
   /** After the last document, until it returns true. */

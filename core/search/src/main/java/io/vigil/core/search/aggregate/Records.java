@@ -1,6 +1,7 @@
 package io.vigil.core.search.aggregate;
 
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.base.Sequences;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +27,9 @@ final class Records {
   /** The first {@code keyLength} bytes are the key. */
   long add(Encoder record, int keyLength) {
     int bytes = HEADER_BYTES + record.length();
-    if (chunks.isEmpty() || chunks.getLast() == null || chunks.getLast().remaining() < bytes) {
+    if (chunks.isEmpty()
+        || Sequences.last(chunks) == null
+        || Sequences.last(chunks).remaining() < bytes) {
       int capacity = Math.max(bytes, CHUNK_BYTES >> Math.max(0, 6 - chunks.size()));
       meter.memory(MemoryBudget.arrayBytes(capacity));
       chunks.add(ByteBuffer.allocate(capacity));

@@ -1,6 +1,7 @@
 package io.vigil.core.search.aggregate;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.search.schema.SearchErrors;
 import io.vigil.core.spec.CommandError;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ abstract class Reducer {
     if (words.size() != expected) {
       throw badArguments(kind, "wrong number of arguments");
     }
-    int column = expected == 0 ? -1 : columnOf.applyAsInt(words.getFirst());
+    int column = expected == 0 ? -1 : columnOf.applyAsInt(words.get(0));
     return switch (kind) {
       case "COUNT" -> new Count();
       case "COUNT_DISTINCT", "COUNT_DISTINCTISH" -> new CountDistinct(column);
@@ -289,7 +290,7 @@ abstract class Reducer {
       List<Object> values = new ArrayList<>();
       for (long i = from; i < Math.min(counts.get(group), from + count); i++) {
         values.add(Encoder.decode(sorter.take(groupStart + (int) i)));
-        meter.work(Values.cost(values.getLast()));
+        meter.work(Values.cost(Sequences.last(values)));
       }
       groupStart += (int) counts.get(group);
       return values;
@@ -346,7 +347,7 @@ abstract class Reducer {
     Object result(int group) {
       List<Object> found =
           slice(group, Math.max(0, (long) StrictMath.ceil(fraction * counts.get(group)) - 1), 1);
-      return found.isEmpty() ? Double.NaN : found.getFirst();
+      return found.isEmpty() ? Double.NaN : found.get(0);
     }
   }
 

@@ -284,7 +284,7 @@ final class Evaluation {
   }
 
   private Clause allTerms(Proximity.Run run) {
-    return run.terms().size() == 1 ? run.terms().getFirst() : and(List.copyOf(run.terms()));
+    return run.terms().size() == 1 ? run.terms().get(0) : and(List.copyOf(run.terms()));
   }
 
   /** The candidates lie in a band of latitudes. */

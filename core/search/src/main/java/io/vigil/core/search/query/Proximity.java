@@ -33,7 +33,7 @@ record Proximity(Evaluation evaluation, List<List<Run>> parts, int slop, boolean
   }
 
   private int[] starts(Run run, Entry entry) {
-    int[] starts = positions(run.terms.getFirst(), entry);
+    int[] starts = positions(run.terms.get(0), entry);
     for (int i = 1; i < run.terms.size() && starts.length > 0; i++) {
       int[] later = positions(run.terms.get(i), entry);
       int kept = 0;

@@ -1,5 +1,6 @@
 package io.vigil.core.search.query;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.SlicedReads.Slice;
 import io.vigil.core.search.index.Documents;
 import java.util.ArrayList;
@@ -135,7 +136,7 @@ final class Ranking {
         best.add(hit);
       }
     }
-    cutoff = size > 0 ? best.getLast() : cutoff;
+    cutoff = size > 0 ? Sequences.last(best) : cutoff;
     for (int i = 0; texts != null && i < size; i++) {
       slice.hold(-bytes(texts[i]));
       texts[i] = null;

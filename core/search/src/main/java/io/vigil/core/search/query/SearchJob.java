@@ -1,5 +1,6 @@
 package io.vigil.core.search.query;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.SlicedReads.Slice;
@@ -45,7 +46,7 @@ public final class SearchJob extends QueryJob {
     while (request.hasNext()) {
       option(request, request.option());
     }
-    limit = Math.clamp(request.settings.maxSearchResults.get() - toSkip, 0, limit);
+    limit = Arithmetic.clamp(request.settings.maxSearchResults.get() - toSkip, 0, limit);
     select(request);
     selection.sort(order(), limit == 0 ? 0 : toSkip + limit);
     chooseColumns();

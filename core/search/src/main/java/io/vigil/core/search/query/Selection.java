@@ -1,5 +1,6 @@
 package io.vigil.core.search.query;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.SlicedReads;
 import io.vigil.core.command.data.SlicedReads.Slice;
 import io.vigil.core.search.index.Documents;
@@ -175,7 +176,7 @@ final class Selection implements Documents.Watcher {
   private boolean retest() {
     long endUnits = evaluation.units() + CATCH_UP_UNITS;
     while (!retests.isEmpty() && evaluation.units() < endUnits) {
-      int document = retests.removeFirst();
+      int document = Sequences.removeFirst(retests);
       tested.remove(document);
       matches.remove(document);
       evaluation.spend(8);

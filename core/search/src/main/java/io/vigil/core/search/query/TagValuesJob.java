@@ -47,7 +47,7 @@ public final class TagValuesJob implements SlicedReads.Job {
         isWalked = cursor.resume((key, term) -> collect(key, terms.text(term), slice));
       } else if (!run.isEmpty()) {
         slice.hold(-TAG_BYTES - run.first().length());
-        staged.out.bulk(run.removeFirst());
+        staged.out.bulk(run.pollFirst());
         staged.charge();
         count++;
       } else if (ahead != null) {

@@ -142,7 +142,7 @@ public final class QueryParser {
           parts.add(expression(binding.or));
         }
         parts.removeIf(part -> part == null);
-        left = parts.size() > 1 ? new Query.Or(parts) : parts.isEmpty() ? null : parts.getFirst();
+        left = parts.size() > 1 ? new Query.Or(parts) : parts.isEmpty() ? null : parts.get(0);
       } else {
         while (bindingOfNext() > pending && !lexer.peek().is("|") && !lexer.peek().is("=>")) {
           parts.add(expression(binding.and));
@@ -183,11 +183,11 @@ public final class QueryParser {
       }
     }
     if (words.size() > 1) {
-      all.addFirst(new Query.Near(words, slop < 0 ? ANY_SLOP : Math.min(slop, ANY_SLOP), inOrder));
+      all.add(0, new Query.Near(words, slop < 0 ? ANY_SLOP : Math.min(slop, ANY_SLOP), inOrder));
     } else {
       all.addAll(0, words);
     }
-    return all.size() > 1 ? new Query.And(all) : all.isEmpty() ? null : all.getFirst();
+    return all.size() > 1 ? new Query.And(all) : all.isEmpty() ? null : all.get(0);
   }
 
   private static boolean hasPositions(Query query) {
@@ -316,7 +316,7 @@ public final class QueryParser {
     List<Query.Word> run = new ArrayList<>();
     Chinese.forEachIdeograph(
         piece, (alone, pair) -> run.add(word(Pattern.exact(pair == null ? alone : pair), false)));
-    return run.size() == 1 ? run.getFirst() : new Query.Run(run);
+    return run.size() == 1 ? run.get(0) : new Query.Run(run);
   }
 
   /** A prefix, suffix, infix or wildcard. Ideographs match inside a text in any case. */
@@ -515,7 +515,7 @@ public final class QueryParser {
       parts.add(tags(field));
     } while (lexer.accept("|"));
     lexer.expect(")");
-    return parts.size() == 1 ? parts.getFirst() : new Query.Or(parts);
+    return parts.size() == 1 ? parts.get(0) : new Query.Or(parts);
   }
 
   private Query comparison(Token name, Token operator) {

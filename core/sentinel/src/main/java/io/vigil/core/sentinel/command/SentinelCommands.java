@@ -4,6 +4,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Glob;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.NumericAddress;
@@ -499,7 +500,7 @@ public final class SentinelCommands {
     Arguments words = call.arguments();
     long port = number(words, 3, null);
     long epoch = number(words, 4, null);
-    Address asked = new Address(words.text(2), Math.clamp(port, -1, Integer.MAX_VALUE));
+    Address asked = new Address(words.text(2), Arithmetic.clamp(port, -1, Integer.MAX_VALUE));
     Group group = find(asked);
     boolean down = group != null && isDown(group.primary(), asked) && !sentinel.isTilted();
     String candidate = words.text(5);

@@ -57,7 +57,7 @@ public final class StateFields {
     if (all(name).size() != 1) {
       throw new IllegalArgumentException("expected one value for '" + name + "'");
     }
-    return all(name).getFirst();
+    return all(name).get(0);
   }
 
   /** A non-negative number that can be incremented without overflow. */

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.config;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -50,12 +51,12 @@ public final class Timings {
    * downAfterMs}.
    */
   public long pingPeriodFor(long downAfterMs) {
-    return Math.clamp(downAfterMs / 4, 1, pingPeriod.ms);
+    return Arithmetic.clamp(downAfterMs / 4, 1, pingPeriod.ms);
   }
 
   /** How often the other Sentinels are asked about a primary that is down. */
   public long askPeriodFor(long downAfterMs) {
-    return Math.clamp(downAfterMs / 10, 1, askPeriod.ms);
+    return Arithmetic.clamp(downAfterMs / 10, 1, askPeriod.ms);
   }
 
   public long askPeriodMs() {

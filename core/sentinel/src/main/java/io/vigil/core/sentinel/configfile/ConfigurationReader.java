@@ -112,7 +112,7 @@ public final class ConfigurationReader {
   }
 
   private static int phaseOf(Statement statement) {
-    String option = statement.words().isEmpty() ? "" : lower(statement.words().getFirst());
+    String option = statement.words().isEmpty() ? "" : lower(statement.words().get(0));
     if (option.equals("monitor")) {
       return 1;
     }
@@ -147,7 +147,7 @@ public final class ConfigurationReader {
 
   /** Neither this many words after this one, nor this word at all, can be taken. */
   private static SentinelException unknown(List<String> words) {
-    String first = words.isEmpty() ? "" : lower(words.getFirst());
+    String first = words.isEmpty() ? "" : lower(words.get(0));
     String usage = USAGE.get(first);
     return new SentinelException(
         "Unrecognized sentinel configuration statement. "
@@ -157,7 +157,7 @@ public final class ConfigurationReader {
   }
 
   private Group group(List<String> words) throws SentinelException {
-    if (!GroupOptions.NAMES.contains(lower(words.getFirst()))) {
+    if (!GroupOptions.NAMES.contains(lower(words.get(0)))) {
       throw unknown(words);
     }
     Group group = groups.find(words.get(1));
@@ -189,7 +189,7 @@ public final class ConfigurationReader {
 
   private void takeOption(List<String> words) throws SentinelException {
     MonitoredPrimary primary = group(words).primary();
-    String option = lower(words.getFirst());
+    String option = lower(words.get(0));
     String value = words.get(2);
     switch (option) {
       case "config-epoch" -> {

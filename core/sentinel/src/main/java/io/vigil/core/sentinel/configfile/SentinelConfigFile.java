@@ -161,7 +161,7 @@ public final class SentinelConfigFile implements ConfigurationStore {
   static List<String> merge(List<String> lines, List<List<String>> statements) {
     Map<String, Deque<String>> fresh = new LinkedHashMap<>();
     for (List<String> words : statements) {
-      fresh.computeIfAbsent(option(words.getFirst()), any -> new ArrayDeque<>()).add(render(words));
+      fresh.computeIfAbsent(option(words.get(0)), any -> new ArrayDeque<>()).add(render(words));
     }
     List<String> merged = new ArrayList<>();
     boolean marked = false;
@@ -225,7 +225,7 @@ public final class SentinelConfigFile implements ConfigurationStore {
   }
 
   private static String render(List<String> words) {
-    if (words.getFirst().equals(GroupState.MARK)) {
+    if (words.get(0).equals(GroupState.MARK)) {
       return String.join(" ", words);
     }
     StringBuilder line = new StringBuilder("sentinel");

@@ -131,7 +131,7 @@ public final class ScriptRunner {
   }
 
   private void ended(Job job, int exitCode, int signal, boolean timedOut) {
-    String path = job.command.getFirst();
+    String path = job.command.get(0);
     int status = exitCode < 0 ? NOT_EXECUTED : exitCode;
     if (timedOut) {
       events.plain(Level.WARNING, "-script-timeout", null, path + " " + job.processId);

@@ -83,7 +83,7 @@ public final class QuorumCheck {
     if (ok) {
       sentences.add("Quorum and failover authorization can be reached");
     }
-    sentences.addFirst((ok ? "OK " : "NOQUORUM ") + usable.size() + " usable Sentinels");
+    sentences.add(0, (ok ? "OK " : "NOQUORUM ") + usable.size() + " usable Sentinels");
     sentences.addAll(notes);
     return new Result(ok, String.join(". ", sentences));
   }
@@ -97,7 +97,7 @@ public final class QuorumCheck {
             .toList();
     return refusals.isEmpty() || refusals.contains(Optional.empty())
         ? Optional.empty()
-        : refusals.getFirst();
+        : refusals.get(0);
   }
 
   /** The reply stays OK, since readiness probes that use it run before the replicas are up. */

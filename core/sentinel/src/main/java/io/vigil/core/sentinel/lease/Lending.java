@@ -101,7 +101,7 @@ public final class Lending implements DataNode.LeaseRenewal {
         || !(array.elements().get(1) instanceof Reply.Int moment)) {
       return;
     }
-    String answering = Replies.text(array.elements().getFirst());
+    String answering = Replies.text(array.elements().get(0));
     boolean isAnother = !answering.equals(run);
     run = answering;
     namedMs = moment.value();

@@ -1,13 +1,14 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
 import io.vigil.core.sentinel.config.StateFields;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Set;
 
 /**
  * The addresses at which a group has had a primary. A forgotten replica that returns is found again
@@ -19,7 +20,7 @@ public final class FormerPrimaries {
   private static final long PROBE_PERIOD_MS = 2_000;
 
   private final MonitoredPrimary group;
-  private final SequencedSet<Address> addresses = new LinkedHashSet<>();
+  private final Set<Address> addresses = new LinkedHashSet<>();
   private final List<RespLink> probes = new ArrayList<>();
   private long lastProbeMs = Long.MIN_VALUE / 2;
 
@@ -28,9 +29,9 @@ public final class FormerPrimaries {
   }
 
   public void add(Address address) {
-    addresses.addLast(address);
+    Sequences.addLast(addresses, address);
     if (addresses.size() > MAX_ADDRESSES) {
-      addresses.removeFirst();
+      Sequences.removeFirst(addresses);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.monitor;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.sentinel.net.HelloMessage;
 import java.util.List;
@@ -91,8 +92,8 @@ final class HelloChannel {
     publish(
         SIGNED,
         parts[2],
-        sentinel.signer.sign(passwords().getFirst(), text),
-        sentinel.signer.sign(passwords().getLast(), text),
+        sentinel.signer.sign(passwords().get(0), text),
+        sentinel.signer.sign(Sequences.last(passwords()), text),
         hello);
   }
 

@@ -180,7 +180,7 @@ public final class MonitoredReplica extends DataNode {
   /** Sends a REPLCONF subcommand, and logs a refusal. */
   public void sendFenceOrder(Runnable refused, String... arguments) {
     List<String> command = new ArrayList<>(List.of(arguments));
-    command.addFirst(command("REPLCONF"));
+    command.add(0, command("REPLCONF"));
     link.send(
         reply -> {
           if (reply instanceof Reply.Failure failure) {

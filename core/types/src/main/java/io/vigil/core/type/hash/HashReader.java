@@ -1,5 +1,6 @@
 package io.vigil.core.type.hash;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbInput;
 import io.vigil.core.rdb.RdbValue;
@@ -64,7 +65,7 @@ final class HashReader extends RdbValue.Elements {
     }
     if (expiryMs != FieldWriter.NO_TTL) {
       // The keyspace reserves both ends of the range for "no TTL".
-      visitor.integer(Math.clamp(expiryMs, 1L, Long.MAX_VALUE - 1));
+      visitor.integer(Arithmetic.clamp(expiryMs, 1L, Long.MAX_VALUE - 1));
     }
     visitor.element(field, fieldOffset, fieldLength);
     input.passString(visitor);

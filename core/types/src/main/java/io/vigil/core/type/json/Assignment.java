@@ -1,5 +1,6 @@
 package io.vigil.core.type.json;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.spec.CommandError;
 import java.util.List;
 
@@ -69,12 +70,12 @@ final class Assignment {
     if (mode == Mode.SET_IF_MISSING && !path.find(root, request.budget).isEmpty()) {
       return;
     }
-    if (!(path.steps().getLast() instanceof Step.Member member)) {
+    if (!(Sequences.last(path.steps()) instanceof Step.Member member)) {
       throw NO_ELEMENT;
     }
     List<Value> parents = path.parent().find(root, request.budget);
-    if (!parents.isEmpty() && parents.getFirst().kind() == Kind.OBJECT) {
-      object = parents.getFirst();
+    if (!parents.isEmpty() && parents.get(0).kind() == Kind.OBJECT) {
+      object = parents.get(0);
       name = member.name;
     }
   }
@@ -94,7 +95,7 @@ final class Assignment {
     long size = document.exists() ? document.bytes() : 0;
     long freed = 0;
     if (size + addedBytes > Budget.MAX_DOCUMENT_BYTES && targets.size() == 1 && !merges()) {
-      freed = targets.getFirst().parent == null ? size : targets.getFirst().totalBytes();
+      freed = targets.get(0).parent == null ? size : targets.get(0).totalBytes();
     }
     request.budget.requireGrowth(size, addedBytes, freed);
     request.chargeForCopies(targets.size(), value.packedBytes(), MERGE_STEPS * (changes - 1) + 1);

@@ -1,5 +1,6 @@
 package io.vigil.core.type.json;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.memory.Allocator;
 import io.vigil.core.memory.Pages;
@@ -184,7 +185,7 @@ final class Branch {
     System.arraycopy(leaves, to, leaves, from, count - to);
     System.arraycopy(ends, to, ends, from, count - to);
     count -= to - from;
-    shiftedFrom -= Math.clamp(shiftedFrom - from, 0, to - from);
+    shiftedFrom -= Arithmetic.clamp(shiftedFrom - from, 0, to - from);
     if (count < leaves.length / 4) {
       trim();
     }

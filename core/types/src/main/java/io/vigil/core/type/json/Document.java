@@ -1,6 +1,7 @@
 package io.vigil.core.type.json;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.keyspace.Database;
 import java.util.Arrays;
 import java.util.List;
@@ -149,7 +150,7 @@ final class Document {
       left -= removeSome(refresh(array), from, left);
     }
     if (narrow) {
-      shortenedAt -= Math.clamp(shortenedAt - from, 0, to - from);
+      shortenedAt -= Arithmetic.clamp(shortenedAt - from, 0, to - from);
       reviewPrecision(refresh(array), List.of());
     }
   }

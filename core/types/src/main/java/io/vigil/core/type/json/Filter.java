@@ -71,7 +71,7 @@ sealed interface Filter {
       List<Value> values = operand.values(current, scope);
       return operand.isPath()
           ? !values.isEmpty()
-          : values.getFirst().kind() != Kind.BOOLEAN || values.getFirst().isTrue();
+          : values.get(0).kind() != Kind.BOOLEAN || values.get(0).isTrue();
     }
   }
 

@@ -5,6 +5,7 @@ import static io.vigil.core.spec.ArgumentSpec.block;
 import static io.vigil.core.spec.ArgumentSpec.flag;
 import static io.vigil.core.spec.ArgumentSpec.oneOf;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.spec.ArgumentSpec.Type;
 import io.vigil.core.spec.CommandError;
@@ -31,7 +32,7 @@ final class JsonArrayCommands {
 
   /** An index that may count from the end, limited to {@code [0, greatest]}. */
   private static int clamp(long index, int length, int greatest) {
-    return Math.clamp(index < 0 ? index + length : index, 0, greatest);
+    return Arithmetic.clamp(index < 0 ? index + length : index, 0, greatest);
   }
 
   static final CommandSpec ARRAPPEND =
@@ -110,10 +111,10 @@ final class JsonArrayCommands {
     }
     List<Value> matches = request.path(2).find(document.root(), request.budget);
     if (request.isLegacy(2)) {
-      if (matches.isEmpty() || matches.getFirst().kind() != Kind.ARRAY) {
+      if (matches.isEmpty() || matches.get(0).kind() != Kind.ARRAY) {
         throw matches.isEmpty() ? Request.NO_PATH : NOT_AN_ARRAY;
       }
-      request.reply().integer(indexOf(matches.getFirst(), wanted, start, stop, request.budget));
+      request.reply().integer(indexOf(matches.get(0), wanted, start, stop, request.budget));
       return;
     }
     int[] found = new int[matches.size()];

@@ -36,7 +36,7 @@ final class JsonDocuments implements DocumentType {
     public String text(DataInvocation call, Database database, long record) {
       Budget budget = new Budget(call);
       List<Value> found = path.find(JsonValues.of(database).root(record), budget);
-      Value value = found.isEmpty() ? null : found.getFirst();
+      Value value = found.isEmpty() ? null : found.get(0);
       return switch (value == null ? Kind.NULL : value.kind()) {
         case NULL -> null;
         case BOOLEAN -> value.isTrue() ? "1" : "0";

@@ -120,7 +120,7 @@ final class JsonGetCommands {
       Request request, Value root, JsonPath path, JsonPrinter.Style style) {
     List<Value> matches = path.find(root, request.budget);
     if (path.isLegacy()) {
-      return matches.isEmpty() ? null : request.print(matches.getFirst(), style);
+      return matches.isEmpty() ? null : request.print(matches.get(0), style);
     }
     TextBuffer text = new TextBuffer(request.budget);
     new JsonPrinter(text, style).list(matches);
@@ -152,7 +152,7 @@ final class JsonGetCommands {
       } else if (matches.isEmpty()) {
         throw Request.NO_PATH;
       } else {
-        printer.value(matches.getFirst());
+        printer.value(matches.get(0));
       }
     }
     printer.close('}', seen.isEmpty());

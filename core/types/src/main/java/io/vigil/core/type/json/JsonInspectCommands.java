@@ -52,7 +52,7 @@ final class JsonInspectCommands {
     } else if (matches.isEmpty()) {
       reply.nil();
     } else {
-      reply.bulk(matches.getFirst().kind().wireName);
+      reply.bulk(matches.get(0).kind().wireName);
     }
   }
 
@@ -87,10 +87,10 @@ final class JsonInspectCommands {
             reply.nil();
           }
         }
-      } else if (matches.isEmpty() || matches.getFirst().kind() != kind) {
+      } else if (matches.isEmpty() || matches.get(0).kind() != kind) {
         refuse(matches.isEmpty() ? noMatch : otherKind, reply);
       } else {
-        writer.accept(matches.getFirst());
+        writer.accept(matches.get(0));
       }
     }
 
@@ -160,7 +160,7 @@ final class JsonInspectCommands {
     } else if (matches.isEmpty()) {
       throw Request.NO_PATH;
     } else {
-      writer.accept(matches.getFirst());
+      writer.accept(matches.get(0));
     }
   }
 

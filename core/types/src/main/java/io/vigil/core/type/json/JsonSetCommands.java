@@ -7,6 +7,7 @@ import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.spec.CommandError;
@@ -119,7 +120,7 @@ final class JsonSetCommands {
       Document document = request.write(index);
       request.budget.reserve(Matches.MATCH_BYTES);
       values.add(request.parser(index + 2).parse());
-      bytes += plan(request, document, index, values.getLast()).addedBytes();
+      bytes += plan(request, document, index, Sequences.last(values)).addedBytes();
     }
     request.budget.requireRoom(bytes);
     // Each report indexes the whole document, so it follows the last change.

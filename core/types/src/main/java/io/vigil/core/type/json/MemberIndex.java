@@ -1,5 +1,6 @@
 package io.vigil.core.type.json;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
 import java.util.Arrays;
 
@@ -30,7 +31,7 @@ final class MemberIndex {
     this.tree = tree;
     this.capacity = capacity;
     positionMask = -1 >>> Integer.numberOfLeadingZeros(capacity + FIRST_POSITION);
-    blocks = new long[Math.ceilDiv(capacity, BLOCK_SLOTS)];
+    blocks = new long[Arithmetic.ceilDiv(capacity, BLOCK_SLOTS)];
     for (int i = 0; i < blocks.length; i++) {
       blocks[i] = tree.allocate(blockBytes(i));
       tree.records().pages.fill(blocks[i], blockBytes(i), EMPTY);

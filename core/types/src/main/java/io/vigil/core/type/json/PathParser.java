@@ -225,7 +225,7 @@ final class PathParser {
     if (!skip(']')) {
       throw expected(NUMBER + ", " + SLICE, first);
     }
-    return names.size() == 1 ? names.getFirst() : new Step.Union(names);
+    return names.size() == 1 ? names.get(0) : new Step.Union(names);
   }
 
   /**
@@ -327,7 +327,7 @@ final class PathParser {
     do {
       conditions.add(all ? primary() : junction(true));
     } while (skip(all ? "&&" : "||"));
-    return conditions.size() == 1 ? conditions.getFirst() : new Filter.Junction(all, conditions);
+    return conditions.size() == 1 ? conditions.get(0) : new Filter.Junction(all, conditions);
   }
 
   private Filter primary() {

@@ -1,5 +1,7 @@
 package io.vigil.core.type.json;
 
+import io.vigil.core.base.HalfFloat;
+
 /**
  * The floating-point formats of number arrays ({@code FPHA}).
  *
@@ -38,7 +40,7 @@ enum Precision {
     return switch (this) {
       case F64 -> Double.doubleToRawLongBits(value);
       case F32 -> Float.floatToRawIntBits((float) value);
-      case F16 -> Float.floatToFloat16((float) value);
+      case F16 -> HalfFloat.of((float) value);
       case BF16 -> {
         int bits = Float.floatToRawIntBits((float) value);
         yield (bits + 0x7fff + (bits >>> 16 & 1)) >>> 16;
@@ -50,7 +52,7 @@ enum Precision {
     return switch (this) {
       case F64 -> Double.longBitsToDouble(bits);
       case F32 -> Float.intBitsToFloat((int) bits);
-      case F16 -> Float.float16ToFloat((short) bits);
+      case F16 -> HalfFloat.toFloat((short) bits);
       case BF16 -> Float.intBitsToFloat((int) bits << 16);
     };
   }

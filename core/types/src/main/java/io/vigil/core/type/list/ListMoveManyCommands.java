@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.Words;
 import io.vigil.core.keyspace.NotifyClass;
@@ -208,7 +209,7 @@ final class ListMoveManyCommands {
   /** Adds elements so that they stand in their order; returns where the record is now. */
   private static long push(ListValues lists, long record, boolean atHead, List<byte[]> elements) {
     long pushed = record;
-    for (byte[] element : atHead ? elements.reversed() : elements) {
+    for (byte[] element : atHead ? Sequences.reversed(elements) : elements) {
       pushed = lists.push(pushed, atHead, element, 0, element.length);
     }
     return pushed;
@@ -225,7 +226,7 @@ final class ListMoveManyCommands {
     List<byte[]> words = new ArrayList<>();
     words.add(request.toHead ? LPUSH : RPUSH);
     words.add(call.arguments().copy(2));
-    words.addAll(request.toHead ? moved.reversed() : moved);
+    words.addAll(request.toHead ? Sequences.reversed(moved) : moved);
     call.alsoPropagate(words.toArray(byte[][]::new));
   }
 

@@ -148,7 +148,7 @@ final class BloomCommands {
     BloomHeader header = options.header();
     long overflow =
         BloomHeader.scales(header.options()) ? call.count() - first - options.capacity : 0;
-    BloomLayer layer = header.layers().getFirst();
+    BloomLayer layer = header.layers().get(0);
     call.requireRoom(
         BloomFilter.size(header) + BloomFilter.growthBytes(layer, header.expansion(), overflow));
     long fitting = Math.min(call.count() - first, options.capacity);

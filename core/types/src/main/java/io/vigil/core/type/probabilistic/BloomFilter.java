@@ -1,6 +1,7 @@
 package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.structure.Murmur;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ final class BloomFilter {
 
   BloomHeader header() {
     List<BloomLayer> layers = new ArrayList<>();
-    for (long at = HEADER_BYTES; at < bytes.length(); at += size(layers.getLast())) {
+    for (long at = HEADER_BYTES; at < bytes.length(); at += size(Sequences.last(layers))) {
       layers.add(layer(at));
     }
     return new BloomHeader(items(), bytes.getInt(OPTIONS), bytes.getLong(EXPANSION), layers);

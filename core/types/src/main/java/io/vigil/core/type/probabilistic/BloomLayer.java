@@ -1,5 +1,6 @@
 package io.vigil.core.type.probabilistic;
 
+import io.vigil.core.base.Arithmetic;
 import java.nio.ByteBuffer;
 
 /** The parameters of one sub-filter. A nonzero {@code power} makes the modulus 2^power. */
@@ -26,7 +27,7 @@ record BloomLayer(
   static BloomLayer sized(long capacity, double error) {
     double bitsPerItem = -Logarithm.of(error) / LN_2_SQUARED;
     long wanted = (long) Math.min(capacity * bitsPerItem, 8.0 * SketchBytes.TOO_LARGE);
-    long bits = Math.max(1, Math.ceilDiv(wanted, Long.SIZE)) * Long.SIZE;
+    long bits = Math.max(1, Arithmetic.ceilDiv(wanted, Long.SIZE)) * Long.SIZE;
     long hashes = (long) Math.ceil(LN_2 * bitsPerItem);
     return new BloomLayer(capacity, error, hashes, bitsPerItem, bits, 0, bits / 8, 0);
   }

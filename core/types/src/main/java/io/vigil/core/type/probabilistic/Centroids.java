@@ -1,5 +1,6 @@
 package io.vigil.core.type.probabilistic;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.Arrays;
 
 /**
@@ -105,7 +106,8 @@ final class Centroids {
       return moved;
     }
     double share = addedWeight / jointWeight;
-    return Math.clamp(mean * (1 - share) + added * share, -Double.MAX_VALUE, Double.MAX_VALUE);
+    return Arithmetic.clamp(
+        mean * (1 - share) + added * share, -Double.MAX_VALUE, Double.MAX_VALUE);
   }
 
   /** A stable merge sort by mean, so that ties resolve alike on every node. */

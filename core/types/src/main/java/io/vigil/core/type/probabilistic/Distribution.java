@@ -1,5 +1,6 @@
 package io.vigil.core.type.probabilistic;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.function.IntPredicate;
 
 /**
@@ -186,7 +187,8 @@ final class Distribution {
     for (int i = 0; i <= last && before < to; i++) {
       // As in Redis, the upper cut is measured from the start of a centroid that the lower one
       // cuts.
-      double taken = Math.min(to - before, weights[i] - Math.clamp(from - before, 0, weights[i]));
+      double taken =
+          Math.min(to - before, weights[i] - Arithmetic.clamp(from - before, 0, weights[i]));
       sum += means[i] * taken;
       count += taken;
       before += weights[i];

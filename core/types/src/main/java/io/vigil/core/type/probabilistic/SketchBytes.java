@@ -1,5 +1,6 @@
 package io.vigil.core.type.probabilistic;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.keyspace.Records;
 import io.vigil.core.memory.BigBytes;
 import io.vigil.core.memory.Pages;
@@ -136,7 +137,8 @@ final class SketchBytes {
 
   /** Barrett reduction, which avoids a division. The estimated quotient is at most 1 too small. */
   static long remainder(long unsigned, long modulus, long reciprocal) {
-    long rest = unsigned - Math.unsignedMultiplyHigh(unsigned, reciprocal) * modulus - modulus;
+    long rest =
+        unsigned - Arithmetic.unsignedMultiplyHigh(unsigned, reciprocal) * modulus - modulus;
     return rest + (rest >> 63 & modulus);
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.type.stream;
 
+import io.vigil.core.base.Arithmetic;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -48,7 +49,7 @@ final class DeliveryOrder {
   }
 
   private int kept() {
-    return Math.clamp(pending.count() / WALKS, MIN_KEPT, MAX_KEPT);
+    return Arithmetic.clamp(pending.count() / WALKS, MIN_KEPT, MAX_KEPT);
   }
 
   /** An entry was delivered, for the first time or again. */
@@ -67,10 +68,10 @@ final class DeliveryOrder {
 
   /** A time before which none was delivered; {@link Long#MAX_VALUE} when there is none. */
   long startsAtMs() {
-    while (!first.isEmpty() && !isLast(first.getFirst())) {
-      first.removeFirst();
+    while (!first.isEmpty() && !isLast(first.first())) {
+      first.pollFirst();
     }
-    return first.isEmpty() ? othersFrom.atMs : first.getFirst().atMs;
+    return first.isEmpty() ? othersFrom.atMs : first.first().atMs;
   }
 
   /**
@@ -83,7 +84,7 @@ final class DeliveryOrder {
     if (found.size() < most && othersFrom.atMs <= untilMs) {
       int kept = kept();
       first = new TreeSet<>(find(Long.MAX_VALUE, kept, counts));
-      othersFrom = first.size() < kept ? NEVER : first.getLast();
+      othersFrom = first.size() < kept ? NEVER : first.last();
       found = fromFirst(untilMs, most, counts);
     }
     if (found.size() < most && othersFrom.atMs <= untilMs) {

@@ -1,5 +1,6 @@
 package io.vigil.core.type.stream;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.ReplyWriter;
@@ -158,7 +159,7 @@ final class StreamAsCommands implements ValueVisitor {
       if (at == 0) {
         chunks.add(new long[CHUNK_ENTRIES * NUMBERS]);
       }
-      long[] numbers = chunks.getLast();
+      long[] numbers = Sequences.last(chunks);
       numbers[at] = entry.id().ms();
       numbers[at + 1] = entry.id().seq();
       numbers[at + 2] = entry.deliveredAtMs();

@@ -1,5 +1,6 @@
 package io.vigil.core.type.stream;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.type.ValueConverter;
 import java.util.ArrayList;
@@ -45,10 +46,11 @@ final class StreamConverter extends ValueConverter {
       case StreamPart.OldGroup group -> part(new StreamPart.Group(group.name(), group.last(), -1));
       case StreamPart.Group group ->
           groups.add(new Group(group, new ArrayList<>(), new ArrayList<>()));
-      case StreamPart.Pending entry -> groups.getLast().pending.add(entry);
+      case StreamPart.Pending entry -> Sequences.last(groups).pending.add(entry);
       case StreamPart.Consumer consumer ->
-          groups.getLast().consumers.add(new Consumer(consumer, new ArrayList<>()));
-      case StreamPart.Owned entry -> groups.getLast().consumers.getLast().owned.add(entry.id());
+          Sequences.last(groups).consumers.add(new Consumer(consumer, new ArrayList<>()));
+      case StreamPart.Owned entry ->
+          Sequences.last(Sequences.last(groups).consumers).owned.add(entry.id());
       case StreamPart.Ownerless entry -> unnamedConsumer().owned.add(entry.id());
       case StreamPart.GroupEnd end -> {}
     }
@@ -56,14 +58,14 @@ final class StreamConverter extends ValueConverter {
 
   /** Owns the entries released by XNACK, as in the server. */
   private Consumer unnamedConsumer() {
-    List<Consumer> consumers = groups.getLast().consumers;
+    List<Consumer> consumers = Sequences.last(groups).consumers;
     for (Consumer consumer : consumers) {
       if (consumer.head.name().length == 0) {
         return consumer;
       }
     }
     part(new StreamPart.Consumer(new byte[0], 0, 0));
-    return consumers.getLast();
+    return Sequences.last(consumers);
   }
 
   @Override

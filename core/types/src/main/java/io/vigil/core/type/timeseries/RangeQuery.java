@@ -1,5 +1,7 @@
 package io.vigil.core.type.timeseries;
 
+import io.vigil.core.base.Arithmetic;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.WorkLimit;
 import io.vigil.core.spec.CommandError;
@@ -167,7 +169,7 @@ final class RangeQuery {
         throw new CommandError("ERR TSDB: Empty aggregation type in list");
       }
       parsed.add(Aggregator.named(name));
-      if (parsed.getLast() == null) {
+      if (Sequences.last(parsed) == null) {
         throw new CommandError("ERR TSDB: Unknown aggregation type");
       }
     }
@@ -263,7 +265,7 @@ final class RangeQuery {
       Samples oldest = view.samples(0, Long.MAX_VALUE, false);
       if (oldest.next()) {
         long span = Math.min(to, view.lastTimestamp()) - Math.max(from, oldest.timestamp);
-        rows += Math.clamp(span / buckets.duration(), 0, count);
+        rows += Arithmetic.clamp(span / buckets.duration(), 0, count);
       }
     }
     call.requireBuffer((long) Math.min(rows * ROW_BYTES, 0x1p56));

@@ -74,7 +74,7 @@ final class RuleCommands {
     }
     call.requireRoom(Series.OBJECT_BYTES + call.arguments().totalBytes());
     source.setLinks(null, links.rules(source));
-    Links.link(source, destination, aggregators.getFirst(), new Buckets(duration, alignment));
+    Links.link(source, destination, aggregators.get(0), new Buckets(duration, alignment));
     changed(call, "ts.createrule");
   }
 

@@ -1,6 +1,7 @@
 package io.vigil.core.type.timeseries;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.rdb.RdbException;
@@ -153,7 +154,7 @@ final class SeriesBuilder extends ModuleBuilder {
 
   private void label() throws RdbException {
     labels.add(new Label(stringAt(0), stringAt(1)));
-    reserve(labels.getLast().heapBytes());
+    reserve(Sequences.last(labels).heapBytes());
     nextLabel();
   }
 
@@ -178,7 +179,7 @@ final class SeriesBuilder extends ModuleBuilder {
     state.hasSamples =
         start != Rule.NO_BUCKET && (version() < FIRST_VERSION_WITH_NAN || integerAt(5) != 0);
     rules.add(new Rule(stringAt(0), buckets, state, start));
-    reserve(rules.getLast().heapBytes());
+    reserve(Sequences.last(rules).heapBytes());
     String kinds =
         switch (state.aggregator) {
           case SUM, LAST, COUNT, COUNTNAN, COUNTALL -> "d";
@@ -225,7 +226,7 @@ final class SeriesBuilder extends ModuleBuilder {
   private void chunkCount() throws RdbException {
     left = naturalAt(0);
     series = new Series(database.contents(), options.withLabels(List.copyOf(labels)));
-    series.setLinks(source, rules.reversed());
+    series.setLinks(source, Sequences.reversed(rules));
     nextChunk();
   }
 
@@ -280,7 +281,7 @@ final class SeriesBuilder extends ModuleBuilder {
     List<Label> inherited = new ArrayList<>();
     for (ByteBuffer in = ByteBuffer.wrap(data); in.hasRemaining(); ) {
       inherited.add(new Label(sized(in), sized(in)));
-      reserve(inherited.getLast().heapBytes());
+      reserve(Sequences.last(inherited).heapBytes());
     }
     series.inherit(List.copyOf(inherited));
   }

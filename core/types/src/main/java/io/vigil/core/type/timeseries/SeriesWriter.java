@@ -1,5 +1,6 @@
 package io.vigil.core.type.timeseries;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.type.ModuleWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -34,7 +35,7 @@ final class SeriesWriter {
     }
     out.integer(header.rules().size());
     // Loading reverses the rules, and a replica must have them in its primary's order.
-    for (Rule rule : header.rules().reversed()) {
+    for (Rule rule : Sequences.reversed(header.rules())) {
       out.string(rule.destination.array());
       out.integer(rule.buckets.duration());
       out.integer(rule.buckets.alignment());

@@ -1,5 +1,6 @@
 package io.vigil.core.type.timeseries;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.keyspace.IdRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ final class StoredSamples extends Samples {
   private boolean older() {
     while (left == 0) {
       if (!windows.isEmpty()) {
-        fill(windows.removeLast());
+        fill(Sequences.removeLast(windows));
       } else if (place == IdRow.NONE) {
         return false;
       } else {

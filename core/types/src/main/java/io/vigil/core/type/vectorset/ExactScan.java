@@ -89,7 +89,7 @@ final class ExactScan {
     hits.add(hit);
     byNode.put(hit.node(), hit);
     if (hits.size() > capacity) {
-      horizon = hits.removeLast();
+      horizon = hits.pollLast();
       byNode.remove(horizon.node());
     } else if (hits.size() > mostHits) {
       mostHits++;

@@ -1,5 +1,6 @@
 package io.vigil.core.type.vectorset;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.spec.CommandError;
@@ -115,7 +116,7 @@ final class Query {
         reply.array(2);
       }
       if (withScores) {
-        Syntax.replyDouble(reply, Math.clamp(1 - hit.distance / 2.0, 0, 1));
+        Syntax.replyDouble(reply, Arithmetic.clamp(1 - hit.distance / 2.0, 0, 1));
       }
       if (withAttributes) {
         set.elements.replyAttributes(hit.node, reply);

@@ -6,6 +6,7 @@ import static io.vigil.core.type.vectorset.Syntax.keyword;
 import static io.vigil.core.type.vectorset.Syntax.string;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.WorkLimit;
@@ -211,7 +212,7 @@ final class ReadCommands {
         single ? -1 : call.integer(2, new CommandError("ERR COUNT value is not an integer"));
     VectorSet set = count == 0 ? null : VectorSetValues.forReading(call);
     int size = set == null ? 0 : set.graph.count();
-    int draws = size == 0 ? 0 : Math.abs(Math.clamp(count, -Integer.MAX_VALUE, size));
+    int draws = size == 0 ? 0 : Math.abs(Arithmetic.clamp(count, -Integer.MAX_VALUE, size));
     new WorkLimit(call).spend((long) STEPS_PER_DRAW * Math.max(0, draws - size));
     ReplyWriter reply = call.reply();
     if (!single) {

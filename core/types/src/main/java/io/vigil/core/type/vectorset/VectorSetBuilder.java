@@ -1,6 +1,7 @@
 package io.vigil.core.type.vectorset;
 
 import io.vigil.core.base.Rng;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.rdb.RdbException;
@@ -131,7 +132,7 @@ final class VectorSetBuilder extends ModuleBuilder {
   }
 
   private void matrix(Shape shape) {
-    expect(1, 0, () -> create(shape, strings.getFirst()));
+    expect(1, 0, () -> create(shape, strings.get(0)));
   }
 
   private void create(Shape shape, byte[] matrix) throws RdbException {
@@ -157,14 +158,13 @@ final class VectorSetBuilder extends ModuleBuilder {
     long levelAndVersion = take();
     int top = within(levelAndVersion & 0xff, 0, Graph.MAX_LEVEL);
     boolean hasLongestLink = within(levelAndVersion >> 24, 0, 1) == 1;
-    require(nodeOf(id) == NameIndex.NONE && set.names.find(strings.getFirst()) == NameIndex.NONE);
-    require(strings.getLast().length == set.shape.componentBytes());
+    require(nodeOf(id) == NameIndex.NONE && set.names.find(strings.get(0)) == NameIndex.NONE);
+    require(Sequences.last(strings).length == set.shape.componentBytes());
     long floats = integers.get(integers.limit() - 1);
     float norm = Float.intBitsToFloat((int) floats);
     float range = Float.intBitsToFloat((int) (floats >> 32));
-    Embedding vector = Embedding.of(set.shape, strings.getLast(), norm, range);
-    int node =
-        set.load(strings.getFirst(), vector, hasAttributes ? strings.get(1) : new byte[0], top);
+    Embedding vector = Embedding.of(set.shape, Sequences.last(strings), norm, range);
+    int node = set.load(strings.get(0), vector, hasAttributes ? strings.get(1) : new byte[0], top);
     for (int level = 0; level <= top; level++) {
       int links = within(take(), 0, MAX_LINKS);
       require(take() >= links);

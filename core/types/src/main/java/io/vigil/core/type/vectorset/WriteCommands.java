@@ -7,6 +7,7 @@ import static io.vigil.core.type.vectorset.Syntax.keyword;
 import static io.vigil.core.type.vectorset.Syntax.string;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Database;
@@ -54,7 +55,7 @@ final class WriteCommands {
     if (arguments.is(2, "REDUCE") && database.peek(arguments, 1) == 0) {
       rows = Numbers.parseLong(arguments.array(3), arguments.offset(3), arguments.length(3), 0);
     }
-    long floats = (1L + Math.clamp(rows, 0, Shape.MAX_DIMENSION)) * components;
+    long floats = (1L + Arithmetic.clamp(rows, 0, Shape.MAX_DIMENSION)) * components;
     return 2L * VectorSet.OBJECT_BYTES
         + Math.min(floats * Float.BYTES, Projection.MAX_MATRIX_BYTES);
   }

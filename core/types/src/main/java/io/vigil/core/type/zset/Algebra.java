@@ -1,5 +1,6 @@
 package io.vigil.core.type.zset;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.Item;
 import io.vigil.core.keyspace.ItemParts;
@@ -174,7 +175,7 @@ final class Algebra {
 
   /** The number of elements of an intersection, or the limit given if that is less. */
   long intersectionCount() {
-    Source first = sources.getFirst();
+    Source first = sources.get(0);
     if (first.record == 0) {
       return 0;
     }
@@ -205,7 +206,7 @@ final class Algebra {
   }
 
   private List<ScoredMember> union() {
-    Union union = new Union(call, sources.getLast().count, aggregate::join);
+    Union union = new Union(call, Sequences.last(sources).count, aggregate::join);
     for (Source source : sources) {
       forEach(source, (member, score) -> union.add(member, numberOrZero(weighted(source, score))));
     }
@@ -213,7 +214,7 @@ final class Algebra {
   }
 
   private List<ScoredMember> intersection() {
-    Source first = sources.getFirst();
+    Source first = sources.get(0);
     List<ScoredMember> result = new ArrayList<>();
     forEach(
         first,
@@ -234,11 +235,11 @@ final class Algebra {
 
   private List<ScoredMember> difference() {
     List<ScoredMember> result = new ArrayList<>();
-    if (sources.getFirst().record != 0) {
+    if (sources.get(0).record != 0) {
       Difference difference =
           new Difference(call, sources.stream().mapToLong(source -> source.record).toArray());
       forEach(
-          sources.getFirst(),
+          sources.get(0),
           (member, score) -> {
             if (difference.keeps(member)) {
               result.add(new ScoredMember(call.copyOf(member), score));

@@ -1,5 +1,6 @@
 package io.vigil.core.type.zset;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.type.zset.Geohash.Point;
 import java.util.List;
 
@@ -40,7 +41,7 @@ record GeoPolygon(List<Point> corners, Point center) implements GeoArea {
   /** True if a line to the east crosses an odd number of edges. */
   private boolean contains(Point place) {
     boolean within = false;
-    Point last = corners.getLast();
+    Point last = Sequences.last(corners);
     for (Point corner : corners) {
       boolean crosses = corner.latitude() > place.latitude() != last.latitude() > place.latitude();
       if (crosses) {

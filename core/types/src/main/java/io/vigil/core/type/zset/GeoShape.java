@@ -1,7 +1,9 @@
 package io.vigil.core.type.zset;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Earth;
 import io.vigil.core.base.PreciseTrigonometry;
+import io.vigil.core.base.Sequences;
 import io.vigil.core.type.zset.Geohash.Area;
 import io.vigil.core.type.zset.Geohash.Point;
 import java.util.ArrayList;
@@ -115,7 +117,7 @@ record GeoShape(Point center, boolean box, double width, double height, double u
     step -= 2;
     double latitude = StrictMath.abs(center.latitude());
     step -= latitude > 80 ? 2 : latitude > 66 ? 1 : 0;
-    return Math.clamp(step, 1, Geohash.PLACE_STEP);
+    return Arithmetic.clamp(step, 1, Geohash.PLACE_STEP);
   }
 
   @Override
@@ -143,7 +145,7 @@ record GeoShape(Point center, boolean box, double width, double height, double u
       }
       // Of a coarse grid several neighbors are one cell. The middle one is not compared with.
       Geohash cell = middle.neighbor(east, north);
-      if (last <= 0 || !cell.equals(cells.getLast())) {
+      if (last <= 0 || !cell.equals(Sequences.last(cells))) {
         cells.add(cell);
         last = i;
       }

@@ -9,6 +9,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.command.data.CommandGrowth;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.bitmap.BitField.Overflow;
@@ -201,7 +202,7 @@ public final class BitFieldCommands {
   private static long read(DataInvocation call, long record, BitField field, byte[] window) {
     Arrays.fill(window, (byte) 0);
     long left = record == 0 ? 0 : call.strings().length(record) - field.firstByte();
-    int present = Math.clamp(left, 0, field.touchedBytes());
+    int present = Arithmetic.clamp(left, 0, field.touchedBytes());
     if (present > 0) {
       call.strings().copy(record, field.firstByte(), window, 0, present);
     }

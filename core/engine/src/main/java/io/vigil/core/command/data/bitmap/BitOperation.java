@@ -1,5 +1,6 @@
 package io.vigil.core.command.data.bitmap;
 
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.keyspace.StringValues;
 
@@ -148,7 +149,7 @@ enum BitOperation {
     StringValues strings = call.strings();
     long record = call.database().peek(call.arguments(), key);
     long left = record == 0 ? 0 : strings.length(record) - position;
-    int present = Math.clamp(left, 0, length);
+    int present = Arithmetic.clamp(left, 0, length);
     if (present > 0) {
       strings.copy(record, position, target, 0, present);
     }

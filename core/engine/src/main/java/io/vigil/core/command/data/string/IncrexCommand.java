@@ -10,6 +10,7 @@ import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.LongDouble;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.command.data.DataInvocation;
@@ -87,7 +88,7 @@ public final class IncrexCommand {
     if (overflows) {
       sum = increment < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
     }
-    long result = Math.clamp(sum, lower, upper);
+    long result = Arithmetic.clamp(sum, lower, upper);
     if ((overflows || result != sum) && !options.saturates()) {
       answer(call, old, 0);
       return;
