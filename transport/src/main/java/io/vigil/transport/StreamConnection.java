@@ -774,6 +774,18 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   public void signalEnd() {
     if (outlet != null) {
       outlet.sendLast();
+    } else if (state == State.OPEN
+        && stagedBytes == writtenBytes
+        && Thread.currentThread() == loop.thread()) {
+      byte[] last = new byte[(int) Math.min(output.sendableBytes(), TLS_WRITE_BYTES)];
+      output.peek(0, last, 0, last.length);
+      ByteBuffer buffer = ByteBuffer.allocateDirect(last.length).put(last).flip();
+      try {
+        output.consume(
+            tls == null ? channel.write(buffer) : tls.write(channel, loop.encrypted, buffer));
+      } catch (IOException e) {
+        close(SystemErrors.reason(e));
+      }
     }
   }
 

@@ -63,6 +63,11 @@ class BusySignalTest {
     return new ConnectionEvents() {
       @Override
       public void received(byte[] buffer, int offset, int length) {
+        if (buffer[offset] == 'X') {
+          connection.output().write(new byte[] {'-'});
+          connection.signalEnd();
+          throw new IllegalStateException("a bug");
+        }
         byte[] reply = new byte[replyBytes];
         Arrays.fill(reply, (byte) '.');
         connection.whileBusy(last -> new byte[] {(byte) (last ? '$' : '!')});
@@ -109,6 +114,18 @@ class BusySignalTest {
           throw new IllegalStateException("a bug");
         });
     assertThat(in.readAllBytes()).asString().contains("$");
+    runner.join(PATIENCE_MS);
+    assertThat(failure.getAndSet(null)).hasMessage("a bug");
+  }
+
+  @Test
+  void theClientWhoseCommandEndsTheLoopGetsItsOutput() throws Exception {
+    connect(1);
+    try (Socket client = new Socket("127.0.0.1", socket.getPort())) {
+      client.setSoTimeout(PATIENCE_MS);
+      client.getOutputStream().write('X');
+      assertThat(client.getInputStream().read()).isEqualTo('-');
+    }
     runner.join(PATIENCE_MS);
     assertThat(failure.getAndSet(null)).hasMessage("a bug");
   }

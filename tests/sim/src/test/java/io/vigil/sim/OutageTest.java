@@ -221,6 +221,22 @@ class OutageTest implements GroupFixture {
     assertThat(client.isClosed()).isTrue();
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aLongSlowPipelineIsAnsweredToItsEnd(Entry entry) {
+    SimMachine machine = machine(entry);
+    RawClient client = connect(machine);
+    client.call("INCR n");
+    dropPacketsTo(machine, 20_000);
+    StringBuilder replies = new StringBuilder();
+    for (int i = 0; i < 100; i++) {
+      replies.append(client.send("SET k " + "x".repeat(40_000)).readBytes(100));
+    }
+    assertThat(replies.toString().lines())
+        .hasSize(100)
+        .allMatch(line -> line.matches("-(INDOUBT|MASTERDOWN) .*"));
+  }
+
   @Test
   void aRefusedSelectClosesTheConnection() {
     SimMachine proxy = proxy();

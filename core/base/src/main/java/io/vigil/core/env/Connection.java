@@ -52,7 +52,10 @@ public interface Connection {
     whileBusy(last -> last ? null : message);
   }
 
-  /** The process is about to exit: sends the last {@link BusyMessage} at once, if it can. */
+  /**
+   * The process is about to exit: sends the last {@link BusyMessage}, or else the output, at once
+   * if it can.
+   */
   default void signalEnd() {}
 
   /**

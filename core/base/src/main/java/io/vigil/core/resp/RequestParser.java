@@ -137,6 +137,14 @@ public final class RequestParser {
     this(new SpareArrays(0));
   }
 
+  /** A parser for complete commands that have passed the limits before. */
+  public static RequestParser of(byte[] commands, int offset, int length) {
+    RequestParser parser = new RequestParser();
+    parser.maxBulkBytes(Long.MAX_VALUE);
+    parser.feed(commands, offset, length);
+    return parser;
+  }
+
   public RequestParser(SpareArrays spares) {
     this.spares = spares;
   }

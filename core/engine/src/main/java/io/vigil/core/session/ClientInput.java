@@ -634,6 +634,11 @@ public final class ClientInput {
     return postponed != null || parser.pendingBytes() > 0 || parser.isSkipping();
   }
 
+  /** True if no further input will be parsed. */
+  public boolean isDiverted() {
+    return tap != null;
+  }
+
   public boolean hasDialog() {
     return dialog != null;
   }

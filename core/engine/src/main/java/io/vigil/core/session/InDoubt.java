@@ -88,6 +88,20 @@ public final class InDoubt {
             && !session.lastCommand().spec().has(CommandFlag.READONLY));
   }
 
+  /** Sends the errors at once, up to that of a command which is ending the process. */
+  public static void answerFatal(Session session, long replyStart, String reason) {
+    OutputBuffer output = session.connection().output();
+    if (output.writtenBytes() == replyStart && !isAtWork(session)) {
+      session.reply().error(error(reason));
+    }
+    if (!output.isHeld()) {
+      output.holdFrom(replyStart);
+    }
+    if (replaceHeld(session, reason)) {
+      session.connection().signalEnd();
+    }
+  }
+
   /** Replaces each held reply with the error; false if they cannot be counted. */
   public static boolean replaceHeld(Session session, String reason) {
     OutputBuffer output = session.connection().output();

@@ -165,12 +165,17 @@ final class Journal implements Bypass {
     long waitedMs = 0;
     long busyPeriods = owner.busyPeriods();
     long outputBefore = session.connection().written().writtenBytes();
-    if (replay == null) {
-      Replay.runOrRefuse(owner.core, session, command);
-    } else {
-      replayed = replay.isMuted(end);
-      waitedMs = replay.blocked().waitedMs();
-      replay = replay.run(owner.core, session, command);
+    try {
+      if (replay == null) {
+        Replay.runOrRefuse(owner.core, session, command);
+      } else {
+        replayed = replay.isMuted(end);
+        waitedMs = replay.blocked().waitedMs();
+        replay = replay.run(owner.core, session, command);
+      }
+    } catch (RuntimeException | Error fatal) {
+      owner.crashed(session, outputBefore);
+      throw fatal;
     }
     stateIsStale = state.has(ConnectionState.SILENT) || mayChangeState(session.lastCommand());
     if (session.connection().written().isHeld()

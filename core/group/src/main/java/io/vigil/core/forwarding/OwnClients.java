@@ -118,6 +118,12 @@ final class OwnClients {
     return node.sessions.backpressure().isCongested();
   }
 
+  /** The running command has hit a bug that ends this node. Its client must not resend it. */
+  void crashed(Session session, long replyStart) {
+    node.relay.warnOfStop(session);
+    InDoubt.answerFatal(session, replyStart, Suspicion.OBJECTION);
+  }
+
   // ---- when it stops
 
   /** Takes its clients out of the reply gate, which closes those that are left in it. */
@@ -214,8 +220,9 @@ final class OwnClients {
 
   private void giveUp(Journal journal, String reason) {
     Session session = journal.session;
-    boolean routed = journal.routed != null || session.client() != null;
-    if (!routed && journal.isFrozenInPipeline() && InDoubt.replaceHeld(session, reason)) {
+    if (session.client() == null
+        && journal.isFrozenInPipeline()
+        && InDoubt.replaceHeld(session, reason)) {
       session.attach(null);
       node.relay.closeAfterPipeline(session, reason);
       session.pushed();

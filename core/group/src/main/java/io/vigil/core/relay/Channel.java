@@ -123,6 +123,9 @@ public final class Channel implements Attachment {
   /** Its commands may have stopped a primary, so the client must not resend even a read. */
   private boolean harmful;
 
+  /** The client has not paused since a write that has been answered. */
+  private boolean followsWrite;
+
   /** Null unless unanswered commands have been dropped, or are being refused. */
   private Outline outline;
 
@@ -282,6 +285,11 @@ public final class Channel implements Attachment {
   /** True if the client must not resend its unanswered commands. */
   boolean hasUnknownOutcome() {
     return doubtEnd() > done;
+  }
+
+  /** True if a library that resends whole pipelines would repeat an answered write. */
+  boolean followsWrite() {
+    return followsWrite && session.client() == null;
   }
 
   private long doubtEnd() {
@@ -481,6 +489,7 @@ public final class Channel implements Attachment {
     resolvedCommand = null;
     outline = null;
     harmful = false;
+    followsWrite = false;
   }
 
   /** Its shard is gone. Returns its commands to the router, unless a primary may have any. */
@@ -852,6 +861,7 @@ public final class Channel implements Attachment {
     }
     received = incomplete.end() + in.remaining();
     passOn(in);
+    followsWrite = (followsWrite || answersWrite) && (isBusy() || session.input().hasMore());
     if (answersWrite) {
       session.output().noteWrite();
     }

@@ -99,7 +99,7 @@ final class Failures {
    * @return true if the channel can be opened again
    */
   boolean fail(Channel channel, String reason, boolean mayStay) {
-    if (channel.hasUnknownOutcome()) {
+    if (channel.hasUnknownOutcome() || (mayStay && channel.followsWrite())) {
       return refuse(channel, reason, InDoubt.notApplied(reason), mayStay);
     }
     detachAndClose(channel, reason);
@@ -120,7 +120,7 @@ final class Failures {
       refusal.write(session, reason, error);
     }
     if (refusal == null || session.connection().written().isOverflown()) {
-      if (channel.hasUnknownOutcome()) {
+      if (channel.hasUnknownOutcome() || channel.followsWrite()) {
         relay.sessions.inDoubt().reportUnanswered(session, reason);
       }
       detachAndClose(channel, reason);
@@ -151,19 +151,25 @@ final class Failures {
     }
     refusal.writeUnfinished(session, error);
     boolean inPipeline =
-        refusal.inDoubt() > 0 && session.input().hasMore() && !channel.state.has(SILENT);
+        (refusal.inDoubt() > 0 || channel.servedEpoch > 0)
+            && session.input().hasMore()
+            && !channel.state.has(SILENT);
     if (isLane || !(inPipeline || refusal.unfinished())) {
       lingerAndClose(session, reason);
       return;
     }
     channel.refusedClient = refuseRest(session, reason, error, refusal.unfinished());
     if (inPipeline) {
-      channel.refusedClient.awaitPipeline(timers);
+      awaitPipeline(channel.refusedClient, session, reason);
     }
   }
 
   void closeAfterPipeline(Session session, String reason) {
-    refuseRest(session, reason, InDoubt.notApplied(reason), false).awaitPipeline(timers);
+    awaitPipeline(refuseRest(session, reason, InDoubt.notApplied(reason), false), session, reason);
+  }
+
+  private void awaitPipeline(RefusedClient rest, Session session, String reason) {
+    rest.awaitPipeline(timers, () -> relay.sessions.inDoubt().reportUnanswered(session, reason));
   }
 
   private RefusedClient refuseRest(

@@ -47,9 +47,8 @@ final class Outline {
 
   /** Visits each command from {@code position} on, with the position of its end. */
   static void parse(ByteQueue input, long position, ObjLongConsumer<Arguments> visitor) {
-    RequestParser parser = new RequestParser();
-    parser.maxBulkBytes(Long.MAX_VALUE);
-    parser.feed(input.array(), input.indexOf(position), (int) (input.end() - position));
+    RequestParser parser =
+        RequestParser.of(input.array(), input.indexOf(position), (int) (input.end() - position));
     Arguments command = new Arguments();
     while (parser.next(command) == RequestParser.Outcome.COMMAND) {
       visitor.accept(command, input.end() - parser.pendingBytes());

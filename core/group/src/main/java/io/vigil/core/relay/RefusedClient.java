@@ -11,14 +11,18 @@ import io.vigil.core.session.Session;
  * close, a library would send the rest of the transaction singly, or the whole pipeline again.
  */
 final class RefusedClient implements Dialog {
-  /** The protocol does not mark the end of a pipeline, so its rest gets this long to arrive. */
-  private static final long PIPELINE_MS = 1_000;
+  /** The protocol does not mark the end of a pipeline, so a pause of this length stands for it. */
+  private static final long PAUSE_MS = 500;
+
+  /** A client that never pauses has to move on too. */
+  private static final int MAX_CHECKS = 20;
 
   private final Session session;
   private final String error;
   private final Runnable close;
   private boolean inTransaction;
   private Timers.Timer pipelineEnd;
+  private boolean hasSentMore;
 
   RefusedClient(Session session, String error, boolean inTransaction, Runnable close) {
     this.session = session;
@@ -27,14 +31,27 @@ final class RefusedClient implements Dialog {
     this.close = close;
   }
 
-  void awaitPipeline(Timers timers) {
-    pipelineEnd =
-        timers.schedule(
-            PIPELINE_MS,
-            () -> {
-              pipelineEnd = null;
-              closeIfDone();
-            });
+  /** Runs {@code onCut} if the pipeline does not end in time. */
+  void awaitPipeline(Timers timers, Runnable onCut) {
+    checkLater(timers, onCut, MAX_CHECKS);
+  }
+
+  private void checkLater(Timers timers, Runnable onCut, int checksLeft) {
+    Runnable check =
+        () -> {
+          boolean goesOn = hasSentMore || session.input().hasMore();
+          hasSentMore = false;
+          if (goesOn && checksLeft > 1) {
+            checkLater(timers, onCut, checksLeft - 1);
+            return;
+          }
+          if (goesOn) {
+            onCut.run();
+          }
+          pipelineEnd = null;
+          closeIfDone();
+        };
+    pipelineEnd = timers.schedule(PAUSE_MS, check);
   }
 
   @Override
@@ -50,6 +67,7 @@ final class RefusedClient implements Dialog {
   }
 
   void refuse() {
+    hasSentMore = true;
     session.pushWriter().error(error);
     closeIfDone();
   }

@@ -68,7 +68,7 @@ final class Diagnostics extends Fanout {
 
       @Override
       boolean failsWith(byte[] error) {
-        return !Replies.isShardDown(error);
+        return !Replies.isRelayError(error);
       }
     };
   }

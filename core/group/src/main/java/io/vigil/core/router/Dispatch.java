@@ -357,7 +357,7 @@ final class Dispatch {
         new Exchange.Part(null) {
           @Override
           void answered(byte[] reply) {
-            if (Replies.isError(reply) && !Replies.isShardDown(reply)) {
+            if (Replies.isError(reply) && !Replies.isRelayError(reply)) {
               lane.close(Replies.errorText(reply)); // The client would cache an untracked value.
             }
           }

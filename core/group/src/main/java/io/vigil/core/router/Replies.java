@@ -32,11 +32,11 @@ final class Replies {
   }
 
   /** True for the relay's errors. Only use it for commands whose text no user can choose. */
-  static boolean isShardDown(byte[] reply) {
-    return isShardDown(reply, 0, reply.length);
+  static boolean isRelayError(byte[] reply) {
+    return isRelayError(reply, 0, reply.length);
   }
 
-  static boolean isShardDown(byte[] bytes, int offset, int length) {
+  static boolean isRelayError(byte[] bytes, int offset, int length) {
     String code = "-MASTERDOWN ";
     return length >= code.length()
         && (hasAt(bytes, offset, code) || hasAt(bytes, offset, IN_DOUBT));

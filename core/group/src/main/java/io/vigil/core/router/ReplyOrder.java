@@ -28,6 +28,7 @@ final class ReplyOrder {
   private boolean streaming;
 
   boolean wrote;
+  boolean hasAnsweredWrite;
 
   /** Takes all output while it has any; otherwise null. */
   Spool spool;
@@ -82,7 +83,7 @@ final class ReplyOrder {
 
   void write(Request request, byte[] bytes, int offset, int length) {
     Invariant.check(!request.done, "a request is answered twice");
-    if (!request.emitted && Replies.isShardDown(bytes, offset, length) && request.isReliedOn()) {
+    if (!request.emitted && Replies.isRelayError(bytes, offset, length) && request.isReliedOn()) {
       closeLater.accept(UNSERVED);
     }
     request.emitted = true;
@@ -195,6 +196,7 @@ final class ReplyOrder {
       streaming = false;
       if (request.mayHaveWritten()) {
         session.output().noteWrite();
+        hasAnsweredWrite = true;
       }
       if (request.pushes != null) {
         emit(request.pushes);

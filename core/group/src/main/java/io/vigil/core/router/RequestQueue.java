@@ -59,19 +59,12 @@ final class RequestQueue {
 
   static Arguments parse(byte[] command, int offset, int length) {
     Arguments words = new Arguments();
-    parserOf(command, offset, length).next(words);
+    RequestParser.of(command, offset, length).next(words);
     return words;
   }
 
   RequestParser parserOf(Request request) {
-    return parserOf(input.array(), input.indexOf(request.start), request.length);
-  }
-
-  private static RequestParser parserOf(byte[] commands, int offset, int length) {
-    RequestParser parser = new RequestParser();
-    parser.maxBulkBytes(Long.MAX_VALUE);
-    parser.feed(commands, offset, length);
-    return parser;
+    return RequestParser.of(input.array(), input.indexOf(request.start), request.length);
   }
 
   void sendCopy(Lane lane, Exchange exchange, Request request) {

@@ -7,6 +7,7 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.config.OutputLimits;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.FlowControl;
 import io.vigil.core.relay.Relay;
@@ -26,6 +27,7 @@ final class RoutedClient implements Bypass.Client {
 
   private static final int OWN_BYTES = 500;
   private static final int REQUEST_BYTES = 130;
+  private static final String QUIT = "quit";
 
   final Router router;
   final Session session;
@@ -176,6 +178,10 @@ final class RoutedClient implements Bypass.Client {
   }
 
   private void end() {
+    if (isInPipeline()) {
+      refusePipeline();
+      return;
+    }
     if (isInDoubt()) {
       session.close(endReason);
       return;
@@ -185,6 +191,34 @@ final class RoutedClient implements Bypass.Client {
       router.sessions.inDoubt().linger(session);
     }
     router.home.relay().close(session, endReason);
+  }
+
+  /**
+   * True if a close would leave a pipeline half answered, which a library may resend as a whole.
+   */
+  private boolean isInPipeline() {
+    return !endReason.equals(QUIT)
+        && session.input().hasMore()
+        && (replies.hasAnsweredWrite || isInDoubt())
+        && intake.transaction == null
+        && streamed == null
+        && !session.isSubscribed()
+        && !session.isClosingAfterReply()
+        && !lanes.state.has(ConnectionState.SILENT)
+        && !session.input().isDiverted();
+  }
+
+  private void refusePipeline() {
+    boolean answered = refuseUnanswered(endReason);
+    left();
+    session.attach(null);
+    if (answered) {
+      router.home.relay().closeAfterPipeline(session, endReason);
+      session.pushed();
+    } else {
+      router.sessions.inDoubt().reportUnanswered(session, endReason);
+      session.close(endReason);
+    }
   }
 
   private void reviewFlow() {
@@ -357,7 +391,7 @@ final class RoutedClient implements Bypass.Client {
       lanes.all.forEach(Lane::release);
     }
     if (request.kind == Kind.QUIT) {
-      closeAfterReplies("quit");
+      closeAfterReplies(QUIT);
     }
   }
 

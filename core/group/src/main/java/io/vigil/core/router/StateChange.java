@@ -37,7 +37,7 @@ final class StateChange extends Fanout {
     /** Nobody waits for a detached copy, but its lane must not keep the earlier state. */
     @Override
     void answered(byte[] reply) {
-      if (request == null && Replies.isError(reply) && !Replies.isShardDown(reply)) {
+      if (request == null && Replies.isError(reply) && !Replies.isRelayError(reply)) {
         lane.close(Replies.errorText(reply));
       }
       super.answered(reply);

@@ -275,12 +275,12 @@ final class Transaction {
       client.lanes.complete();
     } else if (failure != null && request == multi) {
       error = Replies.errorText(failure);
-      if (Replies.isShardDown(failure)) {
+      if (Replies.isRelayError(failure)) {
         request.replacement = Replies.OK; // Its further commands must not run one by one.
       } else {
         client.intake.refused(this);
       }
-    } else if (failure != null && request.kind == Kind.DISCARD && !Replies.isShardDown(failure)) {
+    } else if (failure != null && request.kind == Kind.DISCARD && !Replies.isRelayError(failure)) {
       client.closeAfterReplies("its transaction is still open");
     } else if (failure != null) {
       failed |= isQueued(request);

@@ -66,6 +66,16 @@ class JournalTest extends PrimaryFixture {
   }
 
   @Test
+  void aCommandThatCrashesTheNodeIsInDoubtLikeTheUncommittedOnes() {
+    commits(false);
+    own.send("INCR n");
+    forwarding.own.crashed(own.session(), own.session().connection().written().writtenBytes());
+    own.session().flush();
+    assertThat(own.read()).matches("(-INDOUBT [^-]+){2}");
+    assertThat(node.world().logged()).anyMatch(line -> line.contains("user=default"));
+  }
+
+  @Test
   void aCongestedPrimaryLetsALongPipelineWaitForItsCommit() {
     commits(false);
     group.connect(node).send("SET big " + "x".repeat(600 * KIB));

@@ -34,6 +34,22 @@ class RefusedClientTest extends RelayFixture {
   }
 
   @Test
+  void aPipelineThatNeverPausesIsCutAndCounted() {
+    node = true;
+    TestSocket client = connect();
+    losePrimary();
+    client.send(times(200, set(4 * KIB)));
+    advanceMs(timeoutMs + TICK_MS);
+    int sent = 0;
+    while (client.closeReason() == null && sent++ < 200) {
+      client.send(INCR);
+      advanceMs(100);
+    }
+    assertThat(sent).isBetween(90, 101);
+    assertThat(sessions.counters().unansweredCloses).isOne();
+  }
+
+  @Test
   void aTransactionThatBeginsInTheRestOfAPipelineFailsAsAWhole() {
     node = true;
     TestSocket client = connect().send(INCR, "INFO", "MULTI");
