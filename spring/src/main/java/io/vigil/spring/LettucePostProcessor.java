@@ -1,32 +1,41 @@
 package io.vigil.spring;
 
+import io.lettuce.core.RedisChannelHandler;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.StatefulRedisConnectionImpl;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.AfterReturningAdvice;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettucePoolingClientConfiguration;
 
 /**
- * Gives each Lettuce factory of the {@link Endpoint} a {@link LettuceReplayGuard} and a short
- * reconnect delay. Boot's customizers would miss hand-written factories, could be overridden, and
- * would affect the factories of other servers.
+ * Gives each Lettuce factory of the {@link Endpoint} a {@link LettuceReplayGuard}, a {@link
+ * ReadSplitter} and a short reconnect delay. Boot's customizers would miss hand-written factories,
+ * could be overridden, and would affect the factories of other servers.
  */
 @ConditionalOnClass(ClientResources.class)
-final class LettucePostProcessor implements BeanPostProcessor, DisposableBean {
+final class LettucePostProcessor implements BeanPostProcessor, SmartLifecycle, DisposableBean {
   private final ObjectProvider<Endpoint> endpoint;
 
   /** For the factories that have none, by bean name. */
   private final Map<String, ClientResources> ownResources = new ConcurrentHashMap<>();
+
+  private final Map<String, LettuceConnectionFactory> factories = new ConcurrentHashMap<>();
+  private volatile boolean running;
 
   LettucePostProcessor(ObjectProvider<Endpoint> endpoint) {
     this.endpoint = endpoint;
@@ -42,12 +51,72 @@ final class LettucePostProcessor implements BeanPostProcessor, DisposableBean {
               .getClientResources()
               .orElseGet(() -> ownResources.computeIfAbsent(name, any -> ClientResources.create()));
       replaceResources(factory, guarded(resources));
+      factories.put(name, factory);
       if (factory.isRunning()) { // Its @Bean method has started it.
         factory.stop();
         factory.start();
       }
     }
     return bean;
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    if (factories.containsKey(name)) {
+      splitReads(factories.get(name));
+    }
+    return bean;
+  }
+
+  /** A factory makes a new connection provider whenever it starts, in an earlier phase. */
+  @Override
+  public void start() {
+    factories.values().forEach(this::splitReads);
+    running = true;
+  }
+
+  @Override
+  public void stop() {
+    running = false;
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+
+  @Override
+  public int getPhase() {
+    return 1;
+  }
+
+  private void splitReads(LettuceConnectionFactory factory) {
+    var fields = new DirectFieldAccessor(factory);
+    Object provider = fields.getPropertyValue("connectionProvider");
+    if (!factory.isRunning()
+        || AopUtils.isAopProxy(provider)
+        || !(factory.getNativeClient() instanceof RedisClient client)) {
+      return;
+    }
+    ProxyFactory view = new ProxyFactory(provider);
+    view.addAdvice(
+        (AfterReturningAdvice) (result, method, arguments, target) -> splitReads(result, client));
+    fields.setPropertyValue("connectionProvider", view.getProxy());
+    Object shared = fields.getPropertyValue("connection"); // Not null after an eager start.
+    if (shared != null) {
+      splitReads(new DirectFieldAccessor(shared).getPropertyValue("connection"), client);
+    }
+  }
+
+  private void splitReads(Object provided, RedisClient client) {
+    if (provided instanceof StatefulRedisConnectionImpl<?, ?> connection
+        && connection.getClass() == StatefulRedisConnectionImpl.class
+        && !(connection.getChannelWriter() instanceof ReadSplitter)) {
+      var readers = new ReadConnections(() -> (RedisChannelHandler<?, ?>) client.connect());
+      new DirectFieldAccessor(connection)
+          .setPropertyValue(
+              "channelWriter", new ReadSplitter(connection.getChannelWriter(), readers));
+    }
   }
 
   /** A view, because {@code mutate()} would make a second owner of the threads. */

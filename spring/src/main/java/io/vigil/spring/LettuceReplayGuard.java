@@ -16,6 +16,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -43,6 +44,12 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
     CommandHandler commands = channel.pipeline().get(CommandHandler.class);
     DefaultEndpoint endpoint = (DefaultEndpoint) commands.getEndpoint();
     channel.pipeline().addLast(new TransactionGuard());
+    // Lettuce would make a system call for each command.
+    channel
+        .pipeline()
+        .addFirst(
+            new FlushConsolidationHandler(
+                FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
     channel
         .pipeline()
         .addFirst(
@@ -73,10 +80,11 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
     for (int i = 0; i < end; i++) {
       RedisCommand<?, ?, ?> command = unanswered.get(i);
       String name = names.get(i);
-      if (isQueued(command) || !(Replay.isRead(name) || Replay.isPoll(name))) {
+      if (isQueued(command) || !(Replay.isRead(name) || Replay.endsEmpty(name))) {
         command.completeExceptionally(new RedisCommandExecutionException(Replay.inDoubt(name)));
-      } else if (Replay.isPoll(name) && !command.isDone()) {
-        Replay.warnOfPoll(name);
+      } else if (Replay.endsEmpty(name) && !command.isDone()) {
+        Replay.warnOfEmptyPoll();
+        command.complete();
       }
     }
   }
@@ -96,8 +104,10 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
     }
   }
 
-  private static String name(RedisCommand<?, ?, ?> command) {
-    return new String(command.getType().getBytes(), StandardCharsets.US_ASCII);
+  static String name(RedisCommand<?, ?, ?> command) {
+    return command.getType() instanceof CommandType type
+        ? type.toString()
+        : new String(command.getType().getBytes(), StandardCharsets.US_ASCII);
   }
 
   private static boolean isQueued(RedisCommand<?, ?, ?> command) {

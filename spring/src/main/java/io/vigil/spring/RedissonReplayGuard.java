@@ -62,6 +62,16 @@ final class RedissonReplayGuard implements NettyHook {
     }
   }
 
+  /** Redisson would send a blocking command again on its next connection. */
+  private static void endPoll(String command, CompletableFuture<?> reply) {
+    if (Replay.endsEmpty(command)) {
+      Replay.warnOfEmptyPoll();
+      reply.complete(null);
+    } else {
+      reply.completeExceptionally(new RedisException(Replay.inDoubt(command)));
+    }
+  }
+
   /** One attempt at a command or a batch. */
   private record Attempt(
       QueueCommand request,
@@ -165,7 +175,7 @@ final class RedissonReplayGuard implements NettyHook {
         String write = attempt.firstWrite();
         if (attempt.request() instanceof CommandData<?, ?> one && one.isBlockingCommand()) {
           if (write != null && !connection.isClosed()) {
-            Replay.warnOfPoll(write);
+            endPoll(write, attempt.reply());
           }
         } else if (attempt.written().isSuccess()) {
           attempt

@@ -9,27 +9,31 @@ final class Replay {
   /** The proxy is on loopback, so a longer backoff would only prolong an outage. */
   static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
-  /** The commands that change no data. An unknown command counts as a write. */
-  static final Set<String> READS =
+  /** The commands that only read the keys that they name, and never block. */
+  static final Set<String> KEY_READS =
       words(
           """
-          AUTH HELLO SELECT CLIENT PING ECHO INFO TIME COMMAND WATCH UNWATCH
-          SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE PUBSUB
-          DBSIZE DUMP EXISTS EXPIRETIME KEYS OBJECT PEXPIRETIME PTTL RANDOMKEY SCAN SORT_RO TTL TYPE
-          GET GETRANGE LCS MGET STRLEN BITCOUNT BITFIELD_RO BITPOS GETBIT PFCOUNT
+          DUMP EXISTS EXPIRETIME OBJECT PEXPIRETIME PTTL TTL TYPE
+          GET GETRANGE LCS MGET STRLEN BITCOUNT BITFIELD_RO BITPOS GETBIT
           HEXISTS HEXPIRETIME HGET HGETALL HKEYS HLEN HMGET HPEXPIRETIME HPTTL HRANDFIELD HSCAN
           HSTRLEN HTTL HVALS LINDEX LLEN LPOS LRANGE
           SCARD SDIFF SINTER SINTERCARD SISMEMBER SMEMBERS SMISMEMBER SRANDMEMBER SSCAN SUNION
           ZCARD ZCOUNT ZDIFF ZINTER ZINTERCARD ZLEXCOUNT ZMSCORE ZRANDMEMBER ZRANGE ZRANGEBYLEX
           ZRANGEBYSCORE ZRANK ZREVRANGE ZREVRANGEBYLEX ZREVRANGEBYSCORE ZREVRANK ZSCAN ZSCORE ZUNION
           GEODIST GEOHASH GEOPOS GEORADIUS_RO GEORADIUSBYMEMBER_RO GEOSEARCH
-          XINFO XLEN XPENDING XRANGE XREAD XREVRANGE EVAL_RO EVALSHA_RO FCALL_RO
-          JSON.GET JSON.MGET JSON.TYPE FT.SEARCH VSIM
+          XINFO XLEN XPENDING XRANGE XREVRANGE EVAL_RO EVALSHA_RO FCALL_RO
+          JSON.GET JSON.MGET JSON.TYPE VSIM
           """);
 
-  /** A worker waits in these. An error could end it for good, and would bring no job back. */
-  private static final Set<String> POLLS =
-      words("BLPOP BRPOP BLMPOP BLMOVE BRPOPLPUSH BZPOPMIN BZPOPMAX BZMPOP XREADGROUP");
+  /** All commands that change no data. An unknown command counts as a write. */
+  static final Set<String> READS =
+      words(
+          """
+          AUTH HELLO SELECT CLIENT PING ECHO INFO TIME COMMAND WATCH UNWATCH
+          SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE PUBSUB
+          DBSIZE KEYS RANDOMKEY SCAN SORT_RO PFCOUNT XREAD FT.SEARCH
+          """
+              + String.join(" ", KEY_READS));
 
   private Replay() {}
 
@@ -41,17 +45,19 @@ final class Replay {
     return READS.contains(command.toUpperCase(Locale.ROOT));
   }
 
-  static boolean isPoll(String command) {
-    return POLLS.contains(command.toUpperCase(Locale.ROOT));
+  /**
+   * An error would end a stream listener for good, so an interrupted XREADGROUP returns nothing.
+   */
+  static boolean endsEmpty(String command) {
+    return command.equalsIgnoreCase("XREADGROUP");
   }
 
-  static void warnOfPoll(String command) {
+  static void warnOfEmptyPoll() {
     System.getLogger("io.vigil")
         .log(
             System.Logger.Level.WARNING,
-            "The connection closed during "
-                + command
-                + ", which is sent again. If it had just taken a job, the worker did not get it.");
+            "The connection closed during XREADGROUP, which returns no entries. Any that it had"
+                + " just read are pending, or with NOACK have been skipped.");
   }
 
   /** The message for a write that is not sent again, with the server's code for that case. */

@@ -11,6 +11,7 @@ import io.vigil.embed.VigilServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
@@ -26,12 +27,17 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.stream.Consumer;
+import org.springframework.data.redis.connection.stream.ReadOffset;
+import org.springframework.data.redis.connection.stream.StreamOffset;
+import org.springframework.data.redis.connection.stream.StreamReadOptions;
 import org.springframework.data.redis.core.ReactiveStringRedisTemplate;
 import org.springframework.data.redis.core.RedisCallback;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import org.springframework.data.redis.core.script.RedisScript;
 import org.springframework.test.util.ReflectionTestUtils;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.StreamEntryID;
 
 @Tag("extended")
 @Timeout(120)
@@ -89,7 +95,7 @@ class ReplayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"lettuce", "redisson"})
-  void readsAndWorkersOutlastAClose(String client) {
+  void readsAndListenersOutlastACloseAndAPopIsNotRepeated(String client) {
     application(client, null)
         .run(
             context -> {
@@ -101,8 +107,24 @@ class ReplayTest {
 
               direct.rpush("jobs", "first", "second");
               network.drop("first", 0);
-              assertThat(redis.opsForList().leftPop("jobs", Duration.ofSeconds(50)))
-                  .isEqualTo("second");
+              assertThatThrownBy(() -> redis.opsForList().leftPop("jobs", Duration.ofSeconds(50)))
+                  .hasStackTraceContaining("INDOUBT");
+              assertThat(direct.llen("jobs")).isOne();
+
+              direct.xgroupCreate("s", "g", StreamEntryID.XGROUP_LAST_ENTRY, true);
+              direct.xadd("s", StreamEntryID.NEW_ENTRY, Map.of("f", "lost"));
+              direct.xadd("s", StreamEntryID.NEW_ENTRY, Map.of("f", "next"));
+              network.drop("lost", 0);
+              @SuppressWarnings("unchecked")
+              var entries =
+                  redis
+                      .opsForStream()
+                      .read(
+                          Consumer.from("g", "c"),
+                          StreamReadOptions.empty().count(1).block(Duration.ofSeconds(50)),
+                          StreamOffset.create("s", ReadOffset.lastConsumed()));
+              assertThat(entries).isEmpty();
+              assertThat(direct.xpending("s", "g").getTotal()).isOne();
             });
   }
 
