@@ -36,7 +36,7 @@ class RefusedClientTest extends RelayFixture {
   @Test
   void aPipelineThatNeverPausesIsCutAndCounted() {
     node = true;
-    TestSocket client = connect();
+    TestSocket client = connect(state(0));
     losePrimary();
     client.send(times(200, set(4 * KIB)));
     advanceMs(timeoutMs + TICK_MS);
@@ -83,6 +83,7 @@ class RefusedClientTest extends RelayFixture {
 
     assertThat(codes(client)).containsExactly("-MASTERDOWN", "-MASTERDOWN", "-MASTERDOWN");
     assertThat(takeInput().length()).isZero();
+    advanceMs(1_000);
     assertThat(client.closeReason()).isNotNull();
   }
 }
