@@ -12,25 +12,31 @@
   <version>1.0</version>
 
   <properties>
-    <java.version>21</java.version>
+    <java.version>17</java.version>
     <client>lettuce</client>
+    <client-type>${client}</client-type>
     <!-- With Spring Boot 4, use 4.7.0. -->
     <redisson.version>3.52.0</redisson.version>
-    <vigil-repository>file:../../target/dist/maven</vigil-repository>
   </properties>
-
-  <repositories>
-    <repository>
-      <id>vigil</id>
-      <url>${vigil-repository}</url>
-    </repository>
-  </repositories>
 
   <dependencies>
     <dependency>
       <groupId>io.vigil</groupId>
       <artifactId>vigil-spring-boot-starter</artifactId>
       <version>0.8.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-web</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-data-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-devtools</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -64,6 +70,10 @@
     </profile>
     <profile>
       <id>redisson</id>
+      <properties>
+        <client>redisson</client>
+        <client-type/>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>org.redisson</groupId>

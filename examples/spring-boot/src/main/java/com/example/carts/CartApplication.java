@@ -1,22 +1,20 @@
 package com.example.carts;
 
-import org.springframework.boot.ApplicationRunner;
+import java.util.List;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.context.annotation.Bean;
 
-/** Adds its arguments to a cart and prints the cart. */
+/** Serves the shop over HTTP. With --count, it runs only the {@link VisitCounter}. */
 @SpringBootApplication
 public class CartApplication {
   public static void main(String[] arguments) {
-    SpringApplication.run(CartApplication.class, arguments).close();
-  }
-
-  @Bean
-  ApplicationRunner addArguments(Carts carts) {
-    return arguments -> {
-      arguments.getNonOptionArgs().forEach(item -> carts.add("demo", item));
-      System.out.println("Cart: " + carts.items("demo"));
-    };
+    SpringApplication application = new SpringApplication(CartApplication.class);
+    if (List.of(arguments).contains("--count")) {
+      application.setWebApplicationType(WebApplicationType.NONE);
+      application.run(arguments).close();
+    } else {
+      application.run(arguments);
+    }
   }
 }

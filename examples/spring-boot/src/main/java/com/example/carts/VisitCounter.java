@@ -32,12 +32,15 @@ class VisitCounter implements ApplicationRunner {
     String client = redis.getConnectionFactory().getClass().getSimpleName();
     System.out.println("Counting with " + client + ". Kill nodes, then press Enter.");
     List<Future<Long>> counts = new ArrayList<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
+    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    try {
       while (counts.size() < THREADS) {
         counts.add(threads.submit(this::count));
       }
       System.in.read();
+    } finally {
       stopped = true;
+      threads.shutdown();
     }
     long sent = 0;
     for (Future<Long> count : counts) {
