@@ -6,6 +6,7 @@ import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -15,7 +16,12 @@ import org.springframework.core.type.AnnotationMetadata;
 
 /** Points Boot's Redis clients and a health indicator at the {@link Endpoint}. */
 @Configuration(proxyBeanMethods = false)
-@Import({Boot3Configuration.class, Boot4Configuration.class, ClientConfiguration.Libraries.class})
+@Import({
+  ClientCheck.class,
+  Boot3Configuration.class,
+  Boot4Configuration.class,
+  ClientConfiguration.Libraries.class
+})
 final class ClientConfiguration {
   // How the names of Boot's Redis classes begin.
   static final String BOOT_3 = "org.springframework.boot.autoconfigure.data.redis.Redis";
@@ -36,6 +42,11 @@ final class ClientConfiguration {
         "io.vigil.spring.LettucePostProcessor", "io.vigil.spring.RedissonCustomizer"
       };
     }
+  }
+
+  @Bean
+  static ConfigurationPropertiesBindHandlerAdvisor vigilBlankPropertiesAdvisor() {
+    return BlankAsUnset::new;
   }
 
   /**

@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p>Faults are healed after each test, once no other test of the context is running.
+ * <p>Faults are healed after each test, once no other test of the context is running. The clock is
+ * reset after each class.
  */
 @Documented
 @Inherited

@@ -56,6 +56,23 @@ record Endpoint(
     return redis.timeoutAbove(proxyTimeout());
   }
 
+  /** Warns if a client gives up before the proxy does. */
+  void warnIfShort(String subject, long timeoutMs) {
+    if (timeoutMs > 0 && timeoutMs <= proxyTimeout().toMillis()) {
+      System.getLogger("io.vigil")
+          .log(
+              System.Logger.Level.WARNING,
+              subject
+                  + " should exceed vigil.client-timeout ("
+                  + proxyTimeout().toMillis()
+                  + " ms), or a command can time out during a failover and still run.");
+    }
+  }
+
+  String address() {
+    return host + ":" + port;
+  }
+
   boolean isAt(String otherHost, int otherPort) {
     return port == otherPort && (host.equals(otherHost) || "localhost".equals(otherHost));
   }

@@ -3,6 +3,8 @@ package io.vigil.spring;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
@@ -29,7 +31,11 @@ record RedisSettings(
   }
 
   static RedisSettings of(Environment environment) {
-    return Binder.get(environment).bindOrCreate("spring.data.redis", RedisSettings.class);
+    return Binder.get(environment)
+        .bindOrCreate(
+            "spring.data.redis",
+            Bindable.of(RedisSettings.class),
+            new BlankAsUnset(BindHandler.DEFAULT));
   }
 
   /** The clients' command timeout, for a proxy that waits {@code proxyTimeout} for a primary. */
@@ -42,7 +48,7 @@ record RedisSettings(
   /** Fails if one of the {@code properties} would lead a client past {@code source}. */
   static void refuse(Environment environment, String source, List<String> properties) {
     for (String name : properties) {
-      if (VigilProperties.isSet(environment, name) && !"".equals(environment.getProperty(name))) {
+      if (VigilProperties.isSet(environment, name)) {
         // Without the value, which may hold a password.
         throw new IllegalStateException(
             name

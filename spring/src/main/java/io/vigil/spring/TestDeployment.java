@@ -7,6 +7,8 @@ import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.Lifecycle;
@@ -28,6 +30,7 @@ final class TestDeployment implements AutoCloseable {
   private final ApplicationContext context;
   private final Duration clientTimeout;
   private int runningTests;
+  private int runningClasses;
 
   TestDeployment(EmbeddedVigil options, ApplicationContext context) {
     this.context = context;
@@ -36,7 +39,12 @@ final class TestDeployment implements AutoCloseable {
     this.options = options;
     this.redis = RedisSettings.of(environment);
     this.clientTimeout =
-        Binder.get(environment).bind("vigil.client-timeout", Duration.class).orElse(Duration.ZERO);
+        Binder.get(environment)
+            .bind(
+                "vigil.client-timeout",
+                Bindable.of(Duration.class),
+                new BlankAsUnset(BindHandler.DEFAULT))
+            .orElse(Duration.ZERO);
     if (options.group()) {
       VigilGroup.Builder builder = VigilGroup.builder().selfManaged();
       if (!clientTimeout.isZero()) {
@@ -93,6 +101,17 @@ final class TestDeployment implements AutoCloseable {
     return group == null
         ? Endpoint.of(server, redis)
         : Endpoint.of(group.proxy(), redis, clientTimeout.isZero() ? null : clientTimeout);
+  }
+
+  synchronized void beforeClass() {
+    runningClasses++;
+  }
+
+  /** A clock that stayed ahead would expire the next class's sessions as they are written. */
+  synchronized void afterClass() {
+    if (--runningClasses == 0) {
+      (group == null ? server : group.servers().get(0)).resetClock();
+    }
   }
 
   synchronized void beforeTest() {

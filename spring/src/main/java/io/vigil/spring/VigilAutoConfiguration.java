@@ -7,7 +7,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SpringBootCondition;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
@@ -46,11 +45,9 @@ public final class VigilAutoConfiguration {
       if (context.getRegistry().containsBeanDefinition(TestDeployment.BEAN)) {
         return ConditionOutcome.noMatch("the test has @EmbeddedVigil");
       }
-      if (!VigilProperties.isSet(environment, "vigil.nodes")) {
-        return ConditionOutcome.noMatch("vigil.nodes is not set");
-      }
-      boolean enabled = Binder.get(environment).bind("vigil.enabled", Boolean.class).orElse(true);
-      return new ConditionOutcome(enabled, "vigil.nodes is set, and vigil.enabled is " + enabled);
+      return VigilProperties.isOn(environment)
+          ? ConditionOutcome.match("vigil.nodes is set")
+          : ConditionOutcome.noMatch("vigil.nodes is not set, or vigil.enabled is false");
     }
   }
 
@@ -61,6 +58,11 @@ public final class VigilAutoConfiguration {
   @ConditionalOnMissingBean
   VigilProxy vigilProxy(
       VigilProperties properties, Environment environment, ObjectProvider<SslBundles> bundles) {
+    if (!VigilProperties.isOn(environment)) {
+      throw new IllegalStateException(
+          "Boot's AOT processing ran with vigil.nodes, so it must be set and vigil.enabled must be"
+              + " true.");
+    }
     RedisSettings.refuse(environment, "vigil.nodes", ClientConfiguration.REDISSON_ROUTES);
     RedisSettings.refuse(
         environment,
@@ -96,14 +98,7 @@ public final class VigilAutoConfiguration {
   Endpoint vigilEndpoint(VigilProxy proxy, VigilProperties properties, Environment environment) {
     Endpoint endpoint =
         Endpoint.of(proxy, RedisSettings.of(environment), properties.clientTimeout());
-    if (endpoint.timeout().isPositive()
-        && endpoint.timeout().compareTo(endpoint.proxyTimeout()) <= 0) {
-      System.getLogger("io.vigil")
-          .log(
-              System.Logger.Level.WARNING,
-              "spring.data.redis.timeout should exceed vigil.client-timeout, or a command can time"
-                  + " out during a failover and still run.");
-    }
+    endpoint.warnIfShort("spring.data.redis.timeout", endpoint.timeout().toMillis());
     return endpoint;
   }
 }

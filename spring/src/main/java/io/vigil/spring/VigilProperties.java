@@ -2,16 +2,21 @@ package io.vigil.spring;
 
 import io.vigil.embed.VigilProxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
 /** The {@code vigil.*} properties, which spring-configuration-metadata.json describes. */
@@ -44,15 +49,37 @@ record VigilProperties(
     }
   }
 
-  /** True if the property has a value, elements or nested properties. */
+  static boolean isOn(Environment environment) {
+    return isSet(environment, "vigil.nodes")
+        && Binder.get(environment).bind("vigil.enabled", Boolean.class).orElse(true);
+  }
+
+  /** The nodes, each as {@code host:port}. They are not validated, because a test ignores them. */
+  static List<String> addresses(Environment environment) {
+    return values(environment, ConfigurationPropertyName.of("vigil.nodes")).stream()
+        .flatMap(value -> Stream.of(value.split("[ ,]+")))
+        .map(node -> node.matches(".*:\\d+") ? node : node + ":6379")
+        .toList();
+  }
+
+  /** True if the property, an element or a nested property has a value that is not blank. */
   static boolean isSet(Environment environment, String property) {
     ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
+    List<ConfigurationPropertyName> names = new ArrayList<>(List.of(name));
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-      if (source.getConfigurationProperty(name) != null
-          || source.containsDescendantOf(name) == ConfigurationPropertyState.PRESENT) {
-        return true;
+      if (source instanceof IterableConfigurationPropertySource known) {
+        known.stream()
+            .filter(name::isAncestorOf)
+            .map(each -> each.isLastElementIndexed() ? each.getParent() : each)
+            .forEach(names::add);
       }
     }
-    return false;
+    return names.stream()
+        .flatMap(each -> values(environment, each).stream())
+        .anyMatch(StringUtils::hasText);
+  }
+
+  private static List<String> values(Environment environment, ConfigurationPropertyName name) {
+    return Binder.get(environment).bind(name, Bindable.listOf(String.class)).orElse(List.of());
   }
 }

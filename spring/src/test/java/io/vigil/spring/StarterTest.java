@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -175,7 +176,13 @@ class StarterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"vigil.other=1", ABSENT + " vigil.enabled=false"})
+  @ValueSource(
+      strings = {
+        "vigil.other=1",
+        "vigil.nodes=",
+        "vigil.nodes[0]=${UNSET:}",
+        ABSENT + " vigil.enabled=false"
+      })
   void withoutThePropertyNothingChanges(String properties) {
     try (var context =
         start(List.of(properties.split(" ")), choose("jedis"), "spring.data.redis.port=2")) {
@@ -189,7 +196,6 @@ class StarterTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "vigil.nodes=",
         "vigil.nodes=localhost:port",
         "vigil.nodes=localhost:70000",
         "vigil.nodes=redis://localhost",
@@ -304,6 +310,7 @@ class StarterTest {
       for (String client : List.of("lettuce", "jedis", "redisson")) {
         try (var context = start(tls, named, use + "vigil", choose(client))) {
           assertServes(context, client);
+          assertRefusesOtherProcesses(context.getBean(VigilProxy.class));
         }
       }
       try (var context = start(tls, unnamed, use + "vigil")) {
@@ -318,6 +325,14 @@ class StarterTest {
         bundles.updateBundle("old", bundles.getBundle("vigil"));
         assertServes(context, "reloaded");
       }
+    }
+  }
+
+  private static void assertRefusesOtherProcesses(VigilProxy proxy) throws IOException {
+    if (OS.LINUX.isCurrentOs()) {
+      String script = "exec 3<>/dev/tcp/127.0.0.1/$0; echo DBSIZE >&3; head -1 <&3";
+      Process other = new ProcessBuilder("bash", "-c", script, "" + proxy.port()).start();
+      assertThat(other.getInputStream().readAllBytes()).asString().startsWith("-DENIED");
     }
   }
 

@@ -1,0 +1,90 @@
+package io.vigil.spring;
+
+import io.vigil.embed.VigilProxy;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Resolves Boot's address properties to the {@link Endpoint}, for clients that are configured with
+ * {@code @Value}. The first lookup creates the endpoint.
+ */
+final class AddressProperties extends PropertySource<ConfigurableApplicationContext> {
+  private static final String NAME = "vigilAddress";
+  private static final String PREFIX = "spring.data.redis.";
+
+  private final Map<String, Function<Endpoint, Object>> values = new HashMap<>();
+  private volatile Endpoint endpoint;
+
+  private AddressProperties(ConfigurableApplicationContext context) {
+    super(NAME, context);
+    values.put(PREFIX + "host", Endpoint::host);
+    values.put(PREFIX + "port", Endpoint::port);
+    values.put(PREFIX + "ssl.enabled", any -> false);
+    // Only a test starts with these. No kind of client may learn the real servers from them.
+    replaceIfSet("url", AddressProperties::url);
+    for (String route : List.of("sentinel", "cluster", "masterreplica")) {
+      replaceIfSet(route + ".nodes", Endpoint::address);
+    }
+  }
+
+  static void install(ConfigurableApplicationContext context) {
+    context.getEnvironment().getPropertySources().remove(NAME);
+    context.getEnvironment().getPropertySources().addFirst(new AddressProperties(context));
+  }
+
+  private void replaceIfSet(String property, Function<Endpoint, Object> value) {
+    if (VigilProperties.isSet(source.getEnvironment(), PREFIX + property)) {
+      values.put(PREFIX + property, value);
+    }
+  }
+
+  private static String url(Endpoint endpoint) {
+    RedisSettings redis = endpoint.redis();
+    String login =
+        redis.password() == null
+            ? ""
+            : encoded(Objects.requireNonNullElse(redis.username(), "default"))
+                + ":"
+                + encoded(redis.password())
+                + "@";
+    return "redis://"
+        + login
+        + endpoint.address()
+        + (redis.database() == 0 ? "" : "/" + redis.database());
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  @Override
+  public Object getProperty(String property) {
+    Function<Endpoint, Object> value = values.get(property);
+    if (value == null) {
+      return null;
+    }
+    if (endpoint == null && source.isActive() && !isCreatingEndpoint()) {
+      endpoint = source.getBean(Endpoint.class);
+    }
+    return endpoint == null ? null : value.apply(endpoint);
+  }
+
+  /** The beans that make up the endpoint need the configured values. */
+  private boolean isCreatingEndpoint() {
+    ConfigurableListableBeanFactory beans = source.getBeanFactory();
+    return Stream.of(Endpoint.class, VigilProxy.class, VigilProperties.class, TestDeployment.class)
+        .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, false, false)))
+        .filter(beans::containsBeanDefinition)
+        .flatMap(bean -> Stream.of(bean, beans.getBeanDefinition(bean).getFactoryBeanName()))
+        .anyMatch(bean -> bean != null && beans.isCurrentlyInCreation(bean));
+  }
+}

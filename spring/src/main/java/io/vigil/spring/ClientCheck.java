@@ -1,0 +1,128 @@
+package io.vigil.spring;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Makes hand-written clients reach the {@link Endpoint}, or says why they do not. It installs the
+ * {@link AddressProperties}, and checks each client bean before the application gets it.
+ */
+final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton {
+  private static final System.Logger LOG = System.getLogger("io.vigil");
+  private static final boolean HAS_REDISSON =
+      ClassUtils.isPresent(
+          "org.redisson.connection.ServiceManager", ClientCheck.class.getClassLoader());
+  private static final String ADVICE =
+      " To use Vigil, configure a standalone client with the host and port of Boot's"
+          + " RedisConnectionDetails bean (DataRedisConnectionDetails in Boot 4), or remove the"
+          + " hand-written factory, RedisConfiguration or Redisson Config.";
+
+  private final ConfigurableApplicationContext context;
+  private final Wiring wiring;
+  private final boolean isTest;
+  private final List<String> nodes;
+  private final List<String> clients = new ArrayList<>();
+
+  /** The clients of other servers, by bean name. */
+  private final Map<String, Destination> elsewhere = new ConcurrentSkipListMap<>();
+
+  private volatile boolean reached;
+
+  ClientCheck(ConfigurableApplicationContext context) {
+    this.context = context;
+    wiring = new Wiring(context.getBeanFactory());
+    isTest = context.containsBeanDefinition(TestDeployment.BEAN);
+    nodes = VigilProperties.addresses(context.getEnvironment());
+    clients.addAll(wiring.factories());
+    if (HAS_REDISSON) {
+      clients.addAll(RedissonClients.names(context));
+    }
+    if (isTest || !wiring.hostMayBeAnotherServer()) {
+      AddressProperties.install(context);
+    }
+  }
+
+  @Override
+  public Object postProcessBeforeInitialization(Object bean, String name) {
+    Destination destination = Destination.of(bean);
+    if (destination != null) {
+      check(name, destination);
+    } else if (HAS_REDISSON) {
+      checkRedisson(bean, name);
+    }
+    return bean;
+  }
+
+  private void checkRedisson(Object bean, String name) {
+    Destination destination = RedissonClients.destination(bean);
+    if (destination == null) {
+      return;
+    }
+    try {
+      check(name, destination);
+      RedissonClients.guard(bean, context.getBean(Endpoint.class));
+    } catch (RuntimeException e) {
+      RedissonClients.close(bean);
+      throw e;
+    }
+  }
+
+  private void check(String name, Destination destination) {
+    Endpoint endpoint = context.getBean(Endpoint.class);
+    String client = "bean '" + name + "' ";
+    String mismatch = destination.mismatch(endpoint);
+    if (mismatch != null) {
+      throw refusal(client + mismatch);
+    }
+    if (destination.isAt(endpoint)) {
+      reached = true;
+      if (wiring.isHandWritten(name)) {
+        endpoint.warnIfShort("The timeout of bean '" + name + "'", destination.timeoutMs());
+      }
+    } else if (!Collections.disjoint(nodes, destination.addresses())) {
+      if (isTest) {
+        throw refusal(client + "connects to the real vigil.nodes");
+      }
+      reached = true;
+      LOG.log(
+          Level.WARNING,
+          "The " + client + "bypasses the proxy, so a failover can fail or repeat its commands.");
+    } else {
+      elsewhere.put(name, destination);
+      if (!reached && elsewhere.keySet().containsAll(clients) && !wiring.asksForAddress()) {
+        throw refusal(
+            elsewhere.entrySet().stream()
+                .map(each -> "bean '" + each.getKey() + "' connects to " + each.getValue())
+                .collect(Collectors.joining("; ", "no Redis client uses Vigil: ", "")));
+      }
+      LOG.log(Level.WARNING, "The " + client + "connects to " + destination + ", not to Vigil.");
+    }
+  }
+
+  private IllegalStateException refusal(String reason) {
+    String source = isTest ? "The test has @EmbeddedVigil" : "vigil.nodes is set";
+    return new IllegalStateException(source + ", but " + reason + "." + ADVICE);
+  }
+
+  /** Creates lazy clients until one reaches Vigil, so that the start fails and not a request. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    for (String name : clients) {
+      // Redisson's starter would connect, and it takes its address from the endpoint anyway.
+      boolean staysLazy =
+          name.startsWith("redisson") && !wiring.isHandWritten(name) && elsewhere.isEmpty();
+      if (!reached && !staysLazy && context.isSingleton(name)) {
+        context.getBean(name);
+      }
+    }
+  }
+}

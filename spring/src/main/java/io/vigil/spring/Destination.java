@@ -1,0 +1,105 @@
+package io.vigil.spring;
+
+import java.util.Collection;
+import java.util.List;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisNode;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisSocketConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+
+/**
+ * Where a Redis client is configured to connect.
+ *
+ * @param addresses each as {@code host:port}, or the path of a Unix socket
+ * @param timeoutMs the command timeout
+ */
+record Destination(Mode mode, List<String> addresses, boolean tls, long timeoutMs) {
+  enum Mode {
+    DIRECT,
+    SENTINEL,
+    CLUSTER
+  }
+
+  /** Null unless {@code bean} is a real connection factory for Lettuce or Jedis. */
+  static Destination of(Object bean) {
+    if (bean instanceof LettuceConnectionFactory factory) {
+      return of(
+          bean, factory.getStandaloneConfiguration(), factory.isUseSsl(), factory.getTimeout());
+    }
+    if (bean instanceof JedisConnectionFactory factory) {
+      return of(
+          bean, factory.getStandaloneConfiguration(), factory.isUseSsl(), factory.getTimeout());
+    }
+    return null;
+  }
+
+  private static Destination of(
+      Object factory, RedisStandaloneConfiguration standalone, boolean tls, long timeoutMs) {
+    // No getter returns a static list of replicas.
+    Object configuration = new DirectFieldAccessor(factory).getPropertyValue("configuration");
+    Mode mode = Mode.DIRECT;
+    List<String> addresses;
+    if (configuration instanceof RedisSentinelConfiguration sentinel) {
+      mode = Mode.SENTINEL;
+      addresses = addresses(sentinel.getSentinels());
+    } else if (configuration instanceof RedisClusterConfiguration cluster) {
+      mode = Mode.CLUSTER;
+      addresses = addresses(cluster.getClusterNodes());
+    } else if (configuration instanceof RedisStaticMasterReplicaConfiguration replicated) {
+      addresses = replicated.getNodes().stream().map(Destination::address).toList();
+    } else if (configuration instanceof RedisSocketConfiguration socket) {
+      addresses = List.of(socket.getSocket());
+    } else if (configuration instanceof RedisStandaloneConfiguration server) {
+      addresses = List.of(address(server));
+    } else if (standalone != null) {
+      addresses = List.of(address(standalone));
+    } else {
+      return null;
+    }
+    return new Destination(mode, addresses, tls, timeoutMs);
+  }
+
+  private static List<String> addresses(Collection<RedisNode> nodes) {
+    return nodes.stream().map(RedisNode::asString).toList();
+  }
+
+  private static String address(RedisStandaloneConfiguration server) {
+    return server.getHostName() + ":" + server.getPort();
+  }
+
+  boolean isAt(Endpoint endpoint) {
+    return !addresses.isEmpty()
+        && List.of(endpoint.address(), "localhost:" + endpoint.port()).containsAll(addresses);
+  }
+
+  /** Why a client that has got all or part of the endpoint's address cannot use it, or null. */
+  String mismatch(Endpoint endpoint) {
+    if (isAt(endpoint)) {
+      if (mode != Mode.DIRECT) {
+        return "is configured for " + (mode == Mode.SENTINEL ? "sentinel" : "cluster") + " mode";
+      }
+      return tls
+          ? "uses TLS on loopback, although spring.data.redis.ssl.* secures the links to the nodes"
+          : null;
+    }
+    return addresses.contains(endpoint.address())
+        ? "mixes Vigil with other servers: " + this
+        : null;
+  }
+
+  @Override
+  public String toString() {
+    String kind =
+        switch (mode) {
+          case DIRECT -> "";
+          case SENTINEL -> "the sentinels ";
+          case CLUSTER -> "the cluster ";
+        };
+    return kind + String.join(",", addresses);
+  }
+}

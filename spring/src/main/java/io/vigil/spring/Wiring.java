@@ -1,0 +1,96 @@
+package io.vigil.spring;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.data.redis.connection.ReactiveRedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+
+/** What the bean definitions say about an application's Redis clients, before any is created. */
+record Wiring(ConfigurableListableBeanFactory beans) {
+  private static final Pattern DETAILS =
+      Pattern.compile("springframework\\S*RedisConnectionDetails");
+  private static final Pattern PROPERTIES = Pattern.compile("springframework\\S*RedisProperties");
+  private static final Pattern EMBEDDED = Pattern.compile("io\\.vigil\\.embed\\.Vigil");
+
+  List<String> factories() {
+    return Stream.of(RedisConnectionFactory.class, ReactiveRedisConnectionFactory.class)
+        .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, true, false)))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Whether {@code spring.data.redis.host} can describe a second server, because the client for
+   * Vigil gets its address from a bean.
+   */
+  boolean hostMayBeAnotherServer() {
+    return injects(DETAILS)
+        || (factories().size() > 1
+            && (injects(PROPERTIES)
+                || injects(EMBEDDED)
+                || !factories().stream().allMatch(this::isHandWritten)));
+  }
+
+  /** Whether the application asks for Vigil's address, perhaps for a client that is not a bean. */
+  boolean asksForAddress() {
+    return injects(DETAILS) || injects(EMBEDDED);
+  }
+
+  boolean isHandWritten(String bean) {
+    Method method = factoryMethod(bean);
+    return method == null || !isFramework(method.getDeclaringClass());
+  }
+
+  private static boolean isFramework(Class<?> type) {
+    return type == VigilAutoConfiguration.class
+        || type == TestDeployment.class
+        || Stream.of("java.", "org.springframework.", "org.redisson.", "io.vigil.embed.")
+            .anyMatch(type.getName()::startsWith);
+  }
+
+  private boolean injects(Pattern type) {
+    return Stream.of(beans.getBeanDefinitionNames())
+        .filter(bean -> !beans.getBeanDefinition(bean).isAbstract())
+        .flatMap(bean -> dependencies(bean).stream())
+        .anyMatch(dependency -> type.matcher(dependency.getTypeName()).find());
+  }
+
+  /** The types of an application bean's parameters and fields. */
+  private List<Type> dependencies(String bean) {
+    Method method = factoryMethod(bean);
+    if (method != null) {
+      return isHandWritten(bean) ? List.of(method.getGenericParameterTypes()) : List.of();
+    }
+    List<Type> types = new ArrayList<>();
+    try {
+      for (Class<?> type = beans.getType(bean, false);
+          type != null && !isFramework(type);
+          type = type.getSuperclass()) {
+        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+          types.addAll(List.of(constructor.getGenericParameterTypes()));
+        }
+        Stream.of(type.getDeclaredFields()).map(Field::getGenericType).forEach(types::add);
+      }
+    } catch (NoClassDefFoundError | TypeNotPresentException ignored) {
+      // A library's bean refers to an optional dependency, which must not fail the start.
+    }
+    return types;
+  }
+
+  /** The {@code @Bean} method, or null. */
+  private Method factoryMethod(String bean) {
+    return beans.containsBeanDefinition(bean)
+            && beans.getType(bean, false) != null // Resolves the method.
+            && beans.getMergedBeanDefinition(bean) instanceof RootBeanDefinition definition
+        ? definition.getResolvedFactoryMethod()
+        : null;
+  }
+}

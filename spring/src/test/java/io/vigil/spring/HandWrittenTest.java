@@ -1,0 +1,293 @@
+package io.vigil.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vigil.embed.VigilGroup;
+import io.vigil.embed.VigilProxy;
+import io.vigil.embed.VigilServer;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.redisson.Redisson;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
+import org.redisson.spring.data.connection.RedissonConnectionFactory;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.StringRedisTemplate;
+import redis.clients.jedis.Jedis;
+
+/** Applications with a RedisConfig of their own, whose properties still name the old server. */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HandWrittenTest {
+  @AutoClose private final VigilServer old = VigilServer.start();
+  @AutoClose private final VigilGroup group = VigilGroup.builder().selfManaged().start();
+
+  abstract static class FromProperties {
+    @Value("${spring.data.redis.host}")
+    String host;
+
+    @Value("${own.port:${spring.data.redis.port}}")
+    int port;
+
+    Config redisson() {
+      Config config = new Config();
+      config
+          .useSingleServer()
+          .setAddress("redis://" + host + ":" + port)
+          .setTimeout(60_000)
+          .setConnectionMinimumIdleSize(1)
+          .setConnectionPoolSize(1);
+      return config;
+    }
+  }
+
+  static class OwnLettuce extends FromProperties {
+    @Bean
+    LettuceConnectionFactory own() {
+      return new LettuceConnectionFactory(host, port);
+    }
+  }
+
+  static class OwnJedis extends FromProperties {
+    @Bean
+    RedisConnectionFactory own() {
+      return new JedisConnectionFactory(new RedisStandaloneConfiguration(host, port));
+    }
+  }
+
+  static class OwnRedisson extends FromProperties {
+    @Bean
+    RedissonClient client() {
+      return Redisson.create(redisson());
+    }
+
+    @Bean
+    RedissonConnectionFactory own(RedissonClient client) {
+      return new RedissonConnectionFactory(client);
+    }
+  }
+
+  static class OwnRedissonFactory extends FromProperties {
+    @Bean
+    RedissonConnectionFactory own() {
+      return new RedissonConnectionFactory(redisson());
+    }
+  }
+
+  static class SentinelBean {
+    @Bean
+    RedisSentinelConfiguration sentinels(
+        @Value("${spring.data.redis.sentinel.nodes:127.0.0.1:1}") String node) {
+      return new RedisSentinelConfiguration("mymaster", Set.of(node));
+    }
+  }
+
+  static class MainFromBean {
+    @Bean
+    @Primary
+    LettuceConnectionFactory main(VigilProxy proxy) {
+      return new LettuceConnectionFactory(proxy.host(), proxy.port());
+    }
+  }
+
+  static class MainFromProperties {
+    @Bean
+    @Primary
+    LettuceConnectionFactory main(@Value("${spring.data.redis.port}") int port) {
+      return new LettuceConnectionFactory("localhost", port);
+    }
+  }
+
+  @BeforeEach
+  void clear() {
+    old.clear();
+    group.clear();
+  }
+
+  private ApplicationContextRunner production(Class<?>... configurations) {
+    return new ApplicationContextRunner()
+        .withUserConfiguration(configurations)
+        .withUserConfiguration(Application.class)
+        .withPropertyValues(
+            "vigil.nodes=" + String.join(",", group.sentinelAddresses()),
+            "spring.data.redis.host=" + old.host(),
+            "spring.data.redis.port=" + old.port());
+  }
+
+  private ApplicationContextRunner test(Class<?>... configurations) {
+    var customizer =
+        new EmbeddedVigilCustomizerFactory().createContextCustomizer(SliceCases.class, List.of());
+    return production(configurations)
+        .withInitializer(context -> customizer.customizeContext(context, null));
+  }
+
+  private static Long increment(ApplicationContext context) {
+    return context.getBean(StringRedisTemplate.class).opsForValue().increment("n");
+  }
+
+  private static String count(String uri) {
+    try (Jedis client = new Jedis(URI.create(uri), 60_000)) {
+      return client.get("n");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {OwnLettuce.class, OwnJedis.class, OwnRedisson.class, OwnRedissonFactory.class})
+  void bootsPropertiesLeadToVigil(Class<?> configuration) {
+    production(configuration).run(HandWrittenTest::increment);
+    test(configuration).run(HandWrittenTest::increment);
+    assertThat(count(group.uriWithPassword())).isEqualTo("1");
+    assertThat(count(old.uri())).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        OwnLettuce.class,
+        OwnJedis.class,
+        OwnRedisson.class,
+        OwnRedissonFactory.class,
+        SentinelBean.class
+      })
+  void theStartFailsIfNoClientUsesVigil(Class<?> configuration) {
+    var lazy = production(configuration).withBean(LazyInitializationBeanFactoryPostProcessor.class);
+    for (var application : List.of(production(configuration), test(configuration), lazy)) {
+      application
+          .withPropertyValues("own.port=" + old.port())
+          .run(
+              context ->
+                  assertThat(context)
+                      .getFailure()
+                      .hasStackTraceContaining("no Redis client uses Vigil"));
+    }
+  }
+
+  @Test
+  void aTestNeverLearnsTheConfiguredServers() {
+    test(SentinelBean.class)
+        .withPropertyValues("spring.data.redis.sentinel.nodes=" + old.address())
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("sentinel mode"));
+    test()
+        .withPropertyValues(
+            "spring.data.redis.url=" + old.uri(), "spring.data.redis.password=p@ss word")
+        .run(
+            context -> {
+              increment(context);
+              assertThat(count(context.getEnvironment().getProperty("spring.data.redis.url")))
+                  .isEqualTo("1");
+            });
+  }
+
+  @Test
+  void onlyProductionMayConnectToANode() {
+    String port = "own.port=" + group.primary().port();
+    production(OwnLettuce.class)
+        .withPropertyValues(port)
+        .run(context -> assertThat(increment(context)).isOne());
+    test(OwnLettuce.class, MainFromProperties.class)
+        .withPropertyValues(port)
+        .run(
+            context ->
+                assertThat(context).getFailure().hasStackTraceContaining("real vigil.nodes"));
+  }
+
+  @Test
+  void aSecondFactoryKeepsItsServer() {
+    for (var application :
+        List.of(
+            production(OwnLettuce.class, MainFromBean.class),
+            production(OwnLettuce.class, MainFromProperties.class)
+                .withPropertyValues("own.port=" + old.port()))) {
+      application.run(
+          context -> {
+            increment(context);
+            new StringRedisTemplate(context.getBean("own", RedisConnectionFactory.class))
+                .opsForValue()
+                .increment("n", 10);
+          });
+    }
+    assertThat(count(group.uriWithPassword())).isEqualTo("2");
+    assertThat(count(old.uri())).isEqualTo("20");
+  }
+
+  @Test
+  void theNodesMayReferToTheHost() {
+    production(OwnLettuce.class)
+        .withPropertyValues(
+            "spring.data.redis.port=" + group.primary().port(),
+            "vigil.nodes=${spring.data.redis.host}:${spring.data.redis.port}")
+        .run(
+            context -> {
+              assertThat(increment(context)).isOne();
+              assertThat(context.getBean(OwnLettuce.class).port)
+                  .isEqualTo(context.getBean(VigilProxy.class).port());
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lettuce", "jedis", "redisson"})
+  void blankPropertiesAreUnset(String client) {
+    String names =
+        "host port database url username password timeout ssl.enabled ssl.bundle sentinel.master"
+            + " sentinel.nodes cluster.nodes lettuce.read-from";
+    for (var application : List.of(production(), test())) {
+      application
+          .withPropertyValues(names.replaceAll("\\S+", "spring.data.redis.$0=").split(" "))
+          .withPropertyValues(
+              "vigil.enabled=",
+              "vigil.client-timeout=",
+              "vigil.max-memory=",
+              "vigil.verify-host-names=")
+          .withPropertyValues(
+              "spring.redis.redisson.file=",
+              "spring.redis.redisson.config=",
+              StarterTest.choose(client))
+          .run(context -> assertThat(increment(context)).isOne());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {OwnLettuce.class, OwnRedisson.class, OwnRedissonFactory.class})
+  void aWriteIsNotSentTwice(Class<?> configuration) throws IOException {
+    try (ReplyDropper network = new ReplyDropper(old.port())) {
+      RedisSettings settings = new RedisSettings(null, null, 0, null, null);
+      new ApplicationContextRunner()
+          .withUserConfiguration(configuration, ClientConfiguration.class, Application.class)
+          .withBean(
+              Endpoint.class,
+              () -> new Endpoint(old.host(), network.port(), settings, null, List::of))
+          .run(
+              context -> {
+                var values = context.getBean(StringRedisTemplate.class).opsForValue();
+                for (int connection = 0; connection < 2; connection++) {
+                  values.set("n", "7000");
+                  network.drop(":7001", 0);
+                  assertThatThrownBy(() -> values.increment("n"))
+                      .hasStackTraceContaining("INDOUBT");
+                  assertThat(values.get("n")).isEqualTo("7001");
+                }
+              });
+    }
+  }
+}
