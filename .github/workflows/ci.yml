@@ -21,7 +21,7 @@ jobs:
       - uses: ./.github/actions/set-up
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4.6.2
+        uses: actions/upload-artifact@v6.0.0
         with:
           name: test-logs
           path: target/tests

@@ -34,7 +34,7 @@ jobs:
       - if: failure()
         run: sudo chmod -R a+rX target/tests
       - if: failure()
-        uses: actions/upload-artifact@v4.6.2
+        uses: actions/upload-artifact@v6.0.0
         with:
           name: test-logs-${{ strategy.job-index }}
           path: target/tests
@@ -57,7 +57,7 @@ jobs:
           cache: maven
       - run: ${{ matrix.command }}
       - if: contains(matrix.command, 'coverage')
-        uses: actions/upload-artifact@v4.6.2
+        uses: actions/upload-artifact@v6.0.0
         with:
           name: coverage
           path: target/coverage
