@@ -53,6 +53,7 @@ class ArchitectureTest {
             Rules::coreIsDeterministic,
             "System.nanoTime()",
             "Math.pow(double, double)",
+            "Double.toString(double)",
             "java.util.Map.of(java.lang.Object, java.lang.Object)",
             "java.lang.String.getBytes()",
             "java.lang.String.format(java.lang.String, ",

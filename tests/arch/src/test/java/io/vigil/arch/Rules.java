@@ -24,6 +24,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The walls between the rooms of the design. A rule takes the package it guards as an argument, so
@@ -226,7 +227,7 @@ final class Rules {
               @Override
               public void check(JavaClass item, ConditionEvents events) {
                 for (JavaAccess<?> access : item.getAccessesFromSelf()) {
-                  if (isVariable(access.getTarget())) {
+                  if (isVariable(access.getTarget()) || printsOtherDigitsOnJava17(access)) {
                     events.add(SimpleConditionEvent.violated(item, access.getDescription()));
                   }
                 }
@@ -287,6 +288,16 @@ final class Rules {
           "java.io.OutputStreamWriter.<init>(java.io.OutputStream)",
           "java.io.ByteArrayOutputStream.toString()",
           "java.io.PrintStream.<init>(java.io.OutputStream)");
+
+  /** Lua's NumberText uses the JDK's digits only where they cannot differ. */
+  private static boolean printsOtherDigitsOnJava17(JavaAccess<?> access) {
+    return DECIMAL_TEXT.matcher(access.getTarget().getFullName()).matches()
+        && !access.getOriginOwner().getSimpleName().matches("ShortestDecimal|NumberText");
+  }
+
+  private static final Pattern DECIMAL_TEXT =
+      Pattern.compile(
+          "java\\.\\w+\\.(\\w+\\.(toString|append)|(String|BigDecimal)\\.valueOf)\\((double|float)\\)");
 
   private static boolean isVariable(AccessTarget target) {
     Set<String> names = VARIABLE_METHODS.getOrDefault(target.getOwner().getName(), Set.of());

@@ -1,6 +1,7 @@
 package io.vigil.core.type.json;
 
 import io.vigil.core.base.Numbers;
+import io.vigil.core.base.ShortestDecimal;
 import java.math.BigDecimal;
 import java.math.MathContext;
 
@@ -25,7 +26,7 @@ final class Decimals {
       out.ascii(1 / value < 0 ? "-0.0" : "0.0");
       return;
     }
-    BigDecimal decimal = new BigDecimal(Double.toString(value));
+    BigDecimal decimal = new BigDecimal(ShortestDecimal.ofDouble(value));
     if (Math.abs(value) < Double.MIN_NORMAL) {
       // Java prints at least two digits, even where one is enough.
       BigDecimal oneDigit = decimal.round(new MathContext(1));

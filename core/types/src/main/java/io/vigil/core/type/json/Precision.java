@@ -1,6 +1,7 @@
 package io.vigil.core.type.json;
 
 import io.vigil.core.base.HalfFloat;
+import io.vigil.core.base.ShortestDecimal;
 
 /**
  * The floating-point formats of number arrays ({@code FPHA}).
@@ -69,7 +70,7 @@ enum Precision {
   /** The number with the fewest digits that rounds to {@code value}, which this format holds. */
   double shorten(double value) {
     if (this == F32) {
-      return Double.parseDouble(Float.toString((float) value));
+      return Double.parseDouble(ShortestDecimal.ofFloat((float) value));
     }
     if (this == F64 || value == Math.rint(value)) {
       return value;

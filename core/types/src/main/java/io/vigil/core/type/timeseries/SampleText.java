@@ -3,6 +3,7 @@ package io.vigil.core.type.timeseries;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.RedisVersion;
+import io.vigil.core.base.ShortestDecimal;
 import io.vigil.core.resp.ReplyWriter;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -77,7 +78,7 @@ final class SampleText {
       return Long.toString((long) value);
     }
     if (!Double.isFinite(value) || magnitude > 1 && magnitude < 1e7) {
-      return Double.toString(value);
+      return ShortestDecimal.ofDouble(value);
     }
     BigDecimal decimal = shortest(magnitude);
     String sign = value < 0 ? "-" : "";
@@ -90,7 +91,7 @@ final class SampleText {
   }
 
   private static BigDecimal shortest(double magnitude) {
-    BigDecimal decimal = BigDecimal.valueOf(magnitude).stripTrailingZeros();
+    BigDecimal decimal = new BigDecimal(ShortestDecimal.ofDouble(magnitude)).stripTrailingZeros();
     if (magnitude >= Double.MIN_NORMAL) {
       return decimal;
     }
