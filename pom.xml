@@ -52,9 +52,11 @@
     <vigil.excludedTags>extended,slow,peer</vigil.excludedTags>
     <!-- The flags of test JVMs, as a property so that JaCoCo can add its agent. -->
     <argLine>-ea -Xmx2g -XX:+UseCompactObjectHeaders --enable-native-access=ALL-UNNAMED</argLine>
-    <!-- The product runs on Java 21; tests and development tools use 25. -->
+    <!-- The programs run on Java 21, the libraries on 17 (profile java17); tests and development tools use 25. -->
     <vigil.release>21</vigil.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <frgaal.version>25.0.0</frgaal.version>
+    <jvmdowngrader.version>2.0.1</jvmdowngrader.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -341,6 +343,11 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.1.4</version>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
@@ -410,6 +417,44 @@
                 </goals>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- The libraries have Java 21's syntax but Java 17's API and class files. Frgaal is a javac that allows this. -->
+    <profile>
+      <id>java17</id>
+      <activation>
+        <file>
+          <exists>src/main/java17.profile</exists>
+        </file>
+        <property>
+          <name>!m2e.version</name>
+        </property>
+      </activation>
+      <properties>
+        <vigil.release/>
+        <maven.compiler.source>21</maven.compiler.source>
+        <maven.compiler.target>17</maven.compiler.target>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <dependencies>
+              <!-- In the plugin's class loader these take the place of the JDK's javac and its doclint. -->
+              <dependency>
+                <groupId>org.frgaal</groupId>
+                <artifactId>compiler</artifactId>
+                <version>${frgaal.version}</version>
+              </dependency>
+              <dependency>
+                <groupId>org.frgaal</groupId>
+                <artifactId>javadoc</artifactId>
+                <version>${frgaal.version}</version>
+              </dependency>
+            </dependencies>
           </plugin>
         </plugins>
       </build>
@@ -491,7 +536,7 @@
       </build>
     </profile>
 
-    <!-- Optional code that uses Java 25 APIs and is loaded by reflection. Its class files keep version 21,
+    <!-- Optional code that uses Java 25 APIs and is loaded by reflection. Its class files keep version 17,
          so that class-path scanners on older JVMs can read the whole jar. -->
     <profile>
       <id>java25</id>
@@ -512,14 +557,19 @@
                 </goals>
                 <configuration>
                   <release combine.self="override"/>
-                  <source>21</source>
-                  <target>21</target>
+                  <!-- The JDK's own javac: Frgaal would hide the newer APIs. -->
+                  <fork>true</fork>
+                  <executable>${java.home}/bin/javac</executable>
+                  <source>17</source>
+                  <target>17</target>
                   <compileSourceRoots>
                     <root>${project.basedir}/src/main/java25</root>
                   </compileSourceRoots>
                   <compilerArgs combine.children="append">
                     <arg>--add-modules=jdk.incubator.vector</arg>
                     <arg>-Xlint:-incubating</arg>
+                    <arg>-J-XX:TieredStopAtLevel=1</arg>
+                    <arg>-J-XX:VMOptionsFile=${maven.multiModuleProjectDirectory}/.mvn/jvm.config</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -540,6 +590,52 @@
                   <sources>
                     <source>src/main/java25</source>
                   </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- What the scripts in dev/ compile and run tests with. -->
+    <profile>
+      <id>test-tools</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <version>3.9.0</version>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <overWriteReleases>true</overWriteReleases>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.junit.platform</groupId>
+                      <artifactId>junit-platform-console-standalone</artifactId>
+                      <version>${junit.version}</version>
+                      <destFileName>junit-platform-console-standalone.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.frgaal</groupId>
+                      <artifactId>compiler</artifactId>
+                      <version>${frgaal.version}</version>
+                      <destFileName>frgaal.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>xyz.wagyourtail.jvmdowngrader</groupId>
+                      <artifactId>jvmdowngrader</artifactId>
+                      <version>${jvmdowngrader.version}</version>
+                      <classifier>all</classifier>
+                      <destFileName>jvmdowngrader.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
                 </configuration>
               </execution>
             </executions>
@@ -600,6 +696,8 @@
               <quiet>true</quiet>
               <use>false</use>
               <detectOfflineLinks>false</detectOfflineLinks>
+              <!-- The fonts would add 4 MB to each jar. -->
+              <additionalOptions>--no-fonts</additionalOptions>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             </configuration>
             <executions>
@@ -609,10 +707,6 @@
                 </goals>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-install-plugin</artifactId>
-            <version>3.1.4</version>
           </plugin>
           <plugin>
             <artifactId>maven-deploy-plugin</artifactId>

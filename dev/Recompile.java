@@ -33,6 +33,19 @@ final class Recompile {
       return scope.equals("test");
     }
 
+    boolean isLibrary() {
+      return !isTest()
+          && kind.equals("java")
+          && Files.exists(Path.of(module, "src/main/java17.profile"));
+    }
+
+    String languageLevel() {
+      if (isTest() || module.startsWith("tests/")) {
+        return "25";
+      }
+      return kind.equals("java25") ? "17" : "21";
+    }
+
     Path target(String name) {
       return Path.of(module, "target", name);
     }
@@ -139,8 +152,7 @@ final class Recompile {
     List<String> present = sources.stream().filter(current::containsKey).toList();
     String[] arguments =
         Stream.concat(options(root, fresh).stream(), present.stream()).toArray(String[]::new);
-    if (!present.isEmpty()
-        && ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
+    if (!present.isEmpty() && runCompiler(root, arguments) != 0) {
       return false;
     }
     List<Path> old = new ArrayList<>();
@@ -163,14 +175,21 @@ final class Recompile {
     return true;
   }
 
-  /** Maven's compiler options, without the check for APIs that are newer than Java 21. */
+  private static int runCompiler(Root root, String[] arguments) {
+    return root.isLibrary()
+        ? org.frgaal.Main.compile(arguments)
+        : ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments);
+  }
+
+  /** Maven's compiler options, except that only libraries are checked for APIs that are too new. */
   private static List<String> options(Root root, Path output) throws IOException {
     String pom = Files.readString(Path.of(root.module, "pom.xml"));
-    String level = root.isTest() || root.module.startsWith("tests/") ? "25" : "21";
+    String level = root.languageLevel();
+    String target = root.isLibrary() ? "17" : level;
     String libraries = Files.readString(root.target("test.classpath"));
     List<String> options = new ArrayList<>(List.of("-g", "-parameters", "-nowarn"));
     options.addAll(
-        List.of("-source", level, "-target", level, "-Xlint:-options", "-XDignore.symbol.file"));
+        List.of("-source", level, "-target", target, "-Xlint:-options", "-XDignore.symbol.file"));
     options.add(pom.contains("<proc>full") ? "-proc:full" : "-proc:none");
     options.addAll(List.of("-d", output.toString(), "-sourcepath", ""));
     options.addAll(List.of("-cp", root.output() + ":" + root.target("classes") + ":" + libraries));

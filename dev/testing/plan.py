@@ -76,7 +76,7 @@ class Plan:
             jobs.append(Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"]))
         if self.tier != "fast":
             jobs = [Job("static", "lint java", ["dev/lint", "java"], COMPUTES), Job("static", "lint scripts", ["dev/lint", "scripts"]), *jobs]
-            suites = [Job("static", "suite lists", ["tests/conformance/run", "--check-lists"])]
+            suites = [Job("static", "suite lists", ["tests/conformance/run", "--check-lists"]), *java_17_jobs(self)]
             suites += suite_jobs(["extended", "slow", "large", "alone", "replica"] if self.tier == "all" else ["extended"], self.isolated)
             jobs += map(skipped, suites) if self.missing - {"slow"} else suites
         if self.tier == "all":
@@ -188,6 +188,18 @@ def junit_command(plan: Plan, directory: Path, action: str) -> list[str]:
         *["--disable-banner", "--disable-ansi-colors"],
         *[f"--include-classname={TEST_CLASS}", *(f"--exclude-tag={tag}" for tag in plan.other_tiers)],
     ]
+
+
+def java_17_jobs(plan: Plan) -> Iterator[Job]:
+    """Repeats tests of the libraries on the oldest Java that they support."""
+    classes = {"spring": "Test", "core/node": "TranscriptTest|Recordings?Test|DecimalRepliesTest"}
+    if plan.tier == "all":
+        classes |= dict.fromkeys(["embed", "junit", "lua"], "Test")
+    for module, pattern in classes.items():
+        sources = tuple(str(file) for file in sorted(Path(module, "src/test/java").rglob("*.java")) if re.search(pattern, file.stem))
+        options = ["--details=summary", *([] if module == "spring" else ["--exclude-tag=extended"])]
+        command = [*([ISOLATE] if plan.isolated else []), "dev/java17", module, pattern, *options]
+        yield Job("unit", f"java17 {module}", command, COMPUTES, sources=sources)
 
 
 def model_jobs() -> Iterator[Job]:

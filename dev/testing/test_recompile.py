@@ -8,6 +8,7 @@ import zipfile
 from pathlib import Path
 
 TOOL = Path(__file__).resolve().parent.parent / "Recompile.java"
+CLASS_PATH = f"tool:{TOOL.parent.parent}/target/frgaal.jar"
 
 
 class RecompileTest(unittest.TestCase):
@@ -21,7 +22,7 @@ class RecompileTest(unittest.TestCase):
             self.write(f"{module}/target/test.classpath", "low/target/low.jar")
             zipfile.ZipFile(self.root / module / "target" / f"{module}.jar", "w").close()
         self.write("target/started", "")
-        self.assertEqual(self.jdk("javac", "-J-XX:TieredStopAtLevel=1", "-d", "tool", TOOL).returncode, 0)
+        self.assertEqual(self.jdk("javac", "-J-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, "-d", "tool", TOOL).returncode, 0)
         self.recompile("record")
 
     def write(self, name, text):
@@ -33,13 +34,21 @@ class RecompileTest(unittest.TestCase):
         return subprocess.run(command, cwd=self.root, capture_output=True, text=True)
 
     def recompile(self, scope="main"):
-        return self.jdk("java", "-XX:TieredStopAtLevel=1", "-cp", "tool", "Recompile", scope)
+        return self.jdk("java", "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, "Recompile", scope)
 
     def edit(self, constant, result):
         """Returns whether the other module was compiled too, and what its program prints."""
         self.write("low/src/main/java/Low.java", f"class Low {{ static final int N = {constant}; static int f() {{ return {result}; }} }}")
         compiled = self.recompile().stderr
         return "high/" in compiled, self.jdk("java", "-cp", "low/target/low.jar:high/target/high.jar", "High").stdout
+
+    def test_a_library_gets_the_syntax_of_java_21_and_the_api_of_17(self) -> None:
+        self.write("low/src/main/java17.profile", "")
+        self.write("low/src/main/java/Low.java", "class Low { int f(Object o) { return switch (o) { case Integer i -> i; default -> 0; }; } }")
+        self.assertEqual(self.recompile().returncode, 0)
+        self.assertEqual((self.root / "low/target/classes/Low.class").read_bytes()[7], 61)
+        self.write("low/src/main/java/Low.java", "class Low { int n = java.util.List.of(1).getFirst(); }")
+        self.assertIn("cannot find symbol", self.recompile().stderr)
 
     def test_only_a_changed_declaration_reaches_its_users(self):
         self.write("high/src/main/java/High.java", "class High { public static void main(String[] a) { System.out.print(Low.N + Low.f()); } }")

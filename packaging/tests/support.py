@@ -15,6 +15,7 @@ CLONE = Path(__file__).resolve().parents[2]
 DIST = CLONE / "target/dist"
 CACHE = CLONE / ".build/install-tests"
 DEBIAN = CACHE / "debian"
+JAVA_17 = next(Path("/usr/lib/jvm").glob("java-17-openjdk-*"), Path())
 JAVA_21 = CLONE / ".build/packages/openjdk/lib/jvm"
 JAVA_25 = Path(os.environ.get("JAVA_HOME", ""))  # the emulated guest has no JDK
 TIMEOUT_SECONDS = 300

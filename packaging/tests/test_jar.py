@@ -5,10 +5,9 @@ import pty
 import subprocess
 import termios
 import zipfile
-from pathlib import Path
 
 import redis
-from support import CLONE, JAVA_21, JAVA_25, TIMEOUT_SECONDS, InstallTest, artifact, commands, connect, eventually, run
+from support import CLONE, JAVA_17, JAVA_21, JAVA_25, TIMEOUT_SECONDS, InstallTest, artifact, commands, connect, eventually, run
 
 HOT_SCRIPT = "local function f(x) return x + 1 end local n = 0 for i = 1, 100000 do n = f(n) end return n"
 
@@ -84,8 +83,7 @@ class JarTest(InstallTest):
         self.assertEqual(zipfile.ZipFile(artifact("*.jar")).read("META-INF/NOTICE"), (CLONE / "NOTICE").read_bytes())
 
     def test_an_old_java_gets_one_line(self):
-        java = next(Path("/usr/lib/jvm").glob("java-17-openjdk-*"))
-        self.assertRegex(run(*vigil(java), "server", status=1), r"^vigil: Java 17 is too old; use Java 21.*\n$")
+        self.assertRegex(run(*vigil(JAVA_17), "server", status=1), r"^vigil: Java 17 is too old; use Java 21.*\n$")
 
     def test_the_server_module_uses_no_newer_api(self):
         """Maven cannot compile this one module with --release."""

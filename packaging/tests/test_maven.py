@@ -1,4 +1,4 @@
-"""The Maven artifacts: complete, compatible with every release, and usable on Java 21."""
+"""The Maven artifacts: complete, compatible with every release, and usable on Java 17."""
 
 import functools
 import hashlib
@@ -13,7 +13,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from real_group import RealGroup
-from support import CACHE, CLONE, DIST, JAVA_21, JAVA_25, InstallTest, artifact, blocks, eventually, releases, run
+from support import CACHE, CLONE, DIST, JAVA_17, JAVA_25, InstallTest, artifact, blocks, eventually, releases, run
 
 PUBLIC = ["lua", "embed", "junit"]
 RELEASED = ["core", "transport", *PUBLIC]
@@ -65,15 +65,16 @@ def fetch(coordinates):
 
 
 class MavenTest(InstallTest):
-    def test_every_module_has_sources_javadoc_and_java_21_classes(self):
+    def test_every_module_has_sources_javadoc_and_java_17_classes(self):
         for module in [*MODULES, "vigil-spring-boot-starter"]:
             classes = zipfile.ZipFile(jar(module))
             self.assertEqual(classes.read("META-INF/NOTICE"), (CLONE / "NOTICE").read_bytes())
             names = [name for name in classes.namelist() if name.endswith(".class")]
-            self.assertLessEqual(max(classes.read(name)[7] for name in names), 65)
+            self.assertLessEqual(max(classes.read(name)[7] for name in names), 61)
             sources = {name.replace(".class", ".java") for name in names if "$" not in name}
             self.assertEqual(sources - set(zipfile.ZipFile(jar(module, "-sources")).namelist()), set())
             self.assertIn("index.html", zipfile.ZipFile(jar(module, "-javadoc")).namelist())
+            self.assertNotIn(".woff", " ".join(zipfile.ZipFile(jar(module, "-javadoc")).namelist()))
 
     def test_an_embedded_group_runs_on_the_module_path(self):
         self.run_embedded_group(DIST / "maven")
@@ -85,8 +86,8 @@ class MavenTest(InstallTest):
         (self.scratch / "pom.xml").write_text(POM.format(repository.replace("file:///path/to/target/dist/maven", source.as_uri()), dependency))
         run(*MAVEN, *PURGE, f"{PLUGIN}:build-classpath", "-Dmdep.outputFile=path", cwd=self.scratch)
         path = (self.scratch / "path").read_text()
-        run(JAVA_21 / "bin/javac", "-p", path, "-d", "app", "module-info.java", "App.java", cwd=self.scratch)
-        self.assertIn("started with Version", run(JAVA_21 / "bin/java", "-p", path + ":app", "-m", "app/app.App", cwd=self.scratch))
+        run(JAVA_25 / "bin/javac", "--release=17", "-p", path, "-d", "app", "module-info.java", "App.java", cwd=self.scratch)
+        self.assertIn("started with Version", run(JAVA_17 / "bin/java", "-p", path + ":app", "-m", "app/app.App", cwd=self.scratch))
 
     def sign_with_a_throwaway_key(self) -> list[str]:
         """Returns the command that verifies a signature."""
@@ -147,18 +148,20 @@ class MavenTest(InstallTest):
         self.check_example("spring-boot4", f"-Dredisson.version={version_of('redisson')}")
 
     def check_example(self, boot: str, *options: str) -> None:
-        """Builds it outside the clone with each client, and runs it on Java 21."""
+        """Builds it outside the clone with each client, and runs it on Java 17."""
         env = os.environ | {"MAVEN_OPTS": "-XX:TieredStopAtLevel=1"}
-        options += (f"-Dvigil-repository={(DIST / 'maven').as_uri()}", f"-Djvm={JAVA_21}/bin/java", "-DargLine=-XX:TieredStopAtLevel=1")
+        options += (f"-Djvm={JAVA_17}/bin/java", "-DargLine=-XX:TieredStopAtLevel=1")
+        run(*MAVEN, *PURGE, cwd=EXAMPLE)
+        run(CLONE / "vigil", "install")
         with closing(RealGroup(self.scratch)) as group:
             for client, profile in {"Lettuce": [], "Jedis": ["-Pjedis"], "Redisson": ["-Predisson"]}.items():
                 copy = shutil.copytree(EXAMPLE, self.scratch / client, ignore=shutil.ignore_patterns("target"))
                 pom = copy / "pom.xml"
                 pom.write_text(re.sub("<version>.*?<", f"<version>{version_of(boot)}<", pom.read_text(), count=1))
-                output = run(*MAVEN, *PURGE, "package", *options, *profile, cwd=copy, env=env)
-                self.assertIn("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0", output)
+                output = run(*MAVEN, "package", *options, *profile, cwd=copy, env=env)
+                self.assertIn("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0", output)
                 output = self.count_through_kills(copy, group)
-                for expected in ["using Java 21", f"(v{version_of(boot)})", f"Counting with {client}"]:
+                for expected in ["using Java 17", f"(v{version_of(boot)})", f"Counting with {client}"]:
                     self.assertIn(expected, output)
                 self.assertNotIn("Exception", output)
                 self.assertRegex(output, r"Sent (\d+), stored \1\n")
@@ -170,7 +173,7 @@ class MavenTest(InstallTest):
 
         group.await_whole()
         group.client(0).delete("carts:visits")
-        command = [JAVA_21 / "bin/java", "-XX:TieredStopAtLevel=1", "-jar", "target/carts-1.0.jar", "--count", "--vigil.nodes=" + ",".join(group.addresses)]
+        command = [JAVA_17 / "bin/java", "-XX:TieredStopAtLevel=1", "-jar", "target/carts-1.0.jar", "--count", "--vigil.nodes=" + ",".join(group.addresses)]
         with (example / "log").open("w") as log, subprocess.Popen(command, cwd=example, stdin=subprocess.PIPE, stdout=log, stderr=log) as application:
             await_increments()
             for node in range(3):

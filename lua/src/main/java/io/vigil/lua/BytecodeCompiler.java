@@ -1,17 +1,15 @@
 package io.vigil.lua;
 
 import io.vigil.lua.compiler.Prototype;
-import java.lang.reflect.ClassFileFormatVersion;
 
 /** Compiles Lua functions to JVM classes. Before Java 25 every function stays interpreted. */
 interface BytecodeCompiler {
-  int JAVA_25_CLASS_VERSION = 69;
-
   /** Returns null if the function has to stay interpreted. */
   Translated compile(Prototype prototype);
 
   static BytecodeCompiler forThisJvm() {
-    if (ClassFileFormatVersion.latest().major() < JAVA_25_CLASS_VERSION) {
+    // This class is new in Java 25.
+    if (Class.forName(Object.class.getModule(), "java.lang.IO") == null) {
       return prototype -> null;
     }
     try {

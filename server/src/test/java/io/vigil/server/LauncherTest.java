@@ -296,7 +296,7 @@ class LauncherTest {
     assertThat(errors(process))
         .containsExactly(
             "vigil: unknown command 'start'; the commands are up, join, status, proxy, backup,"
-                + " import, build, dist, test, check-consistency, help and --version");
+                + " import, build, install, dist, test, check-consistency, help and --version");
     assertThat(process.exitValue()).isEqualTo(2);
   }
 

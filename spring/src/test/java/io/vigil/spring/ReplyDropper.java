@@ -14,7 +14,7 @@ final class ReplyDropper implements AutoCloseable {
   private volatile long closeAfterMs;
 
   ReplyDropper(int serverPort) throws IOException {
-    Thread.startVirtualThread(() -> accept(serverPort));
+    Thread.ofPlatform().daemon().start(() -> accept(serverPort));
   }
 
   int port() {
@@ -36,8 +36,8 @@ final class ReplyDropper implements AutoCloseable {
       while (true) {
         Socket client = listener.accept();
         Socket server = new Socket(listener.getInetAddress(), serverPort);
-        Thread.startVirtualThread(() -> copy(client, server, false));
-        Thread.startVirtualThread(() -> copy(server, client, true));
+        Thread.ofPlatform().daemon().start(() -> copy(client, server, false));
+        Thread.ofPlatform().daemon().start(() -> copy(server, client, true));
       }
     } catch (IOException closed) {
       // The test has ended.

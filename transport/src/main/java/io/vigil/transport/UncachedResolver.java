@@ -6,7 +6,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.net.spi.InetAddressResolverProvider;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,11 +33,17 @@ record UncachedResolver(Path hostsFile, Path resolvConf, int dnsPort, int timeou
     if (hostsFile != null) {
       return new UncachedResolver(Path.of(hostsFile), null, DNS_PORT, TIMEOUT_MS);
     }
-    return System.getProperty("os.name").equals("Linux")
-            && ServiceLoader.load(InetAddressResolverProvider.class).stream().findAny().isEmpty()
+    return System.getProperty("os.name").equals("Linux") && !hasCustomResolver()
         ? new UncachedResolver(
             Path.of("/etc/hosts"), Path.of("/etc/resolv.conf"), DNS_PORT, TIMEOUT_MS)
         : new UncachedResolver(null, null, DNS_PORT, TIMEOUT_MS);
+  }
+
+  private static boolean hasCustomResolver() {
+    // Null on Java 17, whose resolver cannot be replaced.
+    Class<?> service =
+        Class.forName(InetAddress.class.getModule(), "java.net.spi.InetAddressResolverProvider");
+    return service != null && ServiceLoader.load(service).stream().findAny().isPresent();
   }
 
   /** The JVM's choice among the host's addresses holds for as long as it is one of them. */

@@ -46,11 +46,10 @@ final class Descriptors {
   }
 
   static int family(ProtocolFamily family) {
-    return switch (family) {
-      case StandardProtocolFamily.UNIX -> SocketAddresses.UNIX;
-      case StandardProtocolFamily.INET -> SocketAddresses.IPV4;
-      default -> SocketAddresses.IPV6;
-    };
+    if (family == StandardProtocolFamily.UNIX) {
+      return SocketAddresses.UNIX;
+    }
+    return family == StandardProtocolFamily.INET ? SocketAddresses.IPV4 : SocketAddresses.IPV6;
   }
 
   /** A socket of {@code family}. One of IPv6 leaves IPv4 to others. */

@@ -1,0 +1,1 @@
+This file activates the profile "java17" of the root POM.
