@@ -237,6 +237,31 @@ class OutageTest implements GroupFixture {
         .allMatch(line -> line.matches("-(INDOUBT|MASTERDOWN) .*"));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aPipelineThatBlocksBehindAWriteIsAnsweredToItsEnd(Entry entry) {
+    SimMachine machine = machine(entry);
+    RawClient caller = connect(machine);
+    RawClient waiter = connect(machine);
+    dropPacketsTo(machine, 20_000);
+
+    caller.send("LPUSH {q}calls c", "BRPOP {q}results 0");
+    waiter.send("INCR n", "BRPOP {n}results 0", "GET n");
+
+    assertThat(codes(caller, 9_000)).matches("-INDOUBT -(INDOUBT|MASTERDOWN)");
+    assertThat(codes(waiter, 0)).matches("-INDOUBT( -INDOUBT| -MASTERDOWN){2}");
+  }
+
+  @Test
+  void aDeposedPrimaryAnswersTheReadsBehindAWriteInDoubt() {
+    RawClient client = connect(primary);
+    dropPacketsTo(primary, 20_000);
+
+    client.send("MSET a 1 b 1").read(4_000);
+
+    assertThat(codes(client.send("GET a"), 5_000)).isEqualTo("-INDOUBT -MASTERDOWN");
+  }
+
   @Test
   void aRefusedSelectClosesTheConnection() {
     SimMachine proxy = proxy();
@@ -291,12 +316,13 @@ class OutageTest implements GroupFixture {
     client.call("CLIENT SETNAME shop");
     primary.slowCpu(40); // Otherwise a script takes no simulated time.
     client.write(
-        RawClient.encode("EVAL", "redis.call('incr', KEYS[1]) while true do end", "1", "n"));
+        RawClient.encode("EVAL", "redis.call('incr', KEYS[1]) while true do end", "1", "n")
+            + RawClient.encode("GET", "n"));
     scenario.run(150);
 
     operator.send("SHUTDOWN NOSAVE");
 
-    assertThat(codes(client, 3_000)).isEqualTo("-INDOUBT");
+    assertThat(codes(client, 3_000)).matches("-INDOUBT -(INDOUBT|MASTERDOWN)");
     assertThat(log).anyMatch(line -> line.contains("name=shop user=default"));
     assertThat(group.primary().call("INCR", "n")).isEqualTo("1");
   }

@@ -347,6 +347,17 @@ public final class RequestParser {
     return next;
   }
 
+  /** A parser for a copy of what is pending here. It leaves a running command's bytes in place. */
+  public RequestParser lookAhead() {
+    byte[] all = Arrays.copyOfRange(buffer, rawStart, end + restLength);
+    if (restLength > 0) {
+      System.arraycopy(rest, restOffset, all, end - rawStart, restLength);
+    }
+    RequestParser copy = new RequestParser();
+    copy.feed(all, 0, all.length);
+    return copy;
+  }
+
   /** Heap taken beyond {@link #heldBytes}: region rounding and the index of arguments. */
   public long overheadBytes() {
     return MemoryBudget.arrayBytes(heldBytes()) - heldBytes() + (long) INDEX_BYTES * partialWords();

@@ -52,6 +52,11 @@ public interface Attachment {
     return false;
   }
 
+  /** True if the client is in a blocking command that its session no longer shows. */
+  default boolean isWaiting() {
+    return false;
+  }
+
   /** False if the client may have gone, so that its blocked command must take nothing. */
   default boolean mayBeServed() {
     return true;

@@ -1,10 +1,12 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Log;
 import io.vigil.core.resp.ReplyScanner;
+import io.vigil.core.resp.RequestParser;
 import io.vigil.core.spec.CommandFlag;
 
 /**
@@ -16,6 +18,9 @@ public final class InDoubt {
 
   /** The most unread output that outlives its session, outside the memory budget. */
   private static final int MAX_UNREAD_BYTES = 1 << 20;
+
+  /** The most unparsed input that gets errors at a close. They can be many times as large. */
+  private static final int MAX_REFUSED_BYTES = 16 << 10;
 
   private static final long LINGER_MS = 1_000;
   private static final int LINGER_CHECKS = 10;
@@ -46,18 +51,21 @@ public final class InDoubt {
       return false;
     }
     OutputBuffer output = session.connection().output();
+    boolean waits = !forwarded && output.isHeld() && isUnfinished(session);
     boolean answered =
         !output.isOverflown()
             && output.sendableBytes()
                 <= Arithmetic.clamp(sessions.budget().slackBytes(), 0, MAX_UNREAD_BYTES)
             && (forwarded ? attachment.refuseUnanswered(reason) : replaceHeld(session, reason))
             && !output.isOverflown();
+    boolean complete = session.client() != null || !session.input().hasMore();
     if (answered) {
+      complete = complete || (waits && refusePending(session, reason));
       output.seal(); // A command that is still running must not add its reply.
       linger(session);
     }
     // redis-py resends all of a pipeline that is answered only in part.
-    if (!answered || (session.client() == null && session.input().hasMore())) {
+    if (!answered || !complete) {
       reportUnanswered(session, reason);
     }
     return answered;
@@ -88,6 +96,38 @@ public final class InDoubt {
             && !session.lastCommand().spec().has(CommandFlag.READONLY));
   }
 
+  /** True if a command has begun, and replies later. */
+  private static boolean isUnfinished(Session session) {
+    return (session.isBlocked() && session.blockedReason() != BlockedReason.POSTPONED)
+        || (session.attachment() != null && session.attachment().isWaiting());
+  }
+
+  /**
+   * Refuses the commands that have been read behind an unfinished one; false if any are left. A
+   * transaction is refused only as a whole.
+   */
+  private static boolean refusePending(Session session, String reason) {
+    if (session.parser().isSkipping()
+        || session.parser().pendingBytes() > MAX_REFUSED_BYTES
+        || session.input().postponed() != null) {
+      return false;
+    }
+    RequestParser pending = session.parser().lookAhead();
+    Arguments command = new Arguments();
+    boolean queueing = false;
+    int unanswered = 0;
+    while (pending.next(command) == RequestParser.Outcome.COMMAND) {
+      queueing |= command.is(0, "MULTI");
+      queueing &= !command.is(0, "EXEC") && !command.is(0, "DISCARD");
+      for (unanswered++; !queueing && unanswered > 0; unanswered--) {
+        session.pushWriter().error(notApplied(reason));
+      }
+    }
+    return !queueing
+        && pending.pendingBytes() == 0
+        && !session.connection().written().isOverflown();
+  }
+
   /** Sends the errors at once, up to that of a command which is ending the process. */
   public static void answerFatal(Session session, long replyStart, String reason) {
     OutputBuffer output = session.connection().output();
@@ -98,6 +138,9 @@ public final class InDoubt {
       output.holdFrom(replyStart);
     }
     if (replaceHeld(session, reason)) {
+      if (session.client() == null && !session.inTransaction()) {
+        refusePending(session, reason);
+      }
       session.connection().signalEnd();
     }
   }
@@ -148,7 +191,7 @@ public final class InDoubt {
     if (!scanner.isBetweenValues()) {
       return count;
     }
-    if (isAtWork(session)) {
+    if (isUnfinished(session)) {
       return count + 1;
     }
     boolean queueing =

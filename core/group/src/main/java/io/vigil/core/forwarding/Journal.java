@@ -138,6 +138,11 @@ final class Journal implements Bypass {
   }
 
   @Override
+  public boolean isWaiting() {
+    return frozenEpoch != 0 && openFrom >= 0;
+  }
+
+  @Override
   public boolean isExemptFromTimeout() {
     return isBusy();
   }
@@ -469,9 +474,9 @@ final class Journal implements Bypass {
     return null;
   }
 
-  /** True if each command so far has a reply, and more wait outside a transaction. */
+  /** True if further commands wait outside a transaction, and none is still at work. */
   boolean isFrozenInPipeline() {
-    return openFrom < 0 && !deferred && !isQueueing() && session.input().hasMore();
+    return !deferred && !isQueueing() && session.input().hasMore();
   }
 
   /** True if a command that has stopped this node is unanswered. */

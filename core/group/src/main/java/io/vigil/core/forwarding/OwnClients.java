@@ -6,6 +6,7 @@ import io.vigil.core.base.Sequences;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.EpochEnd;
+import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.resp.Fields.Malformed;
@@ -173,7 +174,7 @@ final class OwnClients {
         frozen.remove(journal);
       } else if (journal.frozenEpoch < lossEpoch) {
         frozen.remove(journal);
-        close(journal.session, Relay.DATA_LOST);
+        giveUp(journal, Relay.DATA_LOST);
       } else if (!(journal.hasUncommittedEffect() || journal.hasStoppingCommand())
           || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
         forward(journal, journal.frozenCommitted);
@@ -183,6 +184,7 @@ final class OwnClients {
         forward(journal, end.offset());
       } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
         frozen.remove(journal);
+        NotRun.REFUSED.declareFor(journal.session); // A lane's router then keeps its client.
         giveUp(journal, "the outcome of its command is unknown");
       }
     }
@@ -196,9 +198,9 @@ final class OwnClients {
     session.flush();
     if (journal.hasStoppingCommand() && survivingOffset != SAME_EPOCH) {
       node.relay.warnOfStop(session);
-      close(session, Suspicion.OBJECTION);
+      giveUp(journal, Suspicion.OBJECTION);
     } else if (session.connection().written().isHeld()) {
-      close(session, "its commands cannot be read again");
+      giveUp(journal, "its commands cannot be read again");
     } else if (from == null || !Channel.readAgain(session, journal.input(), from.done())) {
       session.attach(null);
       node.relay.close(session, "its commands cannot be read again");
@@ -221,6 +223,7 @@ final class OwnClients {
   private void giveUp(Journal journal, String reason) {
     Session session = journal.session;
     if (session.client() == null
+        && session.connection().written().isHeld()
         && journal.isFrozenInPipeline()
         && InDoubt.replaceHeld(session, reason)) {
       session.attach(null);

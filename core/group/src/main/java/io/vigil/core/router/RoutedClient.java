@@ -552,7 +552,7 @@ final class RoutedClient implements Bypass.Client {
         return true;
       }
     }
-    return replies.spool != null;
+    return replies.spool != null || (isEnding() && replies.followsWrite);
   }
 
   @Override
