@@ -59,4 +59,32 @@ class RouterBatchTest extends ShardFixture {
     assertThat(writer.read(0)).matches("-INDOUBT .* -INDOUBT .* -MASTERDOWN .*");
     assertThat(writer.isClosed()).isFalse();
   }
+
+  @Test
+  @Tag("extended")
+  void aDeposedPrimaryKeepsAClientWhoseWriteIsInDoubt() {
+    start(2, "vigil-group-client-timeout 3000");
+    SimMachine primary = groups.primary(0);
+    RawClient client = connect(primary);
+    call(client, "GET B", "GET A");
+    groups.shard(0).stream().filter(node -> node != primary).forEach(node -> node.pause(20_000));
+    String replies = call(client, "INCR B", "INCR A") + client.read(2_500);
+    replies += call(client, "GET A") + client.read(6_000);
+
+    assertThat(replies).matches(":1 ?-INDOUBT .* -MASTERDOWN .*");
+    assertThat(call(client, "INCR B")).isEqualTo(":2");
+  }
+
+  @Test
+  void aPipelineIsAnsweredToItsEndIfAShardClosesItAfterAWrite() {
+    start(2);
+    RawClient client = connect(proxy(0));
+    call(client, "GET B", "GET A");
+    assertThat(call(client, "INCR B", "XREAD BLOCK 0 STREAMS A $")).isEqualTo(":1");
+
+    connect(groups.primary(0)).call("CLIENT KILL TYPE normal");
+
+    assertThat(client.read(2_000)).startsWith("-MASTERDOWN");
+    assertThat(client.isClosed()).isTrue();
+  }
 }

@@ -76,6 +76,15 @@ class JournalTest extends PrimaryFixture {
   }
 
   @Test
+  void aCloseInDoubtAnswersABlockedCommandAndThoseBehindItUpToAnUnfinishedTransaction() {
+    commits(false);
+    own.send("INCR n", "BLPOP l 0", "MULTI", "INCR n", "EXEC", "MULTI", "INCR n");
+    own.session().close("killed");
+    assertThat(own.read()).matches("(-INDOUBT [^-]+){2}(-MASTERDOWN [^-]+){3}");
+    assertThat(node.world().logged()).anyMatch(line -> line.contains("replies missing"));
+  }
+
+  @Test
   void aCongestedPrimaryLetsALongPipelineWaitForItsCommit() {
     commits(false);
     group.connect(node).send("SET big " + "x".repeat(600 * KIB));
