@@ -12,6 +12,9 @@
 #define STEPPED_DOWN  2  /* only a predecessor that has stepped down ends that wait */
 #define ESTABLISHED   3  /* and only if it had itself outlasted all earlier leases */
 #define PREDECESSOR   4  /* and only if it led the epoch of the log that the winner has inherited */
+#define RECALLED      5  /* and only if it has lent no lease to a near cache that may still use it */
+#define LENDER_BACKS  6  /* a former primary reports such a lease with its vote */
+#define WITHIN_LEASE  7  /* a lent lease ends with the primary's own */
 
 #ifndef WITHOUT
 #define WITHOUT 0
@@ -35,6 +38,7 @@ bool serves[NODES];
 
 /* Sets of epochs. */
 byte running;           /* leases that have not run out */
+byte lent;              /* those of them that a near cache uses; see cache.pml */
 byte backs[NODES];      /* those that the node has acknowledged, and reports with its vote */
 byte awaits[NODES];     /* those that it waits out as a winner */
 
@@ -43,6 +47,7 @@ hidden byte i;
 #define READS(n) (serves[n] && (running & BIT(leads[n])))
 
 inline stepDown(n) {
+  backs[n] = backs[n] | (RULE(LENDER_BACKS) -> lent & BIT(leads[n]) : 0);
   resigned[n] = (leads[n] != 0 && (serves[n] || !RULE(ESTABLISHED)) -> leads[n] : resigned[n]);
   leads[n] = 0;
   inherited[n] = 0;
@@ -74,13 +79,13 @@ inline acknowledge(n, voter) {
   marker[voter] = leads[n];
   committed[n] = true;
   running = running | BIT(leads[n]);
-  backs[n] = backs[n] | BIT(leads[n]);
   backs[voter] = backs[voter] | BIT(leads[n])
 }
 
 inline runOut(epoch) {
   running & BIT(epoch) ->
   running = running & ~BIT(epoch);
+  lent = (RULE(WITHIN_LEASE) -> lent & running : lent);
   for (i : 0 .. NODES - 1) {
     backs[i] = backs[i] & running;
     awaits[i] = awaits[i] & running
@@ -88,7 +93,7 @@ inline runOut(epoch) {
   skip
 }
 
-#define GAVE_UP(n) (resigned[n] == marker[n] || (!RULE(STEPPED_DOWN) && serves[n]))
+#define GAVE_UP(n) ((resigned[n] == marker[n] && !(RULE(RECALLED) && (lent & BIT(marker[n])))) || (!RULE(STEPPED_DOWN) && serves[n]))
 
 /* A former primary attaches to the winner as a replica. */
 inline skipLease(n, former) {
@@ -112,6 +117,9 @@ active [NODES] proctype node() {
   :: d_step { leads[ME] != 0 -> stepDown(ME) }
   :: d_step { stepDown(ME); resigned[ME] = 0 }  /* a restart */
   :: d_step { committed[ME] && awaits[ME] == 0 -> serves[ME] = true }
+  :: d_step { READS(ME) -> lent = lent | BIT(leads[ME]) }
+  :: d_step { leads[ME] != 0 -> lent = lent & ~BIT(leads[ME]) }  /* a confirmed recall */
+  :: d_step { serves[ME] -> assert((lent & (BIT(leads[ME]) - 1)) == 0) }
   /* No primary serves while that of an earlier epoch still reads under its lease. */
   :: d_step {
       serves[ME] ->
