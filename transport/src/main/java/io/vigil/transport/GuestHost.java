@@ -1,8 +1,12 @@
 package io.vigil.transport;
 
+import io.vigil.core.env.Counter;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Kernels;
 import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
 
 /**
@@ -132,5 +136,26 @@ public final class GuestHost implements Host {
   @Override
   public void exit(int status) {
     process.exit(status);
+  }
+
+  @Override
+  public <K, V> Map<K, V> newSharedMap() {
+    return new ConcurrentHashMap<>();
+  }
+
+  @Override
+  public Counter newSharedCounter() {
+    LongAdder count = new LongAdder();
+    return new Counter() {
+      @Override
+      public void increment() {
+        count.increment();
+      }
+
+      @Override
+      public long sum() {
+        return count.sum();
+      }
+    };
   }
 }

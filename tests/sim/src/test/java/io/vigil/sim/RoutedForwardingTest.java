@@ -16,6 +16,9 @@ class RoutedForwardingTest {
   class Outage extends OutageTest implements GroupFixture.Routed {}
 
   @Nested
+  class NearCache extends NearCacheTest implements GroupFixture.Routed {}
+
+  @Nested
   @Tag("slow")
   class DepartedClient extends DepartedClientTest implements GroupFixture.Routed {}
 

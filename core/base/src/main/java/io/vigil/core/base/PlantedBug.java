@@ -138,6 +138,8 @@ public enum PlantedBug {
 
   /** A steady node of a group skips its steps although their inputs have changed. */
   STEADY_NODE_IGNORES_CHANGES,
+  /** A write is visible before the near caches have dropped its key. */
+  NEAR_CACHE_NOT_AWAITED,
   /** An ordinary election can outbid CONSISTENCY ACCEPT-LOSS. */
   FORCED_PROMOTION_OUTBID;
 

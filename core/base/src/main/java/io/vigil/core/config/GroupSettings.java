@@ -90,6 +90,13 @@ final class GroupSettings {
         () -> "vigil-group-site needs vigil-group, which lists the nodes of both sites.");
   }
 
+  static void requireGroupForNearCache(Settings settings) {
+    refuse(
+        settings.vigilGroupNearCache,
+        () -> settings.vigilGroupNearCache.isSet() && !settings.vigilGroup.isSet(),
+        () -> "vigil-group-near-cache needs vigil-group, whose proxies hold the cache.");
+  }
+
   static void requireGroupForShards(Settings settings) {
     refuse(
         settings.vigilShards,

@@ -595,6 +595,13 @@ public final class Settings {
       text("vigil-group-own-view-for", "redis_exporter");
 
   /**
+   * The prefixes of the keys whose reads the group's proxies may answer from their [near
+   * cache](near-cache.md).
+   */
+  public final KeyPrefixes vigilGroupNearCache =
+      groupWide(declare(new KeyPrefixes("vigil-group-near-cache")));
+
+  /**
    * Whether the primary of a group hands over to a node with a better {@code replica-priority} once
    * that has been in sync for 10 seconds.
    */

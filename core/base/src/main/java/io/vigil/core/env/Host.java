@@ -1,5 +1,8 @@
 package io.vigil.core.env;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * The process and machine a node lives in, as far as it shows in INFO and limits. Several nodes may
  * share one.
@@ -36,6 +39,16 @@ public interface Host {
 
   /** A proxy is back within its {@link #usualDataLimitBytes}. */
   default void returnMemory() {}
+
+  /** A map that the core changes, and that the threads of a host application may read. */
+  default <K, V> Map<K, V> newSharedMap() {
+    return new HashMap<>();
+  }
+
+  /** A counter that those threads may increment. */
+  default Counter newSharedCounter() {
+    return new Counter();
+  }
 
   /**
    * Tells, once a second, how many bytes the node holds in data and buffers: a process that keeps

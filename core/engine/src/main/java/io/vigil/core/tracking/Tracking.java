@@ -66,6 +66,9 @@ public final class Tracking {
   private MemoryBudget budget = new MemoryBudget();
   private long chargedBytes;
 
+  /** Null until a proxy may cache. */
+  private Caches caches;
+
   /** The client whose command runs or has run last: a reference that is rarely stored anew. */
   private Session latest;
 
@@ -87,6 +90,15 @@ public final class Tracking {
    * then: later commands of its transaction may ask for another, or for none.
    */
   private record Pending(byte[] key, CacheMode mode) {}
+
+  /** The near caches of a group's proxies. They share the table, under negative ids. */
+  public interface Caches {
+    boolean isEmpty();
+
+    void invalidate(long id, byte[] key);
+
+    void recallAll();
+  }
 
   /** What is told: keys, or null for all. */
   private interface Body {
@@ -298,6 +310,22 @@ public final class Tracking {
     keys.add(key, 0, key.length, session.id());
   }
 
+  public void caches(Caches value) {
+    caches = value;
+  }
+
+  /** A near cache is about to get a copy of a key. */
+  public void rememberForCache(long id, byte[] key) {
+    keys.add(key, 0, key.length, id);
+  }
+
+  /** Empties the near caches before the running change becomes visible. */
+  public void recallCaches() {
+    if (caches != null) {
+      caches.recallAll();
+    }
+  }
+
   /** True as long as no change needs to be told of. */
   public boolean isIdle() {
     return clients.isEmpty() && keys.size() == 0;
@@ -336,6 +364,10 @@ public final class Tracking {
       return;
     }
     for (int i = 0; i < entry.holders(); i++) {
+      if (entry.holder(i) < 0) {
+        caches.invalidate(entry.holder(i), entry.key);
+        continue;
+      }
       Session holder = clients.get(entry.holder(i));
       // One that has changed to BCAST since is told of prefixes only.
       if (holder == null || holder.cacheMode().isBroadcast()) {
@@ -351,6 +383,7 @@ public final class Tracking {
 
   /** All keys of a database, or of all, are other ones or gone. */
   public void allChanged() {
+    recallCaches();
     for (Session session : List.copyOf(clients.values())) {
       if (session == current()) {
         pending.add(new Pending(ALL_KEYS, session.cacheMode()));
@@ -418,8 +451,9 @@ public final class Tracking {
 
   /** Invalidates keys early while the table takes more than its share of the budget. */
   private void limitMemory() {
+    boolean idle = clients.isEmpty() && (caches == null || caches.isEmpty());
     while (keys.heapBytes()
-        > (clients.isEmpty() ? budget.floorBytes() / 2 : budget.capacityBytes() / BUDGET_SHARE)) {
+        > (idle ? budget.floorBytes() / 2 : budget.capacityBytes() / BUDGET_SHARE)) {
       byte[] name = keys.any();
       tell(keys.remove(name, 0, name.length));
     }

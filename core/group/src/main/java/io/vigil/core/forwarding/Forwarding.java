@@ -11,9 +11,11 @@ import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Leadership;
+import io.vigil.core.env.Clock;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.group.Group;
+import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.observe.Observations;
 import io.vigil.core.propagation.KeyspaceEvents;
@@ -83,6 +85,8 @@ public final class Forwarding
   final Recorder recorder;
   final Restorer restorer;
   final Trackers trackers;
+  public final NearCaches caches;
+  final CacheFills fills;
   final Subscribers subscribers;
   final RelayedClients relayed = new RelayedClients(this);
   final RollCall rollCall = new RollCall(this);
@@ -118,6 +122,8 @@ public final class Forwarding
       SharedState shared,
       LoadedScripts scripts,
       Group group,
+      Keyspace keyspace,
+      Clock clock,
       CommandRunner core,
       String secret) {}
 
@@ -136,7 +142,8 @@ public final class Forwarding
         new Routes(
             services.table(),
             parts.config,
-            new LocalReads(group.copy(), parts.scripts, this::lagsBehindMessages));
+            new LocalReads(
+                group.copy(), parts.scripts, this::lagsBehindMessages, this::cachedPrefixes));
     subscribers = new Subscribers(this);
     table =
         new ReplyTable(
@@ -144,6 +151,8 @@ public final class Forwarding
     recorder = new Recorder(propagation, table);
     restorer = new Restorer(services);
     trackers = new Trackers(services);
+    caches = new NearCaches(this, parts.clock);
+    fills = new CacheFills(this, parts.keyspace);
     own = new OwnClients(this);
     watchers = new Watchers(this, settings);
     relay = new Relay(env, sessions, this, parts.secret);
@@ -326,6 +335,12 @@ public final class Forwarding
         && (reader.isOnReadPort() || relay.welcome() != null);
   }
 
+  private List<ByteString> cachedPrefixes(Session reader) {
+    return reader.isOnReadPort() || relay.welcome() != null
+        ? settings.vigilGroupNearCache.get()
+        : List.of();
+  }
+
   /** Sets whether relays that do not know of shards are refused. */
   public void requireRouters(boolean required) {
     relayed.requireRouters(required);
@@ -396,6 +411,7 @@ public final class Forwarding
       table.scripts().forEach(this::cacheScript);
     }
     watchers.review();
+    caches.review();
     boolean serves = replication.consensus().isServing();
     if (serving != null && !serves) {
       stopServing();
@@ -678,6 +694,8 @@ public final class Forwarding
     observed.info.section(
         "stats", out -> out.field("vigil_forwarded_commands", relay.forwardedCommands()));
     observed.onReset(relay::resetStatistics);
+    observed.info.section("stats", out -> caches.writeInfo(out::field));
+    observed.onReset(caches::resetStatistics);
   }
 
   /** Adds to INFO clients. */

@@ -1,15 +1,20 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.group.OwnCopy;
+import io.vigil.core.relay.CachedRead;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
+import io.vigil.core.spec.KeyPositions;
 import io.vigil.core.spec.Routing;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -20,11 +25,18 @@ final class LocalReads {
   private final OwnCopy copy;
   private final LoadedScripts scripts;
   private final Predicate<Session> lagsBehindMessages;
+  private final Function<Session, List<ByteString>> cachedPrefixes;
+  private final KeyPositions keys = new KeyPositions();
 
   /** False while a shard's replica might take the keys of a slot that has left for missing. */
   BooleanSupplier knowsItsSlots = () -> true;
 
-  LocalReads(OwnCopy copy, LoadedScripts scripts, Predicate<Session> lagsBehindMessages) {
+  LocalReads(
+      OwnCopy copy,
+      LoadedScripts scripts,
+      Predicate<Session> lagsBehindMessages,
+      Function<Session, List<ByteString>> cachedPrefixes) {
+    this.cachedPrefixes = cachedPrefixes;
     this.lagsBehindMessages = lagsBehindMessages;
     this.copy = copy;
     this.scripts = scripts;
@@ -40,7 +52,26 @@ final class LocalReads {
         session.isOnReadPort()
             ? prefersCopy(session) && !needsPrimary(command, arguments)
             : copy.isComplete();
-    return isFit && !lagsBehindMessages.test(session) && knowsItsSlots.getAsBoolean();
+    return isFit
+        && !lagsBehindMessages.test(session)
+        && knowsItsSlots.getAsBoolean()
+        && !mayShowCachedKey(session, command, arguments);
+  }
+
+  /** A replica applies a write before the near caches have dropped its key. */
+  private boolean mayShowCachedKey(Session session, Command command, Arguments arguments) {
+    List<ByteString> prefixes = cachedPrefixes.apply(session);
+    if (prefixes.isEmpty() || !command.acceptsCount(arguments.count())) {
+      return false;
+    }
+    command.findJudgedKeys(arguments, 0, keys);
+    boolean readsAnyKey =
+        keys.count() == 0
+            || command.spec().has(CommandFlag.RUNS_SCRIPT)
+            || command.fullName().equals("sort_ro");
+    return (readsAnyKey && session.isOnReadPort())
+        || IntStream.range(0, keys.count())
+            .anyMatch(i -> CachedRead.hasPrefix(arguments, keys.position(i), prefixes));
   }
 
   /** A read behind a write goes with it: waiting here would cost a round trip for each write. */

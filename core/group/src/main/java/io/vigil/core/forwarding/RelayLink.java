@@ -51,6 +51,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   final RunningReport running = new RunningReport();
 
+  /** Null unless it is a proxy that has been told prefixes to cache. */
+  CacheHolder cache;
+
   private final Forwarding node;
   private final Session session;
   private final boolean trusted;
@@ -92,6 +95,12 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   boolean isTrusted() {
     return trusted;
+  }
+
+  boolean mayCache() {
+    return !trusted
+        && revision >= Frame.CACHE_REVISION
+        && channels.values().stream().anyMatch(each -> !each.session.needsAuthentication());
   }
 
   int channelCount() {
@@ -204,6 +213,12 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       case OPEN -> open(in.number(), Opening.decode(in, stateRoomBytes()));
       case RESUMED -> forgetUnopened();
       case PING -> pinged(in);
+      case CACHE_WANT, CACHE_REPORT, CACHE_CONFIRM, CACHE_RELEASE -> {
+        if (cache == null) {
+          throw new Malformed("unexpected " + frame);
+        }
+        cache.received(frame, in);
+      }
       case INPUT, FINISH, ACTIVE, CLOSE -> received(frame, in.number(), in);
       case CLIENT, DENIAL, REPORTED -> node.rollCall.received(this, frame, in);
       default -> throw new Malformed("unexpected " + frame);
@@ -297,6 +312,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (!welcomed) {
       welcome(committed);
     }
+    node.caches.introduce(this);
     if (!ending.isEmpty()) {
       endClosedChannels(committed);
     }
@@ -431,6 +447,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   public void closed(String reason) {
     retainMessages();
     node.relayed.remove(this);
+    if (cache != null) {
+      cache.closed = true;
+    }
     if (leaseTimer != null) {
       leaseTimer.cancel();
     }

@@ -277,7 +277,11 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       session.reply().bulk(command.array(1), command.offset(1), command.length(1));
     } else if (node.relayed.prepare(this, command, link.isTrusted())) {
       if (replay == null) {
+        long replyStart = output.writtenBytes();
         Replay.runOrRefuse(node.core, session, command);
+        if (link.cache != null && link.cache.wantsFills()) {
+          node.fills.offer(link.cache, this, command, replyStart);
+        }
       } else {
         replay = replay.run(node.core, session, replay.resolve(command));
       }

@@ -2,7 +2,9 @@ package io.vigil.core.proxy;
 
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
+import io.vigil.core.env.Env;
 import io.vigil.core.env.Host;
+import io.vigil.core.relay.NearCache;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.MemorySupply;
 
@@ -13,16 +15,20 @@ import io.vigil.core.session.MemorySupply;
 final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
   private static final int TICKS_BEFORE_SHRINKING = 40;
 
+  private static final long MAX_CACHE_BYTES = 256L << 20;
+
+  final NearCache cache;
   private final MemoryBudget budget;
   private final Host host;
   private final long usualBytes;
   private final long maxBytes;
   private long limitBytes;
-  private int quietTicks;
+  private int quietTicks = TICKS_BEFORE_SHRINKING;
 
-  BufferMemory(MemoryBudget budget, Host host) {
+  BufferMemory(MemoryBudget budget, Env env) {
     this.budget = budget;
-    this.host = host;
+    this.host = env.host();
+    this.cache = new NearCache(env, this::cacheLimitBytes);
     this.usualBytes = host.usualDataLimitBytes();
     this.maxBytes = host.dataLimitBytes();
     this.limitBytes = usualBytes;
@@ -34,12 +40,20 @@ final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
       // Clients are slowed down before they have used a budget up, hence the factor.
       limitBytes = Arithmetic.clamp(usualBytes + 2 * bytes, limitBytes, maxBytes);
       quietTicks = 0;
+      cache.trim();
     }
   }
 
+  /** The near cache gives way to a large request or reply. */
+  private long cacheLimitBytes() {
+    long share = Math.min(maxBytes / 4, MAX_CACHE_BYTES);
+    return quietTicks < TICKS_BEFORE_SHRINKING ? Math.min(share, maxBytes - limitBytes) : share;
+  }
+
   void tick() {
+    quietTicks = Math.min(quietTicks + 1, TICKS_BEFORE_SHRINKING);
     if (limitBytes > usualBytes
-        && ++quietTicks >= TICKS_BEFORE_SHRINKING
+        && quietTicks >= TICKS_BEFORE_SHRINKING
         && budget.bufferBytes() < usualBytes / 4 * 3) {
       limitBytes = usualBytes;
       host.returnMemory();
@@ -48,7 +62,7 @@ final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
 
   @Override
   public long dataLimitBytes() {
-    return limitBytes;
+    return Math.min(limitBytes, maxBytes - cache.bytes());
   }
 
   @Override

@@ -63,10 +63,11 @@ public final class Proxy implements Relay.Site, Router.Home {
     dialer = new Dialer(env, settings.bindSourceAddr.orNull(), settings.tlsReplication.get());
     sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     settings.protectedMode.adjust(false); // The primary applies its own to each client.
-    memory = new BufferMemory(sessions.budget(), env.host());
+    memory = new BufferMemory(sessions.budget(), env);
     sessions.budget().bind(memory);
     sessions.backpressure().supply(memory);
     relay = new Relay(env, sessions, this, env.entropy().nextId());
+    relay.cache(memory.cache);
     sessions.runner(relay);
     directory = new Directory(dialer, nodes);
     directory.onChange(this::changed);
@@ -159,6 +160,7 @@ public final class Proxy implements Relay.Site, Router.Home {
 
   /** Closes the clients between commands, and then runs {@code done}. */
   public void drain(long timeoutMs, Runnable done) {
+    memory.cache.stop();
     List<Session> clients = new ArrayList<>();
     sessions.forEach(clients::add);
     clients.removeIf(session -> session.client() != null);

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  *         start               done               sent       end
  * </pre>
  */
-public final class Channel implements Attachment {
+public final class Channel implements Attachment, NearCache.Client {
   static final String ABANDONED = "it has closed, and no primary was reached promptly";
 
   private static final long NO_DEADLINE = Long.MAX_VALUE;
@@ -138,6 +138,7 @@ public final class Channel implements Attachment {
   private Hold hold = Hold.NONE;
   private boolean finishing;
   private boolean active;
+  private NearCache.Permit permit;
 
   /** What the client's next command waits for. */
   enum Hold {
@@ -187,6 +188,12 @@ public final class Channel implements Attachment {
   /** Of a login that no primary has checked yet; otherwise null. */
   public String password() {
     return password;
+  }
+
+  @Override
+  public NearCache.Permit permit() {
+    permit = permit == null ? new NearCache.Permit() : permit;
+    return permit;
   }
 
   public Attempts attempts() {

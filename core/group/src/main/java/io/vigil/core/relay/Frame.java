@@ -26,6 +26,14 @@ public enum Frame {
   PING(6),
   /** Channel. Its client has run a command on the relay's node, so it is not idle. */
   ACTIVE(7),
+  /** The proxy's time, a {@link CachedRead#bucket}. The next read of such a key is to be cached. */
+  CACHE_WANT(8),
+  /** The proxy's time, whether it asks for a lease, and its {@link NearCache.Statistics}. */
+  CACHE_REPORT(9),
+  /** How many invalidations and recalls the proxy has applied. */
+  CACHE_CONFIRM(10),
+  /** The proxy has emptied its cache, and ignores all further frames for it. */
+  CACHE_RELEASE(11),
   /**
    * Channel or 0, age, idle time, READONLY; without a channel, last command and {@link Opening}.
    */
@@ -79,13 +87,21 @@ public enum Frame {
   ROLL_CALL(29),
   /** The id of a client that was reported without a channel. */
   KILL(30),
-  RESET_ACL_LOG(31);
+  RESET_ACL_LOG(31),
+  /** The prefixes to cache from now on. All entries and the lease end. It precedes the others. */
+  CACHE_RECALL(32),
+  /** The time of the proxy's request, and the length of the lease from then on. */
+  CACHE_LEASE(33),
+  /** Channel, a time of the proxy, the lifetime from then on, scope, id, key, reply. */
+  CACHE_FILL(34),
+  /** Key. */
+  CACHE_INVALIDATE(35);
 
   /**
    * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
    * lacks the lease, the roll call and resuming without a gap.
    */
-  public static final long REVISION = 5;
+  public static final long REVISION = 6;
 
   /** From this revision on, a router stands in front of the relay. */
   public static final long SHARDS_REVISION = 2;
@@ -102,6 +118,9 @@ public enum Frame {
   /** From this revision on, the primary runs SLOWLOG, COMMANDLOG and HOTKEYS for other nodes. */
   public static final long DIAGNOSTICS_REVISION = 5;
 
+  /** From this revision on, a proxy has a {@link NearCache}. */
+  public static final long CACHE_REVISION = 6;
+
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;
 
@@ -117,7 +136,7 @@ public enum Frame {
   /** Channels wait while a link has this much to send. */
   public static final int BACKLOG_BYTES = 256 * 1024;
 
-  private static final Frame[] BY_CODE = new Frame[32];
+  private static final Frame[] BY_CODE = new Frame[36];
 
   static {
     for (Frame each : values()) {

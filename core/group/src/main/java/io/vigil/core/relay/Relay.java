@@ -118,6 +118,9 @@ public final class Relay implements CommandRunner {
 
   private long forwardedCommands;
 
+  /** Null on a node. */
+  private NearCache cache;
+
   /** The process in which a relay runs. */
   public interface Site {
     /** The node to forward to, or null while there is none. See {@link Relay#review}. */
@@ -223,6 +226,12 @@ public final class Relay implements CommandRunner {
   @Override
   public void run(Session session, Arguments command) {
     Channel channel = channelOf(session);
+    if (cache != null
+        && cache.isActive()
+        && session.client() == null
+        && cache.answers(session, channel.state, command, key -> this)) {
+      return;
+    }
     Route route = isSpool(session, command) ? Route.READ : site.route(session, command);
     if (channel.awaitsDiagnostics() != (route == Route.DIAGNOSTIC) && channel.isBusy()) {
       // Diagnostics travel alone, so that they can be taken back. Earlier replies may also change
@@ -588,6 +597,19 @@ public final class Relay implements CommandRunner {
                 + ".");
   }
 
+  public void cache(NearCache value) {
+    cache = value;
+  }
+
+  /** Null on a node. */
+  public NearCache cache() {
+    return home.cache;
+  }
+
+  CacheLease cacheLease() {
+    return link == null ? null : link.cache;
+  }
+
   public ReadFloor readFloor() {
     return readFloor;
   }
@@ -789,6 +811,9 @@ public final class Relay implements CommandRunner {
     if (link != null) {
       link.close(reason);
       link.feed.release();
+      if (link.cache != null) {
+        link.cache.close();
+      }
       link = null;
       backlog.clear();
       channels.values().forEach(Channel::linkLost);

@@ -33,6 +33,9 @@ final class Uplink extends Link implements Framing.Receiver {
   /** The primary's {@link Relay.Site#silenceMs}, which a proxy cannot know; 0 if unreported. */
   long primarySilenceMs;
 
+  /** Null until the primary has named prefixes. */
+  CacheLease cache;
+
   Uplink(Relay relay, Clock clock, Address address, Greeting greeting) {
     super(clock);
     this.relay = relay;
@@ -118,6 +121,9 @@ final class Uplink extends Link implements Framing.Receiver {
     heardFrames = true;
     try {
       framing.read(buffer, offset, length, this);
+      if (cache != null) {
+        cache.confirm();
+      }
     } catch (Malformed malformed) {
       abort("Protocol error: " + malformed.getMessage());
     }
@@ -148,6 +154,13 @@ final class Uplink extends Link implements Framing.Receiver {
         if (window.allow(in.numberOr(Long.MAX_VALUE))) {
           relay.channels().forEach(Channel::send);
         }
+      }
+      case CACHE_RECALL, CACHE_LEASE, CACHE_FILL, CACHE_INVALIDATE -> {
+        if (relay.cache() == null) {
+          throw new Malformed("unexpected " + frame);
+        }
+        cache = cache == null ? relay.cache().open(relay, this) : cache;
+        cache.received(frame, in);
       }
       case MESSAGE -> feed.message(in);
       case REPLAY_END -> feed.endReplay();

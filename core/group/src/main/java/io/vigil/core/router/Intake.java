@@ -5,6 +5,8 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.NearCache;
+import io.vigil.core.relay.Relay;
 import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.RequestStream;
@@ -25,6 +27,9 @@ final class Intake {
   private final RoutedClient client;
   private final Router router;
   private final Session session;
+
+  /** Null on a node. */
+  private final NearCache cache;
 
   /** Null outside MULTI. */
   Transaction transaction;
@@ -51,6 +56,7 @@ final class Intake {
     this.client = client;
     this.router = client.router;
     this.session = client.session;
+    this.cache = router.home.relay().cache();
   }
 
   void run(Arguments words) {
@@ -61,6 +67,9 @@ final class Intake {
     }
     Command command = router.commands.find(words, 0);
     session.lastCommand(command);
+    if (cache != null && cache.isActive() && hitsCache(words)) {
+      return;
+    }
     Kind kind = command == null ? Kind.NODE : router.kindOf(command);
     if (!isSettled() && !Subscriber.isOwn(command, kind, words.count())) {
       suspend(words, false); // What it means depends on the subscriptions.
@@ -75,6 +84,23 @@ final class Intake {
     } else if (words.totalBytes() <= MemoryBudget.SMALL_BYTES || admits(words)) {
       take(client.queue.add(command, kind, words), words);
     }
+  }
+
+  private boolean hitsCache(Arguments words) {
+    return transaction == null
+        && watch == null
+        && replyMode == ReplyMode.ON
+        && isSettled()
+        && !session.isSubscribed()
+        && !client.subscriber.isActive()
+        && cache.answers(session, client.lanes.state, words, key -> relayFor(words, key));
+  }
+
+  private Relay relayFor(Arguments words, int key) {
+    Backend owner =
+        router.ownerOf(
+            session.database() == router.database ? KeySlot.of(words, key) : Request.FIRST);
+    return owner == null ? null : owner.relay;
   }
 
   private void takePlain(Command command, Arguments words) {

@@ -10,6 +10,7 @@ import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.FlowControl;
+import io.vigil.core.relay.NearCache;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
@@ -23,7 +24,7 @@ import java.util.List;
  *   session -> Intake -> RequestQueue -> Dispatch -> Lanes -> ReplyOrder -> session
  * </pre>
  */
-final class RoutedClient implements Bypass.Client {
+final class RoutedClient implements Bypass.Client, NearCache.Client {
 
   private static final int OWN_BYTES = 500;
   private static final int REQUEST_BYTES = 130;
@@ -55,6 +56,7 @@ final class RoutedClient implements Bypass.Client {
   StreamedRequest streamed;
 
   private String endReason;
+  private NearCache.Permit permit;
 
   /** It can neither write on nor be expected to read, so its replies must go somewhere. */
   private boolean overflows;
@@ -86,6 +88,12 @@ final class RoutedClient implements Bypass.Client {
             && flow.isBackedUp()
             && flow.mayKeep(bytes)
             && !budget().isUnderPressure());
+  }
+
+  @Override
+  public NearCache.Permit permit() {
+    permit = permit == null ? new NearCache.Permit() : permit;
+    return permit;
   }
 
   boolean watches(Lane lane) {

@@ -83,6 +83,8 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
                 node.shared,
                 new LoadedScripts(node.scripting),
                 group,
+                node.keyspace,
+                clock,
                 runner(),
                 secret));
   }

@@ -65,6 +65,9 @@ public final class Consensus {
   /** The last view of the latest epoch that this node has served and given up. */
   private View resigned = View.NONE;
 
+  /** Until then near caches may use a lease of an epoch that this node has led. */
+  private long lentUntilMs = Long.MIN_VALUE;
+
   // Derived from the view, and read on the command path.
   private String storedView = "";
   private boolean isVoter;
@@ -412,7 +415,7 @@ public final class Consensus {
     return state instanceof Candidate candidate && candidate.isRunning();
   }
 
-  boolean isHandingOver() {
+  public boolean isHandingOver() {
     return pause.isActive(ClientPause.Purpose.FAILOVER);
   }
 
@@ -486,8 +489,15 @@ public final class Consensus {
         new Survival(view.loss().epoch(), sharedState.position()));
   }
 
+  long lentUntilMs() {
+    return state instanceof Leader leader
+        ? Math.max(lentUntilMs, leader.leadership.lentUntilMs)
+        : lentUntilMs;
+  }
+
   private boolean hasResigned(long epoch) {
     return resigned.isActive()
+        && nowMs() >= lentUntilMs
         && resigned.epoch() == epoch
         && resigned.group().equals(view.group());
   }
@@ -705,6 +715,7 @@ public final class Consensus {
     Invariant.check(
         state instanceof Leader ? next == follower : next.getClass() != state.getClass(),
         "an illegal change of the consensus state");
+    lentUntilMs = lentUntilMs();
     state = next;
     steady.disturb();
     checkLeader();
@@ -812,7 +823,9 @@ public final class Consensus {
     if (view.sites().exist() && !forks) {
       alone = alone.withSites(view.sites().ledBy(new Sites.Member(asVoter(), manager.site())));
     }
-    elected(manager.nominatesItself() && !forks ? alone.withLoss(lossIn(epoch)) : alone, nowMs());
+    elected(
+        manager.nominatesItself() && !forks ? alone.withLoss(lossIn(epoch)) : alone,
+        Math.max(nowMs(), lentUntilMs));
   }
 
   void stepDown(String reason) {

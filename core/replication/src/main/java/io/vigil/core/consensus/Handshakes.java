@@ -196,6 +196,6 @@ public final class Handshakes {
   }
 
   long leaseMs() {
-    return Math.max(0, leaseEndsMs - node.nowMs());
+    return Math.max(0, Math.max(leaseEndsMs, node.lentUntilMs()) - node.nowMs());
   }
 }

@@ -43,6 +43,14 @@ public final class Leadership {
   private long committed;
   private long flushedOffset;
 
+  /** The part of {@link #committed} that no near cache contradicts, and the limit that they set. */
+  private long visible;
+
+  private long visibleLimit = Long.MAX_VALUE;
+
+  /** Until then a near cache may answer reads under this node's lease. */
+  long lentUntilMs = Long.MIN_VALUE;
+
   /** What this node has acknowledged as a voter. */
   private long ownOffset;
 
@@ -94,9 +102,9 @@ public final class Leadership {
     return uncommitted;
   }
 
-  /** The offset up to which nothing can be lost any more. */
+  /** The offset up to which nothing can be lost any more, and no near cache has older values. */
   public long committedOffset() {
-    return committed;
+    return visible;
   }
 
   /**
@@ -141,6 +149,45 @@ public final class Leadership {
       node.env.log().notice("The read lease is now " + leaseMs + " ms: " + reason + ".");
       append(view.withLease(leaseMs));
       node.stepSoon();
+    }
+  }
+
+  // ---- near caches
+
+  /** What a proxy may have of the lease now. A voter reports at least the shortest length. */
+  public long lendableMs(long nowMs) {
+    return holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), ReadLease.MIN_MS) : 0;
+  }
+
+  /** Withholds the commit of the current batch until {@link #lent}; returns where it begins. */
+  public long withhold() {
+    long start = Math.max(flushedOffset, committed);
+    visibleLimit = Math.min(visibleLimit, start);
+    return start;
+  }
+
+  /** Sets when the last lent lease ends, and up to which offset the caches allow commits. */
+  public void lent(long untilMs, long limit) {
+    lentUntilMs = untilMs;
+    visibleLimit = limit;
+    reveal();
+  }
+
+  /** True if a successor would have to wait for a near cache. */
+  public boolean isLending() {
+    return node.nowMs() < lentUntilMs;
+  }
+
+  private void reveal() {
+    long reached = Math.min(committed, visibleLimit);
+    if (reached > visible) {
+      if (visible < viewOffset) {
+        node.stepSoon();
+      }
+      visible = reached;
+      if (!log.isBusy()) {
+        uncommitted.advance(reached);
+      }
     }
   }
 
@@ -227,15 +274,11 @@ public final class Leadership {
     }
     long reached = Math.min(offsets[offsets.length - needed], log.offset());
     if (reached > committed && reached >= markerOffset) {
-      if (committed < viewOffset) {
-        node.stepSoon();
-      }
+
       committed = reached;
       waitingSinceMs = NOT_WAITING;
       lease.committed(reached);
-      if (!log.isBusy()) {
-        uncommitted.advance(reached);
-      }
+      reveal();
     }
   }
 
@@ -259,7 +302,7 @@ public final class Leadership {
   }
 
   boolean isViewCommitted() {
-    return committed >= viewOffset;
+    return visible >= viewOffset;
   }
 
   /** True once the marker has committed and all earlier leases have ended. */

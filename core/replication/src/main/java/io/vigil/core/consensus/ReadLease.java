@@ -69,6 +69,10 @@ final class ReadLease {
     return nowMs - startMs < lengthMs;
   }
 
+  long leftMs(long nowMs) {
+    return Math.max(0, lengthMs - (nowMs - startMs));
+  }
+
   boolean isRenewalDue(long nowMs) {
     return nowMs - startMs >= lengthMs / RENEWALS_PER_LEASE && renewalOffset == NOT_RENEWING;
   }

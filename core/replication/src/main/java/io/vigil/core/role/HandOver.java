@@ -248,7 +248,7 @@ public final class HandOver {
     return null;
   }
 
-  void check() {
+  public void check() {
     if (!waiting || !pause().isActive(ClientPause.Purpose.FAILOVER)) {
       return;
     }
@@ -268,7 +268,9 @@ public final class HandOver {
     }
     Leadership leadership = node.consensus().leadership();
     // Replies that still wait for a majority would be lost with the role.
-    boolean settled = leadership == null || leadership.committedOffset() == node.stream.offset();
+    boolean settled =
+        leadership == null
+            || (leadership.committedOffset() == node.stream.offset() && !leadership.isLending());
     boolean idle = !isObstructed() && !node.repliesAwaitFsync();
     Replica level = settled && idle ? levelReplica() : null;
     if (level == null) {

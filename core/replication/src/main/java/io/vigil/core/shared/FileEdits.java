@@ -222,10 +222,13 @@ final class FileEdits {
     return settings.userLines.stream().anyMatch(line -> line.words().get(0).equals("default"));
   }
 
-  /** A directive that only one of two versions has is no edit, unless it asks for a lower level. */
+  /** A directive that only one of two versions has is no edit, unless it turns its feature on. */
   boolean isEdited(String name, String value) {
     List<String> known = file.digests.get(name);
     if (Kind.SETTING.includes(name) && (known == null || value == null)) {
+      if (Kind.SETTING.id(name).equals(settings.vigilGroupNearCache.name())) {
+        return value != null && !value.isEmpty();
+      }
       return Kind.SETTING.id(name).equals(settings.vigilGroupDurability.name())
           && settings.durability() != Durability.ALWAYS;
     }

@@ -365,6 +365,9 @@ public final class SharedState implements SharedStore {
     if (records.isEmpty()) {
       return;
     }
+    if (records.stream().anyMatch(SharedState::governsClients)) {
+      services.tracking().recallCaches();
+    }
     changedAfterOffset = data.stream.offset();
     data.propagation.beginUnit();
     for (SharedRecord record : records) {
@@ -383,17 +386,18 @@ public final class SharedState implements SharedStore {
     }
   }
 
+  private static boolean governsClients(SharedRecord change) {
+    return Kind.USER.includes(change.name())
+        || Kind.SETTING.includes(change.name())
+        || Kind.IMPORT.includes(change.name());
+  }
+
   private void keep(List<SharedRecord> changes) {
     if (!pinned) {
       importRun.refresh();
     }
     if (level != null && !pinned) {
-      if (changes.stream()
-          .anyMatch(
-              each ->
-                  Kind.USER.includes(each.name())
-                      || Kind.SETTING.includes(each.name())
-                      || Kind.IMPORT.includes(each.name()))) {
+      if (changes.stream().anyMatch(SharedState::governsClients)) {
         node.requireFsync();
       }
       boolean onlyScripts = changes.stream().allMatch(each -> Kind.SCRIPT.includes(each.name()));

@@ -389,6 +389,7 @@ public final class SlotGuard {
     }
     unserved.or(slots.held());
     if (!held.equals(slots.held())) {
+      services.tracking().recallCaches(); // Their next owner cannot invalidate these entries.
       held = (BitSet) slots.held().clone();
       heldSinceMs = services.env().clock().monotonicMs();
     }

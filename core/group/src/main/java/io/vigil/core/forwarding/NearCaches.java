@@ -1,0 +1,265 @@
+package io.vigil.core.forwarding;
+
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.ByteString;
+import io.vigil.core.base.PlantedBug;
+import io.vigil.core.consensus.Leadership;
+import io.vigil.core.env.Clock;
+import io.vigil.core.replication.InfoLines;
+import io.vigil.core.spec.Command;
+import io.vigil.core.tracking.Tracking;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The primary's side of the proxies' near caches. It lends them its read lease, and withholds the
+ * commit of a write until each copy of its key is gone or has lost its lease.
+ */
+public final class NearCaches implements Tracking.Caches {
+  /** Entries end this much before their keys, and a larger step of the clock recalls them. */
+  static final long CLOCK_STEP_MS = 20;
+
+  private static final long TICK_MS = 10;
+  private static final int LATE_TICKS = 10;
+
+  private final Forwarding node;
+  private final Clock clock;
+  private final List<CacheHolder> holders = new ArrayList<>();
+  private final Map<Long, CacheHolder> byId = new HashMap<>();
+  private final CachePenalties penalties = new CachePenalties();
+
+  /** That of the holders' leases. */
+  private Leadership leadership;
+
+  /** Counts down, because clients have the positive ids. */
+  private long lastId;
+
+  /** The least difference between the wall and the monotonic clock that an entry may rely on. */
+  private long originMs = Long.MAX_VALUE;
+
+  private boolean ticking;
+  private long hits;
+  private long misses;
+  private long delayedWrites;
+  private long lastDelayedOffset = -1;
+  private long lateProxies;
+
+  /** {@code clock} is the one by which keys expire. */
+  NearCaches(Forwarding node, Clock clock) {
+    this.node = node;
+    this.clock = clock;
+  }
+
+  private List<ByteString> prefixes() {
+    return node.sessions.settings().vigilGroupNearCache.get();
+  }
+
+  /** Tells a proxy the prefixes, once one of its clients has logged in. Call while serving. */
+  void introduce(RelayLink link) {
+    if (link.cache == null && !prefixes().isEmpty() && link.mayCache()) {
+      followLeadership();
+      link.cache = new CacheHolder(this, link);
+      holders.add(link.cache);
+      node.services.tracking().caches(this);
+      link.cache.prefixes = prefixes();
+      link.cache.recall();
+    }
+  }
+
+  /** The next primary waits out the leases of an epoch that has ended. */
+  private void followLeadership() {
+    Leadership current = node.replication.consensus().leadership();
+    if (leadership != current) {
+      leadership = current;
+      holders.forEach(holder -> holder.closed = true);
+      holders.clear();
+      byId.clear();
+    }
+  }
+
+  /** Grants leases and releases writes. Call each time before the reply gate runs. */
+  void review() {
+    if (holders.isEmpty()) {
+      return;
+    }
+    followLeadership();
+    long nowMs = nowMs();
+    if (!byId.isEmpty() && (!isOpen() || clock.wallMs() - nowMs() - CLOCK_STEP_MS > originMs)) {
+      recallAll();
+    }
+    long limit = Long.MAX_VALUE;
+    long untilMs = CacheHolder.NONE;
+    for (int i = holders.size() - 1; i >= 0; i--) {
+      CacheHolder holder = holders.get(i);
+      serve(holder, nowMs);
+      limit = Math.min(limit, holder.limit(nowMs));
+      untilMs = Math.max(untilMs, holder.answersUntilMs());
+      if (holder.closed && nowMs >= holder.answersUntilMs() && !holder.isWatched()) {
+        forget(holders.remove(i));
+      }
+    }
+    if (leadership != null) {
+      boolean wasLending = leadership.isLending();
+      leadership.lent(untilMs, limit);
+      if (wasLending && !leadership.isLending()) {
+        node.env.timers().schedule(0, node.replication.handOver::check);
+      }
+    }
+  }
+
+  private void serve(CacheHolder holder, long nowMs) {
+    if (!holder.prefixes.equals(prefixes())) {
+      holder.prefixes = prefixes();
+      holder.recall();
+    }
+    long lengthMs = holder.awaitsLease() ? leadership.lendableMs(nowMs) : 0;
+    if (lengthMs > 0) {
+      holder.grant(nowMs, lengthMs);
+    }
+  }
+
+  /**
+   * A BCAST client may read on any connection as soon as it hears of a write, which is before the
+   * commit. It would keep a value from a near cache for good.
+   */
+  private boolean isOpen() {
+    return node.serves()
+        && !node.replication.consensus().isHandingOver()
+        && node.services.tracking().prefixes() == 0;
+  }
+
+  // ---- fills
+
+  boolean mayOffer(CacheHolder holder, Command command, Arguments arguments) {
+    return leadership == node.replication.consensus().leadership()
+        && isOpen()
+        && !penalties.applies(holder.link.relayId, nowMs())
+        && !leadership.uncommitted().affects(command, arguments);
+  }
+
+  void remember(CacheHolder holder, byte[] key) {
+    if (holder.id == 0) {
+      holder.id = --lastId;
+      byId.put(holder.id, holder);
+    }
+    node.services.tracking().rememberForCache(holder.id, key);
+  }
+
+  /** The time from which a new entry's lifetime is computed. */
+  long wallMs() {
+    long beforeMs = nowMs();
+    long wallMs = clock.wallMs();
+    originMs = Math.min(originMs, wallMs - beforeMs);
+    return wallMs;
+  }
+
+  void forget(CacheHolder holder) {
+    byId.remove(holder.id);
+    holder.id = 0;
+    originMs = byId.isEmpty() ? Long.MAX_VALUE : originMs;
+  }
+
+  // ---- writes
+
+  @Override
+  public boolean isEmpty() {
+    return byId.isEmpty();
+  }
+
+  @Override
+  public void invalidate(long id, byte[] key) {
+    CacheHolder holder = byId.get(id);
+    if (holder != null) {
+      if (node.offset() != lastDelayedOffset && nowMs() < holder.leaseEndMs) {
+        lastDelayedOffset = node.offset();
+        delayedWrites++;
+      }
+      holder.invalidate(key);
+    }
+  }
+
+  @Override
+  public void recallAll() {
+    holders.stream().filter(holder -> holder.id != 0).forEach(CacheHolder::recall);
+  }
+
+  /** True while a proxy may still use an entry that has been invalidated or recalled. */
+  public boolean awaitsProxies() {
+    return holders.stream().anyMatch(holder -> holder.limit(nowMs()) != Long.MAX_VALUE);
+  }
+
+  /** Keeps the running write invisible until the next review, and returns an offset before it. */
+  long withhold() {
+
+    tickLater();
+    return node.env.hasBug(PlantedBug.NEAR_CACHE_NOT_AWAITED)
+        ? Long.MAX_VALUE
+        : leadership.withhold();
+  }
+
+  private void tickLater() {
+    if (!ticking) {
+      ticking = true;
+      node.env.timers().schedule(TICK_MS, this::tick);
+    }
+  }
+
+  private void tick() {
+    ticking = false;
+    for (CacheHolder holder : holders) {
+      if (holder.tickAndCheckLate(LATE_TICKS) && !penalties.applies(holder.link.relayId, nowMs())) {
+        penalize(holder);
+      }
+    }
+    if (awaitsProxies() || holders.stream().anyMatch(CacheHolder::isWatched)) {
+      tickLater();
+    }
+  }
+
+  private void penalize(CacheHolder holder) {
+    lateProxies++;
+    node.env
+        .log()
+        .warning(
+            "The proxy at "
+                + holder.link.connection().remoteAddress()
+                + " has delayed writes: it did not confirm an invalidation within "
+                + LATE_TICKS * TICK_MS
+                + " ms. Its near cache is off for "
+                + penalties.add(holder.link.relayId, nowMs()) / 1000
+                + " s.");
+    holder.recall();
+  }
+
+  long nowMs() {
+    return node.nowMs();
+  }
+
+  // ---- INFO
+
+  void count(long moreHits, long moreMisses) {
+    hits += Math.max(0, moreHits);
+    misses += Math.max(0, moreMisses);
+  }
+
+  void writeInfo(InfoLines out) {
+    List<CacheHolder> open = holders.stream().filter(holder -> !holder.closed).toList();
+    out.field("vigil_near_cache_hits", hits);
+    out.field("vigil_near_cache_misses", misses);
+    out.field(
+        "vigil_near_cache_entries", open.stream().mapToLong(each -> each.reported.entries()).sum());
+    out.field(
+        "vigil_near_cache_bytes", open.stream().mapToLong(each -> each.reported.bytes()).sum());
+    out.field("vigil_near_cache_delayed_writes", delayedWrites);
+    out.field("vigil_near_cache_late_proxies", lateProxies);
+  }
+
+  void resetStatistics() {
+    hits = 0;
+    misses = 0;
+    delayedWrites = 0;
+    lateProxies = 0;
+  }
+}

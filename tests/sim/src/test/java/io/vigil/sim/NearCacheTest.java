@@ -1,0 +1,208 @@
+package io.vigil.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vigil.core.base.Address;
+import io.vigil.core.relay.NearCache;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A proxy answers repeated reads itself, and never with a value that a write has replaced. */
+class NearCacheTest implements GroupFixture {
+  private final Scenario scenario = new Scenario(1);
+  private final OneLineGroup group = startGroup(scenario, "vigil-group-near-cache c: d:");
+  private final SimMachine primary = group.primary();
+  private final SimMachine proxy = startProxy();
+  private final RawClient reader = connect(proxy);
+  private final RawClient writer = connect(group.others(primary).getFirst());
+
+  private SimMachine startProxy() {
+    primary.require("SET", "c:k", "old");
+    SimMachine started =
+        scenario.proxy(
+            "10.0.1.1",
+            group.nodes().stream().map(node -> new Address(node.address(), node.port())).toList());
+    scenario.run(500);
+    return started;
+  }
+
+  private RawClient connect(SimMachine machine) {
+    RawClient client = new RawClient(scenario, machine);
+    client.call("GET other");
+    return client;
+  }
+
+  private NearCache.Statistics statistics() {
+    return proxy.proxy().relay().cache().statistics();
+  }
+
+  /** Returns the reply, which must be the same from the primary and from the cache. */
+  private String cache(String command) {
+    String reply = reader.call(command);
+    long hits = statistics().hits();
+    assertThat(reader.call(command)).isEqualTo(reply);
+    assertThat(statistics().hits()).as("hits of %s", command).isEqualTo(hits + 1);
+    return reply;
+  }
+
+  private long msUntilReply(RawClient client) {
+    long waitedMs = 1;
+    while (client.read(1).isEmpty()) {
+      assertThat(++waitedMs).isLessThan(5_000);
+    }
+    return waitedMs;
+  }
+
+  private void isolateProxy() {
+    List<String> nodes = group.nodes().stream().map(SimMachine::id).toList();
+    scenario.network.cut(SimNetwork.ways(proxy.id(), nodes, true, true), 2_000);
+  }
+
+  @Test
+  void eachReadIsCachedByDatabaseAndProtocol() {
+    writer.call("HSET d:h f 1");
+    assertThat(cache("GET c:k")).isEqualTo("$3 old");
+    assertThat(cache("get c:none")).isEqualTo("$-1");
+    assertThat(cache("HGET d:h f")).isEqualTo("$1 1");
+    assertThat(cache("HMGET d:h f g")).isEqualTo("*2 $1 1 $-1");
+    assertThat(cache("HGETALL d:h")).isEqualTo("*2 $1 f $1 1");
+    assertThat(cache("MGET c:k d:h")).isEqualTo("*2 $3 old $-1");
+    assertThat(reader.call("GET d:h")).startsWith("-WRONGTYPE");
+    assertThat(reader.call("GET c:k extra")).startsWith("-ERR wrong number");
+    assertThat(primary.info("vigil_near_cache_hits")).isEqualTo("6");
+    assertThat(primary.info("vigil_near_cache_entries")).isEqualTo("7");
+    reader.call("HELLO 3");
+    assertThat(cache("HGETALL d:h")).isEqualTo("%1 $1 f $1 1");
+    reader.call("SELECT 1");
+    assertThat(cache("GET c:k")).isEqualTo("_");
+  }
+
+  @Test
+  void pipelinesAndTransactionsKeepTheirOrder() {
+    cache("GET c:k");
+    assertThat(reader.call("GET c:k", "SET c:k new", "GET c:k")).isEqualTo("$3 old +OK $3 new");
+    cache("GET c:k");
+    reader.call("MULTI");
+    assertThat(reader.call("GET c:k")).isEqualTo("+QUEUED");
+    reader.call("DISCARD", "CLIENT REPLY SKIP");
+    assertThat(reader.call("GET c:k")).isEmpty();
+  }
+
+  @Test
+  void aCutOffProxyStopsAnsweringBeforeAnyChangeIsAcknowledged() {
+    for (String change : List.of("SET c:k new", "FLUSHALL", "ACL SETUSER default -get")) {
+      cache("GET c:k");
+      isolateProxy();
+      assertThat(msUntilReply(writer.send(change))).as(change).isBetween(50L, 250L);
+      assertThat(reader.call("GET c:k")).as(change).isEmpty();
+      reader.read(8_000);
+      reader.call("GET other");
+    }
+    assertThat(reader.call("GET c:k")).startsWith("-NOPERM");
+  }
+
+  @Test
+  void aFrozenProxyDelaysWritersOnceAndIsNamed() {
+    RawClient other = connect(primary);
+    RawClient replica = connect(group.others(primary).getLast());
+    replica.call("READONLY");
+    cache("GET c:k");
+    cache("GET c:second");
+    proxy.pause(1_000);
+    writer.send("SET c:k new").read(30);
+    assertThat(other.send("GET other").read(10)).isEqualTo("$-1");
+    replica.send("GET c:k");
+    assertThat(other.send("GET c:k").read(10) + replica.read(0)).isEmpty();
+    assertThat(writer.read(180)).isEqualTo("+OK");
+    assertThat(writer.send("SET c:second 1").read(40)).isEqualTo("+OK");
+    assertThat(reader.send("GET c:k").read(1_000)).isEqualTo("$3 new");
+    assertThat(primary.log()).anyMatch(line -> line.contains("The proxy at 10.0.1.1"));
+    assertThat(primary.info("vigil_near_cache_delayed_writes")).isEqualTo("1");
+    reader.call("GET c:k");
+    assertThat(statistics().entries()).isZero();
+    scenario.run(2_000);
+    cache("GET c:k");
+  }
+
+  @Test
+  void aProxyThatStopsReturnsItsLease() {
+    cache("GET c:k");
+    proxy.terminate();
+    assertThat(writer.send("SET c:k new").read(50)).isEqualTo("+OK");
+  }
+
+  @Test
+  void aSuccessorWaitsOnlyForAProxyThatCannotBeRecalled() {
+    cache("GET c:k");
+    primary.require("FAILOVER");
+    assertThat(msUntilReply(writer.send("SET other 1"))).isLessThan(150);
+    group.awaitWhole();
+    scenario.run(2_000);
+    cache("GET c:k");
+    isolateProxy();
+    group.primary().require("FAILOVER");
+    msUntilReply(writer.send("SET c:k new"));
+    assertThat(reader.call("GET c:k")).isEmpty();
+  }
+
+  @Test
+  void anEntryEndsBeforeItsKeyOrField() {
+    writer.call("SET c:k v PX 700", "HSET d:h f v g w", "HPEXPIRE d:h 700 FIELDS 1 f");
+    cache("GET c:k");
+    cache("HGET d:h f");
+    RawClient second = connect(proxy);
+    second.call("HGET d:h f");
+    isolateProxy();
+    scenario.run(5);
+    assertThat(reader.call("GET c:k") + second.call("HGET d:h f")).isEmpty();
+  }
+
+  @Test
+  void anEntryIsOnlyForClientsThatHaveLoggedInAsItsUser() {
+    writer.call("ACL SETUSER guest on >g ~d:* +@all", "CONFIG SET requirepass secret");
+    reader.call("AUTH secret");
+    cache("GET c:k");
+    RawClient stranger = new RawClient(scenario, proxy);
+    assertThat(stranger.call("GET c:k")).startsWith("-NOAUTH");
+    reader.call("AUTH guest g");
+    assertThat(reader.call("GET c:k")).startsWith("-NOPERM");
+    reader.call("RESET");
+    assertThat(reader.call("GET c:k")).startsWith("-NOAUTH");
+  }
+
+  @Test
+  void aKeyThatKeepsChangingIsNotCached() {
+    for (int i = 10; i < 20; i++) {
+      writer.call("SET c:k " + i);
+      assertThat(reader.call("GET c:k")).isEqualTo("$2 " + i);
+    }
+    assertThat(primary.info("vigil_near_cache_delayed_writes")).isEqualTo("4");
+    scenario.run(5_000);
+    cache("GET c:k");
+  }
+
+  @Test
+  void aFullTrackingTableInvalidatesAndAnIdleCacheEmpties() {
+    writer.call("CONFIG SET tracking-table-max-keys 2");
+    for (int i = 0; i < 6; i++) {
+      reader.call("GET c:" + i);
+    }
+    assertThat(statistics().entries()).isEqualTo(2);
+    scenario.run(12_000);
+    assertThat(primary.info("vigil_near_cache_bytes")).isEqualTo("0");
+  }
+
+  @Test
+  void theDirectiveChangesAtRuntimeAndRefusesWhatIsNoPrefix() {
+    cache("GET c:k");
+    assertThat(writer.call("CONFIG SET vigil-group-near-cache c:*")).contains("is a pattern");
+    assertThat(writer.call("CONFIG SET vigil-group-near-cache a,b")).contains("spaces only");
+    assertThat(writer.call("CONFIG SET vigil-group-near-cache yes")).contains("no key prefix");
+    writer.call("CONFIG SET vigil-group-near-cache e:");
+    reader.call("GET c:k");
+    assertThat(statistics().entries()).isZero();
+    cache("GET e:k");
+    primary.require("CONFIG", "SET", "vigil-group-near-cache", "");
+    assertThat(proxy.proxy().relay().cache().isActive()).isFalse();
+  }
+}
