@@ -188,8 +188,10 @@ final class Recompile {
     String target = root.isLibrary() ? "17" : level;
     String libraries = Files.readString(root.target("test.classpath"));
     List<String> options = new ArrayList<>(List.of("-g", "-parameters", "-nowarn"));
-    options.addAll(
-        List.of("-source", level, "-target", target, "-Xlint:-options", "-XDignore.symbol.file"));
+    options.addAll(List.of("-source", level, "-target", target, "-Xlint:-options"));
+    if (!root.isLibrary()) {
+      options.add("-XDignore.symbol.file");
+    }
     options.add(pom.contains("<proc>full") ? "-proc:full" : "-proc:none");
     options.addAll(List.of("-d", output.toString(), "-sourcepath", ""));
     options.addAll(List.of("-cp", root.output() + ":" + root.target("classes") + ":" + libraries));
