@@ -18,6 +18,8 @@ from servers import fill
 
 # The prefix, the number of keys, and the commands per write.
 MIXED = "key: 100000 10"
+HOT = "hot: 1000 1000"
+CHANGING = "hot: 1000 2"
 
 
 class Application:
@@ -66,6 +68,14 @@ def rows(name: str, java: list[str], switch: Path, options: argparse.Namespace) 
             switch.touch()
             yield "mixed, 2 ms more per fsync", application.measure(MIXED)
             switch.unlink()
+        if name != "memory":
+            nodes[0].client().pipeline([("SET", f"hot:{number:012}", "v" * 100) for number in range(1000)])
+            yield "hot", application.measure(HOT)
+        if name == "always":
+            yield "changing", application.measure(CHANGING)
+            nodes[0].client().call("CONFIG", "SET", "vigil-group-near-cache", "hot:")
+            yield "changing, near cache", application.measure(CHANGING, 5)
+            yield "hot, near cache", application.measure(HOT, options.warm_up)
 
 
 def main() -> None:

@@ -50,6 +50,11 @@ function evictions(now, before) {
 
 const percentiles = ({ p50, p999 }) => (p50 === undefined ? "no commands" : `p50 ${micros(p50)} (dotted) · p99.9 ${micros(p999)}`);
 
+/** A chart that is shown only while the group has a near cache. */
+function nearChart(title, color, note, field, divisor = 60, format = count) {
+  return { title, color, format, optional: true, note: () => note, value: (now) => (now[field] === undefined ? null : now[field] / divisor) };
+}
+
 const charts = [
   {
     title: "Throughput",
@@ -114,6 +119,10 @@ const charts = [
     note: newer((now) => `keys/s ${where(now)}`),
     value: evictions,
   },
+  nearChart("Near cache hits", "#4c7bf4", "reads/s that proxies answer", "nearHitsPerMinute"),
+  nearChart("Near cache misses", "#9a6cf0", "reads/s that proxies forward", "nearMissesPerMinute"),
+  nearChart("Near cache size", "#14a38b", "in all proxies", "nearBytes", 1, bytes),
+  nearChart("Delayed writes", "#dd8a1c", "writes/s that wait for a proxy", "nearDelayedPerMinute"),
 ].map(createChart);
 
 let points = [];
@@ -124,7 +133,9 @@ function createChart(spec) {
   const figure = el("strong", "–");
   const caption = el("div.caption.muted");
   const area = el("div.plot");
-  byId("charts").append(el("section", el("div.spread", heading, figure), caption, area));
+  const section = el("section", el("div.spread", heading, figure), caption, area);
+  section.hidden = Boolean(spec.optional);
+  byId("charts").append(section);
   const axis = { stroke: "#7d8799", font: "11px system-ui, sans-serif", ticks: { show: false } };
   const showValue = ({ cursor, data }) => {
     const value = data[1].at(cursor.idx ?? -1) ?? null;
@@ -160,7 +171,7 @@ function createChart(spec) {
   };
   const plot = new uPlot(options, [[], [], [], []], area);
   new ResizeObserver(() => plot.setSize({ width: area.clientWidth, height: HEIGHT })).observe(area);
-  return { ...spec, plot, heading, caption };
+  return { ...spec, plot, section, heading, caption };
 }
 
 /** A value between two gaps has no line, so it gets a dot. */
@@ -212,6 +223,7 @@ function draw() {
       limit && meter(chart.value(previous) / limit),
     );
     const values = shown.map((each) => each.values[index]);
+    chart.section.hidden = Boolean(chart.optional) && values.every((value) => value === null);
     // A distant limit would flatten the curve; the meter still shows it.
     const reach = 10 * Math.max(0, ...values);
     const limits = shown.map(({ limits }) => (limits[index] <= reach ? limits[index] : null));

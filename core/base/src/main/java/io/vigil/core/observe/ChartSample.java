@@ -22,10 +22,14 @@ public record ChartSample(
     long lagBytes,
     long keys,
     long clients,
-    Cache cache) {
+    Cache cache,
+    Near near) {
 
   /** The lookups and evicted keys since the node's start. */
   public record Cache(long hits, long misses, long evicted) {}
+
+  /** The counters and the size of the near caches of its proxies. */
+  public record Near(long hits, long misses, long delayedWrites, long bytes) {}
 
   /** {@code info} includes the commandstats section. */
   public static ChartSample of(String source, InfoFields info, long atMs) {
@@ -57,7 +61,12 @@ public record ChartSample(
         new Cache(
             info.number("keyspace_hits"),
             info.number("keyspace_misses"),
-            info.number("evicted_keys")));
+            info.number("evicted_keys")),
+        new Near(
+            info.number("vigil_near_cache_hits"),
+            info.number("vigil_near_cache_misses"),
+            info.number("vigil_near_cache_delayed_writes"),
+            info.number("vigil_near_cache_bytes")));
   }
 
   /** On a quiet server, these would dominate the mean. */

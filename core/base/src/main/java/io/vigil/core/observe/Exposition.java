@@ -114,6 +114,10 @@ public final class Exposition {
               value.isEmpty() ? 0 : value.split(" ", -1).length);
       case "vigil_shards_cross_slot_errors",
           "vigil_forwarded_commands",
+          "vigil_near_cache_hits",
+          "vigil_near_cache_misses",
+          "vigil_near_cache_delayed_writes",
+          "vigil_near_cache_late_proxies",
           "vigil_unanswered_closes" ->
           out.counter(name + "_total", help(name), number(value));
       case "vigil_shards_used_memory" -> out.gauge(name + "_bytes", help(name), number(value));

@@ -39,6 +39,8 @@ public final class Workload implements CommandMeters.Meter {
   /** The counters at the last sample; null before the first. */
   private ChartSample.Cache counters;
 
+  private ChartSample.Near nearCounters;
+
   private record Slow(String command, long micros, long wallMs) {}
 
   /** The table must be complete. */
@@ -113,6 +115,7 @@ public final class Workload implements CommandMeters.Meter {
     fields.put("hits", Math.max(0, counters.hits() - before.hits()));
     fields.put("misses", Math.max(0, counters.misses() - before.misses()));
     fields.put("evicted", Math.max(0, counters.evicted() - before.evicted()));
+    addNearCache(fields, own.near());
     if (!own.replica()) {
       fields.put("keys", own.keys());
       fields.put("memory", own.memoryBytes());
@@ -127,6 +130,17 @@ public final class Workload implements CommandMeters.Meter {
     return busiest.isEmpty()
         ? List.of(sample)
         : List.of(sample, Observation.of(Kind.COMMANDS, timeMs, node, busiest));
+  }
+
+  private void addNearCache(Map<String, Object> fields, ChartSample.Near now) {
+    ChartSample.Near before = nearCounters == null ? now : nearCounters;
+    nearCounters = now;
+    if (settings.vigilGroupNearCache.isSet()) {
+      fields.put("near_hits", Math.max(0, now.hits() - before.hits()));
+      fields.put("near_misses", Math.max(0, now.misses() - before.misses()));
+      fields.put("near_delayed", Math.max(0, now.delayedWrites() - before.delayedWrites()));
+      fields.put("near_bytes", now.bytes());
+    }
   }
 
   /** What has entered the slow log since the last call, without arguments. */
