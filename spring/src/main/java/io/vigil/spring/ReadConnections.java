@@ -98,11 +98,14 @@ final class ReadConnections {
     }
   }
 
-  synchronized void close() {
+  /** If the client shuts down before this completes, it closes them again and logs a warning. */
+  synchronized CompletableFuture<Void> close() {
     closed = true;
-    readers.stream()
-        .map(reader -> reader.connection)
-        .filter(connection -> !connection.isClosed())
-        .forEach(RedisChannelHandler::closeAsync);
+    return CompletableFuture.allOf(
+        readers.stream()
+            .map(reader -> reader.connection)
+            .filter(connection -> !connection.isClosed())
+            .map(RedisChannelHandler::closeAsync)
+            .toArray(CompletableFuture<?>[]::new));
   }
 }

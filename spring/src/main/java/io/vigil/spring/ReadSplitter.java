@@ -169,7 +169,6 @@ final class ReadSplitter extends CommandListenerWriter {
   @Override
   public CompletableFuture<Void> closeAsync() {
     pinned = true;
-    readers.close();
-    return super.closeAsync();
+    return CompletableFuture.allOf(readers.close(), super.closeAsync());
   }
 }
