@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -15,17 +16,24 @@ import org.springframework.core.env.PropertySource;
 
 /**
  * Resolves Boot's address properties to the {@link Endpoint}, for clients that are configured with
- * {@code @Value}. The first lookup creates the endpoint.
+ * {@code @Value}. The first lookup creates the endpoint. Only a lookup reveals a client of an
+ * unknown type, so it can also log a warning.
  */
 final class AddressProperties extends PropertySource<ConfigurableApplicationContext> {
   private static final String NAME = "vigilAddress";
   private static final String PREFIX = "spring.data.redis.";
+  private static final List<String> ADDRESS = List.of(PREFIX + "host", PREFIX + "port");
 
   private final Map<String, Function<Endpoint, Object>> values = new HashMap<>();
+  private final boolean redirects;
+  private final AtomicReference<String> warning;
   private volatile Endpoint endpoint;
 
-  private AddressProperties(ConfigurableApplicationContext context) {
+  private AddressProperties(
+      ConfigurableApplicationContext context, boolean redirects, String warning) {
     super(NAME, context);
+    this.redirects = redirects;
+    this.warning = new AtomicReference<>(warning);
     values.put(PREFIX + "host", Endpoint::host);
     values.put(PREFIX + "port", Endpoint::port);
     values.put(PREFIX + "ssl.enabled", any -> false);
@@ -36,9 +44,24 @@ final class AddressProperties extends PropertySource<ConfigurableApplicationCont
     }
   }
 
+  static boolean areConfigured(ConfigurableApplicationContext context) {
+    return ADDRESS.stream().anyMatch(name -> VigilProperties.isSet(context.getEnvironment(), name));
+  }
+
   static void install(ConfigurableApplicationContext context) {
+    install(context, true, null);
+  }
+
+  /**
+   * @param redirects false leaves the configured values
+   * @param warning logged when the application first reads the host or port; may be null
+   */
+  static void install(ConfigurableApplicationContext context, boolean redirects, String warning) {
     context.getEnvironment().getPropertySources().remove(NAME);
-    context.getEnvironment().getPropertySources().addFirst(new AddressProperties(context));
+    context
+        .getEnvironment()
+        .getPropertySources()
+        .addFirst(new AddressProperties(context, redirects, warning));
   }
 
   private void replaceIfSet(String property, Function<Endpoint, Object> value) {
@@ -72,10 +95,25 @@ final class AddressProperties extends PropertySource<ConfigurableApplicationCont
     if (value == null) {
       return null;
     }
-    if (endpoint == null && source.isActive() && !isCreatingEndpoint()) {
+    if (warning.get() != null && ADDRESS.contains(property) && isApplicationReading()) {
+      String text = warning.getAndSet(null);
+      if (text != null) {
+        System.getLogger("io.vigil").log(System.Logger.Level.WARNING, text);
+      }
+    }
+    if (redirects && endpoint == null && source.isActive() && !isCreatingEndpoint()) {
       endpoint = source.getBean(Endpoint.class);
     }
     return endpoint == null ? null : value.apply(endpoint);
+  }
+
+  /** Boot always reads the address, for its properties bean. */
+  private boolean isApplicationReading() {
+    return source.isActive()
+        && !isCreatingEndpoint()
+        && Stream.of(ClientConfiguration.BOOT_3, ClientConfiguration.BOOT_4)
+            .map(prefix -> "spring.data.redis-" + prefix + "Properties")
+            .noneMatch(source.getBeanFactory()::isCurrentlyInCreation);
   }
 
   /** The beans that make up the endpoint need the configured values. */

@@ -46,7 +46,27 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
     if (HAS_REDISSON) {
       clients.addAll(RedissonClients.names(context));
     }
-    if (isTest || !wiring.hostMayBeAnotherServer()) {
+    installAddress();
+  }
+
+  private void installAddress() {
+    String subject = "The application reads spring.data.redis.host or port. ";
+    if (wiring.hostMayBeAnotherServer(clients)) {
+      AddressProperties.install(
+          context,
+          isTest,
+          subject
+              + "In production they do not lead to Vigil: other clients get the address of"
+              + " vigil.nodes from Boot, so these properties may describe a second Redis."
+              + ADVICE);
+    } else if (!isTest && AddressProperties.areConfigured(context)) {
+      AddressProperties.install(
+          context,
+          true,
+          subject
+              + "They lead to vigil.nodes, not to the configured server. Remove them, and give any"
+              + " second Redis properties of its own.");
+    } else {
       AddressProperties.install(context);
     }
   }
@@ -85,6 +105,13 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
     }
     if (destination.isAt(endpoint)) {
       reached = true;
+      if (destination.mode() == Destination.Mode.DISCOVERY) {
+        LOG.log(
+            Level.WARNING,
+            "The "
+                + client
+                + "sets readFrom, so its reads can bypass the proxy. Remove that setting.");
+      }
       if (wiring.isHandWritten(name)) {
         endpoint.warnIfShort("The timeout of bean '" + name + "'", destination.timeoutMs());
       }

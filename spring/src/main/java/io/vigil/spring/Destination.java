@@ -21,6 +21,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 record Destination(Mode mode, List<String> addresses, boolean tls, long timeoutMs) {
   enum Mode {
     DIRECT,
+    /** Asks the server for its replicas, and connects to them too. */
+    DISCOVERY,
     SENTINEL,
     CLUSTER
   }
@@ -61,6 +63,12 @@ record Destination(Mode mode, List<String> addresses, boolean tls, long timeoutM
     } else {
       return null;
     }
+    if (mode == Mode.DIRECT
+        && !(configuration instanceof RedisStaticMasterReplicaConfiguration)
+        && factory instanceof LettuceConnectionFactory lettuce
+        && lettuce.getClientConfiguration().getReadFrom().isPresent()) {
+      mode = Mode.DISCOVERY;
+    }
     return new Destination(mode, addresses, tls, timeoutMs);
   }
 
@@ -80,7 +88,7 @@ record Destination(Mode mode, List<String> addresses, boolean tls, long timeoutM
   /** Why a client that has got all or part of the endpoint's address cannot use it, or null. */
   String mismatch(Endpoint endpoint) {
     if (isAt(endpoint)) {
-      if (mode != Mode.DIRECT) {
+      if (mode == Mode.SENTINEL || mode == Mode.CLUSTER) {
         return "is configured for " + (mode == Mode.SENTINEL ? "sentinel" : "cluster") + " mode";
       }
       return tls
@@ -96,7 +104,7 @@ record Destination(Mode mode, List<String> addresses, boolean tls, long timeoutM
   public String toString() {
     String kind =
         switch (mode) {
-          case DIRECT -> "";
+          case DIRECT, DISCOVERY -> "";
           case SENTINEL -> "the sentinels ";
           case CLUSTER -> "the cluster ";
         };

@@ -43,8 +43,10 @@ final class LettucePostProcessor implements BeanPostProcessor, SmartLifecycle, D
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
+    Destination destination = Destination.of(bean);
     if (bean instanceof LettuceConnectionFactory factory
-        && endpoint.getObject().isAt(factory.getHostName(), factory.getPort())) {
+        && destination != null
+        && destination.isAt(endpoint.getObject())) {
       ClientResources resources =
           factory
               .getClientConfiguration()

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.data.redis.connection.ReactiveRedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 
 /** What the bean definitions say about an application's Redis clients, before any is created. */
@@ -28,15 +29,24 @@ record Wiring(ConfigurableListableBeanFactory beans) {
   }
 
   /**
-   * Whether {@code spring.data.redis.host} can describe a second server, because the client for
-   * Vigil gets its address from a bean.
+   * Whether {@code spring.data.redis.host} can describe a second server, because the application
+   * reaches Vigil without it. The second client may be of any type, and need not be a bean.
    */
-  boolean hostMayBeAnotherServer() {
-    return injects(DETAILS)
-        || (factories().size() > 1
-            && (injects(PROPERTIES)
-                || injects(EMBEDDED)
-                || !factories().stream().allMatch(this::isHandWritten)));
+  boolean hostMayBeAnotherServer(List<String> clients) {
+    return clients.stream().anyMatch(this::isAutoConfigured)
+        || asksForAddress()
+        || injects(PROPERTIES);
+  }
+
+  /** Whether a framework both creates the client and chooses its address. */
+  private boolean isAutoConfigured(String client) {
+    if (isHandWritten(client)) {
+      return false;
+    }
+    if (factoryMethod(client).getDeclaringClass().getName().startsWith("org.redisson.")) {
+      return !factories().contains(client); // The factory wraps any RedissonClient bean.
+    }
+    return beans.getBeanNamesForType(RedisConfiguration.class, true, false).length == 0;
   }
 
   /** Whether the application asks for Vigil's address, perhaps for a client that is not a bean. */

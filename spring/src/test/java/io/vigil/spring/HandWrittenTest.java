@@ -3,6 +3,7 @@ package io.vigil.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lettuce.core.ReadFrom;
 import io.vigil.embed.VigilGroup;
 import io.vigil.embed.VigilProxy;
 import io.vigil.embed.VigilServer;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,13 +27,16 @@ import org.redisson.spring.data.connection.RedissonConnectionFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 import redis.clients.jedis.Jedis;
@@ -41,6 +47,8 @@ import redis.clients.jedis.Jedis;
 class HandWrittenTest {
   @AutoClose private final VigilServer old = VigilServer.start();
   @AutoClose private final VigilGroup group = VigilGroup.builder().selfManaged().start();
+  private final Logger logger = Logger.getLogger("io.vigil");
+  private final StringBuffer log = new StringBuffer();
 
   abstract static class FromProperties {
     @Value("${spring.data.redis.host}")
@@ -94,6 +102,61 @@ class HandWrittenTest {
     }
   }
 
+  static class OnlyRedisson extends FromProperties {
+    @Bean
+    RedissonClient client() {
+      return Redisson.create(redisson());
+    }
+  }
+
+  static class PlainJedis extends FromProperties {
+    void increment() {
+      try (Jedis client = new Jedis(host, port)) {
+        client.incrBy("n", 10);
+      }
+    }
+  }
+
+  static class StandaloneBean extends FromProperties {
+    @Bean
+    RedisStandaloneConfiguration server() {
+      return new RedisStandaloneConfiguration(host, port);
+    }
+  }
+
+  static class WithTls extends FromProperties {
+    @Bean
+    LettuceConnectionFactory own() {
+      return new LettuceConnectionFactory(
+          new RedisStandaloneConfiguration(host, port),
+          LettuceClientConfiguration.builder().useSsl().build());
+    }
+  }
+
+  static class WithReadFrom extends FromProperties {
+    @Bean
+    LettuceConnectionFactory own() {
+      return new LettuceConnectionFactory(
+          new RedisStandaloneConfiguration(host, port),
+          LettuceClientConfiguration.builder().readFrom(ReadFrom.REPLICA_PREFERRED).build());
+    }
+  }
+
+  static class StaticPrimary extends FromProperties {
+    @Bean
+    LettuceConnectionFactory own() {
+      return new LettuceConnectionFactory(new RedisStaticMasterReplicaConfiguration(host, port));
+    }
+  }
+
+  static class WithOldReplica extends FromProperties {
+    @Bean
+    LettuceConnectionFactory own() {
+      return new LettuceConnectionFactory(
+          new RedisStaticMasterReplicaConfiguration(host, port).node("127.0.0.1", 1));
+    }
+  }
+
   static class SentinelBean {
     @Bean
     RedisSentinelConfiguration sentinels(
@@ -122,6 +185,17 @@ class HandWrittenTest {
   void clear() {
     old.clear();
     group.clear();
+    log.setLength(0);
+    logger.setFilter(
+        entry -> {
+          log.append(entry.getMessage()).append('\n');
+          return true;
+        });
+  }
+
+  @AfterEach
+  void stopRecording() {
+    logger.setFilter(null);
   }
 
   private ApplicationContextRunner production(Class<?>... configurations) {
@@ -153,12 +227,19 @@ class HandWrittenTest {
 
   @ParameterizedTest
   @ValueSource(
-      classes = {OwnLettuce.class, OwnJedis.class, OwnRedisson.class, OwnRedissonFactory.class})
+      classes = {
+        OwnLettuce.class,
+        OwnJedis.class,
+        OwnRedisson.class,
+        OwnRedissonFactory.class,
+        StandaloneBean.class
+      })
   void bootsPropertiesLeadToVigil(Class<?> configuration) {
     production(configuration).run(HandWrittenTest::increment);
     test(configuration).run(HandWrittenTest::increment);
     assertThat(count(group.uriWithPassword())).isEqualTo("1");
     assertThat(count(old.uri())).isNull();
+    assertThat(log).containsOnlyOnce("not to the configured server");
   }
 
   @ParameterizedTest
@@ -231,6 +312,86 @@ class HandWrittenTest {
     assertThat(count(old.uri())).isEqualTo("20");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"lettuce", "redisson"})
+  void aPlainClientBesideBootsKeepsItsServerWithAWarning(String client) {
+    production().withPropertyValues(StarterTest.choose(client)).run(HandWrittenTest::increment);
+    assertThat(log).doesNotContain("The application reads");
+    for (var application : List.of(production(PlainJedis.class), test(PlainJedis.class))) {
+      log.setLength(0);
+      application
+          .withPropertyValues(StarterTest.choose(client))
+          .run(context -> context.getBean(PlainJedis.class).increment());
+      assertThat(log).containsOnlyOnce("do not lead to Vigil");
+    }
+    assertThat(count(group.uriWithPassword())).isEqualTo("1");
+    assertThat(count(old.uri())).isEqualTo("10");
+  }
+
+  @Test
+  void redissonMovesOnlyIfSpringUsesItToo() {
+    production(OnlyRedisson.class)
+        .withPropertyValues(StarterTest.choose("redisson"))
+        .run(HandWrittenTest::increment);
+    production(OnlyRedisson.class)
+        .run(context -> context.getBean(RedissonClient.class).getAtomicLong("n").addAndGet(10));
+    assertThat(count(group.uriWithPassword())).isEqualTo("1");
+    assertThat(count(old.uri())).isEqualTo("10");
+    assertThat(log).containsOnlyOnce("'client' connects to " + old.address());
+  }
+
+  @Test
+  void aClientThatCannotUseTheProxyFailsTheStart() {
+    assertFails(production(WithTls.class), "'own' uses TLS on loopback");
+    assertFails(production(WithOldReplica.class), "'own' mixes Vigil with other servers");
+  }
+
+  private static void assertFails(ApplicationContextRunner application, String reason) {
+    application.run(context -> assertThat(context).getFailure().hasStackTraceContaining(reason));
+  }
+
+  @Test
+  void readingFromReplicasIsReported() {
+    production(WithReadFrom.class).run(HandWrittenTest::increment);
+    assertThat(log).contains("'own' sets readFrom");
+  }
+
+  @Test
+  void ownConnectionDetailsAreReported() {
+    production()
+        .run(
+            other -> {
+              Object details = other.getBean("vigilConnectionDetails");
+              production()
+                  .withInitializer(new UnusedNodesCheck())
+                  .withInitializer(
+                      context -> context.getBeanFactory().registerSingleton("own", details))
+                  .run(HandWrittenTest::increment);
+            });
+    assertThat(log).contains("vigil.nodes is ignored, because the connection details [own]");
+  }
+
+  /** As with AOT, the beans are chosen before the property has its final value. */
+  @Test
+  void aMismatchWithAotProcessingFailsTheStart() {
+    assertFails(
+        production()
+            .withInitializer(
+                context ->
+                    context.addBeanFactoryPostProcessor(
+                        beans -> TestPropertyValues.of("vigil.enabled=false").applyTo(context))),
+        "AOT processing ran with vigil.nodes");
+    assertFails(
+        new ApplicationContextRunner()
+            .withSystemProperties("spring.aot.enabled=true")
+            .withPropertyValues("vigil.nodes=" + old.address())
+            .withBean(
+                LettuceConnectionFactory.class,
+                () -> new LettuceConnectionFactory(old.host(), old.port()))
+            .withInitializer(new UnusedNodesCheck()),
+        "AOT processing ran without it");
+  }
+
   @Test
   void theNodesMayReferToTheHost() {
     production(OwnLettuce.class)
@@ -268,7 +429,13 @@ class HandWrittenTest {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {OwnLettuce.class, OwnRedisson.class, OwnRedissonFactory.class})
+  @ValueSource(
+      classes = {
+        OwnLettuce.class,
+        OwnRedisson.class,
+        OwnRedissonFactory.class,
+        StaticPrimary.class
+      })
   void aWriteIsNotSentTwice(Class<?> configuration) throws IOException {
     try (ReplyDropper network = new ReplyDropper(old.port())) {
       RedisSettings settings = new RedisSettings(null, null, 0, null, null);
