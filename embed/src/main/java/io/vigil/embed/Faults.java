@@ -36,6 +36,10 @@ final class Faults {
   private final Map<Pair, Long> delaysMs = new ConcurrentHashMap<>();
   private final List<Set<Integer>> partitions = new CopyOnWriteArrayList<>();
   private final AtomicLong clockShiftMs = new AtomicLong();
+  private final AtomicLong abandonedUntilNanos = new AtomicLong(System.nanoTime());
+
+  /** The nodes that have not ended. */
+  final Set<Life> lives = ConcurrentHashMap.newKeySet();
 
   Endpoint register(int port, int node) {
     Endpoint endpoint = new Endpoint(node, new ConcurrentHashMap<>());
@@ -98,6 +102,20 @@ final class Faults {
   void advanceClock(Duration amount) {
     clockShiftMs.addAndGet(milliseconds(amount));
     outlastCachedTime();
+    emptyNearCaches();
+  }
+
+  /** Near caches may use a node's leases for this long, and it cannot recall them. */
+  void abandonLeases(long remainingMs) {
+    abandonedUntilNanos.accumulateAndGet(System.nanoTime() + remainingMs * 1_000_000, Math::max);
+  }
+
+  /** Their entries expire by the monotonic clock, which is not shifted. */
+  private void emptyNearCaches() {
+    lives.forEach(Life::recallNearCaches);
+    while (System.nanoTime() < abandonedUntilNanos.get()) {
+      Waiting.pause(1);
+    }
   }
 
   /** Nodes cache the wall clock briefly, and the caller's next command must see the new time. */
@@ -113,8 +131,10 @@ final class Faults {
   }
 
   void resetClock() {
-    clockShiftMs.set(0);
-    outlastCachedTime();
+    if (clockShiftMs.getAndSet(0) != 0) {
+      outlastCachedTime();
+      emptyNearCaches();
+    }
   }
 
   private int member(VigilNode node) {

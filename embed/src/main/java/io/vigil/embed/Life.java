@@ -6,8 +6,10 @@ import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
+import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.persist.store.DataOrigin;
+import io.vigil.core.relay.NearCache;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
@@ -66,12 +68,16 @@ final class Life {
   private volatile Parts parts;
 
   private volatile Transport transport;
+  private volatile NearCache nearCache;
   private volatile boolean killed;
   private volatile boolean unsaved;
   private volatile Throwable failure;
   private volatile boolean crashed;
   private volatile String password = "";
   private volatile InitialSettings initialSettings;
+
+  /** True once {@code vigil-group-near-cache} has been set. */
+  private volatile boolean lends;
 
   /** Completes when a suspended node may go on; null where it is not suspended. */
   private CompletableFuture<Void> suspension;
@@ -88,6 +94,7 @@ final class Life {
   /** Starts a node, and does not wait for it. */
   static Life begin(Blueprint blueprint, Faults faults) {
     Life life = new Life(blueprint, faults);
+    faults.lives.add(life);
     life.thread.start();
     return life;
   }
@@ -104,6 +111,11 @@ final class Life {
   /** Those of a server, once it is ready. */
   InitialSettings initialSettings() {
     return initialSettings;
+  }
+
+  /** Null unless this is a running proxy. */
+  NearCache nearCache() {
+    return nearCache;
   }
 
   Faults faults() {
@@ -150,7 +162,10 @@ final class Life {
     } finally {
       // The node's memory is freed first, since the heap may be full.
       reserve.release();
+      noteLeases(parts);
       parts = null;
+      nearCache = null;
+      faults.lives.remove(this);
       transport = null;
       log.role(NO_ROLE);
       announceEnd();
@@ -235,6 +250,12 @@ final class Life {
     registry.follow(() -> password = settings.requirePass.get());
     registry.follow(() -> log.level(settings.logLevel.get()));
     registry.follow(() -> log.hideUserData(settings.hideUserDataFromLog.get()));
+    registry.follow(
+        () -> {
+          if (!settings.vigilGroupNearCache.get().isEmpty()) {
+            lends = true;
+          }
+        });
     host.maxMemory(settings.maxMemoryBytes.get());
     transport = new Transport(host, log, settings.ioThreads.getInt(), this::failed);
     Watches watches = new Watches();
@@ -278,6 +299,7 @@ final class Life {
     }
     Env env = transport.env();
     ServedProxy served = new ServedProxy(env, settings, plan.nodes());
+    nearCache = served.proxy().relay().cache();
     if (plan.ownProcessOnly()) {
       served.filterClients(next -> new OwnProcessAcceptor(next, env.offload(), blueprint.port()));
     }
@@ -415,6 +437,7 @@ final class Life {
     submit(
         stands,
         any -> {
+          noteLeases(now);
           stands.complete(null);
           goesOn.join();
         });
@@ -432,6 +455,42 @@ final class Life {
       suspension.complete(null);
       suspension = null;
     }
+  }
+
+  // ---- near caches
+
+  /** Takes back what proxies have cached. A suspended node does so before it renews a lease. */
+  synchronized void recallNearCaches() {
+    Parts now = parts;
+    NearCaches caches = lentCaches(now);
+    if (caches == null) {
+      return;
+    }
+    tell(
+        any -> {
+          caches.recallAll();
+          if (!caches.isOpen()) {
+            noteLeases(now);
+          }
+        });
+    if (suspension == null) {
+      // A node that ends meanwhile notes its leases first.
+      Waiting.answer(when(any -> !caches.awaitsProxies()).exceptionally(gone -> null));
+    }
+  }
+
+  /** Call on the node's thread when it can no longer recall its leases. */
+  private void noteLeases(Parts now) {
+    NearCaches caches = lentCaches(now);
+    if (caches != null) {
+      faults.abandonLeases(caches.longestLeaseMs());
+    }
+  }
+
+  private NearCaches lentCaches(Parts now) {
+    return lends && now != null && now.served() instanceof ServedNode server
+        ? server.node().nearCaches()
+        : null;
   }
 
   // ---- questions

@@ -33,11 +33,13 @@ import javax.net.ssl.SSLParameters;
  */
 public final class VigilProxy implements AutoCloseable {
   private final Blueprint blueprint;
+  private final VigilNearCache nearCache;
   final ProxySupervisor supervisor;
 
   private VigilProxy(Blueprint blueprint) {
     this.blueprint = blueprint;
     this.supervisor = new ProxySupervisor(blueprint);
+    this.nearCache = new VigilNearCache(supervisor);
     List<String> nodes = blueprint.proxy().nodes().stream().map(Address::joined).toList();
     System.getLogger(GuestLog.PROXY_LOGGER)
         .log(System.Logger.Level.INFO, "The proxy for " + nodes + " listens on " + address());
@@ -90,6 +92,11 @@ public final class VigilProxy implements AutoCloseable {
   /** {@code redis://host:port}. */
   public String uri() {
     return "redis://" + address();
+  }
+
+  /** The near cache, for its statistics and for lookups on the caller's thread. */
+  public VigilNearCache nearCache() {
+    return nearCache;
   }
 
   /**

@@ -39,6 +39,7 @@ public final class NearCaches implements Tracking.Caches {
   /** The least difference between the wall and the monotonic clock that an entry may rely on. */
   private long originMs = Long.MAX_VALUE;
 
+  private long lastLeaseEndMs = CacheHolder.NONE;
   private boolean ticking;
   private long hits;
   private long misses;
@@ -117,6 +118,7 @@ public final class NearCaches implements Tracking.Caches {
     long lengthMs = holder.awaitsLease() ? leadership.lendableMs(nowMs) : 0;
     if (lengthMs > 0) {
       holder.grant(nowMs, lengthMs);
+      lastLeaseEndMs = Math.max(lastLeaseEndMs, holder.leaseEndMs);
     }
   }
 
@@ -124,7 +126,7 @@ public final class NearCaches implements Tracking.Caches {
    * A BCAST client may read on any connection as soon as it hears of a write, which is before the
    * commit. It would keep a value from a near cache for good.
    */
-  private boolean isOpen() {
+  public boolean isOpen() {
     return node.serves()
         && !node.replication.consensus().isHandingOver()
         && node.services.tracking().prefixes() == 0;
@@ -188,6 +190,12 @@ public final class NearCaches implements Tracking.Caches {
   /** True while a proxy may still use an entry that has been invalidated or recalled. */
   public boolean awaitsProxies() {
     return holders.stream().anyMatch(holder -> holder.limit(nowMs()) != Long.MAX_VALUE);
+  }
+
+  /** The time until all leases that this node has granted, in any epoch, have ended. */
+  public long longestLeaseMs() {
+    long nowMs = nowMs();
+    return Math.max(nowMs, lastLeaseEndMs) - nowMs;
   }
 
   /** Keeps the running write invisible until the next review, and returns an offset before it. */

@@ -99,11 +99,11 @@ final class CacheLease {
       case CACHE_LEASE -> endMs = endOf(in.number(), in.number());
       case CACHE_FILL -> fill(in);
       case CACHE_INVALIDATE -> {
-        invalidations++;
+        countInvalidation();
         cache.table().invalidate(ByteString.wrap(in.bytes()), relay.nowMs());
       }
       case CACHE_RECALL -> {
-        invalidations++;
+        countInvalidation();
         List<ByteString> next = new ArrayList<>();
         while (in.remaining() > 0) {
           next.add(ByteString.wrap(in.bytes()));
@@ -111,6 +111,13 @@ final class CacheLease {
         reset(List.copyOf(next));
       }
       default -> throw new Malformed("unexpected " + frame);
+    }
+  }
+
+  private void countInvalidation() {
+    invalidations++;
+    if (isHeldAt(relay.nowMs())) {
+      cache.countDelayedWrite();
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /**
  * A proxy's copies of replies. An entry is used only under the {@link CacheLease} of the primary
  * that sent it, and that primary shows no write of its key until the entry or the lease is gone.
- * Only {@link #isActive} and {@link #find} are thread-safe.
+ * Only {@link #isActive}, {@link #generation} and {@link #find} are thread-safe.
  */
 public final class NearCache {
   /** Replies beyond this stay on the primary until a slow reader takes them. */
@@ -24,12 +24,14 @@ public final class NearCache {
   private final LongSupplier limitBytes;
   private final List<CacheLease> leases = new ArrayList<>();
   private volatile List<ByteString> prefixes = List.of();
+  private volatile Object generation = new Object();
 
   /** Null until the first prefixes, whose volatile write publishes it. */
   private CacheTable table;
 
   private long formerHits;
   private long formerMisses;
+  private long delayedWrites;
   private boolean stopped;
 
   /** Totals since the start, and the present size. */
@@ -70,6 +72,11 @@ public final class NearCache {
   /** True while a primary has named prefixes. */
   public boolean isActive() {
     return !prefixes.isEmpty();
+  }
+
+  /** Another object after each recall or lost link, which may have revoked a login. */
+  public Object generation() {
+    return generation;
   }
 
   /**
@@ -179,6 +186,11 @@ public final class NearCache {
         bytes());
   }
 
+  /** The invalidations and recalls that arrived under a lease. */
+  public long delayedWrites() {
+    return delayedWrites;
+  }
+
   /** Empties the cache for good, and returns the leases. */
   public void stop() {
     stopped = true;
@@ -203,7 +215,12 @@ public final class NearCache {
     formerMisses += lease.misses;
   }
 
+  void countDelayedWrite() {
+    delayedWrites++;
+  }
+
   void reviewPrefixes() {
+    generation = new Object();
     prefixes = leases.stream().flatMap(lease -> lease.prefixes.stream()).distinct().toList();
   }
 

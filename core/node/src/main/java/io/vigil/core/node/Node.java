@@ -22,6 +22,7 @@ import io.vigil.core.execution.Guards;
 import io.vigil.core.execution.NodeEffects;
 import io.vigil.core.execution.ProtectedCommands;
 import io.vigil.core.execution.Statistics;
+import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.group.Group;
 import io.vigil.core.info.InfoSections;
 import io.vigil.core.info.MemorySection;
@@ -577,6 +578,11 @@ public final class Node {
   /** Likewise; null unless {@code vigil-group} is set. */
   public Group group() {
     return mode instanceof GroupMode own ? own.group : null;
+  }
+
+  /** Null unless {@code vigil-group} is set. */
+  public NearCaches nearCaches() {
+    return mode instanceof GroupMode own ? own.forwarding.caches : null;
   }
 
   public Scripting scripting() {
