@@ -34,12 +34,15 @@ final class ClientConfiguration {
   static final List<String> REDISSON_ROUTES =
       List.of("spring.redis.redisson.config", "spring.redis.redisson.file");
 
-  /** Imports by name, because either library may be missing from the class path. */
+  /** Imports by name, because each library may be missing from the class path. */
   static final class Libraries implements ImportSelector {
     @Override
     public String[] selectImports(AnnotationMetadata metadata) {
       return new String[] {
-        "io.vigil.spring.LettucePostProcessor", "io.vigil.spring.RedissonCustomizer"
+        "io.vigil.spring.LettucePostProcessor",
+        "io.vigil.spring.JedisPostProcessor",
+        "io.vigil.spring.NearCacheMetrics",
+        "io.vigil.spring.RedissonCustomizer"
       };
     }
   }

@@ -1,5 +1,6 @@
 package io.vigil.spring;
 
+import io.vigil.embed.VigilNearCache;
 import io.vigil.embed.VigilProxy;
 import io.vigil.embed.VigilServer;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.function.Supplier;
  * Where Spring's Redis clients connect, without TLS: the proxy, or the server of a test.
  *
  * @param clientTimeout {@code vigil.client-timeout}, or null if it is not set
+ * @param nearCache null without a proxy
  * @param primaries returns their addresses, or throws if commands cannot run now
  */
 record Endpoint(
@@ -17,6 +19,7 @@ record Endpoint(
     int port,
     RedisSettings redis,
     Duration clientTimeout,
+    VigilNearCache nearCache,
     Supplier<List<String>> primaries) {
   /** An ordinary failover should not fail a health check. */
   private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(2);
@@ -29,6 +32,7 @@ record Endpoint(
         proxy.port(),
         redis,
         clientTimeout,
+        proxy.nearCache(),
         () -> proxy.awaitPrimaries(HEALTH_TIMEOUT));
   }
 
@@ -37,6 +41,7 @@ record Endpoint(
         server.host(),
         server.port(),
         redis,
+        null,
         null,
         () -> {
           if (!server.isRunning()) {

@@ -5,9 +5,11 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.StatefulRedisConnectionImpl;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
+import io.vigil.embed.VigilNearCache;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.AfterReturningAdvice;
 import org.springframework.aop.framework.ProxyFactory;
@@ -100,24 +102,38 @@ final class LettucePostProcessor implements BeanPostProcessor, SmartLifecycle, D
         || !(factory.getNativeClient() instanceof RedisClient client)) {
       return;
     }
+    // A provider of credentials does not tell which user a connection has logged in as.
+    VigilNearCache cache =
+        factory.getClientConfiguration().getRedisCredentialsProviderFactory().isEmpty()
+            ? endpoint.getObject().nearCache()
+            : null;
     ProxyFactory view = new ProxyFactory(provider);
     view.addAdvice(
-        (AfterReturningAdvice) (result, method, arguments, target) -> splitReads(result, client));
+        (AfterReturningAdvice)
+            (result, method, arguments, target) ->
+                splitReads(result, client, isOpeningShared(factory) ? cache : null));
     fields.setPropertyValue("connectionProvider", view.getProxy());
     Object shared = fields.getPropertyValue("connection"); // Not null after an eager start.
     if (shared != null) {
-      splitReads(new DirectFieldAccessor(shared).getPropertyValue("connection"), client);
+      splitReads(new DirectFieldAccessor(shared).getPropertyValue("connection"), client, cache);
     }
   }
 
-  private void splitReads(Object provided, RedisClient client) {
+  /** Only the shared connection is opened under the factory's lock. It carries no pipelines. */
+  private static boolean isOpeningShared(LettuceConnectionFactory factory) {
+    return new DirectFieldAccessor(factory).getPropertyValue("lock") instanceof ReentrantLock lock
+        && lock.isHeldByCurrentThread();
+  }
+
+  private void splitReads(Object provided, RedisClient client, VigilNearCache cache) {
     if (provided instanceof StatefulRedisConnectionImpl<?, ?> connection
         && connection.getClass() == StatefulRedisConnectionImpl.class
         && !(connection.getChannelWriter() instanceof ReadSplitter)) {
       var readers = new ReadConnections(() -> (RedisChannelHandler<?, ?>) client.connect());
+      var hits = cache == null ? null : new LettuceNearCache(cache, connection);
       new DirectFieldAccessor(connection)
           .setPropertyValue(
-              "channelWriter", new ReadSplitter(connection.getChannelWriter(), readers));
+              "channelWriter", new ReadSplitter(connection.getChannelWriter(), readers, hits));
     }
   }
 

@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
 
 /**
  * Moves reads from a shared Lettuce connection to {@link ReadConnections}, so that they do not
- * queue behind other threads' commits. Each thread's commands still run in its order.
+ * queue behind other threads' commits. Each thread's commands still run in its order. A hit in the
+ * {@link LettuceNearCache} needs no connection.
  *
  * <p>It extends {@link CommandListenerWriter} because Lettuce looks through that type for the
  * writer that applies timeouts.
@@ -34,6 +35,9 @@ final class ReadSplitter extends CommandListenerWriter {
 
   private final ReadConnections readers;
   private final ThreadLocal<Caller> callers = ThreadLocal.withInitial(Caller::new);
+
+  /** Null if the connection does not use it. */
+  private final LettuceNearCache nearCache;
 
   /** The thread that used the shared connection last. */
   private volatile Caller latest = new Caller();
@@ -75,15 +79,24 @@ final class ReadSplitter extends CommandListenerWriter {
     }
   }
 
-  ReadSplitter(RedisChannelWriter shared, ReadConnections readers) {
+  ReadSplitter(RedisChannelWriter shared, ReadConnections readers, LettuceNearCache nearCache) {
     super(shared, List.of());
     this.readers = readers;
+    this.nearCache = nearCache;
   }
 
   @Override
   public <K, V, T> RedisCommand<K, V, T> write(RedisCommand<K, V, T> command) {
     Caller caller = callers.get();
     CompletableFuture<?> reply = CommandWrapper.unwrap(command, AsyncCommand.class);
+    if (nearCache != null
+        && nearCache.mayAnswer(command)
+        && !pinned
+        && reply != null
+        && caller.unanswered() == null
+        && nearCache.answers(command, reply)) {
+      return command;
+    }
     String name = LettuceReplayGuard.name(command).toUpperCase(Locale.ROOT);
     boolean reads = Replay.KEY_READS.contains(name);
     if (pinned || reply == null || (!reads && changesState(name, command))) {

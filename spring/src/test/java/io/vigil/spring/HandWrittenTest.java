@@ -443,7 +443,7 @@ class HandWrittenTest {
           .withUserConfiguration(configuration, ClientConfiguration.class, Application.class)
           .withBean(
               Endpoint.class,
-              () -> new Endpoint(old.host(), network.port(), settings, null, List::of))
+              () -> new Endpoint(old.host(), network.port(), settings, null, null, List::of))
           .run(
               context -> {
                 var values = context.getBean(StringRedisTemplate.class).opsForValue();

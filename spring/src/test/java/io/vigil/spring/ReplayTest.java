@@ -57,7 +57,7 @@ class ReplayTest {
         .withPropertyValues(StarterTest.choose(client))
         .withBean(
             Endpoint.class,
-            () -> new Endpoint(server.host(), network.port(), settings, null, List::of));
+            () -> new Endpoint(server.host(), network.port(), settings, null, null, List::of));
   }
 
   private void assertFailsAndRunsOnce(
