@@ -17,7 +17,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
-@EmbeddedVigil(group = true)
+@EmbeddedVigil(group = true, directives = "vigil-group-near-cache prices::")
 class ShopTest {
   private final HttpClient browser =
       HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
@@ -39,10 +39,14 @@ class ShopTest {
   void aPriceComesFromTheCacheUntilItIsChanged() throws Exception {
     call("PUT", "/prices/tea?cents=350");
     redis.delete("catalog");
-    // Spring Boot 4 writes to the cache asynchronously.
-    await().until(() -> call("GET", "/prices/tea"), "350"::equals);
+    await()
+        .until(
+            () -> {
+              assertThat(call("GET", "/prices/tea")).isEqualTo("350");
+              return vigil.proxy().nearCache().statistics().hits() > 0;
+            });
     call("PUT", "/prices/tea?cents=390");
-    await().until(() -> call("GET", "/prices/tea"), "390"::equals);
+    assertThat(call("GET", "/prices/tea")).isEqualTo("390");
   }
 
   @Test
