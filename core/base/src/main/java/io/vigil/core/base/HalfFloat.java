@@ -1,5 +1,9 @@
 package io.vigil.core.base;
 
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+
 /** Conversions of IEEE 754 half-precision numbers, which Java 17 lacks. */
 public final class HalfFloat {
   private static final int SIGN = 0x8000;
@@ -13,9 +17,30 @@ public final class HalfFloat {
   /** The difference of the exponents' biases, in a float's layout. */
   private static final int BIAS = (127 - 15) << 23;
 
+  /** The JDK's conversion, which is one instruction; null before Java 20. */
+  private static final MethodHandle INTRINSIC = findIntrinsic();
+
   private HalfFloat() {}
 
+  private static MethodHandle findIntrinsic() {
+    try {
+      return MethodHandles.publicLookup()
+          .findStatic(
+              Float.class, "float16ToFloat", MethodType.methodType(float.class, short.class));
+    } catch (NoSuchMethodException | IllegalAccessException olderJava) {
+      return null;
+    }
+  }
+
   public static float toFloat(short half) {
+    try {
+      return INTRINSIC == null ? widen(half) : (float) INTRINSIC.invokeExact(half);
+    } catch (Throwable impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  static float widen(short half) {
     int magnitude = half & (SIGN - 1);
     int bits = (magnitude << SHIFT) + BIAS;
     if (magnitude < MIN_NORMAL) {

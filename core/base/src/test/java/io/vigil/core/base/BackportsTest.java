@@ -38,6 +38,7 @@ class BackportsTest {
     for (int bits = 0; bits <= 0xffff; bits++) {
       float value = Float.float16ToFloat((short) bits);
       assertEquals(value, HalfFloat.toFloat((short) bits));
+      assertEquals(value, HalfFloat.widen((short) bits));
       float tie = (value + Float.float16ToFloat((short) (bits + 1))) / 2;
       for (float near : new float[] {value, tie, Math.nextUp(tie), Math.nextDown(tie), bits}) {
         assertEquals(

@@ -60,6 +60,9 @@ public final class Channel implements Attachment, NearCache.Client {
 
   boolean inBacklog;
 
+  /** Its output window if it was in the middle of a reply at the last tick; otherwise 0. */
+  int longReplyWindow;
+
   /** The epoch of the last primary that has had this client; 0 if none has. */
   public long servedEpoch;
 
@@ -242,7 +245,11 @@ public final class Channel implements Attachment, NearCache.Client {
 
   @Override
   public boolean isBusy() {
-    return done < input.end() || incomplete.end() > received;
+    return done < input.end() || isInReply();
+  }
+
+  boolean isInReply() {
+    return incomplete.end() > received;
   }
 
   @Override
@@ -665,7 +672,7 @@ public final class Channel implements Attachment, NearCache.Client {
    * @return true if the primary should learn of it even without input
    */
   private boolean grantOutput() {
-    int window = relay.outputWindow();
+    int window = Math.max(relay.outputWindow(), longReplyWindow);
     // A closed client's replies are dropped here, so that the primary takes the rest of its input.
     boolean urgent =
         outputLimit - incomplete.end() < window / 2

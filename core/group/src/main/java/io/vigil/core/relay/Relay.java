@@ -925,6 +925,11 @@ public final class Relay implements CommandRunner {
   private void updateWindow() {
     long share = budget().slackBytes() / (4L * Math.max(channels.size(), 16));
     outputWindow = Arithmetic.clamp(share, MIN_OUTPUT_WINDOW, MAX_OUTPUT_WINDOW);
+    // With the smallest window, a long reply would take hundreds of round trips.
+    long inReply = channels.values().stream().filter(Channel::isInReply).count();
+    int wide =
+        Arithmetic.clamp(budget().freeBytes() / (4 * Math.max(inReply, 4)), 0, MAX_OUTPUT_WINDOW);
+    channels.values().forEach(each -> each.longReplyWindow = each.isInReply() ? wide : 0);
   }
 
   int outputWindow() {

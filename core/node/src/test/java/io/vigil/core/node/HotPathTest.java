@@ -56,7 +56,7 @@ class HotPathTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"GET KEY, 7077", "SET KEY value, 9417", "INCR KEY, 8227"})
+  @CsvSource({"GET KEY, 7202", "SET KEY value, 9516", "INCR KEY, 8347"})
   void pipelineStaysWithinItsRecordedCalls(String command, int recorded) {
     Map<String, Integer> calls = CallCounter.callsOf(counted.apply(command));
 

@@ -135,6 +135,18 @@ class FlowControlTest extends RelayFixture {
   }
 
   @Test
+  void aLongReplyDoesNotCrawlUnderMemoryPressure() {
+    leaveFree(2 * MIB);
+    advanceMs(TICK_MS);
+    TestSocket client = connect().send(GET);
+    assertThat(takeOutputLimit()).isEqualTo(Relay.MIN_OUTPUT_WINDOW);
+    output(client, "x".repeat(4 * KIB));
+    advanceMs(TICK_MS);
+    output(client, "x".repeat(4 * KIB));
+    assertThat(takeOutputLimit()).isBetween(100L * KIB, 140L * KIB);
+  }
+
+  @Test
   void aClientThatWritesBeforeItReadsGetsMoreInThreeSteps() {
     leaveSlack(2 * MIB);
     advanceMs(TICK_MS);
