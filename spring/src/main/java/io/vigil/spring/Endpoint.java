@@ -77,8 +77,4 @@ record Endpoint(
   String address() {
     return host + ":" + port;
   }
-
-  boolean isAt(String otherHost, int otherPort) {
-    return port == otherPort && (host.equals(otherHost) || "localhost".equals(otherHost));
-  }
 }

@@ -36,9 +36,11 @@ final class JedisPostProcessor implements BeanPostProcessor, SmartLifecycle {
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
+    Destination destination = Destination.of(bean);
     if (bean instanceof JedisConnectionFactory factory
         && endpoint.getObject().nearCache() != null
-        && endpoint.getObject().isAt(factory.getHostName(), factory.getPort())) {
+        && destination != null
+        && destination.isAt(endpoint.getObject())) {
       factories.put(name, factory);
     }
     return bean;

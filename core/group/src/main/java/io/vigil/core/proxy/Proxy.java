@@ -160,11 +160,13 @@ public final class Proxy implements Relay.Site, Router.Home {
 
   /** Closes the clients between commands, and then runs {@code done}. */
   public void drain(long timeoutMs, Runnable done) {
+    // The release of a lease is written when this turn of the event loop ends.
+    Runnable end = memory.cache.isActive() ? () -> env.timers().schedule(1, done) : done;
     memory.cache.stop();
     List<Session> clients = new ArrayList<>();
     sessions.forEach(clients::add);
     clients.removeIf(session -> session.client() != null);
-    Drain.start(env, clients, timeoutMs, done);
+    Drain.start(env, clients, timeoutMs, end);
   }
 
   /** The shards, or the only group. */
