@@ -452,8 +452,10 @@ public final class Tracking {
   /** Invalidates keys early while the table takes more than its share of the budget. */
   private void limitMemory() {
     boolean idle = clients.isEmpty() && (caches == null || caches.isEmpty());
-    while (keys.heapBytes()
-        > (idle ? budget.floorBytes() / 2 : budget.capacityBytes() / BUDGET_SHARE)) {
+    if (idle && keys.heapBytes() > budget.floorBytes() / 2) {
+      keys.clear(); // Nobody is left to tell, and removing a million keys would stall the node.
+    }
+    while (!idle && keys.heapBytes() > budget.capacityBytes() / BUDGET_SHARE) {
       byte[] name = keys.any();
       tell(keys.remove(name, 0, name.length));
     }

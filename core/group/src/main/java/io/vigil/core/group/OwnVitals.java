@@ -61,7 +61,7 @@ final class OwnVitals {
     boolean occupied = fitness.isHeldUp() || group.controls().owesAcknowledgement(lastOffset);
     sampleLog();
     Map<String, Long> lagsMs = leadership == null ? Collections.emptyMap() : lagsMs(leadership);
-    long commitDelayMs = leadership == null ? 0 : ageMs(leadership.committedOffset());
+    long commitDelayMs = leadership == null ? 0 : ageMs(leadership.replicatedOffset());
     String flags =
         flag(Vitals.DISK_FAILS, fitness.hasDiskError() || (voterFile != null && disk.fails()))
             + flag(Vitals.OCCUPIED, occupied)

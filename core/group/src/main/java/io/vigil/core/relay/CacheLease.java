@@ -1,7 +1,6 @@
 package io.vigil.core.relay;
 
 import io.vigil.core.base.ByteString;
-import io.vigil.core.env.Counter;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
@@ -13,15 +12,12 @@ import java.util.List;
  * fills and invalidations. Durations count from a time that this side has sent and the primary
  * echoes, so no delay on the way can prolong them.
  */
-final class CacheLease {
+final class CacheLease extends CacheTable.Lease {
   private static final long RENEWAL_MS = 30;
   private static final long IDLE_MS = 2_000;
   private static final long IDLE_TICK_MS = 1_000;
 
-  final Counter hits;
   long misses;
-  long entries;
-  long bytes;
   List<ByteString> prefixes = List.of();
 
   /** Changes whenever all entries are dropped. */
@@ -31,7 +27,6 @@ final class CacheLease {
   private final Relay relay;
   private final Uplink link;
   private final long openedMs;
-  private volatile long endMs = Long.MIN_VALUE;
   private long invalidations;
   private long confirmed;
   private long reportedReads;
@@ -41,15 +36,11 @@ final class CacheLease {
   private Timer timer;
 
   CacheLease(NearCache cache, Relay relay, Uplink link) {
+    super(cache.env.host().newSharedCounter());
     this.cache = cache;
     this.relay = relay;
     this.link = link;
-    this.hits = cache.env.host().newSharedCounter();
     this.openedMs = relay.nowMs();
-  }
-
-  boolean isHeldAt(long nowMs) {
-    return nowMs < endMs;
   }
 
   /** Asks for a fill with the next read of a key in that bucket. */
@@ -121,9 +112,9 @@ final class CacheLease {
     }
   }
 
-  /** An eighth is left for the difference between the rates of the two clocks. */
+  /** A fifth is left, because this clock may be 10% slow while the primary's is 10% fast. */
   private long endOf(long sentAgeMs, long durationMs) {
-    return openedMs + sentAgeMs + durationMs - durationMs / 8 - 2;
+    return openedMs + sentAgeMs + durationMs - durationMs / 5 - 2;
   }
 
   private void fill(Fields in) throws Malformed {

@@ -2,7 +2,7 @@ package io.vigil.core.relay;
 
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.env.Host;
+import io.vigil.core.env.Counter;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,9 +36,25 @@ final class CacheTable {
 
   private long bytes;
 
+  /** What the entries from one primary share. */
+  static class Lease {
+    final Counter hits;
+    volatile long endMs = Long.MIN_VALUE;
+    long entries;
+    long bytes;
+
+    Lease(Counter hits) {
+      this.hits = hits;
+    }
+
+    final boolean isHeldAt(long nowMs) {
+      return nowMs < endMs;
+    }
+  }
+
   /** One reply, or one value of an MGET. */
   static final class Entry {
-    final CacheLease lease;
+    final Lease lease;
     final ByteString id;
     final ByteString key;
     final byte[] reply;
@@ -48,7 +64,7 @@ final class CacheTable {
     /** Only guides admission, so threads may lose updates. */
     private int hits;
 
-    Entry(CacheLease lease, ByteString id, ByteString key, byte[] reply, long endMs) {
+    Entry(Lease lease, ByteString id, ByteString key, byte[] reply, long endMs) {
       this.lease = lease;
       this.id = id;
       this.key = key;
@@ -72,8 +88,8 @@ final class CacheTable {
     }
   }
 
-  CacheTable(Host host) {
-    byId = host.newSharedMap();
+  CacheTable(Map<ByteString, Entry> sharedMap) {
+    byId = sharedMap;
   }
 
   Entry get(ByteString id) {

@@ -200,7 +200,7 @@ public final class NearCache {
   // ---- for the leases
 
   CacheLease open(Relay relay, Uplink link) {
-    table = table == null ? new CacheTable(env.host()) : table;
+    table = table == null ? new CacheTable(env.host().newSharedMap()) : table;
     CacheLease lease = new CacheLease(this, relay, link);
     leases.add(lease);
     if (stopped) {

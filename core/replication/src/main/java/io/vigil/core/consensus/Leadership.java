@@ -107,6 +107,11 @@ public final class Leadership {
     return visible;
   }
 
+  /** The offset that a majority holds. Nodes are judged by it, since no proxy can delay it. */
+  public long replicatedOffset() {
+    return committed;
+  }
+
   /**
    * An offset whose commit proves that this node still led when the stream was at {@code since},
    * and that covers all writes so far. An empty entry is appended if no write reaches it.
@@ -156,7 +161,8 @@ public final class Leadership {
 
   /** What a proxy may have of the lease now. A voter reports at least the shortest length. */
   public long lendableMs(long nowMs) {
-    return holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), ReadLease.MIN_MS) : 0;
+    // A renewal is an entry in the log, which stands still during a long command.
+    return !log.isBusy() && holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), ReadLease.MIN_MS) : 0;
   }
 
   /** Withholds the commit of the current batch until {@link #lent}; returns where it begins. */
@@ -274,7 +280,6 @@ public final class Leadership {
     }
     long reached = Math.min(offsets[offsets.length - needed], log.offset());
     if (reached > committed && reached >= markerOffset) {
-
       committed = reached;
       waitingSinceMs = NOT_WAITING;
       lease.committed(reached);

@@ -29,7 +29,7 @@ final class Membership {
   }
 
   void tick() {
-    caughtUpOffset = leadership.committedOffset();
+    caughtUpOffset = leadership.replicatedOffset();
     if (node.nowMs() >= roundEndsMs) {
       roundOffset = caughtUpOffset;
       roundEndsMs = node.nowMs() + node.timing.silenceMs();

@@ -485,6 +485,7 @@ public final class SharedState implements SharedStore {
     }
     edits.review(rules, Source.FILE);
     matchedFiles = edits.version;
+    services.tracking().recallCaches(); // An edit that is dropped may have granted rights.
     live.match(entries, edits::holds);
     importRun.refresh();
     if (entries.isComplete()) {

@@ -383,13 +383,16 @@ public final class SlotGuard {
   // ---- changes
 
   private void findUnserved() {
+    BitSet before = (BitSet) unserved.clone();
     unserved.set(0, KeySlot.COUNT);
     if (slots.objection() == null) {
       unserved.andNot(slots.owned());
     }
     unserved.or(slots.held());
-    if (!held.equals(slots.held())) {
+    if (!SlotRanges.minus(unserved, before).isEmpty()) {
       services.tracking().recallCaches(); // Their next owner cannot invalidate these entries.
+    }
+    if (!held.equals(slots.held())) {
       held = (BitSet) slots.held().clone();
       heldSinceMs = services.env().clock().monotonicMs();
     }

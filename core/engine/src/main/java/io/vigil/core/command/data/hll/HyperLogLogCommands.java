@@ -295,6 +295,7 @@ public final class HyperLogLogCommands {
     value.makeDense();
     call.requireRoom(value.length() - before);
     write(call, 2, value);
+    call.services().tracking().recallCaches(); // GET shows this change, though WATCH ignores it.
     call.dirty(1);
     return true;
   }
