@@ -24,6 +24,7 @@ record DrawnSettings(int timeoutSeconds, boolean routed, String lines) {
     for (String line : CHOICES) {
       lines.append(rng.nextInt(4) == 0 ? line + "\n" : "");
     }
+    lines.append(scenario.nearCache == null ? "" : CacheWorkload.CONFIG);
     return new DrawnSettings(timeoutSeconds, rng.nextInt(3) == 0, lines.toString());
   }
 }

@@ -50,10 +50,16 @@ final class Scenario {
   /** The memory for data of each new process. */
   long dataLimitBytes = SimProcess.DATA_LIMIT_BYTES;
 
+  /** Null unless the world runs with the near cache. Set it before the world is made. */
+  CacheSeeds nearCache;
+
   final long seed;
 
   /** By machine, in place of {@link #dataLimitBytes}. */
   final Map<String, Long> dataLimits = new LinkedHashMap<>();
+
+  /** By machine, the rate of its clock in percent. */
+  final Map<String, Integer> clockRates = new LinkedHashMap<>();
 
   private final Map<String, SimMachine> machines = new LinkedHashMap<>();
   private final List<BiConsumer<SimMachine, String>> logListeners = new ArrayList<>();
@@ -132,6 +138,7 @@ final class Scenario {
     if (synchronizesClocks) {
       process.synchronizeClock();
     }
+    process.clockRate(clockRates.getOrDefault(machine, 100));
     if (clockErrorPercent > 0) {
       process.clockRate(100 - clockErrorPercent + rng.nextInt(2 * clockErrorPercent + 1));
     }

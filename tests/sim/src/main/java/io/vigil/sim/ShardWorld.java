@@ -95,7 +95,11 @@ final class ShardWorld {
   }
 
   ShardWorld(long seed, PlantedBug bug, boolean loud) {
-    scenario = new Scenario(seed, bug, loud);
+    this(new Scenario(seed, bug, loud));
+  }
+
+  ShardWorld(Scenario scenario) {
+    this.scenario = scenario;
     rng = scenario.rng("shard world");
     String level = List.of("always", "always", "everysec", "memory").get(rng.nextInt(4));
     groups =
@@ -145,6 +149,8 @@ final class ShardWorld {
     }
     operator = new ShardOperator(scenario, proxy, this::checkUser);
     TrackingClient cache = new TrackingClient(scenario, proxy, ShardWorkload.sharedKeys());
+    CacheWorkload cached = new CacheWorkload(scenario, groups::nodes, flushes ? 1 : 0);
+    cached.start();
     workload.connect(proxy, any(groups.nodes()), flushes);
     workload.connect(any(groups.nodes()), proxy, flushes || rng.nextInt(2) == 0);
     groups.add();
@@ -159,6 +165,7 @@ final class ShardWorld {
     }
     scenario.network.heal();
     workload.finish(TIMEOUT_MS);
+    cached.finish();
     try (SimClient reader = proxy.connect()) {
       workload.verify(reader);
       cache.verify(reader, TIMEOUT_MS);

@@ -45,6 +45,8 @@ import java.util.function.LongFunction;
  * <p>{@code --shards} grows and shrinks a sharded deployment ({@link ShardWorld}).
  *
  * <p>{@code --search} checks search indexes through faults ({@link SearchWorld}).
+ *
+ * <p>{@code --cache} adds caching proxies to groups, shards and sites ({@link CacheSeeds}).
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -63,6 +65,7 @@ public final class SimMain {
           "--sick",
           "--copies",
           "--search",
+          "--cache",
           "--strong",
           "--liveness",
           "--sentinel",
@@ -136,6 +139,8 @@ public final class SimMain {
       summary = shards(range[0], range[1], words);
     } else if (words.contains("--search")) {
       summary = search(range[0], range[1], words);
+    } else if (words.contains("--cache")) {
+      summary = cache(range[0], range[1], words);
     } else if (words.contains("--strong")) {
       summary = strong(range[0], range[1], words);
     } else if (words.contains("--liveness")) {
@@ -299,6 +304,11 @@ public final class SimMain {
         options,
         new SearchWorld.Counts(),
         (seed, bug, loud) -> new SearchWorld(seed, bug, loud).run());
+  }
+
+  /** Runs seeds with caching proxies. */
+  static Summary<CacheSeeds> cache(long first, long last, List<String> options) {
+    return seeds("--cache ", first, last, options, new CacheSeeds(), CacheSeeds::run);
   }
 
   private interface Seeded<T extends Totals<T>> {

@@ -70,19 +70,26 @@ final class SiteWorld {
   }
 
   static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {
-    Scenario scenario = new Scenario(seed, bug, loud);
+    return run(new Scenario(seed, bug, loud), Kind.of(seed));
+  }
+
+  static Outcome<Counts> run(Scenario scenario, Kind kind) {
     SiteWorld world = new SiteWorld(scenario);
     String violation =
         Violation.foundBy(
-            switch (Kind.of(seed)) {
+            switch (kind) {
               case PLANNED -> world::planned;
               case FORCED -> world::forced;
               case POWER_CUT -> world::powerCut;
               case MOVES -> world::moves;
             });
-    world.counts.count(Kind.of(seed).name());
+    world.counts.count(kind.name());
     return new Outcome<>(
-        seed, scenario.trace.hash(), scenario.scheduler.executed(), world.counts, violation);
+        scenario.seed,
+        scenario.trace.hash(),
+        scenario.scheduler.executed(),
+        world.counts,
+        violation);
   }
 
   private static String config(Durability level) {
@@ -112,6 +119,8 @@ final class SiteWorld {
     SiteFaults faults = new SiteFaults(sites, counts);
     History history = new History(rng, List.of(StrongDeployment.TAG), scenario::nowMs);
     SteadyWorkload clients = new SteadyWorkload(group, history, () -> false, new RelayTotals());
+    CacheWorkload cached = new CacheWorkload(scenario, sites::nodes, 0);
+    cached.start();
     for (int round = rng.nextInt(6) == 0 ? 2 : 1; round > 0; round--) {
       String from = sites.awaitSettled();
       clients.burst();
@@ -138,6 +147,7 @@ final class SiteWorld {
         TwoSites.PATIENCE_MS,
         () -> sites.nodes().stream().noneMatch(SimMachine::isPaused));
     sites.awaitSettled();
+    cached.finish();
     clients.finish(TwoSites.PATIENCE_MS);
     String anomaly = history.violation();
     Violation.check(anomaly == null, anomaly);

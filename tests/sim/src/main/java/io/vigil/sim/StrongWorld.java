@@ -54,9 +54,13 @@ final class StrongWorld {
   private boolean forming;
 
   StrongWorld(long seed, StrongPlan plan, PlantedBug bug, boolean loud) {
-    this.seed = seed;
+    this(new Scenario(seed, bug, loud), plan);
+  }
+
+  StrongWorld(Scenario scenario, StrongPlan plan) {
+    this.seed = scenario.seed;
     this.plan = plan;
-    scenario = new Scenario(seed, bug, loud);
+    this.scenario = scenario;
     rng = scenario.rng("strong world");
     scenario.clockErrorPercent = rng.nextInt(3) == 0 ? MAX_CLOCK_ERROR_PERCENT : 0;
     totals = new StrongTotals(plan.group());
@@ -112,7 +116,10 @@ final class StrongWorld {
     if (plan.group() && !forming) {
       SkippedStepCheck.sometimesAwaitSteady(scenario, deployment.servers());
     }
+    CacheWorkload cached = new CacheWorkload(scenario, deployment::servers, 0);
+    cached.start();
     plan.rounds().forEach(this::runRound);
+    cached.finish();
     if (steady != null) {
       steady.finish(GROUP_RECOVERY_MS);
     }
