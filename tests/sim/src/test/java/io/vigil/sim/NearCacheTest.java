@@ -124,6 +124,43 @@ class NearCacheTest implements GroupFixture {
     cache("GET c:k");
   }
 
+  private List<RawClient> readReplicasBehindWithheldWrite() {
+    List<RawClient> clients = group.others(primary).stream().map(this::connect).toList();
+    clients.forEach(client -> client.call("READONLY"));
+    cache("GET c:k");
+    isolateProxy();
+    writer.send("SET c:k new").read(20);
+    return clients;
+  }
+
+  @Test
+  void replicasShowNoWithheldWriteDuringAFailover() {
+    List<RawClient> clients = readReplicasBehindWithheldWrite();
+    primary.kill();
+    scenario.run(3);
+    clients.forEach(client -> client.send("GET c:k", "GET other"));
+    assertThat(reader.send("GET c:k").read(20)).isEqualTo("$3 old");
+    assertThat(clients).allMatch(client -> client.read(0).isEmpty());
+    assertThat(clients).allMatch(client -> client.read(500).equals("$3 new $-1"));
+  }
+
+  @Test
+  void aReplicaThatIsLeftAloneAnswersOnceTheLeasesHaveEnded() {
+    RawClient client = readReplicasBehindWithheldWrite().getFirst();
+    group.others(primary.kill()).getLast().kill();
+    scenario.run(10);
+    assertThat(client.call("GET c:k")).isEmpty();
+    assertThat(client.read(120)).isEqualTo("$3 new");
+    assertThat(client.send("GET c:k").read(5)).isEqualTo("$3 new");
+  }
+
+  @Test
+  void aScriptOnAReplicaShowsNoWithheldWrite() {
+    RawClient client = readReplicasBehindWithheldWrite().getFirst();
+    assertThat(client.send("EVAL_RO return(redis.call('GET','c:k')) 0").read(20)).isEmpty();
+    assertThat(client.read(200)).isEqualTo("$3 new");
+  }
+
   @Test
   void aProxyThatStopsReturnsItsLease() {
     cache("GET c:k");

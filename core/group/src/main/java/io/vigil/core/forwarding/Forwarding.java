@@ -336,7 +336,7 @@ public final class Forwarding
   }
 
   private List<ByteString> cachedPrefixes(Session reader) {
-    return reader.isOnReadPort() || relay.welcome() != null
+    return reader.isOnReadPort() || relay.welcome() != null || replication.replica.isConnected()
         ? settings.vigilGroupNearCache.get()
         : List.of();
   }
@@ -575,6 +575,29 @@ public final class Forwarding
   public Routing.Kind kindOf(Arguments arguments) {
     Command command = services.table().find(arguments, 0);
     return command == null ? Routing.Kind.NODE : command.routing().kind();
+  }
+
+  /** With no primary to ask, the copy may have a write that a near cache has not heard of. */
+  @Override
+  public boolean postponesRead(Session session, Arguments command) {
+    List<ByteString> prefixes = settings.vigilGroupNearCache.get();
+    if (!routes.localReads.mayShowKey(prefixes, session, session.lastCommand(), command)) {
+      return false;
+    }
+    long waitMs = routes.localReads.msUntilLeasesEnd(offset(), nowMs());
+    if (waitMs > 0) {
+      Runnable runAgain = session.input().suspend(command);
+      Arguments kept = session.input().postponed();
+      env.timers()
+          .schedule(
+              waitMs,
+              () -> {
+                if (session.input().postponed() == kept) {
+                  runAgain.run();
+                }
+              });
+    }
+    return waitMs > 0;
   }
 
   @Override

@@ -2,11 +2,13 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
+import io.vigil.core.consensus.Leadership;
 import io.vigil.core.group.OwnCopy;
 import io.vigil.core.relay.CachedRead;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.script.LoadedScripts;
 import io.vigil.core.session.Session;
+import io.vigil.core.spec.BundledModule;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandGroup;
@@ -27,6 +29,10 @@ final class LocalReads {
   private final Predicate<Session> lagsBehindMessages;
   private final Function<Session, List<ByteString>> cachedPrefixes;
   private final KeyPositions keys = new KeyPositions();
+
+  // The copy's offset, and since when it is known to have been there.
+  private long seenOffset = -1;
+  private long seenMs;
 
   /** False while a shard's replica might take the keys of a slot that has left for missing. */
   BooleanSupplier knowsItsSlots = () -> true;
@@ -55,23 +61,35 @@ final class LocalReads {
     return isFit
         && !lagsBehindMessages.test(session)
         && knowsItsSlots.getAsBoolean()
-        && !mayShowCachedKey(session, command, arguments);
+        && !mayShowKey(cachedPrefixes.apply(session), session, command, arguments);
   }
 
   /** A replica applies a write before the near caches have dropped its key. */
-  private boolean mayShowCachedKey(Session session, Command command, Arguments arguments) {
-    List<ByteString> prefixes = cachedPrefixes.apply(session);
-    if (prefixes.isEmpty() || !command.acceptsCount(arguments.count())) {
+  boolean mayShowKey(
+      List<ByteString> prefixes, Session session, Command command, Arguments arguments) {
+    if (prefixes.isEmpty()
+        || !command.spec().has(CommandFlag.READONLY)
+        || !command.acceptsCount(arguments.count())) {
       return false;
     }
     command.findJudgedKeys(arguments, 0, keys);
     boolean readsAnyKey =
-        keys.count() == 0
+        (keys.count() == 0 && session.isOnReadPort())
+            || command.spec().module() == BundledModule.SEARCH
             || command.spec().has(CommandFlag.RUNS_SCRIPT)
             || command.fullName().equals("sort_ro");
-    return (readsAnyKey && session.isOnReadPort())
+    return readsAnyKey
         || IntStream.range(0, keys.count())
             .anyMatch(i -> CachedRead.hasPrefix(arguments, keys.position(i), prefixes));
+  }
+
+  /** Until every lease has ended that was granted before the last write of the copy. */
+  long msUntilLeasesEnd(long offset, long nowMs) {
+    if (offset != seenOffset) {
+      seenOffset = offset;
+      seenMs = nowMs;
+    }
+    return seenMs + Leadership.MAX_LENT_MS - nowMs;
   }
 
   /** A read behind a write goes with it: waiting here would cost a round trip for each write. */

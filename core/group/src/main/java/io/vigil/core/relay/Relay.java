@@ -128,6 +128,11 @@ public final class Relay implements CommandRunner {
 
     Dialer dialer();
 
+    /** True if it has suspended a {@link Route#LOCAL_READ}, which will be routed again. */
+    default boolean postponesRead(Session session, Arguments command) {
+      return false;
+    }
+
     /** For how long clients wait without a primary. */
     long timeoutMs();
 
@@ -245,7 +250,9 @@ public final class Relay implements CommandRunner {
         return;
       }
       if (mayRunLocally(channel.state, route)) {
-        runLocally(channel, command);
+        if (route != Route.LOCAL_READ || !site.postponesRead(session, command)) {
+          runLocally(channel, command);
+        }
         return;
       }
     }

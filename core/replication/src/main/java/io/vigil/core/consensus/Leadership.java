@@ -15,6 +15,9 @@ import java.util.Map;
  * the commit offset may be ahead of its own disk.
  */
 public final class Leadership {
+  /** The longest lease of a near cache. */
+  public static final long MAX_LENT_MS = ReadLease.MIN_MS;
+
   private static final long MAX_ACKNOWLEDGEMENT_GAP_MS = 1_000;
 
   /** Heartbeats outlast a disk that hangs, so a voter must also let commits go on. */
@@ -162,7 +165,7 @@ public final class Leadership {
   /** What a proxy may have of the lease now. A voter reports at least the shortest length. */
   public long lendableMs(long nowMs) {
     // A renewal is an entry in the log, which stands still during a long command.
-    return !log.isBusy() && holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), ReadLease.MIN_MS) : 0;
+    return !log.isBusy() && holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), MAX_LENT_MS) : 0;
   }
 
   /** Withholds the commit of the current batch until {@link #lent}; returns where it begins. */
