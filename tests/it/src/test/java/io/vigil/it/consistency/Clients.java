@@ -20,10 +20,17 @@ import java.util.concurrent.locks.LockSupport;
 final class Clients implements AutoCloseable {
   private static final int SHORT_TIMEOUT_MS = 500;
   private static final int LONG_TIMEOUT_MS = 10_000;
-  private static final int MAX_GAP_MS = 20;
   private static final int RECONNECT_MS = 100;
   private static final int PROGRESS_REQUESTS = 3;
 
+  private record Pace(int maxGapMs, double writeShare) {
+    static final Pace USUAL = new Pace(20, 0.75);
+
+    /** A near cache refuses keys that change after every few reads. */
+    static final Pace MOSTLY_READS = new Pace(6, 0.05);
+  }
+
+  private final Pace pace;
   private final History history;
   private final List<Driver> drivers;
   private final List<Worker> workers = new ArrayList<>();
@@ -32,6 +39,7 @@ final class Clients implements AutoCloseable {
 
   Clients(Deployment deployment, History history) {
     this.history = history;
+    pace = deployment.options.nearCache() ? Pace.MOSTLY_READS : Pace.USUAL;
     drivers = List.of(new JedisDriver(deployment), new LettuceDriver(deployment));
     for (Driver driver : drivers) {
       workers.add(new Worker(driver, SHORT_TIMEOUT_MS, true));
@@ -65,10 +73,10 @@ final class Clients implements AutoCloseable {
       while (!stopped) {
         try (Driver.Link link = driver.connect(timeoutMs)) {
           while (!stopped) {
-            boolean write = writes && random.nextInt(4) != 0;
+            boolean write = writes && random.nextDouble() < pace.writeShare();
             execute(link, history.invoke(link.toString(), write));
             successes.addAndGet(write == writes ? 1 : 0);
-            pause(random.nextInt(MAX_GAP_MS));
+            pause(random.nextInt(pace.maxGapMs()));
           }
         } catch (IOException e) {
           lastError = e.getMessage();

@@ -18,6 +18,7 @@ public final class ConsistencyCheck {
   private final Path directory;
   private final long startNanos = System.nanoTime();
   private final History history;
+  private long hits;
 
   ConsistencyCheck(Options options, Path programs, Path directory) {
     this.options = options;
@@ -89,6 +90,9 @@ public final class ConsistencyCheck {
     System.out.printf(
         "%d requests completed, %d refused, %d with unknown outcome%n",
         counts.succeeded(), counts.refused(), counts.unknown());
+    if (options.nearCache()) {
+      System.out.println("The near caches answered at least " + hits + " reads");
+    }
     String violation = history.violation();
     String failure = violation == null ? outage : violation;
     if (failure != null) {
@@ -99,6 +103,10 @@ public final class ConsistencyCheck {
 
   private void runFailovers(Deployment deployment) throws IOException {
     Poll.value("the nodes to start", deployment::healthyPrimary);
+    if (options.nearCache()) {
+      deployment.startProxy();
+      deployment.startProxy();
+    }
     try (Clients clients = new Clients(deployment, history)) {
       if (options.shards()) {
         new Resharding(deployment, clients, this::report).run();
@@ -106,6 +114,10 @@ public final class ConsistencyCheck {
         runFaults(deployment, clients);
       }
       clients.finish();
+    }
+    hits += deployment.takeHits();
+    if (options.nearCache() && hits == 0) {
+      throw new IOException("The near caches had no hits, so they were not tested");
     }
   }
 
@@ -117,6 +129,7 @@ public final class ConsistencyCheck {
     Member primary = awaitRecovery(deployment, clients);
     for (int round = 0, failovers = 0; failovers < options.failovers(); round++) {
       Faults.Kind kind = faults.choose(round);
+      hits += deployment.takeHits();
       faults.run(kind, primary);
       Member next = awaitRecovery(deployment, clients);
       failovers += next == primary ? 0 : 1;

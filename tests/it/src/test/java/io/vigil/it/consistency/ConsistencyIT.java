@@ -46,6 +46,12 @@ class ConsistencyIT {
 
   @Test
   @Tag("slow")
+  void nearCachesAreLinearizableUnderEveryFault() throws IOException {
+    assertThat(failureOf("--near-cache --failovers 8")).isNull();
+  }
+
+  @Test
+  @Tag("slow")
   void shardsAreLinearizableWhileTheyGrowAndShrink() throws IOException {
     assertThat(failureOf("--shards --down-after 2000")).isNull();
   }
@@ -81,6 +87,8 @@ class ConsistencyIT {
     assertThatThrownBy(() -> Options.parse("--failovers"))
         .hasMessageContaining("--failovers requires");
     assertThatThrownBy(() -> Options.parse("--group", "--async")).hasMessageContaining("neither");
+    assertThatThrownBy(() -> Options.parse("--near-cache", "--cluster"))
+        .hasMessageStartingWith("--near-cache does not go");
     assertThatThrownBy(() -> Options.parse("--fast")).hasMessageContaining("'--fast'");
   }
 }

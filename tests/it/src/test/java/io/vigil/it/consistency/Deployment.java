@@ -32,6 +32,9 @@ final class Deployment implements AutoCloseable {
   /** With {@code --shards}, the groups that have been started, {@link #servers} first. */
   final List<List<Member>> shards = new CopyOnWriteArrayList<>(List.of(servers));
 
+  /** With {@code --near-cache}, the two proxies that all clients use. */
+  final List<Member> proxies = new CopyOnWriteArrayList<>();
+
   private final Path programs;
   private final Path directory;
   private int lastHost;
@@ -72,6 +75,28 @@ final class Deployment implements AutoCloseable {
     for (Member member : members()) {
       member.start();
     }
+  }
+
+  void startProxy() throws IOException {
+    Member proxy = newMember("launch");
+    proxies.add(proxy);
+    String arguments =
+        "proxy --bind %s --bind-source-addr %s --port %d --group %s"
+            .formatted(proxy.ip, proxy.ip, proxy.ownPort, list(servers));
+    proxy.start(Map.of("VIGIL_HEAP", ""), arguments.split(" "));
+    Poll.value("the proxy " + proxy, () -> proxy.call("PING"));
+  }
+
+  /** The near caches' hits since the last call, without those that an ended node has counted. */
+  long takeHits() throws IOException {
+    long hits = 0;
+    for (Member node : members()) {
+      if (options.nearCache() && node.isAlive()) {
+        hits += Long.parseLong(node.info("stats").getOrDefault("vigil_near_cache_hits", "0"));
+        node.call("CONFIG", "RESETSTAT");
+      }
+    }
+    return hits;
   }
 
   /** Starts a group that joins as a shard. */
@@ -130,6 +155,7 @@ final class Deployment implements AutoCloseable {
     for (Member server : group) {
       server.configure(
           "vigil-group %s\nvigil-group-timeout %d\n".formatted(list(group), options.downAfterMs())
+              + (options.nearCache() ? "vigil-group-near-cache {\n" : "")
               + (options.shards() ? "vigil-shards " + list(servers) + "\n" : ""));
     }
   }
@@ -205,9 +231,13 @@ final class Deployment implements AutoCloseable {
     return Stream.concat(shards.stream().flatMap(List::stream), managers.stream()).toList();
   }
 
-  /** With {@code --shards}, every node takes every command. */
-  Member anyNode() {
-    List<Member> all = members();
+  /** Whether clients connect to {@link #anyEntry} instead of looking for the primary. */
+  boolean forwards() {
+    return options.shards() || options.nearCache();
+  }
+
+  Member anyEntry() {
+    List<Member> all = options.nearCache() ? proxies : members();
     return all.get(ThreadLocalRandom.current().nextInt(all.size()));
   }
 
@@ -284,6 +314,7 @@ final class Deployment implements AutoCloseable {
   }
 
   void killAll() {
+    proxies.forEach(Member::kill);
     members().forEach(Member::kill);
   }
 

@@ -9,10 +9,12 @@ import java.util.Random;
 /** Injects one fault into a healthy deployment, waits until clients write again, and repairs it. */
 final class Faults {
   enum Kind {
+    /** Cuts a caching proxy off from the nodes, but not from its clients. */
+    PROXY_PARTITION,
     KILL,
     /** SIGSTOP, and SIGCONT after the failover. */
     STOP,
-    /** Isolates the primary with as many replicas and Sentinels as stay a minority. */
+    /** Isolates the primary with as many replicas and Sentinels as stay a minority, and a proxy. */
     PARTITION,
     /** Kills the primary and starts it at once. */
     RESTART,
@@ -33,7 +35,7 @@ final class Faults {
           Kind.STOP, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA, Kind.HAND_OVER);
 
   private static final List<Kind> PARTITIONS =
-      List.of(Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA);
+      List.of(Kind.PROXY_PARTITION, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA);
 
   private final Deployment deployment;
   private final Clients clients;
@@ -59,6 +61,7 @@ final class Faults {
     Kind foreign = deployment.options.group() ? Kind.PARTIAL_PARTITION : Kind.HAND_OVER;
     return kinds.stream()
         .filter(kind -> kind != foreign)
+        .filter(kind -> kind != Kind.PROXY_PARTITION || deployment.options.nearCache())
         .filter(kind -> deployment.canPartition || !PARTITIONS.contains(kind))
         .toList();
   }
@@ -69,7 +72,7 @@ final class Faults {
             ? Deployment.except(deployment.servers, primary).getLast()
             : deployment.managers.getFirst();
     inject(kind, primary);
-    if (kind != Kind.RESTART) {
+    if (kind != Kind.RESTART && kind != Kind.PROXY_PARTITION) {
       Poll.until(
           "a failover from " + primary + " after " + kind,
           () -> deployment.primaryOf(witness) != primary);
@@ -86,6 +89,8 @@ final class Faults {
     ProxyNetwork network = deployment.network;
     List<Member> replicas = Deployment.except(deployment.servers, primary);
     switch (kind) {
+      case PROXY_PARTITION ->
+          network.cut(List.of(deployment.proxies.getFirst()), deployment.servers);
       case KILL -> primary.kill();
       case STOP -> primary.signal("STOP");
       case PARTITION -> network.cut(minority(primary, replicas), deployment.members());
@@ -120,6 +125,9 @@ final class Faults {
     side.add(primary);
     if (!deployment.options.cluster() && !deployment.options.group()) {
       side.add(deployment.managers.getLast());
+    }
+    if (deployment.options.nearCache()) {
+      side.add(deployment.proxies.getLast());
     }
     return side;
   }

@@ -42,8 +42,8 @@ final class JedisDriver implements Driver {
   public Link connect(int timeoutMs) throws IOException {
     JedisLink link = null;
     try {
-      if (deployment.options.shards()) {
-        Member node = deployment.anyNode();
+      if (deployment.forwards()) {
+        Member node = deployment.anyEntry();
         return new JedisLink(
             new Connection(new HostAndPort(node.ip, node.port), config), timeoutMs);
       }

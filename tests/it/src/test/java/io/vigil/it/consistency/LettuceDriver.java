@@ -70,7 +70,7 @@ final class LettuceDriver implements Driver {
     StatefulRedisConnection<String, String> connection = null;
     try {
       connection = client.connect(primary().withTimeout(CONNECT_TIMEOUT).build());
-      boolean needsPrimary = cluster == null && !deployment.options.shards();
+      boolean needsPrimary = cluster == null && !deployment.forwards();
       if (needsPrimary && !connection.sync().role().getFirst().equals("master")) {
         throw new RedisException("not the primary");
       }
@@ -84,8 +84,8 @@ final class LettuceDriver implements Driver {
   }
 
   private RedisURI.Builder primary() throws IOException {
-    if (deployment.options.shards()) {
-      Member node = deployment.anyNode();
+    if (deployment.forwards()) {
+      Member node = deployment.anyEntry();
       return RedisURI.Builder.redis(node.ip, node.port);
     }
     if (cluster == null) {

@@ -111,8 +111,12 @@ final class Member {
 
   /** The fields of INFO replication. */
   Map<String, String> info() throws IOException {
+    return info("replication");
+  }
+
+  Map<String, String> info(String section) throws IOException {
     Map<String, String> fields = new HashMap<>();
-    call("INFO", "replication")
+    call("INFO", section)
         .utf8()
         .lines()
         .map(line -> line.split(":", 2))

@@ -10,6 +10,7 @@ record Options(
     boolean cluster,
     boolean group,
     boolean shards,
+    boolean nearCache,
     int nodes,
     int failovers,
     int downAfterMs,
@@ -29,6 +30,7 @@ record Options(
         --cluster         use a cluster instead of Sentinels
         --group           use a self-managed group (vigil-group) instead of Sentinels
         --shards          grow one group to three shards and shrink them to two, and kill a primary in each step
+        --near-cache      as --group, with clients that mostly read, through two caching proxies; fails without hits
         --nodes N         data nodes of the group, or of the tested shard (3 to 9, default 3)
         --down-after MS   down-after-milliseconds, cluster-node-timeout or vigil-group-timeout (default 500; 2000 with --soak)
         --async           run without strong consistency, to see the check fail
@@ -63,6 +65,10 @@ record Options(
       """;
 
   Options {
+    if (nearCache && (cluster || shards || !strong || soakMinutes > 0)) {
+      throw new IllegalArgumentException(
+          "--near-cache does not go with --cluster, --shards, --async or --soak");
+    }
     if ((sites || saturate) && soakMinutes == 0) {
       throw new IllegalArgumentException((sites ? "--sites" : "--saturate") + " requires --soak");
     }
@@ -79,6 +85,7 @@ record Options(
     boolean cluster = false;
     boolean group = false;
     boolean shards = false;
+    boolean nearCache = false;
     boolean strong = true;
     int nodes = 3;
     int failovers = 0;
@@ -94,6 +101,7 @@ record Options(
         case "--cluster" -> cluster = true;
         case "--group" -> group = true;
         case "--shards" -> shards = true;
+        case "--near-cache" -> nearCache = true;
         case "--soak" -> soakMinutes = number(name, rest, 1, 1_440);
         case "--sites" -> sites = true;
         case "--saturate" -> saturate = true;
@@ -126,8 +134,9 @@ record Options(
     }
     return new Options(
         cluster,
-        group || shards,
+        group || shards || nearCache,
         shards,
+        nearCache,
         nodes,
         failovers,
         downAfterMs,
