@@ -125,7 +125,7 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
           "The " + client + "bypasses the proxy, so a failover can fail or repeat its commands.");
     } else {
       elsewhere.put(name, destination);
-      if (!reached && elsewhere.keySet().containsAll(clients) && !wiring.asksForAddress()) {
+      if (!reached && elsewhere.keySet().containsAll(clients) && !mayHaveOtherClient()) {
         throw refusal(
             elsewhere.entrySet().stream()
                 .map(each -> "bean '" + each.getKey() + "' connects to " + each.getValue())
@@ -133,6 +133,11 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
       }
       LOG.log(Level.WARNING, "The " + client + "connects to " + destination + ", not to Vigil.");
     }
+  }
+
+  /** A client of an unknown type may use Vigil. A test must not risk the real server for that. */
+  private boolean mayHaveOtherClient() {
+    return wiring.asksForAddress() || (!isTest && wiring.readsPropertiesBeside(clients));
   }
 
   private IllegalStateException refusal(String reason) {

@@ -38,6 +38,15 @@ record Wiring(ConfigurableListableBeanFactory beans) {
         || injects(PROPERTIES);
   }
 
+  /** Whether a bean other than these clients and their configuration classes injects them. */
+  boolean readsPropertiesBeside(List<String> clients) {
+    List<String> known = new ArrayList<>(clients);
+    clients.stream()
+        .filter(beans::containsBeanDefinition)
+        .forEach(client -> known.add(beans.getBeanDefinition(client).getFactoryBeanName()));
+    return injects(PROPERTIES, known);
+  }
+
   /** Whether a framework both creates the client and chooses its address. */
   private boolean isAutoConfigured(String client) {
     if (isHandWritten(client)) {
@@ -67,8 +76,12 @@ record Wiring(ConfigurableListableBeanFactory beans) {
   }
 
   private boolean injects(Pattern type) {
+    return injects(type, List.of());
+  }
+
+  private boolean injects(Pattern type, List<String> excluded) {
     return Stream.of(beans.getBeanDefinitionNames())
-        .filter(bean -> !beans.getBeanDefinition(bean).isAbstract())
+        .filter(bean -> !beans.getBeanDefinition(bean).isAbstract() && !excluded.contains(bean))
         .flatMap(bean -> dependencies(bean).stream())
         .anyMatch(dependency -> type.matcher(dependency.getTypeName()).find());
   }
@@ -86,6 +99,11 @@ record Wiring(ConfigurableListableBeanFactory beans) {
           type = type.getSuperclass()) {
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
           types.addAll(List.of(constructor.getGenericParameterTypes()));
+        }
+        for (Method setter : type.getDeclaredMethods()) {
+          if (setter.getReturnType() == void.class && setter.getAnnotations().length > 0) {
+            types.addAll(List.of(setter.getGenericParameterTypes()));
+          }
         }
         Stream.of(type.getDeclaredFields()).map(Field::getGenericType).forEach(types::add);
       }

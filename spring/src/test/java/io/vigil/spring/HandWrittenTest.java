@@ -24,6 +24,7 @@ import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 import org.redisson.spring.data.connection.RedissonConnectionFactory;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -173,6 +174,15 @@ class HandWrittenTest {
     }
   }
 
+  static class ProxyBySetter {
+    VigilProxy proxy;
+
+    @Autowired
+    void setProxy(VigilProxy value) {
+      proxy = value;
+    }
+  }
+
   static class MainFromProperties {
     @Bean
     @Primary
@@ -213,6 +223,13 @@ class HandWrittenTest {
         new EmbeddedVigilCustomizerFactory().createContextCustomizer(SliceCases.class, List.of());
     return production(configurations)
         .withInitializer(context -> customizer.customizeContext(context, null));
+  }
+
+  @Test
+  void aFactoryKeepsItsServerIfASetterTakesTheProxy() {
+    production(ProxyBySetter.class, OwnLettuce.class).run(HandWrittenTest::increment);
+    assertThat(count(old.uri())).isEqualTo("1");
+    assertThat(log).contains("not to Vigil");
   }
 
   private static Long increment(ApplicationContext context) {
