@@ -162,6 +162,16 @@ class NearCacheTest implements GroupFixture {
   }
 
   @Test
+  void noHitIsOlderThanAWatchOnAnotherConnection() {
+    RawClient watcher = connect(primary);
+    cache("GET c:k");
+    isolateProxy();
+    writer.send("SET c:k new").read(20);
+    msUntilReply(watcher.send("WATCH c:k"));
+    assertThat(reader.call("GET c:k")).isEmpty();
+  }
+
+  @Test
   void aProxyThatStopsReturnsItsLease() {
     cache("GET c:k");
     proxy.terminate();

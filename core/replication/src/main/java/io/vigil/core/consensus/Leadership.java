@@ -182,6 +182,10 @@ public final class Leadership {
     reveal();
   }
 
+  public boolean isWithholding() {
+    return visibleLimit != Long.MAX_VALUE;
+  }
+
   /** True if a successor would have to wait for a near cache. */
   public boolean isLending() {
     return node.nowMs() < lentUntilMs;

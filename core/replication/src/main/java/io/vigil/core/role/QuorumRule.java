@@ -11,6 +11,7 @@ import io.vigil.core.reply.Dependency;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.spec.Routing;
 
 /** The commit rule of one epoch in strong mode: output shows only what a majority holds. */
 record QuorumRule(Env env, ReplicationStream stream, Leadership leadership) implements CommitRule {
@@ -20,6 +21,10 @@ record QuorumRule(Env env, ReplicationStream stream, Leadership leadership) impl
         && call.mustPropagate()
         && client.attachment() != null) {
       return Dependency.WRITE; // In a group, the next primary must have it for the subscribers.
+    }
+    if (leadership.isWithholding() && call.command().routing().kind() == Routing.Kind.WATCH) {
+      // Otherwise its client could read a cached value from before a write that WATCH has missed.
+      return read(leadership.uncommitted().affects(call.command(), call.arguments()));
     }
     Dependency found = classify(call, leadership.uncommitted());
     return found == Dependency.EARLIER_WRITES && env.hasBug(PlantedBug.STRONG_DIRTY_READ)
