@@ -6,6 +6,7 @@ import io.vigil.core.env.LoadedTls.Trust;
 import io.vigil.core.eviction.GroupEviction;
 import io.vigil.core.forwarding.Applications;
 import io.vigil.core.forwarding.Forwarding;
+import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.forwarding.ReserveRules;
 import io.vigil.core.forwarding.RoundTrips;
 import io.vigil.core.group.Group;
@@ -87,6 +88,10 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
                 clock,
                 runner(),
                 secret));
+  }
+
+  NearCaches nearCaches() {
+    return forwarding.caches;
   }
 
   /** What runs the commands that are not forwarded. */

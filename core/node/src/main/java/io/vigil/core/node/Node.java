@@ -582,7 +582,7 @@ public final class Node {
 
   /** Null unless {@code vigil-group} is set. */
   public NearCaches nearCaches() {
-    return mode instanceof GroupMode own ? own.forwarding.caches : null;
+    return mode instanceof GroupMode own ? own.nearCaches() : null;
   }
 
   public Scripting scripting() {
