@@ -17,12 +17,13 @@ OWN_FOLDERS = (".ci/", ".github/", "bench/", "dev/testing/", "packaging/tests/",
 # These matter to the installations, and to tests that name them or follow a page, which may name them.
 SHIPPED = ("Dockerfile", "deploy/", "packaging/")
 ABOVE_CORE = (*SHIPPED, "bin/", "embed/", "junit/", "server/", "spring/", "tests/boot4/", "tests/it/", "tools/", "transport/")
+NOT_ON_HOSTS = ("deploy/helm/", "examples/", "junit/", "packaging/publish/", "spring/", "tests/")
 
 
 class File(NamedTuple):
     digest: str
-    classes: frozenset[str] = frozenset()  # that a test mentions outside comments
-    pages: frozenset[str] = frozenset()  # its string literals that look like paths of the manual
+    classes: frozenset[str] = frozenset()  # that a test mentions outside comments; in Python, the modules that it imports
+    pages: frozenset[str] = frozenset()  # the pages that it names, or else the manual's folder if it names that
     names_shipped: bool = False
 
 
@@ -31,14 +32,15 @@ def is_test_source(path: str) -> bool:
 
 
 def is_install_source(path: str) -> bool:
-    return bool(re.fullmatch(r"packaging/tests/\w+\.py", path))
+    return bool(re.fullmatch(r"packaging/tests/(hosts/)?\w+\.py", path))
 
 
 def parse(path: str, content: bytes) -> File:
     text = re.sub(r"(?m)^ *(/?\*|//).*", "", content.decode()) if is_test_source(path) or is_install_source(path) else ""
-    pages = re.findall(r'[\w-]*\.md\b|\bdocs/?(?=")', text)
+    pages = re.findall(r"[\w-]*\.md\b", text) or re.findall(r'\bdocs/?(?=")', text)
     names_shipped = bool(re.search(r'\b(Dockerfile|deploy|packaging)[/"]', text))
-    return File(hashlib.sha256(content).hexdigest(), frozenset(re.findall(r"\b[A-Z]\w+", text)), frozenset(pages), names_shipped)
+    classes = re.findall(r"(?m)^ *(?:from|import) (\w+)" if is_install_source(path) else r"\b[A-Z]\w+", text)
+    return File(hashlib.sha256(content).hexdigest(), frozenset(classes), frozenset(pages), names_shipped)
 
 
 @cache
@@ -58,9 +60,12 @@ def tree() -> dict[str, File]:
 def test_sources(job: Job, files: dict[str, File]) -> set[str]:
     """The job's classes, and those that they mention. Only the modules of core share test classes."""
     if job.kind == "install":  # its module, and the helpers
-        return {path for path in files if is_install_source(path) and ("/test_" not in path or path.endswith(f"/test_{Path(job.name).name}.py"))}
+        return {path for path in files if is_install_source(path) and (not re.search("/test_|/hosts/", path) or path.endswith(f"/test_{Path(job.name).name}.py"))}
     roots = tuple({source.partition("/")[0] if source.startswith("core/") else source.partition("/src/")[0] for source in job.sources})
-    names = {path: Path(path).stem for path in files if is_test_source(path) and path.startswith(roots)}
+    if job.kind == "hosts":
+        names = {path: Path(path).stem for path in files if is_install_source(path)}
+    else:
+        names = {path: Path(path).stem for path in files if is_test_source(path) and path.startswith(roots)}
     found, added = set(), set(job.sources) & names.keys()
     while added:
         found |= added
@@ -75,7 +80,11 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
     unused = tuple(folder for folder in OWN_FOLDERS if not any(word.startswith(folder) for word in job.command))
     if job.kind == "simulator" or job.folder.startswith("core/"):
         unused += ABOVE_CORE
-    elif job.kind != "install" and not pages and not any(files[path].names_shipped for path in sources):
+    elif job.kind == "hosts":
+        unused += NOT_ON_HOSTS
+    elif job.kind == "install":
+        unused += ("packaging/tests/hosts/",)
+    elif not pages and not any(files[path].names_shipped for path in sources):
         unused += SHIPPED
 
     def counts(path: str) -> bool:
@@ -89,7 +98,7 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
             return True
         if job.name == "model":
             return path.startswith("tests/sim/model/")
-        if is_test_source(path):
+        if is_test_source(path) or job.kind == "hosts" and (is_install_source(path) or "/src/test/" in path):
             return path in sources
         if path.startswith("tests/sim/src/"):
             return job.kind == "simulator" or any("/consistency/" in source for source in sources)

@@ -82,6 +82,7 @@ class Job:
     only_lists: bool = False  # JUnit discovers the tests, which count as skipped
     sources: tuple[str, ...] = ()  # of its test classes
     yields: bool = False  # it has a low priority and no timeouts, so it can use the CPU that others leave
+    uses_guest: bool = False  # a clone has one emulated guest, so these jobs take turns
     count: Count = field(default=Count(), init=False)
     seconds: float = field(default=0, init=False)
     cpu_seconds: float = field(default=0, init=False)

@@ -21,16 +21,21 @@ from progress import Progress
 from scheduler import minutes
 
 FAILURE_LINES = 60
+KINDS = [*plan.KINDS, *plan.RELEASE_KINDS]
+# With these, a job passes on a part of its tests, or on other programs than a release has.
+NARROWING = ["VIGIL_HEAP", "VIGIL_IT_PROGRAMS", "VIGIL_KEEP_DIST", "VIGIL_RECOVERY_ROWS", "VIGIL_SUITES", "VIGIL_TEST_SERVER"]
 
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="./vigil test", description=__doc__, allow_abbrev=False)
     add = parser.add_argument
-    add("chosen", nargs="*", metavar="WHAT", help=f"a kind ({', '.join(plan.KINDS)}) or a job that --list names")
+    add("chosen", nargs="*", metavar="WHAT", help=f"a kind ({', '.join(KINDS)}) or a job that --list names")
     tier = parser.add_mutually_exclusive_group().add_argument
     tier("--extended", action="store_true", help="the static checks, and the tests that CI runs after the fast tier")
     tier("--all", action="store_true", help="every check and test; unless WHAT is given, skips the jobs that have passed and that no edit can affect")
-    add("--restart", action="store_true", help="with --all: forget which jobs have passed")
+    tier("--release", action="store_true", help="the emulated hosts, --all and the soaks; skips what has passed, also within WHAT, and lists what is left")
+    add("--status", action="store_true", help="with --release: list what is left and run nothing; fails if anything is")
+    add("--restart", action="store_true", help="with --all or --release: forget which jobs have passed, or repeat only WHAT")
     add("--record-costs", action="store_true", help=f"after a whole tier, rewrite its file in {costs.RECORDS}")
     add("--list", action="store_true", help="print the jobs and run nothing")
     add("--no-build", action="store_true", help="use what the last test run built")
@@ -40,15 +45,22 @@ def parse_options() -> argparse.Namespace:
     options = parser.parse_intermixed_args()
     if options.record_costs and options.chosen:
         parser.error("--record-costs needs a whole tier")
+    if options.status and (options.restart or not options.release):
+        parser.error("--status needs --release, and does not go with --restart")
+    if options.release and (options.no_build or options.without_peers):
+        parser.error("--release does not go with --no-build or --without-peers")
+    if options.release and (narrowing := [name for name in NARROWING if name in os.environ]):
+        parser.error(f"--release runs every test as it is; unset {', '.join(narrowing)}")
+    options.all |= options.release
     return options
 
 
 def make_plan(options: argparse.Namespace) -> plan.Plan:
     tier = "all" if options.all else "extended" if options.extended else "fast"
     isolated = subprocess.call([plan.ISOLATE, "true"], stderr=subprocess.DEVNULL) == 0
-    # CI skips nothing, so a missing package fails exactly the jobs that use it.
-    missing = [] if os.environ.get("CI") else options.missing
-    return plan.Plan(tier, frozenset(["fast"] if options.without_peers else missing), isolated)
+    # CI and a release skip nothing, so a missing package fails exactly the jobs that use it.
+    missing = [] if os.environ.get("CI") or options.release else options.missing
+    return plan.Plan(tier, frozenset(["fast"] if options.without_peers else missing), isolated, options.release)
 
 
 def choose_jobs(options: argparse.Namespace, tests: plan.Plan) -> list[Job]:
@@ -58,14 +70,15 @@ def choose_jobs(options: argparse.Namespace, tests: plan.Plan) -> list[Job]:
     jobs = tests.jobs()
     for word in options.chosen:
         if not any(is_named(job, word) for job in jobs):
-            print(f"vigil test: this tier has no kind or job '{word}'; see --list, --extended and --all", file=sys.stderr)
+            print(f"vigil test: this tier has no kind or job '{word}'; see --list, --extended, --all and --release", file=sys.stderr)
             sys.exit(2)
     named = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
     jobs = [job for job in jobs if job in named or job.only_lists and any(each.folder == job.folder for each in named)]
-    # Heavy jobs go first, so that they do not compete with those that have timeouts to meet.
+    # The hosts go first, since no other run covers them, and the soaks last, since any fix repeats them.
+    # Between them heavy jobs go first, so that they do not compete with those that have timeouts to meet.
     # Among equals the longest go first, so that no core is idle at the end.
     seconds = {name: cost.seconds for name, cost in costs.read(costs.RECORDS / tests.costs_name).items()}
-    return sorted(jobs, key=lambda job: (-job.load, job.yields, -seconds.get(job.name, float("inf"))))
+    return sorted(jobs, key=lambda job: (job.kind != "hosts", job.kind == "soak", -job.load, job.yields, -seconds.get(job.name, float("inf"))))
 
 
 def retry_alone(jobs: list[Job], ended: Callable[[Job], None] = lambda _: None) -> list[str]:
@@ -90,7 +103,7 @@ def report(jobs: list[Job], notes: list[str]) -> Count:
     print("", *dict.fromkeys(skips), sep="\n")
     print(f"\n{'kind':15} passed failed skipped    time     CPU (sums of jobs that overlap)")
     total = Count()
-    for kind in plan.KINDS:
+    for kind in KINDS:
         of_kind = [job for job in jobs if job.kind == kind]
         if of_kind:
             count = sum((job.count for job in of_kind), Count())
@@ -113,9 +126,12 @@ def lock_clone() -> None:
         sys.exit("vigil test: another test run is using this clone")
 
 
-def build(options: argparse.Namespace) -> bool:
+def build(options: argparse.Namespace, jobs: list[Job]) -> bool:
     """The extended tier trains the AOT caches in a job, and the fast tier needs none."""
     if not options.no_build and subprocess.call(["dev/build", "--with-tests"]) != 0:
+        return False
+    # This fetches the soaks' libraries, which they cannot do in their network namespace.
+    if any(job.kind == "soak" for job in jobs) and subprocess.call(["dev/check-consistency", "--help"], stdout=subprocess.DEVNULL) != 0:
         return False
     return not options.all or subprocess.call(["dev/build"]) == 0
 
@@ -133,10 +149,24 @@ def cheap_servers() -> Iterator[None]:
         yield
 
 
-def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sources: dict[str, inputs.File]) -> list[str]:
+def read_progress(options: argparse.Namespace, tests: plan.Plan, sources: dict[str, inputs.File]) -> Progress:
     settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_"))
-    progress = Progress(tests.logs / "passed.json", f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings}", sources)
-    left = jobs if options.chosen else [job for job in jobs if not progress.restore(job)]
+    return Progress(tests.logs / "passed.json", f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings}", sources)
+
+
+def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
+    """Prints and returns the jobs that have not passed on the files as they are now."""
+    progress, jobs = read_progress(options, tests, inputs.tree()), tests.jobs()
+    left = [job.name for job in jobs if not progress.restore(job)]
+    print("", *(f"still to run: {name}" for name in left), sep="\n")
+    print(f"{len(jobs) - len(left)} of the release's {len(jobs)} jobs have passed on these files, with this user, JDK and VIGIL_ variables")
+    return set(left)
+
+
+def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sources: dict[str, inputs.File]) -> list[str]:
+    progress = read_progress(options, tests, sources)
+    repeats = options.restart or options.chosen and not options.release
+    left = jobs if repeats else [job for job in jobs if not progress.restore(job)]
     notes = [] if sources else ["this is not a Git clone, so a run cannot resume"]
     if len(left) < len(jobs):
         notes.append(f"{len(jobs) - len(left)} jobs passed in an earlier run with the same inputs; --restart repeats them")
@@ -145,21 +175,13 @@ def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sour
     return notes + retry_alone(left, progress.record)
 
 
-def main() -> int:
-    options = parse_options()
-    tests = make_plan(options)
-    jobs = choose_jobs(options, tests)
-    if options.list:
-        print(*(f"{job.kind:15} {job.name}" for job in jobs), sep="\n")
-        return 0
-
-    lock_clone()
+def build_and_run(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> int:
     started = time.monotonic()
-    if options.restart or not options.all:
+    if options.restart and not options.chosen or not options.all:
         shutil.rmtree(tests.logs, ignore_errors=True)
     tests.logs.mkdir(parents=True, exist_ok=True)
     sources = inputs.tree() if options.all else {}
-    if not build(options):
+    if not build(options, jobs):
         print("the build failed", Count(failed=1), sep="\n")
         return 1
     built = time.monotonic()
@@ -184,7 +206,28 @@ def main() -> int:
     return 1 if report(jobs, notes).failed else 0
 
 
+def main() -> int:
+    options = parse_options()
+    tests = make_plan(options)
+    jobs = choose_jobs(options, tests)
+    if options.list:
+        print(*(f"{job.kind:15} {job.name}" for job in jobs), sep="\n")
+        return 0
+    if not options.status:
+        lock_clone()
+    try:
+        status = 0 if options.status else build_and_run(options, tests, jobs)
+    finally:
+        left = report_release(options, tests) if options.release else set()
+    return 1 if any(job.name in left for job in jobs) else status
+
+
+def unwind(signal_number: int, _frame: object) -> None:
+    """Exits by an exception, so that running jobs are stopped."""
+    sys.exit(128 + signal_number)
+
+
 if __name__ == "__main__":
     for each in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        signal.signal(each, lambda number, _: sys.exit(128 + number))  # unwinds, so that running jobs are stopped
+        signal.signal(each, unwind)
     sys.exit(main())

@@ -13,10 +13,12 @@ from jobs import ALONE, COMPUTES, LOGS, MANY_SERVERS, WAITS, Count, Job
 
 SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
 KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "compatibility", "install", *SUITES]
+RELEASE_KINDS = ["hosts", "soak"]
 
 TEST_CLASS = r".*(Test|Tests|IT)"
 ALL_CLASSES = "--scan-classpath=target/test-classes"
 ISOLATE = str(Path("dev/isolate").absolute())
+PYTHON_TESTS = ["python3", "-B", "dev/testing/test_runner.py"]
 
 # The simulator's jobs in --all, by the initials of their classes. Each JVM spends about a minute compiling, so they are few.
 SIMULATOR_PARTS = {"sim/A-G": "[A-G]", "sim/H-R": "[H-R]", "sim/Sa-Sh": "S[a-h]", "sim/Si-Z": "S[^a-h]|[T-Z]"}
@@ -46,6 +48,7 @@ class Plan:
     tier: str  # fast, extended or all
     missing: frozenset[str]  # groups of dev/packages
     isolated: bool
+    release: bool = False  # adds RELEASE_KINDS to the tier "all"
 
     @property
     def logs(self) -> Path:
@@ -73,8 +76,10 @@ class Plan:
             builds = {"AOT training": "env -u VIGIL_HEAP dev/build", "latest release": "dev/release latest --jars"}
             jobs += [Job("integration", name, ["sh", "-c", f"{line} && echo {Count(passed=1)}"], COMPUTES) for name, line in builds.items()]
         else:
-            jobs.append(Job("unit", "test runner", ["python3", "-B", "dev/testing/test_runner.py"]))
+            modules = sorted(file.stem for file in Path("dev/testing").glob("test_*.py") if file.stem != "test_recompile")
+            jobs.append(Job("unit", "test runner", [*PYTHON_TESTS, *modules]))
         if self.tier != "fast":
+            jobs.append(Job("unit", "recompile", [*PYTHON_TESTS, "test_recompile"], COMPUTES))
             jobs = [Job("static", "lint java", ["dev/lint", "java"], COMPUTES), Job("static", "lint scripts", ["dev/lint", "scripts"]), *jobs]
             suites = [Job("static", "suite lists", ["tests/conformance/run", "--check-lists"]), *java_17_jobs(self)]
             suites += suite_jobs(["extended", "slow", "large", "alone", "replica"] if self.tier == "all" else ["extended"], self.isolated)
@@ -85,6 +90,8 @@ class Plan:
             jobs += map(skipped, rest) if self.missing else rest
             jobs += map(skipped, isolating) if self.missing or not self.isolated else isolating
             jobs = [yielding(job) if job.kind == "simulator" or job.name == "lint java" else job for job in jobs]
+        if self.release:
+            jobs += [job if self.isolated else skipped(job) for job in (*host_jobs(), *soak_jobs())]
         return [replace(job, logs=self.logs) for job in jobs]
 
 
@@ -225,6 +232,26 @@ def install_jobs() -> Iterator[Job]:
         way = module.stem.removeprefix("test_")
         load = MANY_SERVERS if way in ("helm", "lifecycle", "production", "shards") else COMPUTES
         yield Job("install", f"install/{way}", ["packaging/tests/run", way], load, time_limits=2)
+
+
+def host_jobs() -> Iterator[Job]:
+    """One job per test class. Smaller ones would cost too much: each boots the guest, and installs the package or builds the image."""
+    for module in sorted(Path("packaging/tests/hosts").glob("on_*.py")):
+        host, source = module.stem.removeprefix("on_"), module.read_text(encoding="utf-8")
+        for name, body in re.findall(r"(?ms)^class (\w+)\(\w*Test\):(.*?)(?=^class |\Z)", source):
+            if "def test" in body or f"({name}):" not in source:
+                # A guest that a killed run has left may still be in the middle of a test.
+                command = ["sh", "-c", f"packaging/tests/hosts/guest stop && exec packaging/tests/run hosts {host} -k .{name}."]
+                job = Job("hosts", f"hosts/{host} {name}", command, time_limits=8, sources=(str(module), "packaging/tests/main.py"))
+                yield replace(job, load=ALONE) if host == "arm" else replace(job, load=COMPUTES, uses_guest=True)
+
+
+def soak_jobs() -> Iterator[Job]:
+    """A soak judges growth over its whole length, so it cannot be split. It also finishes its rounds after that time."""
+    sources = paths(Path("tests/it"), ["io.vigil.it.consistency.ConsistencyCheck"])
+    for name, options in {"shards": "60", "sites": "20 --sites", "saturate": "20 --saturate"}.items():
+        line = f"dev/check-consistency --soak {options} && echo {Count(passed=1)}"
+        yield Job("soak", f"soak/{name}", [ISOLATE, "sh", "-c", line], ALONE, time_limits=4, sources=sources)
 
 
 def valkey_jobs() -> Iterator[Job]:

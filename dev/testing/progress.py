@@ -1,4 +1,4 @@
-"""Records the jobs that have passed, so that --all repeats only those that an edit can affect."""
+"""Records the jobs that have passed, so that --all and --release repeat only those that an edit can affect."""
 
 from __future__ import annotations
 
@@ -32,9 +32,9 @@ class Progress:
 
     def record(self, job: Job) -> None:
         digest = inputs.digest(job, self._built)
-        lacks_linter = job.kind == "static" and job.count.skipped
+        is_partial = any(line.startswith("left out:") for line in job.output().splitlines())
         # An edit during the run makes bin/ rebuild, so the job may have tested other sources.
-        if job.count.passed and not job.count.failed and not lacks_linter and inputs.digest(job, inputs.tree()) == digest:
+        if job.count.passed and not job.count.failed and not is_partial and inputs.digest(job, inputs.tree()) == digest:
             self._passed[job.name] = [digest, astuple(job.count), job.seconds, job.cpu_seconds]
         else:
             self._passed.pop(job.name, None)

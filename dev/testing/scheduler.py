@@ -51,6 +51,8 @@ def may_start(job: Job, running: list[Job], cores: float, meter: IdleMeter) -> b
     on a slow machine they would finish no sooner, and starve each other's servers."""
     if not running:
         return True
+    if job.uses_guest and any(each.uses_guest for each in running):
+        return False
     if any(each.load > COMPUTES for each in [job, *running]):
         # One job that yields goes uncounted beside those that reserve more CPU than they mostly use.
         filler = next((each for each in [*running, job] if each.yields), None)
@@ -62,7 +64,11 @@ def may_start(job: Job, running: list[Job], cores: float, meter: IdleMeter) -> b
 
 
 def next_job(waiting: list[Job], running: list[Job], cores: float) -> Job:
-    """The first in line, unless one that yields can use the time in which a large job waits."""
+    """The first in line, unless one that yields can use the time in which a large job waits,
+    or a small one can use the cores that the guest leaves for hours."""
+    if any(job.uses_guest for job in running):
+        small = [job for job in waiting if job.load <= COMPUTES and not job.uses_guest]
+        return min(small, key=lambda job: job.yields, default=waiting[0])
     if cores > 1 and any(job.load > COMPUTES for job in running) and not any(job.yields for job in running):
         if filler := next((job for job in waiting if job.yields), None):
             return filler

@@ -25,6 +25,7 @@ class CloneTest(unittest.TestCase):
         (self.clone / "CHANGELOG.md").write_text(f"# Changelog\n## {VERSION} (unreleased)\n\nNews\n")
         (self.clone / "dev/release-differences").write_text("# Format\nA.b | text | reason\n")
         self.script("dev/quick", 'mkdir "$3" && echo data > "$3/dump.rdb"')  # StoredFormatsIT tests the real writer
+        self.script("dev/test", '[ "$*" = "--release --status" ]')
         (self.clone / "page.md").write_text(f"vigil-{VERSION}.jar needs {VERSION} or later")
         self.shell("git init && git config user.name test && git config user.email test@example.com && git config commit.gpgsign false")
         self.shell("git config tag.gpgsign false && git commit --allow-empty -m old && git log --format='0.0.1 %h' > dev/releases")
@@ -78,6 +79,10 @@ class ReleaseTest(CloneTest):
 
     def test_a_failure_of_the_fixtures_releases_nothing(self) -> None:
         self.shell("echo exit 1 >> dev/quick && git commit -am broken")
+        self.assert_changes_nothing("dev/cut-release")
+
+    def test_a_release_whose_checks_have_not_passed_is_refused(self) -> None:
+        self.shell("echo exit 1 >> dev/test && git commit -am unchecked")
         self.assert_changes_nothing("dev/cut-release")
 
     def test_a_bad_version_or_an_uncommitted_change_is_refused(self) -> None:

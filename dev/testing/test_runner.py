@@ -1,5 +1,6 @@
 """The runner must never report a failure as a success."""
 
+import ast
 import sys
 import tempfile
 import unittest
@@ -144,6 +145,44 @@ class RunnerTest(unittest.TestCase):
         (job,) = (job for job in plan.install_jobs() if job.name == "install/image")
         self.assertEqual(readers.keys() & inputs.of(job, files), {"docs/own.md", "docs/shared.md"})
 
+    def test_hosts_and_soaks_are_repeated_only_for_what_they_read(self):
+        systemd, arm, soak, install = names = "hosts/systemd UnitsTest", "hosts/arm ArmTest", "soak/sites", "install/jar"
+        cases = {
+            "CHANGELOG.md": ("", set()),
+            "bench/RESULTS.md": ("", set()),
+            "docs/install.md": ("", {install}),
+            "docs/production.md": ("", {systemd}),
+            "packaging/tests/containers.py": ('"docs/install.md"', {install}),
+            "packaging/tests/support.py": ("", {systemd, install}),
+            "packaging/tests/hosts/cache.py": ("from support import run", {systemd}),
+            "packaging/tests/hosts/on_systemd.py": ('import cache\n"docs/production.md"', {systemd}),
+            "packaging/tests/hosts/run": ("", {systemd, arm}),
+            "packaging/debian/postinst": ("", {systemd, arm, install}),
+            "tests/it/src/test/java/io/vigil/it/consistency/ConsistencyCheck.java": ("new Soak()", {soak}),
+            "tests/it/src/test/java/io/vigil/it/consistency/Soak.java": ("", {soak}),
+            "server/src/main/java/ServerMain.java": ("", set(names)),
+        }
+        files = {path: inputs.parse(path, text.encode()) for path, (text, _) in cases.items()}
+        jobs = [job for job in plan.Plan("all", frozenset(), isolated=True, release=True).jobs() if job.name in names]
+        for path, (_, affected) in cases.items():
+            self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected, path)
+
+    def test_a_test_reads_the_whole_manual_only_if_it_names_no_page(self):
+        for text, pages in [(b'Path.of("docs", "commands.md")', {"commands.md"}), (b'list("docs")', {"docs"})]:
+            self.assertEqual(inputs.parse("a/src/test/java/ATest.java", text).pages, pages)
+
+    def test_each_class_of_the_hosts_tests_has_a_job(self):
+        nodes = [node for file in Path("packaging/tests/hosts").glob("on_*.py") for node in ast.parse(file.read_bytes()).body]
+        classes = [node.name for node in nodes if isinstance(node, ast.ClassDef) and "def test" in ast.unparse(node)]
+        self.assertCountEqual([job.name.split()[1] for job in plan.host_jobs()], classes)
+
+    def test_jobs_take_turns_in_the_guest_with_small_ones_beside_them(self):
+        large, small = self.job("large", PASS, load=plan.ALONE), self.job("small", PASS)
+        first, second = (self.job(name, PASS, load=1, uses_guest=True) for name in "12")
+        self.assertFalse(scheduler.may_start(second, [first], 8, Mock()))
+        self.assertIs(scheduler.next_job([second, large, small], [first], 2), small)
+        self.assertIs(scheduler.next_job([second, large], [small], 2), second)
+
     def test_the_simulators_parts_have_each_class_once(self):
         parts = [path for job in jobs_of("all") if job.kind == "simulator" for path in job.sources]
         self.assertCountEqual(parts, map(str, Path("tests/sim/src/test").rglob("*Test.java")))
@@ -163,7 +202,7 @@ class RunnerTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(None, argv=["", "discover", "dev/testing"], exit=False, buffer=True).result
+    result = unittest.main(None, argv=["", *(sys.argv[1:] or ["discover", "dev/testing"])], exit=False, buffer=True).result
     failed = len(result.failures + result.errors)
     print(Count(result.testsRun - failed - len(result.skipped), failed, len(result.skipped)))
     sys.exit(failed)

@@ -1,0 +1,76 @@
+"""./vigil test --release, with stand-ins for the build and the jobs."""
+
+import io
+import os
+import signal
+import tempfile
+import unittest
+from contextlib import redirect_stdout
+from pathlib import Path
+from unittest.mock import patch
+
+import inputs
+import main
+import plan
+from jobs import Job
+
+PASS = "echo 1 passed, 0 failed, 0 skipped"
+
+
+class ReleaseCheckTest(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.addCleanup(os.chdir, os.getcwd())
+        os.chdir(folder.name)
+        self.scripts = dict.fromkeys(["soak", "unit", "hosts"], PASS)
+        self.files = {"pom.xml": inputs.File("old")}
+        self.addCleanup(patch.stopall)
+        patch.dict("os.environ", {name: value for name, value in os.environ.items() if name not in main.NARROWING}, clear=True).start()
+        patch("plan.Plan.jobs", lambda tests: self.jobs(tests)).start()
+        patch("inputs.tree", self.files.copy).start()
+        patch("main.lock_clone").start()
+        patch("subprocess.call", return_value=0).start()
+
+    def jobs(self, tests: plan.Plan) -> list[Job]:
+        kinds = self.scripts if tests.release else ["unit"]
+        return [Job(kind, kind, ["sh", "-c", f"echo {kind} >> ran; {self.scripts[kind]}"], logs=tests.logs) for kind in kinds]
+
+    def check(self, options: str, status: int, ran: str = "", left: str = "") -> None:
+        Path("ran").write_text("")
+        with patch("sys.argv", ["main.py", "--cores=0", *options.split()]), redirect_stdout(io.StringIO()) as output:
+            with self.assertRaises(SystemExit) as end:
+                raise SystemExit(main.main())
+        listed = [line.split()[-1] for line in output.getvalue().splitlines() if line.startswith("still to run:")]
+        self.assertEqual((end.exception.code, Path("ran").read_text().split(), listed), (status, ran.split(), left.split()))
+
+    def test_pieces_and_all_add_up(self) -> None:
+        self.check("--release --status", 1, left="soak unit hosts")
+        self.check("--release soak", 0, ran="soak", left="unit hosts")
+        self.check("--all", 0, ran="unit")
+        self.check("--release soak hosts --missing=slow", 0, ran="hosts")
+        self.check("--release --restart soak", 0, ran="soak")
+        self.files["CHANGELOG.md"] = inputs.File("new")
+        self.check("--release --status", 0)
+        self.files["pom.xml"] = inputs.File("new")
+        self.check("--release --status", 1, left="soak unit hosts")
+
+    def test_a_job_that_is_skipped_partial_or_failed_is_left(self) -> None:
+        self.check("--release", 0, ran="hosts unit soak")
+        for script in "echo 0 passed, 0 failed, 1 skipped", f"echo left out: a part; {PASS}", f"{PASS}; false":
+            self.scripts["hosts"] = script
+            self.check("--release", 1, ran="hosts", left="hosts")
+
+    def test_an_interrupted_run_lists_what_is_left_and_resumes(self) -> None:
+        self.addCleanup(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, main.unwind))
+        self.scripts["unit"] = f"if mkdir first; then kill {os.getpid()}; else {PASS}; fi"
+        self.check("--release", 143, ran="hosts unit", left="soak unit")
+        self.check("--release", 0, ran="unit soak")
+
+    def test_a_weaker_run_does_not_count(self) -> None:
+        for option in "--no-build", "--without-peers":
+            self.check(f"--release {option}", 2)
+            self.check(f"--all {option}", 0, ran="unit")
+        self.check("--release --status", 1, left="soak unit hosts")
+        os.environ["VIGIL_KEEP_DIST"] = "yes"
+        self.check("--release", 2)
