@@ -155,10 +155,57 @@ class NearCacheTest implements GroupFixture {
   }
 
   @Test
-  void aScriptOnAReplicaShowsNoWithheldWrite() {
+  void scriptsAndListingsOnAReplicaShowNoWithheldWrite() {
+    List<RawClient> clients = readReplicasBehindWithheldWrite();
+    writer.send("SET c:added 1").read(10);
+    clients.getFirst().send("EVAL_RO return(redis.call('GET','c:k')) 0");
+    clients.getLast().send("KEYS c:a*");
+    assertThat(clients).allMatch(client -> client.read(10).isEmpty());
+    assertThat(clients.getFirst().read(200)).isEqualTo("$3 new");
+    assertThat(clients.getLast().read(0)).isEqualTo("*1 $7 c:added");
+  }
+
+  @Test
+  void replicasGuardARemovedPrefixUntilItsLeasesEnd() {
+    RawClient operator = connect(primary);
     RawClient client = readReplicasBehindWithheldWrite().getFirst();
-    assertThat(client.send("EVAL_RO return(redis.call('GET','c:k')) 0").read(20)).isEmpty();
-    assertThat(client.read(200)).isEqualTo("$3 new");
+    operator.send("CONFIG SET vigil-group-near-cache e:").read(20);
+    assertThat(client.send("GET c:k").read(20)).isEmpty();
+    assertThat(client.read(250)).isEqualTo("$3 new");
+    primary.pause(100);
+    assertThat(client.send("GET c:k").read(5)).isEqualTo("$3 new");
+  }
+
+  @Test
+  void aNewBroadcastClientDropsWhatItCopiedFromARecalledCache() {
+    RawClient listener = connect(primary);
+    listener.call("HELLO 3");
+    readReplicasBehindWithheldWrite();
+    assertThat(listener.send("CLIENT TRACKING ON BCAST").read(20)).isEqualTo("+OK");
+    assertThat(listener.read(200)).isEqualTo(">2 $10 invalidate _");
+  }
+
+  @Test
+  void nothingIsCachedWhileAnOutsideReplicaFollows() {
+    cache("GET c:k");
+    SimMachine outsider =
+        scenario.server("10.0.2.2", "replicaof " + primary.address() + " " + primary.port());
+    scenario.run(1_500);
+    reader.call("GET c:k");
+    assertThat(statistics().entries()).isZero();
+    assertThat(primary.log()).anyMatch(line -> line.contains("off while a replica outside"));
+    outsider.kill();
+    scenario.run(100);
+    cache("GET c:k");
+  }
+
+  @Test
+  void aSlowProxyIsNamedAndKeepsItsCache() {
+    cache("GET c:k");
+    proxy.pause(70);
+    assertThat(writer.send("SET c:k new").read(100)).isEqualTo("+OK");
+    assertThat(primary.log()).anyMatch(line -> line.contains("The proxy at 10.0.1.1"));
+    cache("GET c:k");
   }
 
   @Test

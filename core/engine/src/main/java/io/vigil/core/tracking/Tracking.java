@@ -399,6 +399,15 @@ public final class Tracking {
     send(session, ReplyWriter::nil);
   }
 
+  /** The same for all BCAST clients. */
+  public void invalidateBroadcastClients() {
+    for (Session session : List.copyOf(clients.values())) {
+      if (session.cacheMode() != null && session.cacheMode().isBroadcast()) {
+        invalidateAll(session);
+      }
+    }
+  }
+
   private void sendPending(Session session) {
     for (int i = 0; i < pending.size(); i++) {
       byte[] name = pending.get(i).key;

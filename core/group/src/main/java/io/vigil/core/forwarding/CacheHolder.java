@@ -30,6 +30,7 @@ final class CacheHolder {
   NearCache.Statistics reported = new NearCache.Statistics(0, 0, 0, 0);
   List<ByteString> prefixes = List.of();
   boolean closed;
+  long nextNoticeMs = NONE;
 
   /** The proxy's time in its last request for a fill. */
   long wantedAt;
@@ -163,6 +164,10 @@ final class CacheHolder {
   /** True while {@link #tickAndCheckLate} may still become true. */
   boolean isWatched() {
     return watched > confirmed;
+  }
+
+  int waitedTicks() {
+    return isWatched() ? watchedTicks : 0;
   }
 
   /** Ticks stand for time here, so that the primary's own stall makes no proxy late. */

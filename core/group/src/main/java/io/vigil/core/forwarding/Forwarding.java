@@ -95,6 +95,7 @@ public final class Forwarding
   final Watchers watchers;
   private final Settings settings;
   private final LoadedScripts scripts;
+  private final CachedPrefixes cached = new CachedPrefixes(this::nowMs);
 
   /** The epoch that this node serves in, as of the last look; otherwise null. */
   private Leadership serving;
@@ -153,6 +154,7 @@ public final class Forwarding
     trackers = new Trackers(services);
     caches = new NearCaches(this, parts.clock);
     fills = new CacheFills(this, parts.keyspace);
+    config.follow(() -> cached.configure(settings.vigilGroupNearCache.get()));
     own = new OwnClients(this);
     watchers = new Watchers(this, settings);
     relay = new Relay(env, sessions, this, parts.secret);
@@ -337,7 +339,7 @@ public final class Forwarding
 
   private List<ByteString> cachedPrefixes(Session reader) {
     return reader.isOnReadPort() || relay.welcome() != null || replication.replica.isConnected()
-        ? settings.vigilGroupNearCache.get()
+        ? cached.get()
         : List.of();
   }
 
@@ -580,8 +582,7 @@ public final class Forwarding
   /** With no primary to ask, the copy may have a write that a near cache has not heard of. */
   @Override
   public boolean postponesRead(Session session, Arguments command) {
-    List<ByteString> prefixes = settings.vigilGroupNearCache.get();
-    if (!routes.localReads.mayShowKey(prefixes, session, session.lastCommand(), command)) {
+    if (!routes.localReads.mayShowKey(cached.get(), session.lastCommand(), command)) {
       return false;
     }
     long waitMs = routes.localReads.msUntilLeasesEnd(offset(), nowMs());

@@ -61,12 +61,11 @@ final class LocalReads {
     return isFit
         && !lagsBehindMessages.test(session)
         && knowsItsSlots.getAsBoolean()
-        && !mayShowKey(cachedPrefixes.apply(session), session, command, arguments);
+        && !mayShowKey(cachedPrefixes.apply(session), command, arguments);
   }
 
   /** A replica applies a write before the near caches have dropped its key. */
-  boolean mayShowKey(
-      List<ByteString> prefixes, Session session, Command command, Arguments arguments) {
+  boolean mayShowKey(List<ByteString> prefixes, Command command, Arguments arguments) {
     if (prefixes.isEmpty()
         || !command.spec().has(CommandFlag.READONLY)
         || !command.acceptsCount(arguments.count())) {
@@ -74,7 +73,7 @@ final class LocalReads {
     }
     command.findJudgedKeys(arguments, 0, keys);
     boolean readsAnyKey =
-        (keys.count() == 0 && session.isOnReadPort())
+        keys.count() == 0
             || command.spec().module() == BundledModule.SEARCH
             || command.spec().has(CommandFlag.RUNS_SCRIPT)
             || command.fullName().equals("sort_ro");

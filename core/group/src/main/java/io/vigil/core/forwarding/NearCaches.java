@@ -22,7 +22,9 @@ public final class NearCaches implements Tracking.Caches {
   static final long CLOCK_STEP_MS = 20;
 
   private static final long TICK_MS = 10;
+  private static final int SLOW_TICKS = 4;
   private static final int LATE_TICKS = 10;
+  private static final long NOTICE_INTERVAL_MS = 600_000;
 
   private final Forwarding node;
   private final Clock clock;
@@ -41,6 +43,8 @@ public final class NearCaches implements Tracking.Caches {
 
   private long lastLeaseEndMs = CacheHolder.NONE;
   private boolean ticking;
+  private boolean broadcastsInDoubt;
+  private long nextNoticeMs = Long.MIN_VALUE;
   private long hits;
   private long misses;
   private long delayedWrites;
@@ -101,6 +105,7 @@ public final class NearCaches implements Tracking.Caches {
         forget(holders.remove(i));
       }
     }
+    reviewBroadcasts(limit);
     if (leadership != null) {
       boolean wasLending = leadership.isLending();
       leadership.lent(untilMs, limit);
@@ -122,19 +127,44 @@ public final class NearCaches implements Tracking.Caches {
     }
   }
 
-  /**
-   * A BCAST client may read on any connection as soon as it hears of a write, which is before the
-   * commit. It would keep a value from a near cache for good.
-   */
+  /** A client that has just turned BCAST on may have copied a value from a recalled cache. */
+  private void reviewBroadcasts(long limit) {
+    Tracking tracking = node.services.tracking();
+    if (limit < node.offset()) {
+      broadcastsInDoubt |= tracking.prefixes() > 0;
+    } else if (broadcastsInDoubt && !node.sessions.exclusive().isActive()) {
+      broadcastsInDoubt = false;
+      tracking.invalidateBroadcastClients();
+    }
+  }
+
+  /** False while nothing may be cached. */
   public boolean isOpen() {
-    return node.serves()
-        && !node.replication.consensus().isHandingOver()
-        && node.services.tracking().prefixes() == 0;
+    return node.serves() && !node.replication.consensus().isHandingOver() && obstacle() == null;
+  }
+
+  /** What shows applications a write before its commit, or null. */
+  private String obstacle() {
+    if (node.services.tracking().prefixes() > 0) {
+      return "a client uses CLIENT TRACKING with BCAST";
+    }
+    return node.replication.primary.hasAsyncReplica()
+        ? "a replica outside the group follows this primary"
+        : null;
+  }
+
+  private void logObstacle() {
+    String obstacle = obstacle();
+    if (obstacle != null && nowMs() >= nextNoticeMs) {
+      nextNoticeMs = nowMs() + NOTICE_INTERVAL_MS;
+      node.env.log().notice("The near caches are off while " + obstacle + ".");
+    }
   }
 
   // ---- fills
 
   boolean mayOffer(CacheHolder holder, Command command, Arguments arguments) {
+    logObstacle();
     return leadership == node.replication.consensus().leadership()
         && isOpen()
         && !penalties.applies(holder.link.relayId, nowMs())
@@ -219,6 +249,9 @@ public final class NearCaches implements Tracking.Caches {
     for (CacheHolder holder : holders) {
       if (holder.tickAndCheckLate(LATE_TICKS) && !penalties.applies(holder.link.relayId, nowMs())) {
         penalize(holder);
+      } else if (holder.waitedTicks() == SLOW_TICKS && nowMs() >= holder.nextNoticeMs) {
+        holder.nextNoticeMs = nowMs() + NOTICE_INTERVAL_MS;
+        node.env.log().notice(delay(holder, SLOW_TICKS));
       }
     }
     if (awaitsProxies() || holders.stream().anyMatch(CacheHolder::isWatched)) {
@@ -231,14 +264,19 @@ public final class NearCaches implements Tracking.Caches {
     node.env
         .log()
         .warning(
-            "The proxy at "
-                + holder.link.connection().remoteAddress()
-                + " has delayed writes: it did not confirm an invalidation within "
-                + LATE_TICKS * TICK_MS
-                + " ms. Its near cache is off for "
+            delay(holder, LATE_TICKS)
+                + " Its near cache is off for "
                 + penalties.add(holder.link.relayId, nowMs()) / 1000
                 + " s.");
     holder.recall();
+  }
+
+  private static String delay(CacheHolder holder, int ticks) {
+    return "The proxy at "
+        + holder.link.connection().remoteAddress()
+        + " has delayed writes: it did not confirm an invalidation within "
+        + ticks * TICK_MS
+        + " ms.";
   }
 
   long nowMs() {

@@ -171,6 +171,16 @@ public final class PrimarySide {
     return all;
   }
 
+  /** True if a server that takes no part in strong mode follows this one. */
+  public boolean hasAsyncReplica() {
+    for (Replica replica : replicas.values()) {
+      if (replica.counts() && replica.voter == null && replica.listeningPort != 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public boolean hasObserver() {
     return links().stream().anyMatch(Replica::isObserver);
   }
