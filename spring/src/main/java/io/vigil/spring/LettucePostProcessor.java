@@ -6,11 +6,12 @@ import io.lettuce.core.StatefulRedisConnectionImpl;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
 import io.vigil.embed.VigilNearCache;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.AfterReturningAdvice;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
@@ -23,6 +24,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettucePoolingClientConfiguration;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Gives each Lettuce factory of the {@link Endpoint} a {@link LettuceReplayGuard}, a {@link
@@ -165,19 +167,33 @@ final class LettucePostProcessor implements BeanPostProcessor, SmartLifecycle, D
     new DirectFieldAccessor(factory)
         .setPropertyValue(
             "clientConfiguration",
-            overriding(type, configuration, Map.of("getClientResources", Optional.of(resources))));
+            overriding(
+                type,
+                configuration,
+                Map.of(
+                    "getClientResources",
+                    Optional.of(resources),
+                    "getCommandTimeout",
+                    configuration.getCommandTimeout())));
   }
 
-  /** A view of {@code target} in which the named methods return fixed results. */
+  /**
+   * A view of {@code target} in which the named methods return fixed results. Every command calls
+   * it, so it does without Spring's slower proxies.
+   */
   private static <T> T overriding(Class<T> type, Object target, Map<String, Object> results) {
-    MethodInterceptor override =
-        call -> {
-          Object result = results.get(call.getMethod().getName());
-          return result != null ? result : call.proceed();
+    InvocationHandler override =
+        (view, method, arguments) -> {
+          if (ReflectionUtils.isEqualsMethod(method)) {
+            return view == arguments[0];
+          }
+          Object result = results.get(method.getName());
+          return result != null
+              ? result
+              : AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
         };
-    ProxyFactory view = new ProxyFactory(type, override);
-    view.setTarget(target);
-    return type.cast(view.getProxy());
+    return type.cast(
+        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, override));
   }
 
   @Override
