@@ -69,8 +69,10 @@ record Wiring(ConfigurableListableBeanFactory beans) {
   }
 
   private static boolean isFramework(Class<?> type) {
-    return type == VigilAutoConfiguration.class
-        || type == TestDeployment.class
+    boolean isOwn =
+        type.getPackageName().equals(Wiring.class.getPackageName())
+            && type.getProtectionDomain().equals(Wiring.class.getProtectionDomain());
+    return isOwn
         || Stream.of("java.", "org.springframework.", "org.redisson.", "io.vigil.embed.")
             .anyMatch(type.getName()::startsWith);
   }
