@@ -7,6 +7,7 @@ import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.output.KeyValueListOutput;
 import io.lettuce.core.output.MapOutput;
 import io.lettuce.core.output.ValueOutput;
+import io.lettuce.core.protocol.CommandArgsAccessor;
 import io.lettuce.core.protocol.CommandType;
 import io.lettuce.core.protocol.ProtocolVersion;
 import io.lettuce.core.protocol.RedisCommand;
@@ -70,8 +71,17 @@ final class LettuceNearCache {
     return true;
   }
 
-  /** Lettuce shows its arguments only as RESP. */
+  /** Lettuce shows all arguments but the first key only as RESP. */
   private static byte[][] words(RedisCommand<?, ?, ?> command) {
+    ByteBuffer only =
+        command.getArgs().count() == 1
+            ? CommandArgsAccessor.encodeFirstKey(command.getArgs())
+            : null;
+    if (only != null) {
+      byte[] key = new byte[only.remaining()];
+      only.get(only.position(), key);
+      return new byte[][] {command.getType().getBytes(), key};
+    }
     ByteBuf encoded =
         new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, 64, Integer.MAX_VALUE);
     command.getArgs().encode(encoded);
