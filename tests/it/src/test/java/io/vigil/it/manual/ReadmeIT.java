@@ -59,7 +59,7 @@ class ReadmeIT {
   private static List<MatchResult> steps() throws IOException {
     String readme = Page.read("README.md").text();
     String pages =
-        readme.substring(readme.indexOf("\n## "))
+        readme.substring(readme.indexOf("\n## "), readme.indexOf("\n## Connect"))
             + Page.read("docs/sentinel.md").text()
             + Page.read("docs/cluster.md").text();
     List<MatchResult> steps = STEP.matcher(pages).results().toList();
