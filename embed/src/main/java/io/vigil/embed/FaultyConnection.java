@@ -172,6 +172,11 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   }
 
   @Override
+  public boolean hasUnacknowledgedOutput() {
+    return socket.hasUnacknowledgedOutput();
+  }
+
+  @Override
   public void pauseReading() {
     paused = true;
     socket.pauseReading();

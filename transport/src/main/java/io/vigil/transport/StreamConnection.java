@@ -828,8 +828,13 @@ final class StreamConnection implements Connection, EventLoop.Ready {
     if (state != State.LINGERING) {
       return !output.isEmpty() || writeBlocked;
     }
+    return heard || hasUnacknowledgedOutput();
+  }
+
+  @Override
+  public boolean hasUnacknowledgedOutput() {
     // The end of the stream counts as one byte. A unix socket has no queue apart from the peer's.
-    return heard || (!unixSocket && EpollProvider.unacknowledgedBytes(channel) > 1);
+    return !unixSocket && channel.isOpen() && EpollProvider.unacknowledgedBytes(channel) > 1;
   }
 
   @Override

@@ -252,6 +252,32 @@ class OutageTest implements GroupFixture {
     assertThat(codes(waiter, 0)).matches("-INDOUBT( -INDOUBT| -MASTERDOWN){2}");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aPipelineThatStallsBetweenCommandsGoesOnAfterTheOutage(Entry entry) {
+    SimMachine machine = machine(entry);
+    RawClient client = connect(machine);
+    String[] part = {"INCR n", "SET {n}k " + "x".repeat(6_000)};
+    dropPacketsTo(machine, 11_000);
+    assertThat(codes(client.send(part), 9_000)).isEqualTo("-INDOUBT -INDOUBT");
+    assertThat(codes(client.send(part), 4_000)).isEqualTo("-MASTERDOWN -MASTERDOWN");
+    group.awaitWhole();
+    assertThat(codes(client.send(part), 1_000)).isEqualTo(":2 +OK");
+  }
+
+  @Test
+  void aClientThatWasKeptInAPipelineIsServedOnceItsNodeLeads() {
+    SimMachine machine = replicas.getFirst();
+    RawClient client = connect(machine);
+    dropPacketsTo(machine, 8_000);
+    client.send("INCR n", "SET {n}k " + "x".repeat(6_000)).read(9_000);
+    group.awaitWhole();
+    group.primary().require("FAILOVER", "TO", machine.address(), "" + machine.port());
+    scenario.run(2_000);
+    assertThat(group.primary()).isSameAs(machine);
+    assertThat(client.call("INCR n")).isEqualTo(":2");
+  }
+
   @Test
   void aDeposedPrimaryAnswersTheReadsBehindAWriteInDoubt() {
     RawClient client = connect(primary);

@@ -87,6 +87,11 @@ public interface Connection {
     return !written().isEmpty();
   }
 
+  /** True if the peer's host has not confirmed all that was sent; false if that is unknown. */
+  default boolean hasUnacknowledgedOutput() {
+    return false;
+  }
+
   /**
    * Stops reading from the peer until {@link #resumeReading}: how a blocked or paused client is
    * held back.

@@ -217,6 +217,17 @@ public final class InDoubt {
             + ".");
   }
 
+  /** The same if its errors do not arrive, so that the rest of its pipeline may be held up too. */
+  public void reportIfCutOff(Session session, String reason) {
+    Runnable check =
+        () -> {
+          if (session.connection().hasUnacknowledgedOutput()) {
+            reportUnanswered(session, reason);
+          }
+        };
+    sessions.timers().schedule(LINGER_MS / 2, check);
+  }
+
   /** The fields of CLIENT LIST that identify a client. */
   public static String describe(Session session) {
     return "id="

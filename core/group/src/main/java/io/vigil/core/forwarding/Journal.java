@@ -9,6 +9,7 @@ import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.NotRun;
+import io.vigil.core.relay.PipelineGrace;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Suspicion;
@@ -94,6 +95,8 @@ final class Journal implements Bypass {
 
   /** Input up to here has a command that was too large to keep. */
   private long gapEnd;
+
+  private long gapBeforeOpen;
 
   /** Where the last command ends that has stopped this node for a second or more. */
   private long stoppingEnd;
@@ -247,6 +250,7 @@ final class Journal implements Bypass {
       owner.list(this);
     }
     openFrom = input.end();
+    gapBeforeOpen = gapEnd;
     openEndInSession = end;
     if (session.isBlocked()) {
       openedMs = owner.nowMs() - waitedMs;
@@ -279,7 +283,7 @@ final class Journal implements Bypass {
 
   private void dropOpen() {
     input.truncate(openFrom);
-    gapEnd = Math.min(gapEnd, openFrom);
+    gapEnd = gapBeforeOpen;
     stoppingEnd = stoppingEnd > openFrom ? 0 : stoppingEnd;
     openFrom = -1;
   }
@@ -479,6 +483,16 @@ final class Journal implements Bypass {
     return !deferred && !isQueueing() && session.input().hasMore();
   }
 
+  PipelineGrace.Batch unanswered() {
+    long bytes = gapEnd > done ? Long.MAX_VALUE : input.end() - done;
+    return new PipelineGrace.Batch(answered.size(), bytes, session.input().hasMore());
+  }
+
+  /** The connection's state if it is plain, and the same whatever has survived; otherwise null. */
+  ConnectionState certainState() {
+    return !deferred && state.isPlain() && state.equals(doneState) ? state : null;
+  }
+
   /** True if a command that has stopped this node is unanswered. */
   boolean hasStoppingCommand() {
     return stoppingEnd > done;
@@ -526,6 +540,7 @@ final class Journal implements Bypass {
     boolean inDoubt =
         cutsDeferred
             || kept < recordedEnd
+            || (gapEnd > done && !answered.isEmpty()) // A library may resend its whole pipeline.
             || (hasStoppingCommand() && survivingOffset != OwnClients.SAME_EPOCH);
     if (inDoubt) {
       output.holdFrom(kept);

@@ -5,10 +5,12 @@ import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Suspicion;
+import io.vigil.core.relay.Wait;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
@@ -185,7 +187,7 @@ final class OwnClients {
       } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
         frozen.remove(journal);
         NotRun.REFUSED.declareFor(journal.session); // A lane's router then keeps its client.
-        giveUp(journal, "the outcome of its command is unknown");
+        refuse(journal, "the outcome of its command is unknown");
       }
     }
   }
@@ -200,7 +202,7 @@ final class OwnClients {
       node.relay.warnOfStop(session);
       giveUp(journal, Suspicion.OBJECTION);
     } else if (session.connection().written().isHeld()) {
-      giveUp(journal, "its commands cannot be read again");
+      refuse(journal, "its commands cannot be read again");
     } else if (from == null || !Channel.readAgain(session, journal.input(), from.done())) {
       session.attach(null);
       node.relay.close(session, "its commands cannot be read again");
@@ -217,6 +219,31 @@ final class OwnClients {
           from.blocked(),
           from.messagesFrom(),
           journal.attempts);
+    }
+  }
+
+  /** Sends errors for the held replies, and keeps a client whose pipeline may go on. */
+  private void refuse(Journal journal, String reason) {
+    Session session = journal.session;
+    ConnectionState state = journal.certainState();
+    if (session.client() != null || !journal.unanswered().mayBePart()) {
+      giveUp(journal, reason);
+    } else if (state == null || !InDoubt.replaceHeld(session, reason)) {
+      if (!session.input().hasMore()) {
+        node.sessions.inDoubt().reportIfCutOff(session, reason);
+      }
+      giveUp(journal, reason);
+    } else {
+      if (journal.routed != null) {
+        session.attach(journal.routed);
+      } else {
+        node.relay
+            .takeOver(
+                session, journal.frozenEpoch, state, new byte[0], Wait.NONE, 0, new Attempts())
+            .awaitPipeline(journal.unanswered());
+      }
+      session.input().resume();
+      session.pushed();
     }
   }
 

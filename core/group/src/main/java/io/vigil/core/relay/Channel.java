@@ -135,6 +135,9 @@ public final class Channel implements Attachment, NearCache.Client {
   /** Once it is set, a request that is being streamed is dropped, and refused there. */
   RefusedClient refusedClient;
 
+  /** Null unless a node has kept the client after a refusal in this outage. */
+  PipelineGrace grace;
+
   /** Once the client's input has ended: a primary that is reached later gets none of it. */
   private long startDeadlineMs = NO_DEADLINE;
 
@@ -488,6 +491,15 @@ public final class Channel implements Attachment, NearCache.Client {
     wake();
   }
 
+  long unansweredBytes() {
+    return input.end() - done;
+  }
+
+  /** This node has just refused a part of the client's pipeline. */
+  public void awaitPipeline(PipelineGrace.Batch part) {
+    grace = new PipelineGrace(part, relay.nowMs());
+  }
+
   /** This node has given the client the recorded replies, and no later command has run. */
   public void answeredUpTo(long position) {
     done = position;
@@ -582,6 +594,7 @@ public final class Channel implements Attachment, NearCache.Client {
     messagesApart = everSent > done ? messagesApart : hasFeed;
     replayFrom = Long.MAX_VALUE;
     servedEpoch = relay.epoch();
+    grace = null;
     sent = input.start();
     taken = sent;
     windowBytes = 0;

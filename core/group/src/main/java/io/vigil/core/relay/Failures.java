@@ -18,7 +18,8 @@ import java.util.Set;
 
 /**
  * Handles the clients whose commands a relay cannot finish: they wait, or get errors. A node then
- * closes them, so that they try another. A proxy keeps them if their connection's state is certain.
+ * closes them, after any {@link PipelineGrace}, so that they try another. A proxy keeps them if
+ * their connection's state is certain.
  */
 final class Failures {
   private final Relay relay;
@@ -126,7 +127,11 @@ final class Failures {
       detachAndClose(channel, reason);
       return false;
     }
-    boolean stays = mayStay && !refusal.unfinished() && keepsState(channel);
+    boolean stays =
+        mayStay
+            && !refusal.unfinished()
+            && keepsState(channel)
+            && (!site.isNode() || awaitsPipeline(refusal, channel, reason));
     if (stays) {
       channel.skipUnanswered();
     } else {
@@ -134,6 +139,36 @@ final class Failures {
     }
     session.pushed();
     return stays && !session.isClosing();
+  }
+
+  private boolean awaitsPipeline(Refusal refusal, Channel channel, String reason) {
+    PipelineGrace.Batch batch = batch(refusal, channel);
+    if (channel.grace == null) {
+      if (!isInPipeline(refusal, channel)) {
+        return false;
+      }
+      channel.awaitPipeline(batch);
+    }
+    PipelineGrace.Verdict verdict = channel.grace.after(batch, relay.nowMs());
+    if (verdict == PipelineGrace.Verdict.CUT) {
+      relay.sessions.inDoubt().reportUnanswered(channel.session, reason);
+    }
+    return verdict == PipelineGrace.Verdict.KEEP;
+  }
+
+  private static PipelineGrace.Batch batch(Refusal refusal, Channel channel) {
+    return new PipelineGrace.Batch(
+        refusal.inDoubt() + refusal.notApplied(),
+        channel.unansweredBytes(),
+        channel.session.input().hasMore());
+  }
+
+  /** True if more may follow of a pipeline with a write that may have been applied. */
+  private static boolean isInPipeline(Refusal refusal, Channel channel) {
+    PipelineGrace.Batch batch = batch(refusal, channel);
+    return batch.mayBePart()
+        && (refusal.inDoubt() > 0 || (channel.servedEpoch > 0 && batch.isPipelined()))
+        && !channel.state.has(SILENT);
   }
 
   private void closeAfter(
@@ -151,10 +186,13 @@ final class Failures {
     }
     refusal.writeUnfinished(session, error);
     boolean inPipeline =
-        (refusal.inDoubt() > 0 || channel.servedEpoch > 0)
-            && session.input().hasMore()
-            && !channel.state.has(SILENT);
+        session.input().hasMore()
+            && isInPipeline(refusal, channel)
+            && (channel.grace == null || !keepsState(channel));
     if (isLane || !(inPipeline || refusal.unfinished())) {
+      if (!isLane && channel.grace == null && isInPipeline(refusal, channel)) {
+        relay.sessions.inDoubt().reportIfCutOff(session, reason);
+      }
       lingerAndClose(session, reason);
       return;
     }
@@ -186,10 +224,9 @@ final class Failures {
     relay.close(session, reason);
   }
 
-  /** True for a proxy's client whose next commands mean the same without the refused ones. */
+  /** True for a client whose next commands mean the same without the refused ones. */
   private boolean keepsState(Channel channel) {
-    return !site.isNode()
-        && channel.session.client() == null
+    return channel.session.client() == null
         && channel.isWhole()
         && !channel.isFinishing()
         && !channel.state.has(WATCHING | IN_TRANSACTION | SILENT | TRACKING | MONITOR | INCOMPLETE)

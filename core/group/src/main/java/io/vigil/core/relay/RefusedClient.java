@@ -31,7 +31,7 @@ final class RefusedClient implements Dialog {
     this.close = close;
   }
 
-  /** Runs {@code onCut} if the pipeline does not end in time. */
+  /** Runs {@code onCut} if the pipeline does not end in time, or its pause may be lost packets. */
   void awaitPipeline(Timers timers, Runnable onCut) {
     checkLater(timers, onCut, MAX_CHECKS);
   }
@@ -45,7 +45,7 @@ final class RefusedClient implements Dialog {
             checkLater(timers, onCut, checksLeft - 1);
             return;
           }
-          if (goesOn) {
+          if (goesOn || session.connection().hasUnacknowledgedOutput()) {
             onCut.run();
           }
           pipelineEnd = null;

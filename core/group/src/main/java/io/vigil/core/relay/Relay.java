@@ -525,7 +525,7 @@ public final class Relay implements CommandRunner {
    * @param transaction the commands of its open transaction
    * @param messagesFrom see {@link Opening#messagesFrom}
    */
-  public void takeOver(
+  public Channel takeOver(
       Session session,
       long servedEpoch,
       ConnectionState state,
@@ -544,6 +544,7 @@ public final class Relay implements CommandRunner {
     if (!state.isPlain()) {
       submit(channel);
     }
+    return channel;
   }
 
   /** Forgets a channel, whose client has left or is served otherwise from now on. */

@@ -127,7 +127,7 @@ class OwnClientsTest extends FailoverFixture {
     TestSocket reader = group.connect(primary).send("GET n");
     TestSocket quitter = group.connect(primary).send("INCR n", "QUIT");
     group.await(() -> !WiredGroup.serves(primary));
-    assertThat(writer.call("PING")).isEmpty();
+    assertThat(writer.call("GET n")).isEmpty();
     assertThat(answered.call("PING")).isEqualTo(":1 +PONG");
     assertThat(writer.session().attachment().isExemptFromTimeout()).isTrue();
     assertThat(quitter.closeReason()).isNotNull();
@@ -136,8 +136,7 @@ class OwnClientsTest extends FailoverFixture {
     group.advanceMs(375);
     assertThat(writer.read()).matches("-INDOUBT [^-]*-MASTERDOWN [^-]*");
     assertThat(quitter.read()).startsWith("-INDOUBT");
-    group.advanceMs(1_000);
-    assertThat(writer.closeReason()).contains("unknown");
+    assertThat(writer.closeReason()).contains("no primary");
     assertThat(reader.read()).startsWith("-MASTERDOWN");
     assertThat(WiredGroup.forwarding(primary).awaitsWelcome()).isFalse();
   }
@@ -165,20 +164,33 @@ class OwnClientsTest extends FailoverFixture {
   }
 
   @Test
-  void aCommandThatWasTooLargeToKeepClosesItsClientUnlessItHasSurvived() {
+  void aCommandThatWasTooLargeToKeepIsInDoubt() {
+    String set = tooLargeToKeep();
+    holdAcknowledgements();
+    TestSocket client = group.connect(primary).send(set);
+    isolatePrimary();
+    failOver();
+    assertThat(client.call("INCR n")).matches("-INDOUBT [^-]* :1");
+  }
+
+  private String tooLargeToKeep() {
     MemoryBudget budget = primary.node().sessions().budget();
     budget.charge(budget.slackBytes() - (5 << 20));
-    String set = "SREM k " + "x".repeat(1 << 20);
+    return "SREM k " + "x".repeat(1 << 20);
+  }
+
+  @Test
+  void aLargeCommandGetsItsReplyIfItHasSurvivedOrStillWaited() {
+    String set = tooLargeToKeep();
     holdAcknowledgements();
     TestSocket survived = group.connect(primary).send(set, "INCR s");
     isolatePrimary();
-    TestSocket lost = group.connect(primary).send("INCR l", set);
+    TestSocket waiting = group.connect(primary).send("INCR l", set);
     TestSocket small = group.connect(primary).send("INCR n");
     failOver();
     assertThat(survived.call("PING")).isEqualTo(":0 :1 +PONG");
     assertThat(small.read()).isEqualTo(":1");
-    assertThat(lost.read()).isEmpty();
-    assertThat(lost.closeReason()).contains("cannot be read again");
+    assertThat(waiting.read()).isEqualTo(":1 :0");
   }
 
   private TestSocket frozenInDoubt() {

@@ -30,6 +30,8 @@ class RefusedClientTest extends RelayFixture {
 
     assertThat(codes(client)).hasSize(200).startsWith("-INDOUBT").endsWith("-MASTERDOWN");
     advanceMs(1_000);
+    assertThat(client.closeReason()).isNull();
+    assertThat(codes(client.send(INCR))).containsExactly("-MASTERDOWN");
     assertThat(client.closeReason()).isNotNull();
   }
 
@@ -42,7 +44,7 @@ class RefusedClientTest extends RelayFixture {
     advanceMs(timeoutMs + TICK_MS);
     int sent = 0;
     while (client.closeReason() == null && sent++ < 200) {
-      client.send(INCR);
+      client.send(set(4 * KIB));
       advanceMs(100);
     }
     assertThat(sent).isBetween(90, 101);
@@ -52,7 +54,7 @@ class RefusedClientTest extends RelayFixture {
   @Test
   void aTransactionThatBeginsInTheRestOfAPipelineFailsAsAWhole() {
     node = true;
-    TestSocket client = connect().send(INCR, "INFO", "MULTI");
+    TestSocket client = connect(state(ConnectionState.WATCHING)).send(INCR, "INFO", "MULTI");
     timeOut();
     advanceMs(2_000);
 
