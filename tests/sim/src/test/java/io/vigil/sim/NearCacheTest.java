@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.Address;
 import io.vigil.core.relay.NearCache;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A proxy answers repeated reads itself, and never with a value that a write has replaced. */
@@ -186,7 +188,7 @@ class NearCacheTest implements GroupFixture {
   }
 
   @Test
-  void nothingIsCachedWhileAnOutsideReplicaFollows() {
+  void nothingIsCachedWhileAnOutsideReplicaOrABroadcastClientFollows() {
     cache("GET c:k");
     SimMachine outsider =
         scenario.server("10.0.2.2", "replicaof " + primary.address() + " " + primary.port());
@@ -197,6 +199,31 @@ class NearCacheTest implements GroupFixture {
     outsider.kill();
     scenario.run(100);
     cache("GET c:k");
+    connect(primary).call("CLIENT TRACKING ON BCAST");
+    reader.call("GET c:k");
+    assertThat(statistics().entries()).isZero();
+    assertThat(primary.log()).anyMatch(line -> line.contains("off while a client uses"));
+  }
+
+  @Test
+  void aScanThatMovesBetweenAReplicaAndThePrimaryMissesNothing() {
+    writer.call("READONLY");
+    IntStream.range(0, 1000).forEach(i -> writer.send("SET key" + i + " 1"));
+    writer.read(1_000);
+    assertScanSurvives(() -> primary.require("CONFIG", "SET", "vigil-group-near-cache", ""));
+    assertScanSurvives(() -> primary.require("CONFIG", "SET", "vigil-group-near-cache", "c:"));
+    assertScanSurvives(() -> group.others(primary.kill()).getLast().kill());
+  }
+
+  private void assertScanSurvives(Runnable change) {
+    String first = writer.call("SCAN 0 COUNT 500");
+    String cursor = first.split(" ", -1)[2];
+    assertThat(cursor).isNotEqualTo("0");
+    change.run();
+    scenario.run(500);
+    String rest = writer.send("SCAN " + cursor + " COUNT 5000").read(300);
+    Stream<String> words = Stream.of((first + " " + rest).split(" ", -1));
+    assertThat(words.filter(word -> word.startsWith("key")).distinct().count()).isEqualTo(1000);
   }
 
   @Test

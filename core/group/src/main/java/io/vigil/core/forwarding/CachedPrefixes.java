@@ -15,6 +15,7 @@ final class CachedPrefixes {
   private List<ByteString> recent;
 
   private long recentUntilMs;
+  private boolean everSet;
 
   CachedPrefixes(LongSupplier nowMs) {
     this.nowMs = nowMs;
@@ -25,7 +26,12 @@ final class CachedPrefixes {
       recent = Stream.concat(get().stream(), prefixes.stream()).distinct().toList();
       recentUntilMs = nowMs.getAsLong() + Leadership.MAX_LENT_MS;
       configured = prefixes;
+      everSet = true;
     }
+  }
+
+  boolean wasEverSet() {
+    return everSet;
   }
 
   List<ByteString> get() {

@@ -343,6 +343,11 @@ public final class Forwarding
         : List.of();
   }
 
+  /** A READONLY client's scan changes nodes whenever {@link #cachedPrefixes} changes. */
+  public boolean sharesScans() {
+    return cached.wasEverSet() && replication.consensus().leadership() != null;
+  }
+
   /** Sets whether relays that do not know of shards are refused. */
   public void requireRouters(boolean required) {
     relayed.requireRouters(required);

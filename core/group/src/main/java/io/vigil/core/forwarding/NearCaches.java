@@ -31,6 +31,7 @@ public final class NearCaches implements Tracking.Caches {
   private final List<CacheHolder> holders = new ArrayList<>();
   private final Map<Long, CacheHolder> byId = new HashMap<>();
   private final CachePenalties penalties = new CachePenalties();
+  private final Map<String, Long> nextNoticeMsByObstacle = new HashMap<>();
 
   /** That of the holders' leases. */
   private Leadership leadership;
@@ -44,7 +45,6 @@ public final class NearCaches implements Tracking.Caches {
   private long lastLeaseEndMs = CacheHolder.NONE;
   private boolean ticking;
   private boolean broadcastsInDoubt;
-  private long nextNoticeMs = Long.MIN_VALUE;
   private long hits;
   private long misses;
   private long delayedWrites;
@@ -155,8 +155,9 @@ public final class NearCaches implements Tracking.Caches {
 
   private void logObstacle() {
     String obstacle = obstacle();
-    if (obstacle != null && nowMs() >= nextNoticeMs) {
-      nextNoticeMs = nowMs() + NOTICE_INTERVAL_MS;
+    if (obstacle != null
+        && nowMs() >= nextNoticeMsByObstacle.getOrDefault(obstacle, Long.MIN_VALUE)) {
+      nextNoticeMsByObstacle.put(obstacle, nowMs() + NOTICE_INTERVAL_MS);
       node.env.log().notice("The near caches are off while " + obstacle + ".");
     }
   }
@@ -230,7 +231,6 @@ public final class NearCaches implements Tracking.Caches {
 
   /** Keeps the running write invisible until the next review, and returns an offset before it. */
   long withhold() {
-
     tickLater();
     return node.env.hasBug(PlantedBug.NEAR_CACHE_NOT_AWAITED)
         ? Long.MAX_VALUE

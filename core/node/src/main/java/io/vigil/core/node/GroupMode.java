@@ -145,6 +145,11 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   }
 
   @Override
+  public boolean sharesScans() {
+    return forwarding.sharesScans();
+  }
+
+  @Override
   public String groupId() {
     return group.id();
   }

@@ -28,6 +28,11 @@ public interface ServerRole {
     return 0;
   }
 
+  /** True on a primary that may run some steps of a scan, while a replica runs the others. */
+  default boolean sharesScans() {
+    return false;
+  }
+
   /** The id of a self-managed group that has formed; otherwise empty. */
   default String groupId() {
     return "";

@@ -67,6 +67,9 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
 
   private static long tag(DataInvocation call) {
     long epoch = call.services().role().groupEpoch();
+    if (call.services().role().sharesScans()) {
+      epoch += TAGS / 2; // Differs from the replicas' tag, and from those of nearby epochs.
+    }
     if (call.keyspace().isSharded()) {
       // Shards often have equal epochs. The high bits stay zero, so that a node of 0.6.0 starts
       // over.
