@@ -86,7 +86,7 @@ public final class NearCaches implements Tracking.Caches {
 
   /** Grants leases and releases writes. Call each time before the reply gate runs. */
   void review() {
-    if (holders.isEmpty()) {
+    if (holders.isEmpty() && !broadcastsInDoubt) {
       return;
     }
     followLeadership();
