@@ -45,7 +45,7 @@ final class RefusedClient implements Dialog {
             checkLater(timers, onCut, checksLeft - 1);
             return;
           }
-          if (goesOn || session.connection().hasUnacknowledgedOutput()) {
+          if (goesOn || (!inTransaction && session.connection().hasUnacknowledgedOutput())) {
             onCut.run();
           }
           pipelineEnd = null;
