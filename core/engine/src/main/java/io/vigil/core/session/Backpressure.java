@@ -163,9 +163,16 @@ public final class Backpressure {
     if (bytes != readBytes) {
       readBytes = bytes;
     }
-    if (slack < 0 && budget.freeBytes() < -toleratedOverdraftBytes()) {
+    if (slack < 0 && budget.freeBytes() < -toleratedOverdraftBytes() && !awaitsDisk()) {
       closeLargestUntilFree(0);
     }
+  }
+
+  /** A small overdraft costs no client while the backlog or the AOF is being written out. */
+  private boolean awaitsDisk() {
+    return supply != null
+        && budget.freeBytes() >= -2 * budget.floorBytes()
+        && supply.isFreedByDisk();
   }
 
   /** Commands on their way to or from the primary free their memory by themselves. */
