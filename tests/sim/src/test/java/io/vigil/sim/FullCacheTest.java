@@ -160,6 +160,13 @@ class FullCacheTest implements GroupFixture {
       case "errs" -> client.write("PING\r\n");
       default -> primary.require("FAILOVER");
     }
+    if (end.equals("fails over") && this instanceof Routed) {
+      assertThat(client.readAll(9)).startsWith("-TRYAGAIN");
+      client.read(100);
+      client.write(bulk("last"));
+      assertThat(client.call("LLEN list")).isEqualTo(":0");
+      client.shutdownOutput();
+    }
     assertThat(client.readAll(1)).isEmpty();
     RelayMemoryCheck.awaitNoConnections(scenario, group.nodes());
     assertThat(group.primary().call("DBSIZE")).isEqualTo("0");

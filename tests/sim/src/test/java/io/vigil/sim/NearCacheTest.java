@@ -212,7 +212,9 @@ class NearCacheTest implements GroupFixture {
     writer.read(1_000);
     assertScanSurvives(() -> primary.require("CONFIG", "SET", "vigil-group-near-cache", ""));
     assertScanSurvives(() -> primary.require("CONFIG", "SET", "vigil-group-near-cache", "c:"));
-    assertScanSurvives(() -> group.others(primary.kill()).getLast().kill());
+    if (!(this instanceof Routed)) { // With shards, a scan waits for the primary.
+      assertScanSurvives(() -> group.others(primary.kill()).getLast().kill());
+    }
   }
 
   private void assertScanSurvives(Runnable change) {

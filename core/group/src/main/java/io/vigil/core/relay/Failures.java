@@ -100,7 +100,9 @@ final class Failures {
    * @return true if the channel can be opened again
    */
   boolean fail(Channel channel, String reason, boolean mayStay) {
-    if (channel.hasUnknownOutcome() || (mayStay && channel.followsWrite())) {
+    // At a shutdown, as with Redis, a blocked worker is only closed, so that it goes on elsewhere.
+    if (channel.hasUnknownOutcome()
+        || (mayStay && channel.followsWrite() && !channel.isFinishing())) {
       return refuse(channel, reason, InDoubt.notApplied(reason), mayStay);
     }
     detachAndClose(channel, reason);

@@ -213,7 +213,12 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
         && !session.isSubscribed()
         && !session.isClosingAfterReply()
         && !lanes.state.has(ConnectionState.SILENT)
-        && !session.input().isDiverted();
+        && !isFinishing();
+  }
+
+  /** True once its input has ended, or this process shuts down. Its close is then no surprise. */
+  private boolean isFinishing() {
+    return session.input().hasEnded() || session.input().isDiverted();
   }
 
   private void refusePipeline() {
@@ -560,7 +565,7 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
         return true;
       }
     }
-    return replies.spool != null || (isEnding() && replies.followsWrite);
+    return replies.spool != null || (isEnding() && replies.followsWrite && !isFinishing());
   }
 
   @Override
