@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A group runs what a majority of its files says, and names whatever differs from a file. */
+@Tag("extended")
 class FileAgreementTest {
   private static final String APP = "user app on >first-word ~* +@all";
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Write commands throw at random places, on any node: wherever one reports an effect, which is
  * between two changes or before it has counted them. The nodes end up equal, and the group goes on.
  */
+@Tag("extended")
 class ThrowingWriteTest {
   private static final Set<String> PLACES =
       Set.of("modified", "expiryChanged", "event", "alsoPropagate");
