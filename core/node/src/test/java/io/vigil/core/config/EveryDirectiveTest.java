@@ -72,10 +72,12 @@ class EveryDirectiveTest {
     ConfigRegistry probe = new CommandTester(BASE).node().observed().config;
     List<String> differences = new ArrayList<>();
     for (Directive directive : probe.settings().all()) {
-      // The working directory belongs to the host. DurabilityTest changes the level in a group.
+      // The working directory belongs to the host. The other two need a group, in which
+      // DurabilityTest and NearCacheTest change them.
       if (directive.has(Rule.IMMUTABLE)
           || directive instanceof WorkingDirectory
-          || directive == probe.settings().vigilGroupDurability) {
+          || directive == probe.settings().vigilGroupDurability
+          || directive == probe.settings().vigilGroupNearCache) {
         continue;
       }
       String name = directive.name();
