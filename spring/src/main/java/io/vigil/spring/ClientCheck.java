@@ -1,22 +1,28 @@
 package io.vigil.spring;
 
+import static java.util.function.Predicate.not;
+
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.RedisAccessor;
 import org.springframework.util.ClassUtils;
 
 /**
  * Makes hand-written clients reach the {@link Endpoint}, or says why they do not. It installs the
  * {@link AddressProperties}, and checks each client bean before the application gets it.
  */
-final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton {
+final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleton {
   private static final System.Logger LOG = System.getLogger("io.vigil");
   private static final boolean HAS_REDISSON =
       ClassUtils.isPresent(
@@ -31,6 +37,9 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
   private final boolean isTest;
   private final List<String> nodes;
   private final List<String> clients = new ArrayList<>();
+
+  /** What was last checked, by bean name. */
+  private final Map<String, Destination> checked = new ConcurrentHashMap<>();
 
   /** The clients of other servers, by bean name. */
   private final Map<String, Destination> elsewhere = new ConcurrentSkipListMap<>();
@@ -73,18 +82,55 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
-    Destination destination = Destination.of(bean);
+    Destination destination = destination(bean);
     if (destination != null) {
-      check(name, destination);
-    } else if (HAS_REDISSON) {
-      checkRedisson(bean, name);
+      admit(bean, name, destination);
     }
     return bean;
   }
 
-  private void checkRedisson(Object bean, String name) {
-    Destination destination = RedissonClients.destination(bean);
-    if (destination == null) {
+  /** Finds the product of a FactoryBean, a proxy's target, and a template's own factory. */
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String name) {
+    Object target = target(bean);
+    Object client =
+        target instanceof RedisAccessor template ? target(template.getConnectionFactory()) : target;
+    Destination destination = destination(client);
+    if (destination == null
+        || (target instanceof RedisAccessor
+            ? checked.containsValue(destination)
+            : destination.equals(checked.get(name)))) {
+      return bean;
+    }
+    admit(client, name, destination);
+    if (client instanceof LettuceConnectionFactory factory
+        && destination.isAt(context.getBean(Endpoint.class))
+        && !LettucePostProcessor.guards(factory)) {
+      LOG.log(
+          Level.WARNING,
+          "The bean '"
+              + name
+              + "' can send a write twice after a restart of the proxy. Return its"
+              + " LettuceConnectionFactory from a @Bean method that no post-processor depends on.");
+    }
+    return bean;
+  }
+
+  /** Null if a proxy's target varies, as in a request scope. */
+  private static Object target(Object bean) {
+    return AopUtils.isAopProxy(bean) ? target(AopProxyUtils.getSingletonTarget(bean)) : bean;
+  }
+
+  private static Destination destination(Object client) {
+    Destination destination = Destination.of(client);
+    return destination == null && client != null && HAS_REDISSON
+        ? RedissonClients.destination(client)
+        : destination;
+  }
+
+  private void admit(Object bean, String name, Destination destination) {
+    if (Destination.of(bean) != null) {
+      check(name, destination);
       return;
     }
     try {
@@ -97,6 +143,7 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
   }
 
   private void check(String name, Destination destination) {
+    checked.put(name, destination);
     Endpoint endpoint = context.getBean(Endpoint.class);
     String client = "bean '" + name + "' ";
     String mismatch = destination.mismatch(endpoint);
@@ -145,16 +192,27 @@ final class ClientCheck implements BeanPostProcessor, SmartInitializingSingleton
     return new IllegalStateException(source + ", but " + reason + "." + ADVICE);
   }
 
-  /** Creates lazy clients until one reaches Vigil, so that the start fails and not a request. */
+  /**
+   * Checks the clients that were created before this post-processor, or have changed since. Creates
+   * lazy clients until one reaches Vigil, so that the start fails and not a request.
+   */
   @Override
   public void afterSingletonsInstantiated() {
     for (String name : clients) {
       // Redisson's starter would connect, and it takes its address from the endpoint anyway.
       boolean staysLazy =
           name.startsWith("redisson") && !wiring.isHandWritten(name) && elsewhere.isEmpty();
-      if (!reached && !staysLazy && context.isSingleton(name)) {
-        context.getBean(name);
+      boolean exists = context.getBeanFactory().containsSingleton(name);
+      if ((exists || (!reached && !staysLazy)) && context.isSingleton(name)) {
+        postProcessAfterInitialization(context.getBean(name), name);
       }
+    }
+    List<String> unknown =
+        clients.stream().filter(wiring::isHandWritten).filter(not(checked::containsKey)).toList();
+    if (!reached && !unknown.isEmpty()) {
+      LOG.log(
+          Level.WARNING,
+          "The starter cannot tell whether the beans " + unknown + " connect to Vigil." + ADVICE);
     }
   }
 }

@@ -5,7 +5,6 @@ import java.util.Set;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -57,9 +56,9 @@ final class ClientConfiguration {
    * properties bean instead of them. So that bean describes the endpoint too.
    */
   @Bean
-  static BeanPostProcessor vigilRedisPropertiesPostProcessor(ObjectProvider<Endpoint> endpoint) {
+  static EarlyPostProcessor vigilRedisPropertiesPostProcessor(ObjectProvider<Endpoint> endpoint) {
     Set<String> types = Set.of(BOOT_3 + "Properties", BOOT_4 + "Properties");
-    return new BeanPostProcessor() {
+    return new EarlyPostProcessor() {
       @Override
       public Object postProcessAfterInitialization(Object bean, String name) {
         // An application's further beans of this type describe other servers.

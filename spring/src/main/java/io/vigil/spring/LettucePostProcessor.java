@@ -18,7 +18,6 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
@@ -32,7 +31,7 @@ import org.springframework.util.ReflectionUtils;
  * could be overridden, and would affect the factories of other servers.
  */
 @ConditionalOnClass(ClientResources.class)
-final class LettucePostProcessor implements BeanPostProcessor, SmartLifecycle, DisposableBean {
+final class LettucePostProcessor implements EarlyPostProcessor, SmartLifecycle, DisposableBean {
   private final ObjectProvider<Endpoint> endpoint;
 
   /** For the factories that have none, by bean name. */
@@ -137,6 +136,11 @@ final class LettucePostProcessor implements BeanPostProcessor, SmartLifecycle, D
           .setPropertyValue(
               "channelWriter", new ReadSplitter(connection.getChannelWriter(), readers, hits));
     }
+  }
+
+  static boolean guards(LettuceConnectionFactory factory) {
+    ClientResources resources = factory.getClientResources();
+    return resources != null && resources.nettyCustomizer() instanceof LettuceReplayGuard;
   }
 
   /** A view, because {@code mutate()} would make a second owner of the threads. */

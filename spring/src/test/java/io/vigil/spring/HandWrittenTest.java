@@ -24,8 +24,14 @@ import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 import org.redisson.spring.data.connection.RedissonConnectionFactory;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.target.EmptyTargetSource;
+import org.springframework.aop.target.SingletonTargetSource;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.AbstractFactoryBean;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
@@ -191,6 +197,60 @@ class HandWrittenTest {
     }
   }
 
+  /** As with Shiro, Spring creates the factory while it creates the post-processors. */
+  static class NeededByPostProcessor extends OwnLettuce {
+    @Bean
+    static BeanPostProcessor security(RedisConnectionFactory factory) {
+      return new BeanPostProcessor() {};
+    }
+  }
+
+  static class NeededByOrderedPostProcessor extends OwnLettuce {
+    @Bean
+    static EarlyPostProcessor security(RedisConnectionFactory factory) {
+      return new EarlyPostProcessor() {};
+    }
+  }
+
+  static class FromFactoryBean extends FromProperties {
+    @Bean
+    FactoryBean<LettuceConnectionFactory> own() {
+      return new AbstractFactoryBean<>() {
+        @Override
+        public Class<?> getObjectType() {
+          return LettuceConnectionFactory.class;
+        }
+
+        @Override
+        protected LettuceConnectionFactory createInstance() {
+          return new LettuceConnectionFactory(host, port);
+        }
+      };
+    }
+  }
+
+  static class BehindProxy extends FromProperties {
+    @Bean
+    RedisConnectionFactory own() {
+      var target = new SingletonTargetSource(new LettuceConnectionFactory(host, port));
+      return ProxyFactory.getProxy(RedisConnectionFactory.class, target);
+    }
+  }
+
+  static class OfUnknownType {
+    @Bean
+    RedisConnectionFactory own() {
+      return ProxyFactory.getProxy(RedisConnectionFactory.class, EmptyTargetSource.INSTANCE);
+    }
+  }
+
+  static class InsideTemplate extends FromProperties {
+    @Bean
+    StringRedisTemplate template() {
+      return new StringRedisTemplate(new LettuceConnectionFactory(host, port));
+    }
+  }
+
   @BeforeEach
   void clear() {
     old.clear();
@@ -249,7 +309,8 @@ class HandWrittenTest {
         OwnJedis.class,
         OwnRedisson.class,
         OwnRedissonFactory.class,
-        StandaloneBean.class
+        StandaloneBean.class,
+        NeededByPostProcessor.class
       })
   void bootsPropertiesLeadToVigil(Class<?> configuration) {
     production(configuration).run(HandWrittenTest::increment);
@@ -266,7 +327,11 @@ class HandWrittenTest {
         OwnJedis.class,
         OwnRedisson.class,
         OwnRedissonFactory.class,
-        SentinelBean.class
+        SentinelBean.class,
+        NeededByPostProcessor.class,
+        NeededByOrderedPostProcessor.class,
+        FromFactoryBean.class,
+        BehindProxy.class
       })
   void theStartFailsIfNoClientUsesVigil(Class<?> configuration) {
     var lazy = production(configuration).withBean(LazyInitializationBeanFactoryPostProcessor.class);
@@ -374,6 +439,18 @@ class HandWrittenTest {
   }
 
   @Test
+  void factoriesThatAreNotPlainBeansAreReported() {
+    for (Class<?> shape :
+        List.of(InsideTemplate.class, FromFactoryBean.class, OfUnknownType.class)) {
+      production(shape).run(context -> assertThat(context).hasNotFailed());
+    }
+    assertThat(log)
+        .containsOnlyOnce("'template' connects to " + old.address())
+        .containsOnlyOnce("'own' can send a write twice")
+        .containsOnlyOnce("cannot tell whether the beans [own]");
+  }
+
+  @Test
   void ownConnectionDetailsAreReported() {
     production()
         .run(
@@ -451,7 +528,8 @@ class HandWrittenTest {
         OwnLettuce.class,
         OwnRedisson.class,
         OwnRedissonFactory.class,
-        StaticPrimary.class
+        StaticPrimary.class,
+        NeededByPostProcessor.class
       })
   void aWriteIsNotSentTwice(Class<?> configuration) throws IOException {
     try (ReplyDropper network = new ReplyDropper(old.port())) {
