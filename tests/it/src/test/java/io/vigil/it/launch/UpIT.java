@@ -138,6 +138,22 @@ class UpIT {
   }
 
   @Test
+  void silentNodesDoNotOccupyTheCarrierThreads() throws Exception {
+    String vigil = Programs.root().resolve("vigil").toString();
+    ProcessBuilder builder =
+        new ProcessBuilder(vigil, "up", "--group", "--port", "" + Ports.block(3))
+            .directory(directory.toFile());
+    builder.command().addAll(List.of("--dir", "group"));
+    builder.environment().put("JDK_JAVA_OPTIONS", "-Djdk.virtualThreadScheduler.maxPoolSize=2");
+    try (RunningUp up = RunningUp.start(builder, directory.resolve("up.log"))) {
+      up.awaitTable(3);
+      up.signal("TERM");
+      up.awaitEnd();
+      assertThat(up.output()).endsWith("stopped\n");
+    }
+  }
+
+  @Test
   @Tag("slow")
   void twoSitesResumeWhereTheyWereActive() throws Exception {
     int port = Ports.block(4);

@@ -44,7 +44,8 @@ final class MemberProcess {
               }
               lines.accept(line);
             });
-    this.pump = Thread.ofVirtual().name("log-" + member.port()).start(copy);
+    // A virtual thread would keep its carrier while it reads the pipe, and could starve the others.
+    this.pump = Thread.ofPlatform().daemon().name("log-" + member.port()).start(copy);
   }
 
   /** Starts a member; its output goes to the end of its log, and line by line to {@code lines}. */
