@@ -65,7 +65,7 @@ class EmbeddedClientIT {
   @Test
   void aPlainClientCountsThroughTheDeathOfThePrimary() {
     try (VigilGroup group = VigilGroup.builder().selfManaged().start()) {
-      VigilServer replica = group.replicas().getFirst();
+      VigilServer replica = group.replicas().get(0);
       try (Jedis jedis = new Jedis(replica.host(), replica.port(), 30_000)) {
         assertThat(jedis.incr("visits")).isEqualTo(1);
         group.primary().kill();
