@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -20,6 +21,8 @@ record Wiring(ConfigurableListableBeanFactory beans) {
       Pattern.compile("springframework\\S*RedisConnectionDetails");
   private static final Pattern PROPERTIES = Pattern.compile("springframework\\S*RedisProperties");
   private static final Pattern EMBEDDED = Pattern.compile("io\\.vigil\\.embed\\.Vigil");
+  private static final Pattern CONTAINER =
+      Pattern.compile("springframework\\S*(ApplicationContext|BeanFactory)$");
 
   List<String> factories() {
     return Stream.of(RedisConnectionFactory.class, ReactiveRedisConnectionFactory.class)
@@ -30,21 +33,27 @@ record Wiring(ConfigurableListableBeanFactory beans) {
 
   /**
    * Whether {@code spring.data.redis.host} can describe a second server, because the application
-   * reaches Vigil without it. The second client may be of any type, and need not be a bean.
+   * reaches Vigil without it, or a client can look up Vigil's address at run time. The second
+   * client may be of any type, and need not be a bean.
    */
   boolean hostMayBeAnotherServer(List<String> clients) {
     return clients.stream().anyMatch(this::isAutoConfigured)
         || asksForAddress()
-        || injects(PROPERTIES);
+        || injects(PROPERTIES)
+        || injects(CONTAINER, withConfigurations(clients)::contains);
   }
 
   /** Whether a bean other than these clients and their configuration classes injects them. */
   boolean readsPropertiesBeside(List<String> clients) {
+    return injects(PROPERTIES, Predicate.not(withConfigurations(clients)::contains));
+  }
+
+  private List<String> withConfigurations(List<String> clients) {
     List<String> known = new ArrayList<>(clients);
     clients.stream()
         .filter(beans::containsBeanDefinition)
         .forEach(client -> known.add(beans.getBeanDefinition(client).getFactoryBeanName()));
-    return injects(PROPERTIES, known);
+    return known;
   }
 
   /** Whether a framework both creates the client and chooses its address. */
@@ -78,12 +87,12 @@ record Wiring(ConfigurableListableBeanFactory beans) {
   }
 
   private boolean injects(Pattern type) {
-    return injects(type, List.of());
+    return injects(type, bean -> true);
   }
 
-  private boolean injects(Pattern type, List<String> excluded) {
+  private boolean injects(Pattern type, Predicate<String> among) {
     return Stream.of(beans.getBeanDefinitionNames())
-        .filter(bean -> !beans.getBeanDefinition(bean).isAbstract() && !excluded.contains(bean))
+        .filter(bean -> !beans.getBeanDefinition(bean).isAbstract() && among.test(bean))
         .flatMap(bean -> dependencies(bean).stream())
         .anyMatch(dependency -> type.matcher(dependency.getTypeName()).find());
   }

@@ -180,6 +180,14 @@ class HandWrittenTest {
     }
   }
 
+  static class MainFromContext {
+    @Bean
+    @Primary
+    LettuceConnectionFactory main(ApplicationContext context) {
+      return new MainFromBean().main(context.getBean(VigilProxy.class));
+    }
+  }
+
   static class ProxyBySetter {
     VigilProxy proxy;
 
@@ -380,6 +388,7 @@ class HandWrittenTest {
     for (var application :
         List.of(
             production(OwnLettuce.class, MainFromBean.class),
+            production(OwnLettuce.class, MainFromContext.class),
             production(OwnLettuce.class, MainFromProperties.class)
                 .withPropertyValues("own.port=" + old.port()))) {
       application.run(
@@ -390,8 +399,8 @@ class HandWrittenTest {
                 .increment("n", 10);
           });
     }
-    assertThat(count(group.uriWithPassword())).isEqualTo("2");
-    assertThat(count(old.uri())).isEqualTo("20");
+    assertThat(count(group.uriWithPassword())).isEqualTo("3");
+    assertThat(count(old.uri())).isEqualTo("30");
   }
 
   @ParameterizedTest
