@@ -108,6 +108,23 @@ class OutageTest implements GroupFixture {
     assertThat(primary.info("vigil_message_log_bytes")).isEqualTo("0");
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {12_000, 45_000})
+  void aProxysSubscriberOutlastsALostMajorityWithAMessageOnItsWay(long outageMs) {
+    SimMachine proxy = proxy();
+    RawClient subscriber = connect(proxy);
+    subscriber.call("SUBSCRIBE news");
+
+    dropPacketsTo(proxy, 8_000);
+    primary.call("PUBLISH", "news", "m");
+    group.nodes().forEach(node -> dropPacketsTo(node, outageMs));
+
+    assertThat(subscriber.read(outageMs + 5_000)).isEqualTo("*3 $7 message $4 news $1 m");
+    assertThat(subscriber.isClosed()).isFalse();
+    scenario.run(12_000);
+    group.nodes().forEach(node -> assertThat(node.info("vigil_message_log_bytes")).isEqualTo("0"));
+  }
+
   @Test
   void aWriteGetsItsReplyAfterTheWholeGroupHasRestarted() {
     SimMachine proxy = proxy();

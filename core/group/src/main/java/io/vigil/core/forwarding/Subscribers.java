@@ -53,6 +53,9 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   /** When each relay that has subscribers was last heard, by its id. */
   private final Map<String, Long> relaysHeardMs = new LinkedHashMap<>();
 
+  /** Until then, subscribers that have waited for a primary may still need older messages. */
+  private long resumedByMs = Long.MIN_VALUE;
+
   private boolean recordsEvents;
   private long replayedOffset;
   private Timer timer;
@@ -193,14 +196,22 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     relaysHeardMs.values().removeIf(heardMs -> node.nowMs() - heardMs > Relay.RETENTION_MS);
   }
 
-  /** Keeps enough for a failover, and on the primary for a relay that is frozen or cut off. */
+  /**
+   * Keeps enough for a failover, however long that takes, and on the primary for a relay that is
+   * frozen or cut off.
+   */
   private void trim() {
     if (!node.leads()) {
       relaysHeardMs.clear();
     }
     forgetAbsentRelays();
-    long heardMs = relaysHeardMs.values().stream().reduce(node.nowMs(), Math::min);
-    log.dropBefore(heardMs - Math.max(MIN_RETENTION_MS, 2 * node.timeoutMs()));
+    long nowMs = node.nowMs();
+    long keptMs = Math.max(MIN_RETENTION_MS, 2 * node.timeoutMs());
+    if (!node.serves() && node.relay.welcome() == null) {
+      resumedByMs = nowMs + keptMs;
+    }
+    long heardMs = relaysHeardMs.values().stream().reduce(nowMs, Math::min);
+    log.dropBefore((nowMs < resumedByMs ? nowMs - Relay.RETENTION_MS : heardMs) - keptMs);
     timer = log.isEmpty() ? null : node.env.timers().schedule(TRIM_MS, this::trim);
   }
 
