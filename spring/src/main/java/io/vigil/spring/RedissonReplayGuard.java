@@ -4,7 +4,9 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisException;
 import org.redisson.client.RedisTryAgainException;
 import org.redisson.client.handler.CommandsQueue;
+import org.redisson.client.handler.State;
 import org.redisson.client.protocol.CommandData;
 import org.redisson.client.protocol.CommandsData;
 import org.redisson.client.protocol.QueueCommand;
@@ -63,12 +66,29 @@ final class RedissonReplayGuard implements NettyHook {
   }
 
   /** Redisson would send a blocking command again on its next connection. */
-  private static void endPoll(String command, CompletableFuture<?> reply) {
+  @SuppressWarnings("unchecked")
+  private static <R> void endPoll(String command, CommandData<?, R> poll) {
     if (Replay.endsEmpty(command)) {
       Replay.warnOfEmptyPoll();
-      reply.complete(null);
+      // Spring expects an empty list and RStream an empty map, which only the decoder knows.
+      State outermost = new State();
+      outermost.incLevel();
+      var decoder = poll.getCommand().getReplayMultiDecoder();
+      poll.getPromise()
+          .complete(decoder == null ? null : (R) decoder.decode(new ArrayList<>(), outermost));
     } else {
-      reply.completeExceptionally(new RedisException(Replay.inDoubt(command)));
+      poll.getPromise().completeExceptionally(new RedisException(Replay.inDoubt(command)));
+    }
+  }
+
+  private static void warnOfLatePoll(String write) {
+    if (write != null) {
+      System.getLogger("io.vigil")
+          .log(
+              System.Logger.Level.WARNING,
+              "Redisson has given up waiting for the reply to "
+                  + write
+                  + ", and returns nothing. The command may have taken an element.");
     }
   }
 
@@ -92,6 +112,33 @@ final class RedissonReplayGuard implements NettyHook {
     private final Set<Attempt> unanswered = ConcurrentHashMap.newKeySet();
     private boolean established;
 
+    /** The decoder completes a command before it removes it from the connection's queue. */
+    private boolean decoding;
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      context
+          .pipeline()
+          .addFirst(
+              new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext first, Object bytes) {
+                  decoding = true;
+                  first.fireChannelRead(bytes);
+                  decoding = false;
+                }
+              });
+    }
+
+    /** The poll that Redisson has given up, or null. It lends the connection before closing it. */
+    private CommandData<?, ?> abandonedPoll(ChannelHandlerContext context) {
+      RedisConnection connection = RedisConnection.getFrom(context.channel());
+      CommandData<?, ?> oldest = connection == null ? null : connection.getCurrentCommand();
+      return oldest != null && oldest.getPromise().isDone() && oldest.isBlockingCommand()
+          ? oldest
+          : null;
+    }
+
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise written) {
       Attempt attempt =
@@ -108,8 +155,11 @@ final class RedissonReplayGuard implements NettyHook {
           written.trySuccess();
           return;
         }
+        if (!decoding && abandonedPoll(context) != null) {
+          context.close(); // The write then fails, and Redisson retries it.
+        }
         unanswered.add(attempt);
-        attempt.reply().whenComplete((unused, failure) -> ended(attempt, failure));
+        attempt.reply().whenComplete((unused, failure) -> ended(context, attempt, failure));
         if (attempt.commands().size() > 1 && context.channel().isActive()) {
           written.addListener(unused -> refuseIfPartlyWritten(attempt));
         }
@@ -126,9 +176,13 @@ final class RedissonReplayGuard implements NettyHook {
       return refusal;
     }
 
-    private void ended(Attempt attempt, Throwable failure) {
+    private void ended(ChannelHandlerContext context, Attempt attempt, Throwable failure) {
       unanswered.remove(attempt);
       if (failure == null) {
+        // A reply completes its command on the event loop, and a timer does not.
+        if (!context.executor().inEventLoop() && abandonedPoll(context) == attempt.request()) {
+          warnOfLatePoll(attempt.firstWrite());
+        }
         return;
       }
       // Redisson cancels an attempt that has timed out, and then retries it.
@@ -174,8 +228,8 @@ final class RedissonReplayGuard implements NettyHook {
       for (Attempt attempt : unanswered) {
         String write = attempt.firstWrite();
         if (attempt.request() instanceof CommandData<?, ?> one && one.isBlockingCommand()) {
-          if (write != null && !connection.isClosed()) {
-            endPoll(write, attempt.reply());
+          if (write != null && attempt.written().isSuccess() && !connection.isClosed()) {
+            endPoll(write, one);
           }
         } else if (attempt.written().isSuccess()) {
           attempt

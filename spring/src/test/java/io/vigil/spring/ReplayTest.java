@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,12 +24,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.redisson.api.RBlockingQueue;
+import org.redisson.api.RedissonClient;
+import org.redisson.client.codec.StringCodec;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.DataAccessException;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.connection.stream.ByteRecord;
 import org.springframework.data.redis.connection.stream.Consumer;
 import org.springframework.data.redis.connection.stream.ReadOffset;
 import org.springframework.data.redis.connection.stream.StreamOffset;
@@ -47,8 +54,14 @@ class ReplayTest {
 
   @AutoClose private final Jedis direct = new Jedis(server.host(), server.port(), 60_000);
   @AutoClose private final ReplyDropper network = new ReplyDropper(server.port());
+  private final Logger logger = Logger.getLogger("io.vigil");
 
   ReplayTest() throws IOException {}
+
+  @AfterEach
+  void stopRecording() {
+    logger.setFilter(null);
+  }
 
   private ApplicationContextRunner application(String client, Duration timeout) {
     RedisSettings settings = new RedisSettings(null, null, 0, timeout, null);
@@ -115,16 +128,39 @@ class ReplayTest {
               direct.xadd("s", StreamEntryID.NEW_ENTRY, Map.of("f", "lost"));
               direct.xadd("s", StreamEntryID.NEW_ENTRY, Map.of("f", "next"));
               network.drop("lost", 0);
+              // As a listener container reads, without the template's tolerance of null.
               @SuppressWarnings("unchecked")
-              var entries =
-                  redis
-                      .opsForStream()
-                      .read(
-                          Consumer.from("g", "c"),
-                          StreamReadOptions.empty().count(1).block(Duration.ofSeconds(50)),
-                          StreamOffset.create("s", ReadOffset.lastConsumed()));
+              RedisCallback<List<ByteRecord>> poll =
+                  connection ->
+                      connection
+                          .streamCommands()
+                          .xReadGroup(
+                              Consumer.from("g", "c"),
+                              StreamReadOptions.empty().count(1).block(Duration.ofSeconds(50)),
+                              StreamOffset.create(new byte[] {'s'}, ReadOffset.lastConsumed()));
+              List<ByteRecord> entries = redis.execute(poll);
               assertThat(entries).isEmpty();
               assertThat(direct.xpending("s", "g").getTotal()).isOne();
+            });
+  }
+
+  /** Redisson gives up a poll that is 3 s late, and closes its connection only afterwards. */
+  @Test
+  void aWorkerOfRedissonOutlastsALatePollWithAWarning() {
+    var log = new CopyOnWriteArrayList<String>();
+    logger.setFilter(entry -> log.add(entry.getMessage()));
+    application("redisson", null)
+        .run(
+            context -> {
+              RBlockingQueue<String> jobs =
+                  context.getBean(RedissonClient.class).getBlockingQueue("q", StringCodec.INSTANCE);
+              direct.rpush("q", "first", "second");
+              network.drop("first", 60_000);
+              var next =
+                  jobs.pollAsync(1, TimeUnit.SECONDS)
+                      .thenCompose(none -> jobs.pollAsync(50, TimeUnit.SECONDS));
+              assertThat(next.toCompletableFuture().get()).isEqualTo("second");
+              assertThat(log).anyMatch(line -> line.contains("waiting for the reply to BLPOP"));
             });
   }
 
