@@ -132,8 +132,7 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
       if (!sawMulti && message instanceof RedisCommand<?, ?, ?> command) {
         sawMulti = command.getType().toString().equals(CommandType.MULTI.name());
         if (isQueued(command)) {
-          command.completeExceptionally(
-              new RedisException("The transaction was discarded because its connection closed."));
+          command.completeExceptionally(new RedisException(Replay.DISCARDED));
         }
       }
     }

@@ -92,25 +92,43 @@ final class RedissonReplayGuard implements NettyHook {
     }
   }
 
+  /** Redisson sends each step of a transaction as a batch, but awaits only its main command. */
+  private static CompletableFuture<?> replyTo(CommandsData batch) {
+    if (!batch.isQueued()) {
+      return batch.getPromise();
+    }
+    List<CommandData<?, ?>> commands = batch.getCommands();
+    return commands.stream()
+        .filter(command -> command.getCommand().getName().equals("EXEC"))
+        .findFirst()
+        .orElse(commands.get(commands.size() - 1))
+        .getPromise();
+  }
+
   /** One attempt at a command or a batch. */
   private record Attempt(
       QueueCommand request,
       List<CommandData<?, ?>> commands,
       CompletableFuture<?> reply,
       ChannelPromise written) {
-    /** The name of the first command that is not a read, or null. */
+    boolean isInTransaction() {
+      return request instanceof CommandsData batch && batch.isQueued();
+    }
+
+    /** The name of the first command that is not a read, or null if all may be sent again. */
     String firstWrite() {
       return commands.stream()
           .map(command -> command.getCommand().getName())
           .filter(name -> !Replay.isRead(name))
           .findFirst()
-          .orElse(null);
+          .orElse(isInTransaction() ? "MULTI" : null);
     }
   }
 
   private final class Handler extends ChannelDuplexHandler {
     private final Set<Attempt> unanswered = ConcurrentHashMap.newKeySet();
     private boolean established;
+    private boolean sawMulti;
 
     /** The decoder completes a command before it removes it from the connection's queue. */
     private boolean decoding;
@@ -145,7 +163,7 @@ final class RedissonReplayGuard implements NettyHook {
           switch (message) {
             case CommandData<?, ?> one -> new Attempt(one, List.of(one), one.getPromise(), written);
             case CommandsData batch ->
-                new Attempt(batch, List.copyOf(batch.getCommands()), batch.getPromise(), written);
+                new Attempt(batch, List.copyOf(batch.getCommands()), replyTo(batch), written);
             default -> null;
           };
       if (attempt != null && established) {
@@ -172,6 +190,10 @@ final class RedissonReplayGuard implements NettyHook {
       for (CommandData<?, ?> command : attempt.commands()) {
         String own = refusals.remove(command.getParams());
         refusal = own != null ? own : refusal;
+        sawMulti = sawMulti || command.getCommand().getName().equals("MULTI");
+      }
+      if (refusal == null && attempt.isInTransaction() && !sawMulti) {
+        return Replay.DISCARDED; // The rest of it would run singly.
       }
       return refusal;
     }

@@ -9,6 +9,8 @@ final class Replay {
   /** The proxy is on loopback, so a longer backoff would only prolong an outage. */
   static final Duration RECONNECT_DELAY = Duration.ofMillis(100);
 
+  static final String DISCARDED = "The transaction was discarded because its connection closed.";
+
   /** The commands that only read the keys that they name, and never block. */
   static final Set<String> KEY_READS =
       words(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +46,8 @@ import org.springframework.data.redis.core.script.RedisScript;
 import org.springframework.test.util.ReflectionTestUtils;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
+import redis.clients.jedis.args.ClientType;
+import redis.clients.jedis.params.ClientKillParams;
 
 @Tag("extended")
 @Timeout(120)
@@ -211,6 +214,42 @@ class ReplayTest {
             });
   }
 
+  /** The connection closes at that reply, or else between two commands. */
+  @ParameterizedTest
+  @CsvSource({"QUEUED, 7002", ":7004, 7004", ", 7002"})
+  void aTransactionOfRedissonRunsOnceOrNotAtAll(String lostReply, String stored) {
+    var others = ClientKillParams.clientKillParams().type(ClientType.NORMAL);
+    Runnable between = lostReply == null ? () -> direct.clientKill(others) : () -> {};
+    application("redisson", null)
+        .run(
+            context -> {
+              var redis = context.getBean(StringRedisTemplate.class);
+              direct.set("n", "7000");
+              incrementTwice(redis, () -> {});
+              network.drop(lostReply, 0);
+              assertFailsPromptly(() -> incrementTwice(redis, between));
+              assertThat(direct.get("n")).isEqualTo(stored);
+            });
+  }
+
+  private static void incrementTwice(StringRedisTemplate redis, Runnable between) {
+    RedisCallback<Object> transaction =
+        connection -> {
+          connection.multi();
+          connection.stringCommands().incr(new byte[] {'n'});
+          between.run();
+          connection.stringCommands().incr(new byte[] {'n'});
+          return connection.exec();
+        };
+    redis.execute(transaction);
+  }
+
+  /** Within half of the clients' own timeout. */
+  private static void assertFailsPromptly(Runnable call) {
+    assertThatThrownBy(() -> CompletableFuture.runAsync(call).get(30, TimeUnit.SECONDS))
+        .isInstanceOf(ExecutionException.class);
+  }
+
   @Test
   void theServerKnowsEachReadAndCallsNoneAWrite() {
     assertThat(direct.commandInfo(Replay.READS.toArray(String[]::new)).values())
@@ -233,9 +272,11 @@ class ReplayTest {
                 StarterTest.choose(client),
                 "vigil.nodes=" + String.join(",", group.sentinelAddresses()),
                 "vigil.client-timeout=2s")) {
-      var values = context.getBean(StringRedisTemplate.class).opsForValue();
+      var redis = context.getBean(StringRedisTemplate.class);
+      var values = redis.opsForValue();
       values.increment("n");
       group.servers().forEach(VigilServer::kill);
+      assertFailsPromptly(() -> incrementTwice(redis, () -> {}));
       for (int i = 0; i < 4; i++) {
         if (i == 2) {
           crashProxy(context);
