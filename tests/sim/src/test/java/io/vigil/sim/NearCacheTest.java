@@ -206,6 +206,35 @@ class NearCacheTest implements GroupFixture {
   }
 
   @Test
+  void nothingIsCachedWhileAnOutsideReplicaFollowsAReplica() {
+    cache("GET c:k");
+    SimMachine replica = group.others(primary).getFirst();
+    SimMachine outsider =
+        scenario.server("10.0.2.2", "replicaof " + replica.address() + " " + replica.port());
+    scenario.run(1_500);
+    reader.call("GET c:k");
+    assertThat(statistics().entries()).isZero();
+    outsider.kill();
+    scenario.run(500);
+    cache("GET c:k");
+  }
+
+  @Test
+  void nothingIsCachedWhileANodeIsMonitored() {
+    for (SimMachine node : List.of(primary, group.others(primary).getFirst())) {
+      cache("GET c:k");
+      RawClient monitor = connect(node);
+      monitor.call("READONLY", "MONITOR");
+      scenario.run(300);
+      reader.call("GET c:k");
+      assertThat(statistics().entries()).isZero();
+      monitor.call("QUIT");
+      scenario.run(300);
+    }
+    cache("GET c:k");
+  }
+
+  @Test
   void aScanThatMovesBetweenAReplicaAndThePrimaryMissesNothing() {
     writer.call("READONLY");
     IntStream.range(0, 1000).forEach(i -> writer.send("SET key" + i + " 1"));

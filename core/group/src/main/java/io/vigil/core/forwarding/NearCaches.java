@@ -86,6 +86,10 @@ public final class NearCaches implements Tracking.Caches {
 
   /** Grants leases and releases writes. Call each time before the reply gate runs. */
   void review() {
+    node.replication
+        .consensus()
+        .handshakes()
+        .exposeWrites(!prefixes().isEmpty() && exposesWrites());
     if (holders.isEmpty() && !broadcastsInDoubt) {
       return;
     }
@@ -148,9 +152,16 @@ public final class NearCaches implements Tracking.Caches {
     if (node.services.tracking().prefixes() > 0) {
       return "a client uses CLIENT TRACKING with BCAST";
     }
-    return node.replication.primary.hasAsyncReplica()
-        ? "a replica outside the group follows this primary"
+    if (leadership != null && leadership.hasUnguardedFollower()) {
+      return "a node of the group runs release 0.7.0 or older";
+    }
+    return exposesWrites() || (leadership != null && leadership.hasExposingFollower())
+        ? "a replica outside the group or a MONITOR client follows a node"
         : null;
+  }
+
+  private boolean exposesWrites() {
+    return node.replication.primary.hasAsyncReplica() || !node.services.monitors().isEmpty();
   }
 
   private void logObstacle() {

@@ -470,6 +470,8 @@ public final class Consensus {
     flag(flags, Status.DAMAGED, log.isDamaged());
     flag(flags, Status.REPLACEMENT, view.replacement());
     flag(flags, Status.LONG_LEASE, view.leaseMs() > ReadLease.MIN_MS);
+    flag(flags, Status.EXPOSES_WRITES, handshakes.exposesWrites);
+    flags.append(Status.GUARDS_CACHES);
     flags.append(Status.FITS_LEASE).append(Status.GIVES_WAY).append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     flag(flags, Status.SETTLED, steady.isSettled());

@@ -37,6 +37,8 @@ public final class Handshakes {
   /** Until then a read lease may rest on this node's acknowledgements. */
   private long leaseEndsMs;
 
+  boolean exposesWrites;
+
   Handshakes(Consensus node) {
     this.node = node;
     this.startedMs = node.nowMs();
@@ -48,6 +50,14 @@ public final class Handshakes {
   }
 
   // ---- at the source
+
+  /** Sets whether this node's status has {@link Status#EXPOSES_WRITES}. */
+  public void exposeWrites(boolean exposes) {
+    if (exposesWrites != exposes) {
+      exposesWrites = exposes;
+      node.stepSoon();
+    }
+  }
 
   /** This node's status for a replica that sent its own. */
   public String offer() {

@@ -168,6 +168,30 @@ public final class Leadership {
     return !log.isBusy() && holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), MAX_LENT_MS) : 0;
   }
 
+  /**
+   * True if a follower's release shows writes before the caches do. One that is down may return.
+   */
+  public boolean hasUnguardedFollower() {
+    for (AttachedReplica each : followers.values()) {
+      Status status = each.status();
+      if (!status.has(Status.GUARDS_CACHES)
+          && (each.link().isOpen() || node.view().contains(status.id()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** True if a connected follower reports {@link Status#EXPOSES_WRITES}. */
+  public boolean hasExposingFollower() {
+    for (AttachedReplica each : followers.values()) {
+      if (each.link().isOpen() && node.peers.exposesWrites(each.status().id())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Withholds the commit of the current batch until {@link #lent}; returns where it begins. */
   public long withhold() {
     long start = Math.max(flushedOffset, committed);

@@ -411,6 +411,17 @@ final class Peers {
     }
   }
 
+  /** By the last status of that node. */
+  boolean exposesWrites(String id) {
+    for (Peer peer : peers.values()) {
+      Status last = peer.lastStatus;
+      if (last != null && last.has(Status.EXPOSES_WRITES) && last.id().equals(id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   long busyMs(String id) {
     long lastMs = LONG_AGO;
     for (Peer peer : peers.values()) {

@@ -98,6 +98,12 @@ public record Status(
   /** It joins a {@link #REPLACEMENT} of its group, which release 0.6.0 does not. */
   public static final char GIVES_WAY = 'j';
 
+  /** It shows its readers no write before the near caches do, unlike releases up to 0.7.0. */
+  static final char GUARDS_CACHES = 'h';
+
+  /** It shows uncommitted writes to a replica outside its group, or to a MONITOR client. */
+  static final char EXPOSES_WRITES = 'i';
+
   private static final int FIELDS = 9;
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -175,7 +181,9 @@ public record Status(
 
   /** True if the two differ in nothing that a peer should learn before the next heartbeat. */
   boolean tellsSameAs(Status other) {
-    return hasSameRoleAs(other) && has(SETTLED) == other.has(SETTLED);
+    return hasSameRoleAs(other)
+        && has(SETTLED) == other.has(SETTLED)
+        && has(EXPOSES_WRITES) == other.has(EXPOSES_WRITES);
   }
 
   /** True if both show the same node with the same part in the same epoch. */

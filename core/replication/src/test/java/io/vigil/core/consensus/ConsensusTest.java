@@ -402,6 +402,17 @@ class ConsensusTest {
   }
 
   @Test
+  void aFollowerOfAnOlderReleaseCountsAgainstNearCachesUntilItIsUpgraded() {
+    serve();
+    a.attach(status("b", 2, 2, 110, Status.GUARDS_CACHES));
+    assertThat(a.node.leadership().hasUnguardedFollower()).isFalse();
+    a.attach(status("c", 2, 2, 110, FITS_LEASE)).close("it restarts");
+    assertThat(a.node.leadership().hasUnguardedFollower()).isTrue();
+    a.attach(status("c", 2, 2, 110, Status.GUARDS_CACHES));
+    assertThat(a.node.leadership().hasUnguardedFollower()).isFalse();
+  }
+
+  @Test
   void aVoterReportsALongLeaseUntilItEnds() {
     followC();
     a.node.received(a.node.view().withLease(1_000).encode());
