@@ -22,6 +22,9 @@ final class NearCachedJedisConnection extends Connection {
   private static final Set<Command> READS =
       EnumSet.of(Command.GET, Command.MGET, Command.HGET, Command.HMGET, Command.HGETALL);
 
+  /** Half of the shortest {@code timeout}, after which the proxy closes a silent connection. */
+  private static final long MAX_SILENCE_NANOS = 500_000_000;
+
   private final VigilNearCache cache;
   private final VigilNearCache.Reader reader;
   private final String database;
@@ -29,6 +32,7 @@ final class NearCachedJedisConnection extends Connection {
   // No initializers: the superclass's constructor runs the handshake, which sets these.
   private String user;
   private int unanswered;
+  private long sentNanos;
   private boolean queueing;
   private boolean watching;
 
@@ -40,6 +44,7 @@ final class NearCachedJedisConnection extends Connection {
     super(sockets, config);
     this.cache = cache;
     pinned = false;
+    sentNanos = System.nanoTime();
     database = Integer.toString(config.getDatabase());
     reader =
         cache.reader(
@@ -53,7 +58,8 @@ final class NearCachedJedisConnection extends Connection {
     if (cache == null || !cache.isActive() || !mayAnswer(command.getArguments())) {
       return super.executeCommand(command);
     }
-    byte[] reply = reader.find(words(command.getArguments()));
+    boolean looksIdle = System.nanoTime() - sentNanos > MAX_SILENCE_NANOS;
+    byte[] reply = looksIdle ? null : reader.find(words(command.getArguments()));
     if (reply != null) {
       var in = new RedisInputStream(new ByteArrayInputStream(reply), reply.length);
       return command.getBuilder().build(Protocol.read(in));
@@ -97,6 +103,9 @@ final class NearCachedJedisConnection extends Connection {
       default -> {}
     }
     unanswered++;
+    if (cache != null && cache.isActive()) {
+      sentNanos = System.nanoTime();
+    }
     super.sendCommand(command);
   }
 

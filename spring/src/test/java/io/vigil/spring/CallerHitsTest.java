@@ -9,11 +9,13 @@ import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.protocol.ProtocolVersion;
 import io.vigil.embed.VigilGroup;
 import io.vigil.embed.VigilProxy;
+import java.net.Socket;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
@@ -250,6 +252,27 @@ class CallerHitsTest {
         rival.join();
       }
       assertThat(direct.get(key)).isEqualTo(Long.toString(expected));
+    }
+  }
+
+  @Test
+  void aJedisConnectionThatOnlyHitsIsNotClosedAsIdle() throws Exception {
+    StringRedisTemplate redis = connect("jedis2", "app", "secret");
+    assertHits(() -> redis.opsForValue().get("c:busy"), null);
+    direct.configSet("timeout", "3");
+    try (var idle = new Socket(proxy.host(), proxy.port())) {
+      assertHits(() -> redis.opsForValue().get("c:busy"), null);
+      idle.getOutputStream().write(bytes("AUTH admin\r\n"));
+      var closed = new FutureTask<>(idle.getInputStream()::readAllBytes);
+      new Thread(closed).start();
+      while (!closed.isDone()) {
+        redis.opsForValue().get("c:busy");
+        direct.ping();
+      }
+      assertThat(closed.get()).isEqualTo(bytes("+OK\r\n"));
+      assertThat(redis.opsForValue().increment("c:busy")).isEqualTo(1);
+    } finally {
+      direct.configSet("timeout", "0");
     }
   }
 
