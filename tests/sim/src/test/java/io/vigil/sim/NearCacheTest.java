@@ -168,6 +168,32 @@ class NearCacheTest implements GroupFixture {
   }
 
   @Test
+  void aReplicaShowsNoWithheldWriteThroughAnotherKey() {
+    List<RawClient> clients = readReplicasBehindWithheldWrite();
+    writer.send("COPY c:k {c:k}copy").read(10);
+    assertThat(clients.getFirst().send("GET {c:k}copy").read(10)).isEmpty();
+    assertThat(clients.getLast().send("GET other").read(5)).isEqualTo("$-1");
+    assertThat(clients.getFirst().read(200)).isEqualTo("$3 new");
+    scenario.run(200);
+    primary.require("SET", "other", "1");
+    scenario.run(5);
+    primary.pause(100);
+    assertThat(clients.getFirst().send("GET other").read(5)).isEqualTo("$1 1");
+  }
+
+  @Test
+  void aReplicaShowsNoWithheldFlush() {
+    RawClient client = connect(group.others(primary).getLast());
+    client.call("READONLY");
+    writer.call("SET other 1");
+    cache("GET c:k");
+    isolateProxy();
+    writer.send("FLUSHALL").read(20);
+    assertThat(client.send("GET other").read(10)).isEmpty();
+    assertThat(client.read(200)).isEqualTo("$-1");
+  }
+
+  @Test
   void replicasGuardARemovedPrefixUntilItsLeasesEnd() {
     RawClient operator = connect(primary);
     RawClient client = readReplicasBehindWithheldWrite().getFirst();

@@ -69,6 +69,9 @@ public final class Tracking {
   /** Null until a proxy may cache. */
   private Caches caches;
 
+  /** Null unless the group has prefixes to cache. */
+  private Observer observer;
+
   /** The client whose command runs or has run last: a reference that is rarely stored anew. */
   private Session latest;
 
@@ -98,6 +101,13 @@ public final class Tracking {
     void invalidate(long id, byte[] key);
 
     void recallAll();
+  }
+
+  /** Hears of every change, whoever has read the key. */
+  public interface Observer {
+    void changed(byte[] array, int offset, int length);
+
+    void allChanged();
   }
 
   /** What is told: keys, or null for all. */
@@ -314,6 +324,10 @@ public final class Tracking {
     caches = value;
   }
 
+  public void observer(Observer value) {
+    observer = value;
+  }
+
   /** A near cache is about to get a copy of a key. */
   public void rememberForCache(long id, byte[] key) {
     keys.add(key, 0, key.length, id);
@@ -328,7 +342,7 @@ public final class Tracking {
 
   /** True as long as no change needs to be told of. */
   public boolean isIdle() {
-    return clients.isEmpty() && keys.size() == 0;
+    return clients.isEmpty() && keys.size() == 0 && observer == null;
   }
 
   /** The running command has changed or removed a key. */
@@ -354,6 +368,9 @@ public final class Tracking {
   }
 
   private void broadcast(byte[] array, int offset, int length, Session writer) {
+    if (observer != null) {
+      observer.changed(array, offset, length);
+    }
     if (broadcasts.collect(array, offset, length, writer) && !running) {
       timers.schedule(0, this::burstEnds);
     }
@@ -384,6 +401,9 @@ public final class Tracking {
   /** All keys of a database, or of all, are other ones or gone. */
   public void allChanged() {
     recallCaches();
+    if (observer != null) {
+      observer.allChanged();
+    }
     for (Session session : List.copyOf(clients.values())) {
       if (session == current()) {
         pending.add(new Pending(ALL_KEYS, session.cacheMode()));

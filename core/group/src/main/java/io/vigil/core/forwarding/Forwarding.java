@@ -139,12 +139,17 @@ public final class Forwarding
     group = parts.group;
     core = parts.core;
     relayId = Greeting.idOf(parts.secret);
+    CachedWrites writes = new CachedWrites(cached, services.tracking(), this::nowMs);
     routes =
         new Routes(
             services.table(),
             parts.config,
             new LocalReads(
-                group.copy(), parts.scripts, this::lagsBehindMessages, this::cachedPrefixes));
+                group.copy(),
+                parts.scripts,
+                this::lagsBehindMessages,
+                this::cachedPrefixes,
+                writes));
     subscribers = new Subscribers(this);
     table =
         new ReplyTable(
@@ -155,6 +160,7 @@ public final class Forwarding
     caches = new NearCaches(this, parts.clock);
     fills = new CacheFills(this, parts.keyspace);
     config.follow(() -> cached.configure(settings.vigilGroupNearCache.get()));
+    config.follow(writes::review);
     own = new OwnClients(this);
     watchers = new Watchers(this, settings);
     relay = new Relay(env, sessions, this, parts.secret);

@@ -28,6 +28,7 @@ final class LocalReads {
   private final LoadedScripts scripts;
   private final Predicate<Session> lagsBehindMessages;
   private final Function<Session, List<ByteString>> cachedPrefixes;
+  private final CachedWrites writes;
   private final KeyPositions keys = new KeyPositions();
 
   // The copy's offset, and since when it is known to have been there.
@@ -41,7 +42,9 @@ final class LocalReads {
       OwnCopy copy,
       LoadedScripts scripts,
       Predicate<Session> lagsBehindMessages,
-      Function<Session, List<ByteString>> cachedPrefixes) {
+      Function<Session, List<ByteString>> cachedPrefixes,
+      CachedWrites writes) {
+    this.writes = writes;
     this.cachedPrefixes = cachedPrefixes;
     this.lagsBehindMessages = lagsBehindMessages;
     this.copy = copy;
@@ -79,7 +82,11 @@ final class LocalReads {
             || command.fullName().equals("sort_ro");
     return readsAnyKey
         || IntStream.range(0, keys.count())
-            .anyMatch(i -> CachedRead.hasPrefix(arguments, keys.position(i), prefixes));
+            .map(keys::position)
+            .anyMatch(
+                key ->
+                    CachedRead.hasPrefix(arguments, key, prefixes)
+                        || writes.mayShow(command, arguments, key));
   }
 
   /** Until every lease has ended that was granted before the last write of the copy. */

@@ -37,9 +37,12 @@ public enum CachedRead {
   }
 
   public static boolean hasPrefix(Arguments command, int key, List<ByteString> prefixes) {
+    return hasPrefix(command.array(key), command.offset(key), command.length(key), prefixes);
+  }
+
+  public static boolean hasPrefix(byte[] key, int offset, int length, List<ByteString> prefixes) {
     for (ByteString prefix : prefixes) {
-      if (prefix.length() <= command.length(key)
-          && prefix.contentEquals(command.array(key), command.offset(key), prefix.length())) {
+      if (prefix.length() <= length && prefix.contentEquals(key, offset, prefix.length())) {
         return true;
       }
     }
