@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A proxy answers repeated reads itself, and never with a value that a write has replaced. */
 class NearCacheTest implements GroupFixture {
@@ -251,13 +253,29 @@ class NearCacheTest implements GroupFixture {
       cache("GET c:k");
       RawClient monitor = connect(node);
       monitor.call("READONLY", "MONITOR");
-      scenario.run(300);
+      scenario.run(500);
       reader.call("GET c:k");
       assertThat(statistics().entries()).isZero();
       monitor.call("QUIT");
       scenario.run(300);
     }
     cache("GET c:k");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, MONITOR", "true, PSYNC", "false, MONITOR", "false, PSYNC"})
+  void aNewMonitorOrReplicaSeesNoWriteThatACacheLacks(boolean onPrimary, String command) {
+    SimMachine node = onPrimary ? primary : group.others(primary).getFirst();
+    cache("GET c:k");
+    RawClient follower = connect(node);
+    follower.call("READONLY");
+    String position = " " + node.info("master_replid") + " " + node.info("master_repl_offset");
+    isolateProxy();
+    follower.send(command.equals("PSYNC") ? command + position : command).read(5);
+    writer.send("SET c:k new").read(20);
+    assertThat(reader.send("GET c:k").read(5)).isEqualTo("$3 old");
+    assertThat(follower.read(0)).isEmpty();
+    assertThat(follower.read(500)).startsWith(command.equals("PSYNC") ? "+CONTINUE" : "+OK");
   }
 
   @Test

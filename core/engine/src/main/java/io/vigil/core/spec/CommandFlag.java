@@ -55,7 +55,9 @@ public enum CommandFlag {
    * read. The kernel does not say in which order the bytes of several connections have come.
    */
   TELLS_OF_INPUT(null),
-  /** In a self-managed group, it also covers the clients of the other nodes and of proxies. */
+  /**
+   * In a self-managed group, it concerns the other nodes and the proxies, and may wait for them.
+   */
   SPANS_GROUP(null),
   /** Runs a script, which may say what it does: it is judged by those flags. */
   RUNS_SCRIPT(null),

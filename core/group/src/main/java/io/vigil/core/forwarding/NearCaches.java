@@ -26,6 +26,8 @@ public final class NearCaches implements Tracking.Caches {
   private static final int LATE_TICKS = 10;
   private static final long NOTICE_INTERVAL_MS = 600_000;
 
+  final WriteFollowers followers;
+
   private final Forwarding node;
   private final Clock clock;
   private final List<CacheHolder> holders = new ArrayList<>();
@@ -55,9 +57,10 @@ public final class NearCaches implements Tracking.Caches {
   NearCaches(Forwarding node, Clock clock) {
     this.node = node;
     this.clock = clock;
+    followers = new WriteFollowers(node);
   }
 
-  private List<ByteString> prefixes() {
+  List<ByteString> prefixes() {
     return node.sessions.settings().vigilGroupNearCache.get();
   }
 
@@ -89,7 +92,7 @@ public final class NearCaches implements Tracking.Caches {
     node.replication
         .consensus()
         .handshakes()
-        .exposeWrites(!prefixes().isEmpty() && exposesWrites());
+        .exposeWrites(!prefixes().isEmpty() && followers.exist());
     if (holders.isEmpty() && !broadcastsInDoubt) {
       return;
     }
@@ -155,13 +158,9 @@ public final class NearCaches implements Tracking.Caches {
     if (leadership != null && leadership.hasUnguardedFollower()) {
       return "a node of the group runs release 0.7.0 or older";
     }
-    return exposesWrites() || (leadership != null && leadership.hasExposingFollower())
+    return followers.exist() || (leadership != null && leadership.hasExposingFollower())
         ? "a replica outside the group or a MONITOR client follows a node"
         : null;
-  }
-
-  private boolean exposesWrites() {
-    return node.replication.primary.hasAsyncReplica() || !node.services.monitors().isEmpty();
   }
 
   private void logObstacle() {

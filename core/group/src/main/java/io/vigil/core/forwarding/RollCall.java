@@ -78,6 +78,9 @@ final class RollCall implements RemoteClients {
 
   @Override
   public boolean postpones(Session session, Arguments command) {
+    if (WriteFollowers.isRequest(command)) {
+      return node.caches.followers.postpones(session, command);
+    }
     if (complete
         || !(session.isRelayed() || session.attachment() instanceof Journal)
         || (timer == null && links.isEmpty() && node.nowMs() >= earliestMs)) {

@@ -99,7 +99,7 @@ public record Status(
   public static final char GIVES_WAY = 'j';
 
   /** It shows its readers no write before the near caches do, unlike releases up to 0.7.0. */
-  static final char GUARDS_CACHES = 'h';
+  public static final char GUARDS_CACHES = 'h';
 
   /** It shows uncommitted writes to a replica outside its group, or to a MONITOR client. */
   static final char EXPOSES_WRITES = 'i';

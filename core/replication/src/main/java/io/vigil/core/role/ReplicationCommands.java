@@ -13,6 +13,7 @@ import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.NO_ASYNC_LOADING;
 import static io.vigil.core.spec.CommandFlag.NO_MULTI;
+import static io.vigil.core.spec.CommandFlag.SPANS_GROUP;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandFlag.TELLS_OF_INPUT;
 import static io.vigil.core.spec.CommandSpec.command;
@@ -97,7 +98,7 @@ public final class ReplicationCommands {
         .group(CommandGroup.SERVER)
         .since("2.8.0")
         .arity(-3)
-        .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER)
+        .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER, SPANS_GROUP)
         .arguments(arg("replicationid", STRING), arg("offset", INTEGER))
         .summary("Requests a partial or full resync. Sent by replicas.")
         .handler(this::psync);
@@ -209,7 +210,7 @@ public final class ReplicationCommands {
         .group(CommandGroup.SERVER)
         .since("1.0.0")
         .arity(1)
-        .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER)
+        .flags(ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI, BARRIER, SPANS_GROUP)
         .summary("Requests a full sync. Sent by older replicas and tools.")
         .handler(this::sync);
   }

@@ -10,6 +10,7 @@ import static io.vigil.core.spec.CommandFlag.FAST;
 import static io.vigil.core.spec.CommandFlag.LOADING;
 import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.SENTINEL;
+import static io.vigil.core.spec.CommandFlag.SPANS_GROUP;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
@@ -259,7 +260,7 @@ public final class IntrospectionCommands {
           .group(CommandGroup.SERVER)
           .since("1.0.0")
           .arity(1)
-          .flags(ADMIN, NOSCRIPT, LOADING, STALE, BARRIER)
+          .flags(ADMIN, NOSCRIPT, LOADING, STALE, BARRIER, SPANS_GROUP)
           .summary("Streams every command that the server executes.")
           .handler(IntrospectionCommands::monitor);
 

@@ -174,7 +174,7 @@ public final class PrimarySide {
   /** True if a server that takes no part in strong mode follows this one. */
   public boolean hasAsyncReplica() {
     for (Replica replica : replicas.values()) {
-      if (replica.counts() && replica.voter == null && !replica.observes && !replica.onlyDataFile) {
+      if (replica.counts() && replica.isAsync()) {
         return true;
       }
     }

@@ -188,6 +188,11 @@ public final class Replica implements Peer {
     return savedOffset;
   }
 
+  /** True for a server that takes no part in strong mode, unlike a voter or a tool. */
+  public boolean isAsync() {
+    return voter == null && !observes && !onlyDataFile;
+  }
+
   public boolean isObserver() {
     return observes;
   }
