@@ -10,7 +10,6 @@ import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.tracking.Tracking;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,7 +19,7 @@ import java.util.function.LongSupplier;
  */
 final class CachedWrites implements Tracking.Observer {
   /** They would start over each time that they change nodes. */
-  private static final Set<String> SCANS = Set.of("hscan", "sscan", "zscan");
+  private static final List<String> SCANS = List.of("hscan", "sscan", "zscan");
 
   private final CachedPrefixes prefixes;
   private final Tracking tracking;
