@@ -162,11 +162,16 @@ class OutageMatrixIT {
     // Redisson fails a poll that is 3 s late. Lettuce connects for each, within 10 s.
     boolean pollRaces =
         library.equals("redisson") || (what.startsWith("lettuce/node") && fault == Fault.LOSS_8S);
+    // Lettuce gives up a pop after 60 s. It connects for each, so the control may have sent none.
+    boolean popTimesOut =
+        library.equals("lettuce")
+            && fault == Fault.LOSS_70S
+            && seen.contains(library + "/" + path + " job-error");
     return path.equals("redis")
         || switch (words[2]) {
           case "write-error" -> true;
           case "write-repeated" -> ownNodeDied || (impatient && library.equals("redisson"));
-          case "job-missed" -> onRedis || ownNodeDied;
+          case "job-missed" -> onRedis || ownNodeDied || popTimesOut;
           case "message-missed" -> onRedis || fault == Fault.RESTART;
           case "job-error", "message-error" -> onRedis || ownNodeDied || impatient;
           case "entry-error" -> onRedis || ownNodeDied || impatient || pollRaces;
