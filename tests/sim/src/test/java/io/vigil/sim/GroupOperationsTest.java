@@ -270,6 +270,11 @@ final class GroupOperationsTest {
       node(3).powerOff();
     }
     awaitVoters(1, 2, 4);
+    // The priority counts only among nodes with equal logs.
+    scenario.await(
+        "node 2 to catch up",
+        1_000,
+        () -> node(2).info("master_repl_offset").equals(node(1).info("master_repl_offset")));
 
     node(1).kill();
     awaitPrimary(2, 2_000);
