@@ -406,10 +406,18 @@ public final class ClientInput {
     holdBack(command);
   }
 
-  /** Holds the client back; the result runs {@code command} again, outside any other command. */
+  /**
+   * Holds the client back. The result runs {@code command} again, outside any other command, unless
+   * the client has left or a failover has taken the command over.
+   */
   public Runnable suspend(Arguments command) {
     holdBack(command, false);
-    return this::runPostponed;
+    Arguments kept = postponed;
+    return () -> {
+      if (postponed == kept) {
+        runPostponed();
+      }
+    };
   }
 
   /** Puts the present command back, to start over once all that is readable now has been read. */

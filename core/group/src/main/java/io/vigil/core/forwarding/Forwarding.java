@@ -598,16 +598,7 @@ public final class Forwarding
     }
     long waitMs = routes.localReads.msUntilLeasesEnd(offset(), nowMs());
     if (waitMs > 0) {
-      Runnable runAgain = session.input().suspend(command);
-      Arguments kept = session.input().postponed();
-      env.timers()
-          .schedule(
-              waitMs,
-              () -> {
-                if (session.input().postponed() == kept) {
-                  runAgain.run();
-                }
-              });
+      env.timers().schedule(waitMs, session.input().suspend(command));
     }
     return waitMs > 0;
   }

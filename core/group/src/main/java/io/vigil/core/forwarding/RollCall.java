@@ -30,8 +30,6 @@ final class RollCall implements RemoteClients {
   private static final long MIN_REPORT_BYTES = 1 << 20;
   private static final int STAND_IN_BYTES = 1024;
 
-  private record Waiter(Session session, Arguments command, Runnable resume) {}
-
   private final Forwarding node;
 
   /** The links whose relays know these frames. Those of release 0.3.0 do not. */
@@ -42,10 +40,10 @@ final class RollCall implements RemoteClients {
   /** They still owe an earlier report, and are not asked again before it has come. */
   private final Set<RelayLink> overdue = new LinkedHashSet<>();
 
-  private final List<Waiter> callers = new ArrayList<>();
+  private final List<Runnable> callers = new ArrayList<>();
 
   /** They came after the relays were asked, so the reports may be too old for them. */
-  private final List<Waiter> nextCallers = new ArrayList<>();
+  private final List<Runnable> nextCallers = new ArrayList<>();
 
   private final List<Session> standIns = new ArrayList<>();
   private final List<AclLog.Entry> denials = new ArrayList<>();
@@ -86,8 +84,7 @@ final class RollCall implements RemoteClients {
         || (timer == null && links.isEmpty() && node.nowMs() >= earliestMs)) {
       return false;
     }
-    Runnable resume = session.input().suspend(command);
-    nextCallers.add(new Waiter(session, session.input().postponed(), resume));
+    nextCallers.add(session.input().suspend(command));
     scheduleNext();
     return true;
   }
@@ -171,12 +168,7 @@ final class RollCall implements RemoteClients {
     AclLog log = node.services.access().log();
     log.showAlso(denials);
     complete = true;
-    for (Waiter waiter : callers) {
-      // Otherwise the client has left, or a failover has forwarded its command.
-      if (waiter.session.input().postponed() == waiter.command) {
-        waiter.resume.run();
-      }
-    }
+    callers.forEach(Runnable::run);
     complete = false;
     log.showAlso(List.of());
     callers.clear();

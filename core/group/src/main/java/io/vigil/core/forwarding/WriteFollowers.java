@@ -47,17 +47,14 @@ final class WriteFollowers {
     }
     waiting++;
     Runnable runAgain = session.input().suspend(command);
-    Arguments kept = session.input().postponed();
     node.env
         .timers()
         .schedule(
             waitMs,
             () -> {
-              if (session.input().postponed() == kept) {
-                admitted = session;
-                runAgain.run();
-                admitted = null;
-              }
+              admitted = session;
+              runAgain.run();
+              admitted = null;
               waiting--;
             });
     return true;

@@ -1,6 +1,5 @@
 package io.vigil.core.command.data;
 
-import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Timers;
 import io.vigil.core.session.Session;
@@ -136,13 +135,10 @@ public final class SlicedReads {
     }
     Session session = call.session();
     Runnable dispatch = session.input().suspend(call.arguments());
-    Arguments words = session.input().postponed();
     Runnable next =
         () -> {
           resumed = slice;
-          if (session.input().postponed() == words) {
-            dispatch.run();
-          }
+          dispatch.run();
           if (resumed != null) {
             resumed = null;
             slice.end();

@@ -6,7 +6,6 @@ import static io.vigil.core.shards.guard.Placement.SEVERAL_DATABASES;
 import static io.vigil.core.shards.guard.Placement.SEVERAL_SLOTS;
 import static io.vigil.core.shards.guard.Placement.WHOLE;
 
-import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.SlotRanges;
@@ -350,15 +349,7 @@ public final class SlotGuard {
   }
 
   private Refusal suspend(Invocation in) {
-    Session session = in.session();
-    Runnable runAgain = session.input().suspend(requests.asSent(in.arguments()));
-    Arguments kept = session.input().postponed();
-    waiting.add(
-        () -> {
-          if (session.input().postponed() == kept) { // Else a failover has taken it over.
-            runAgain.run();
-          }
-        });
+    waiting.add(in.session().input().suspend(requests.asSent(in.arguments())));
     return Refusal.DROP;
   }
 
