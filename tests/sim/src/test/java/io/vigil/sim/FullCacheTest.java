@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A cache that fills its heap serves every entry point alike, at no cost in keys or clients. */
 @Tag("slow")
@@ -137,15 +136,16 @@ class FullCacheTest implements GroupFixture {
     assertStillFull();
   }
 
+  /** At the replica's sizes, it lacks about as much memory for the write as its client holds. */
   @ParameterizedTest
-  @EnumSource
-  void aValueMayExceedWhatItsEntryPointCanKeep(Entry entry) {
+  @CsvSource({"PRIMARY, 7168", "PROXY, 7168", "REPLICA, 6000", "REPLICA, 7168", "REPLICA, 7300"})
+  void aValueMayExceedWhatItsEntryPointCanKeep(Entry entry, int kib) {
     fill();
     RawClient client = connect(entry, 1).getFirst();
-    String value = "0123456".repeat(MIB);
+    String value = "0123456".repeat(2 * MIB).substring(0, kib << 10);
     client.send("INCR n", "SET large " + value, "INCR n", "GET large");
     assertReads(client, ":1\r\n" + OK + ":2\r\n" + bulk(value));
-    client.send("MULTI", "SET large " + value.substring(3 * MIB), "STRLEN large", "EXEC");
+    client.send("MULTI", "SET large " + value.substring(0, 4 * MIB), "STRLEN large", "EXEC");
     assertReads(client, OK + "+QUEUED\r\n+QUEUED\r\n*2\r\n" + OK + ":" + 4 * MIB + "\r\n");
   }
 

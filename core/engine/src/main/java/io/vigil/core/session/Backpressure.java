@@ -133,7 +133,7 @@ public final class Backpressure {
     long needed = bytes - streamOverdraftBytes(); // Closing clients lowers the overdraft.
     supply.reclaimNow(bytes, 0);
     if (needed > budget.freeBytes()) {
-      closeLargestUntilFree(needed, true);
+      closeLargestUntilFree(needed, 0, true);
     }
     return needed <= budget.freeBytes();
   }
@@ -164,7 +164,7 @@ public final class Backpressure {
       readBytes = bytes;
     }
     if (slack < 0 && budget.freeBytes() < -toleratedOverdraftBytes() && !awaitsDisk()) {
-      closeLargestUntilFree(0);
+      closeLargestUntilFree(0, 0, false);
     }
   }
 
@@ -181,12 +181,19 @@ public final class Backpressure {
     return budget.floorBytes() / 2 + Math.min(passing, streamOverdraftBytes());
   }
 
-  /** The last resort. Closes nobody if the memory is not held by clients. */
-  public void closeLargestUntilFree(long bytes) {
-    closeLargestUntilFree(bytes, false);
+  /**
+   * Makes room for a command of the primary's stream. A client that has passed that command on in
+   * pieces still holds its windows, which are too small to be worth its connection.
+   */
+  public void closeForPrimary(long missingBytes) {
+    closeLargestUntilFree(budget.freeBytes() + missingBytes, 2 * budget.floorBytes(), false);
   }
 
-  private void closeLargestUntilFree(long bytes, boolean alsoWaiting) {
+  /**
+   * The last resort. Closes nobody if the clients together hold less than half of what is missing,
+   * or less than {@code toleratedBytes}.
+   */
+  private void closeLargestUntilFree(long bytes, long toleratedBytes, boolean alsoWaiting) {
     long missing = bytes - budget.freeBytes();
     List<Session> holders = new ArrayList<>();
     sessions.forEach(
@@ -198,7 +205,8 @@ public final class Backpressure {
             holders.add(session);
           }
         });
-    if (holders.stream().mapToLong(Session::footprintBytes).sum() < missing / 2) {
+    long heldBytes = holders.stream().mapToLong(Session::footprintBytes).sum();
+    if (heldBytes < Math.max(missing / 2, toleratedBytes)) {
       return;
     }
     sortForClosing(holders);

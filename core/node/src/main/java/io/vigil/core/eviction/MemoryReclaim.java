@@ -236,7 +236,7 @@ public final class MemoryReclaim implements MemorySupply {
     long missing =
         overdraft(bufferBytes, dataBytes) - sessions.backpressure().streamOverdraftBytes();
     if (missing > 0 && !exceedsDataLimit(dataBytes)) {
-      sessions.backpressure().closeLargestUntilFree(budget.freeBytes() + missing);
+      sessions.backpressure().closeForPrimary(missing);
     }
   }
 
