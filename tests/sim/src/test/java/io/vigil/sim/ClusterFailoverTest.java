@@ -3,8 +3,10 @@ package io.vigil.sim;
 import static io.vigil.sim.ClusterDeployment.NODE_TIMEOUT_MS;
 import static io.vigil.sim.ClusterDeployment.expectOk;
 import static io.vigil.sim.ClusterDeployment.restoreData;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,6 +137,31 @@ final class ClusterFailoverTest {
     write("new");
     primary.kill().config(primary.config() + "preload-file rdb:/backup.rdb\n").start();
     assertHealsWith(primary, "old");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRestoreUndoesAFailoverInItsOwnShardOrWarns(boolean knowsItsReplica) {
+    form(1);
+    expectOk(primary, "SAVE");
+    primary.disk().install("backup.rdb", primary.disk().contentOf("dump.rdb"));
+    write("new");
+    String ownId = primary.call("CLUSTER", "MYSHARDID");
+    String nodes = new String(primary.kill().disk().contentOf("nodes.conf"), US_ASCII);
+    if (!knowsItsReplica) {
+      nodes = nodes.replaceAll(ownId + "(?=.* myself)", "a".repeat(40));
+      primary.disk().install("nodes.conf", nodes.getBytes(US_ASCII));
+    }
+    scenario.await("the promotion", 2 * NODE_TIMEOUT_MS, replica::isPrimary);
+    List<String> log = new ArrayList<>();
+    scenario.onLog((node, line) -> log.add(line));
+    primary.config(primary.config() + "preload-file rdb:/backup.rdb\n").start();
+    scenario.run(2_000);
+
+    assertHealsWith(knowsItsReplica ? primary : replica, knowsItsReplica ? "old" : "new");
+    assertThat(log)
+        .filteredOn(line -> line.contains("replace the restored backup"))
+        .hasSize(knowsItsReplica ? 0 : 1);
   }
 
   @Test

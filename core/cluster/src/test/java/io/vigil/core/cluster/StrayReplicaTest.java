@@ -54,6 +54,26 @@ final class StrayReplicaTest {
     assertThat(stray.self().isReplica()).isTrue();
   }
 
+  /** With its old id, a primary that it replaces would take it for another shard's. */
+  @Test
+  void aNewReplicaAnnouncesItsShardOnceItKnowsIt() {
+    net.form(3, 0);
+    Member primary = net.members.getFirst();
+    Member replica = net.start();
+    replica.meet(primary);
+    net.passMs(3000);
+    replica.view(primary).shardId("");
+    replica.follow(primary);
+    for (int ms = 0; ms < 3000 && replica.view(primary).shardId().isEmpty(); ms++) {
+      net.passMs(1);
+    }
+    net.passMs(10);
+
+    assertThat(net.members)
+        .extracting(member -> member.view(replica).shardId())
+        .containsOnly(primary.self().shardId());
+  }
+
   @Test
   void aReplicaOfRedisIsElectedWhateverIdsTheFilesHold() {
     net.form(3, 1);

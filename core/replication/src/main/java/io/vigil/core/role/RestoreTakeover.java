@@ -65,6 +65,10 @@ final class RestoreTakeover {
   boolean refuses(SyncOffer offer) {
     Lineage lineage = node.lineage;
     Position primary = offer == null ? null : offer.start();
+    long wallMs = node.env.clock().wallMs();
+    if (pending && node.replica.holdsOtherData() && lineage.restore().isRecent(wallMs)) {
+      warnOfReplacement("that primary belongs to another shard");
+    }
     boolean claims =
         pending
             && !node.replica.holdsOtherData()
@@ -73,14 +77,10 @@ final class RestoreTakeover {
                 : lineage.restore().fingerprint() != 0);
     RestoreId own = claims ? lineage.restore() : RestoreId.NONE;
     boolean strong = offer != null && (offer.voter() != null || node.consensus().takesPart());
-    Verdict verdict = Verdict.of(own, primary, strong, node.env.clock().wallMs());
+    Verdict verdict = Verdict.of(own, primary, strong, wallMs);
     if (verdict == Verdict.COPY_IN_STRONG_GROUP
         && own.fingerprint() != primary.restore().fingerprint()) {
-      node.log()
-          .warning(
-              "The primary's data replace the restored backup, because the group was not stopped"
-                  + " for CONSISTENCY ACCEPT-LOSS."
-                  + CopiedFile.ADVICE);
+      warnOfReplacement("the group was not stopped for CONSISTENCY ACCEPT-LOSS");
     }
     if (verdict != Verdict.TAKE_OVER) {
       cancel();
@@ -93,6 +93,11 @@ final class RestoreTakeover {
       node.env.timers().schedule(0, () -> lead(primary.epoch() + 1));
     }
     return true;
+  }
+
+  private void warnOfReplacement(String reason) {
+    String warning = "The primary's data replace the restored backup, because " + reason + ".";
+    node.log().warning(warning + CopiedFile.ADVICE);
   }
 
   private void lead(long epoch) {

@@ -44,6 +44,8 @@ class RestoreFileIT extends OperatorTasks {
           --cluster-master-id $(redis-cli -h db1 cluster myid)
         """);
     terminal.await("redis-cli -h db1 cluster info | grep cluster_state:ok");
+    terminal.await(
+        "grep -c $(redis-cli -h db1 cluster myshardid) db1/var/lib/vigil/nodes.conf | grep -x 2");
     restoreAcrossAFailover();
     awaitRestored("db3");
   }

@@ -165,6 +165,8 @@ public final class Greetings {
         && !self.shardId().equals(shardId)) {
       self.shardId(shardId);
       context.changed();
+      // Until the others know, they would take its promotion for that of another shard's node.
+      gossip.announce(map.nodes());
     }
   }
 }
