@@ -193,14 +193,17 @@ final class InterruptedFailoverTest {
 
   @Tag("extended")
   @ParameterizedTest
-  @ValueSource(longs = {2, 7, 17})
-  void norDoesOneThatWakesJustAsThePrimaryTakesItsNewEpoch(long stepMs) {
+  @ValueSource(longs = {0, 5, 15})
+  void norDoesOneThatWakesJustAsThePrimaryTakesItsNewEpoch(long afterRequestMs) {
     FailoverDrill rehearsal = new FailoverDrill(Mode.CLUSTER_WITH_ONE_REPLICA, 1_000);
     SimMachine successor =
         rehearsal.machinesOf(Party.SUCCESSOR, new Course(List.of(), 1)).getFirst();
     rehearsal.order();
-    rehearsal.scenario.run(stepMs);
+    long orderedMs = rehearsal.scenario.nowMs();
+    rehearsal.scenario.awaitLog("Manual failover requested", 1_000);
+    rehearsal.scenario.run(afterRequestMs);
     long pausedMs = rehearsal.scenario.nowMs();
+    long stepMs = pausedMs - orderedMs;
     successor.pause(5_000);
     rehearsal.scenario.awaitLog("A replica failed during its election", 5_000);
     for (long shiftMs = -24; shiftMs <= 4; shiftMs += 4) {
