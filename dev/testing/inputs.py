@@ -12,12 +12,17 @@ from typing import NamedTuple
 
 from jobs import Job
 
+# The jobs that have passed for the next release. It is no job's input.
+RELEASE_RECORD = Path("dev/testing/recorded/release.passed")
+
 # Each matters only to the jobs whose command names it, and to the checks of the whole tree.
 OWN_FOLDERS = (".ci/", ".github/", "bench/", "dev/testing/", "packaging/tests/", "tests/conformance/", "tests/sim/model/")
 # These matter to the installations, and to tests that name them or follow a page, which may name them.
 SHIPPED = ("Dockerfile", "deploy/", "packaging/")
 ABOVE_CORE = (*SHIPPED, "bin/", "embed/", "junit/", "server/", "spring/", "tests/boot4/", "tests/it/", "tools/", "transport/")
 NOT_ON_HOSTS = ("deploy/helm/", "examples/", "junit/", "packaging/publish/", "spring/", "tests/")
+# The programs in bin/, which are all that the upstream suites and the soaks start, use none of these.
+FOR_APPLICATIONS = ("examples/", "junit/", "spring/", "tests/boot4/")
 
 
 class File(NamedTuple):
@@ -54,7 +59,8 @@ def tree() -> dict[str, File]:
         names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], stderr=subprocess.DEVNULL)
     except (OSError, subprocess.CalledProcessError):
         return {}
-    return {path: read(path, os.stat(path).st_ctime_ns) for path in os.fsdecode(names).split("\0") if os.path.isfile(path)}
+    paths = (path for path in os.fsdecode(names).split("\0") if os.path.isfile(path) and path != str(RELEASE_RECORD))
+    return {path: read(path, os.stat(path).st_ctime_ns) for path in paths}
 
 
 def test_sources(job: Job, files: dict[str, File]) -> set[str]:
@@ -86,6 +92,11 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
         unused += ("packaging/tests/hosts/",)
     elif not pages and not any(files[path].names_shipped for path in sources):
         unused += SHIPPED
+    is_suite = job.kind.endswith("-suite")
+    if is_suite or job.kind == "soak":
+        unused += FOR_APPLICATIONS
+    if is_suite and "--valkey" not in job.command:
+        unused += ("tests/conformance/valkey/",)
 
     def counts(path: str) -> bool:
         if job.kind == "architecture" or job.name == "test runner":
@@ -96,9 +107,11 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
             return path.endswith(tuple(pages)) or path.startswith(tuple(pages))
         if job.kind == "static":
             return True
+        if path == "dev/cut-release":
+            return False
         if job.name == "model":
             return path.startswith("tests/sim/model/")
-        if is_test_source(path) or job.kind == "hosts" and (is_install_source(path) or "/src/test/" in path):
+        if is_test_source(path) or (is_suite or job.kind == "hosts") and (is_install_source(path) or "/src/test/" in path):
             return path in sources
         if path.startswith("tests/sim/src/"):
             return job.kind == "simulator" or any("/consistency/" in source for source in sources)
@@ -107,5 +120,11 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
     return sorted(filter(counts, files))
 
 
-def digest(job: Job, files: dict[str, File]) -> str:
-    return hashlib.sha256(repr((job.command, [(path, files[path].digest) for path in of(job, files)])).encode()).hexdigest()
+def portable(command: list[str]) -> list[str]:
+    """The command without what differs between clones: their place, the JDK's, and the class path, which the POMs decide."""
+    words = ["java" if word.endswith("/bin/java") else word.replace(f"{Path.cwd()}/", "") for word in command]
+    return [word for index, word in enumerate(words) if words[index - 1] != "-cp" and not word.startswith(("-Djava.io.tmpdir=", "CONFORMANCE_TREES="))]
+
+
+def digest(job: Job, files: dict[str, File], conditions: str) -> str:
+    return hashlib.sha256(repr((conditions, portable(job.command), [(path, files[path].digest) for path in of(job, files)])).encode()).hexdigest()[:16]

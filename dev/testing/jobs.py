@@ -107,7 +107,8 @@ class Job:
         return names
 
     def output(self) -> str:
-        return self.log.read_text(errors="replace")
+        """Empty if the job ran in another clone."""
+        return self.log.read_text(errors="replace") if self.log.exists() else ""
 
     def start(self) -> None:
         self._started = time.monotonic()

@@ -3,6 +3,7 @@
 import argparse
 import fcntl
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -11,6 +12,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
+from pathlib import Path
 
 import costs
 import inputs
@@ -150,8 +152,10 @@ def cheap_servers() -> Iterator[None]:
 
 
 def read_progress(options: argparse.Namespace, tests: plan.Plan, sources: dict[str, inputs.File]) -> Progress:
-    settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_"))
-    return Progress(tests.logs / "passed.json", f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings}", sources)
+    settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_") and item[0] != "VIGIL_JDK")
+    jdk = re.findall(r"(?m)^(?:IMPLEMENTOR|JAVA_VERSION|OS_ARCH|OS_NAME)=.*", Path(os.environ["JAVA_HOME"], "release").read_text())
+    conditions = f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings} {jdk}"
+    return Progress(tests.logs / "passed", conditions, sources, options.release)
 
 
 def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
@@ -166,7 +170,7 @@ def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
 def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sources: dict[str, inputs.File]) -> list[str]:
     progress = read_progress(options, tests, sources)
     repeats = options.restart or options.chosen and not options.release
-    left = jobs if repeats else [job for job in jobs if not progress.restore(job)]
+    left = jobs if repeats else [job for job in jobs if not progress.restore(job, shares=options.release)]
     notes = [] if sources else ["this is not a Git clone, so a run cannot resume"]
     if len(left) < len(jobs):
         notes.append(f"{len(jobs) - len(left)} jobs passed in an earlier run with the same inputs; --restart repeats them")
@@ -179,6 +183,8 @@ def build_and_run(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]
     started = time.monotonic()
     if options.restart and not options.chosen or not options.all:
         shutil.rmtree(tests.logs, ignore_errors=True)
+        if options.release:
+            inputs.RELEASE_RECORD.unlink(missing_ok=True)
     tests.logs.mkdir(parents=True, exist_ok=True)
     sources = inputs.tree() if options.all else {}
     if not build(options, jobs):

@@ -2,6 +2,7 @@
 
 import io
 import os
+import shutil
 import signal
 import tempfile
 import unittest
@@ -23,6 +24,7 @@ class ReleaseCheckTest(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.addCleanup(os.chdir, os.getcwd())
         os.chdir(folder.name)
+        inputs.RELEASE_RECORD.parent.mkdir(parents=True)
         self.scripts = dict.fromkeys(["soak", "unit", "hosts"], PASS)
         self.files = {"pom.xml": inputs.File("old")}
         self.addCleanup(patch.stopall)
@@ -54,6 +56,35 @@ class ReleaseCheckTest(unittest.TestCase):
         self.check("--release --status", 0)
         self.files["pom.xml"] = inputs.File("new")
         self.check("--release --status", 1, left="soak unit hosts")
+
+    def test_another_clone_continues_a_release_but_not_all(self) -> None:
+        self.check("--all", 0, ran="unit")
+        self.assertFalse(inputs.RELEASE_RECORD.exists())
+        self.check("--release unit hosts", 0, ran="hosts", left="soak")
+        shutil.rmtree("target")
+        self.check("--release --status", 1, left="soak")
+        self.check("--release", 0, ran="soak")
+        self.check("--all", 0, ran="unit")
+
+    def test_a_later_failure_withdraws_a_result(self) -> None:
+        self.scripts["unit"] = f"mkdir once && {PASS}"
+        self.check("--release", 0, ran="hosts unit soak")
+        self.check("--all unit", 1, ran="unit")
+        shutil.rmtree("target")
+        self.check("--release --status", 1, left="unit")
+
+    def test_another_jdk_starts_again(self) -> None:
+        self.check("--release", 0, ran="hosts unit soak")
+        shutil.copy(Path(os.environ["JAVA_HOME"], "release"), "release")
+        os.environ["JAVA_HOME"] = "."
+        self.check("--release --status", 0)
+        Path("release").write_text('JAVA_VERSION="99"\n')
+        self.check("--release --status", 1, left="soak unit hosts")
+
+    def test_a_damaged_record_is_named(self) -> None:
+        inputs.RELEASE_RECORD.write_text("<<<<<<< HEAD\n")
+        with patch("sys.argv", ["main.py", "--release", "--status"]), self.assertRaisesRegex(SystemExit, "release.passed is damaged"):
+            main.main()
 
     def test_a_job_that_is_skipped_partial_or_failed_is_left(self) -> None:
         self.check("--release", 0, ran="hosts unit soak")

@@ -1,6 +1,7 @@
 """The runner must never report a failure as a success."""
 
 import ast
+import os
 import sys
 import tempfile
 import unittest
@@ -101,7 +102,7 @@ class RunnerTest(unittest.TestCase):
                 self.assertEqual(main.make_plan(main.parse_options()).missing, skipped)
 
     def test_only_jobs_that_passed_with_the_same_inputs_and_conditions_are_resumed(self):
-        file, old, new = Path(self.folder, "passed.json"), {"pom.xml": inputs.File("a")}, {"pom.xml": inputs.File("b")}
+        file, old, new = Path(self.folder, "passed"), {"pom.xml": inputs.File("a")}, {"pom.xml": inputs.File("b")}
         tree = patch("inputs.tree", return_value=old).start()
         scheduler.run([self.job("good", PASS), self.job("bad", "false")], 1, Progress(file, "root", old).record)
         good = self.job("good", PASS)
@@ -128,6 +129,10 @@ class RunnerTest(unittest.TestCase):
             it + "Await.java": ("", {"it/TlsIT", "it/JdkTlsIT"}),
             "deploy/alerts.yml": ("", {"it/JdkTlsIT", "it/ReadmeIT", "install/jar"}),
             "tests/conformance/skip": ("", {"unit/sort"}),
+            "tests/conformance/valkey/skip": ("", set()),
+            "tests/it/src/test/fixtures/recipe": ("", servers - {"unit/sort"}),
+            "spring/src/main/java/Starter.java": ("", servers - {"unit/sort"}),
+            "dev/cut-release": ("", set()),
             "tests/sim/src/main/java/World.java": ("", {"sim/A-G"}),
             "server/src/main/java/ServerMain.java": ("", servers),
             "core/base/src/main/java/Glob.java": ("", servers | core),
@@ -137,6 +142,17 @@ class RunnerTest(unittest.TestCase):
         jobs = [job for job in jobs_of("all") if job.name in servers | core | {"model", "arch"}]
         for path, (_, affected) in cases.items():
             self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected | {"arch"}, path)
+
+    def test_valkeys_suite_is_repeated_for_its_lists(self):
+        files = {"tests/conformance/valkey/skip": inputs.File("a")}
+        for job in plan.valkey_jobs():
+            self.assertEqual(inputs.of(job, files), list(files), job.name)
+
+    def test_no_digest_depends_on_where_the_clone_or_the_jdk_is(self):
+        with patch.dict("os.environ", JAVA_HOME="/somewhere/jdk", TMPDIR="/somewhere/tmp"):
+            for job in plan.Plan("all", frozenset(), isolated=True, release=True).jobs():
+                for place in os.getcwd(), "/somewhere", ".jar", plan.MEMORY_DISK:
+                    self.assertNotIn(place, " ".join(inputs.portable(job.command)), job.name)
 
     def test_an_install_job_is_repeated_for_the_pages_that_it_reads(self):
         readers = {"docs/own.md": "test_image", "docs/shared.md": "containers", "docs/other.md": "test_jar"}
