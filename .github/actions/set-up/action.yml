@@ -10,7 +10,7 @@ runs:
         java-version: "25.0.5"
         cache: maven
     - name: Install micromamba, for dev/packages
-      uses: mamba-org/setup-micromamba@v2.0.4
+      uses: mamba-org/setup-micromamba@v3.2.1
       continue-on-error: true
       with:
         micromamba-version: 2.9.0-0
