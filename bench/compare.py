@@ -135,7 +135,7 @@ def previous_release() -> Path:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("valkey", type=Path, help="directory of valkey-server and valkey-cli")
-    parser.add_argument("--previous", help=f"built clone of release {PREVIOUS_RELEASE}, or 'none'; if unset it is built from Git")
+    parser.add_argument("--previous", help=f"built clone of an earlier release, or 'none'; if unset, {PREVIOUS_RELEASE} is built from Git")
     parser.add_argument("--etcd", default="etcd", help="the etcd program")
     parser.add_argument("--rows", default=",".join(ROWS), help="what to measure")
     parser.add_argument("--rounds", type=int, default=5, help="rounds that count")
@@ -176,7 +176,8 @@ def main() -> None:
     commit = subprocess.run(["git", "-C", ROOT, "describe", "--always", "--dirty"], stdout=subprocess.PIPE, text=True).stdout
     print(f"Build {commit.strip() or 'unknown'}: medians of {args.rounds} rounds after {args.warm_up} of warm-up,"
           f" `--scale {args.scale:g} --seconds {args.seconds:g}`.\n")
-    print(f"| Work | Measure | Vigil | {PREVIOUS_RELEASE} | Peer | Vigil / {PREVIOUS_RELEASE} | Vigil / peer | Target |")
+    previous = Path(args.previous).name if args.previous else PREVIOUS_RELEASE
+    print(f"| Work | Measure | Vigil | {previous} | Peer | Vigil / {previous} | Vigil / peer | Target |")
     print("|---" * 8 + "|", flush=True)
     for name in args.rows:
         began = time.monotonic()

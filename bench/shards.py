@@ -35,10 +35,10 @@ class Route(NamedTuple):
     nodes: list[Server]
 
 
-def start_shard(cleanup: ExitStack, build: Build, index: int, host: str = NEAR) -> list[Server]:
-    """The nodes reach each other at `host`."""
-    first, own = ([f"{host}:{PORT + 3 * shard + node}" for node in range(3)] for shard in (0, index))
-    return start_group(cleanup, build, PORT + 3 * index, "memory", "--bind", *dict.fromkeys([host, NEAR]), "--vigil-group", *own,
+def start_shard(cleanup: ExitStack, build: Build, index: int, host: str = NEAR, port: int = PORT) -> list[Server]:
+    """The nodes reach each other at `host`, and the first shard's ports begin at `port`."""
+    first, own = ([f"{host}:{port + 3 * shard + node}" for node in range(3)] for shard in (0, index))
+    return start_group(cleanup, build, port + 3 * index, "memory", "--bind", *dict.fromkeys([host, NEAR]), "--vigil-group", *own,
                        "--vigil-shards", *first)
 
 
@@ -51,10 +51,10 @@ def await_balanced(first: list[Server], count: int) -> None:
     wait_until(lambda: {"state": "balanced", "shards": str(count)}.items() <= status(first).items() or None, "the shards to balance")
 
 
-def start_shards(cleanup: ExitStack, build: Build, count: int) -> list[list[Server]]:
+def start_shards(cleanup: ExitStack, build: Build, count: int, port: int = PORT) -> list[list[Server]]:
     shards = []
     for index in range(count):
-        shards.append(start_shard(cleanup, build, index))
+        shards.append(start_shard(cleanup, build, index, port=port))
         await_balanced(shards[0], index + 1)
     load("fill", shards[0][0].port, KEYS)
     return shards
@@ -100,6 +100,7 @@ def own_shard_rows(args: argparse.Namespace) -> Iterator[Row]:
     """One shard, so that both sides have the same keys. Its commands take the same path as with several."""
     with ExitStack() as cleanup:
         sides = {"vigil": start_shards(cleanup, args.builds[0], 1)[0], "unsharded": start_unsharded(cleanup, args.builds[0])}
+        sides |= {build.name: start_shards(cleanup, build, 1, PORT + 3)[0] for build in args.builds if build.name == "previous"}
         routes = {name: Route(nodes[0].port, SLOTS, nodes) for name, nodes in sides.items()}
         for name, (_, every, primary) in measure(routes, FORWARDED, CLIENTS, args):
             yield Row(f"Own shard: {name}", "CPU of three nodes per command, µs", every, "≤ 1.1", "unsharded")

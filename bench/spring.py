@@ -76,6 +76,8 @@ def rows(name: str, java: list[str], switch: Path, options: argparse.Namespace) 
             nodes[0].client().call("CONFIG", "SET", "vigil-group-near-cache", "hot:")
             yield "changing, near cache", application.measure(CHANGING, 5)
             yield "hot, near cache", application.measure(HOT, options.warm_up)
+            nodes[0].client().call("CONFIG", "SET", "vigil-group-near-cache", "key:")
+            yield "mixed, near cache", application.measure(MIXED, options.warm_up)
 
 
 def main() -> None:
