@@ -12,8 +12,8 @@ from typing import NamedTuple
 
 from jobs import Job
 
-# The jobs that have passed for the next release. It is no job's input.
-RELEASE_RECORD = Path("dev/testing/recorded/release.passed")
+# The results of the release's jobs. It is no job's input.
+RELEASE_RECORD = Path("dev/testing/recorded/release.results")
 
 # Each matters only to the jobs whose command names it, and to the checks of the whole tree.
 OWN_FOLDERS = (".ci/", ".github/", "bench/", "dev/testing/", "packaging/tests/", "tests/conformance/", "tests/sim/model/")
@@ -21,8 +21,12 @@ OWN_FOLDERS = (".ci/", ".github/", "bench/", "dev/testing/", "packaging/tests/",
 SHIPPED = ("Dockerfile", "deploy/", "packaging/")
 ABOVE_CORE = (*SHIPPED, "bin/", "embed/", "junit/", "server/", "spring/", "tests/boot4/", "tests/it/", "tools/", "transport/")
 NOT_ON_HOSTS = ("deploy/helm/", "examples/", "junit/", "packaging/publish/", "spring/", "tests/")
-# The programs in bin/, which are all that the upstream suites and the soaks start, use none of these.
-FOR_APPLICATIONS = ("examples/", "junit/", "spring/", "tests/boot4/")
+# The upstream suites and the soaks start only the programs in bin/, with new data.
+NOT_IN_PROGRAMS = ("examples/", "junit/", "spring/", "tests/boot4/", "tests/it/src/test/fixtures/")
+# These matter only to the checks of the whole tree.
+DEVELOPER_TOOLS = (".gitignore", *(f"dev/{name}" for name in "console-picture cut-release fuzz lint lint-exempt micro mutants new-seeds quick".split()))
+# Tests of other modules that a job reads or runs.
+BORROWED_TESTS = {"install/maven": ("examples/", "junit/", "spring/"), "it/EmbeddedClientIT": ("junit/",)}
 
 
 class File(NamedTuple):
@@ -30,6 +34,7 @@ class File(NamedTuple):
     classes: frozenset[str] = frozenset()  # that a test mentions outside comments; in Python, the modules that it imports
     pages: frozenset[str] = frozenset()  # the pages that it names, or else the manual's folder if it names that
     names_shipped: bool = False
+    is_executable: bool = False
 
 
 def is_test_source(path: str) -> bool:
@@ -50,29 +55,32 @@ def parse(path: str, content: bytes) -> File:
 
 @cache
 def read(path: str, _changed_ns: int) -> File:
-    return parse(path, Path(path).read_bytes())
+    return parse(path, Path(path).read_bytes())._replace(is_executable=os.access(path, os.X_OK))
+
+
+def list_files(*which: str) -> list[str]:
+    """Empty outside a Git clone."""
+    try:
+        names = subprocess.check_output(["git", "ls-files", "-z", "--exclude-standard", *which], stderr=subprocess.DEVNULL)
+    except (OSError, subprocess.CalledProcessError):
+        return []
+    return [path for path in os.fsdecode(names).split("\0") if os.path.isfile(path) and path != str(RELEASE_RECORD)]
 
 
 def tree() -> dict[str, File]:
-    """Empty outside a Git clone."""
-    try:
-        names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], stderr=subprocess.DEVNULL)
-    except (OSError, subprocess.CalledProcessError):
-        return {}
-    paths = (path for path in os.fsdecode(names).split("\0") if os.path.isfile(path) and path != str(RELEASE_RECORD))
-    return {path: read(path, os.stat(path).st_ctime_ns) for path in paths}
+    return {path: read(path, os.stat(path).st_ctime_ns) for path in list_files("--cached", "--others")}
 
 
 def test_sources(job: Job, files: dict[str, File]) -> set[str]:
     """The job's classes, and those that they mention. Only the modules of core share test classes."""
-    if job.kind == "install":  # its module, and the helpers
-        return {path for path in files if is_install_source(path) and (not re.search("/test_|/hosts/", path) or path.endswith(f"/test_{Path(job.name).name}.py"))}
     roots = tuple({source.partition("/")[0] if source.startswith("core/") else source.partition("/src/")[0] for source in job.sources})
-    if job.kind == "hosts":
+    if job.kind in ("hosts", "install"):
         names = {path: Path(path).stem for path in files if is_install_source(path)}
     else:
         names = {path: Path(path).stem for path in files if is_test_source(path) and path.startswith(roots)}
     found, added = set(), set(job.sources) & names.keys()
+    if job.kind == "install":  # some helpers run as programs, which no import shows
+        added |= {path for path in names if not re.search("/test_|/hosts/", path)}
     while added:
         found |= added
         mentioned = {name for path in added for name in files[path].classes}
@@ -94,7 +102,7 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
         unused += SHIPPED
     is_suite = job.kind.endswith("-suite")
     if is_suite or job.kind == "soak":
-        unused += FOR_APPLICATIONS
+        unused += NOT_IN_PROGRAMS
     if is_suite and "--valkey" not in job.command:
         unused += ("tests/conformance/valkey/",)
 
@@ -107,12 +115,12 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
             return path.endswith(tuple(pages)) or path.startswith(tuple(pages))
         if job.kind == "static":
             return True
-        if path == "dev/cut-release":
+        if path in DEVELOPER_TOOLS:
             return False
         if job.name == "model":
             return path.startswith("tests/sim/model/")
-        if is_test_source(path) or (is_suite or job.kind == "hosts") and (is_install_source(path) or "/src/test/" in path):
-            return path in sources
+        if is_test_source(path) or is_install_source(path) or (is_suite or job.kind == "hosts") and "/src/test/" in path:
+            return path in sources or path.startswith(BORROWED_TESTS.get(job.name, ()))
         if path.startswith("tests/sim/src/"):
             return job.kind == "simulator" or any("/consistency/" in source for source in sources)
         return not path.startswith(unused)
@@ -127,4 +135,5 @@ def portable(command: list[str]) -> list[str]:
 
 
 def digest(job: Job, files: dict[str, File], conditions: str) -> str:
-    return hashlib.sha256(repr((conditions, portable(job.command), [(path, files[path].digest) for path in of(job, files)])).encode()).hexdigest()[:16]
+    contents = [(path, files[path].digest, files[path].is_executable) for path in of(job, files)]
+    return hashlib.sha256(repr((conditions, portable(job.command), contents)).encode()).hexdigest()[:16]

@@ -26,6 +26,8 @@ FAILURE_LINES = 60
 KINDS = [*plan.KINDS, *plan.RELEASE_KINDS]
 # With these, a job passes on a part of its tests, or on other programs than a release has.
 NARROWING = ["VIGIL_HEAP", "VIGIL_IT_PROGRAMS", "VIGIL_KEEP_DIST", "VIGIL_RECOVERY_ROWS", "VIGIL_SUITES", "VIGIL_TEST_SERVER"]
+# Prefixes of variables that change no test: they find the JDK, or publish.
+NEUTRAL = ("VIGIL_CENTRAL_", "VIGIL_DEVELOPERS", "VIGIL_FETCH_JDK", "VIGIL_JDK", "VIGIL_REGISTRY", "VIGIL_SIGNING_", "VIGIL_URL")
 
 
 def parse_options() -> argparse.Namespace:
@@ -53,6 +55,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("--release does not go with --no-build or --without-peers")
     if options.release and (narrowing := [name for name in NARROWING if name in os.environ]):
         parser.error(f"--release runs every test as it is; unset {', '.join(narrowing)}")
+    if options.release and not (options.status or options.list) and (untracked := inputs.list_files("--others")):
+        parser.error(f"results that depend on an untracked file count for no commit; add, ignore or remove {', '.join(untracked)}")
     options.all |= options.release
     return options
 
@@ -152,10 +156,10 @@ def cheap_servers() -> Iterator[None]:
 
 
 def read_progress(options: argparse.Namespace, tests: plan.Plan, sources: dict[str, inputs.File]) -> Progress:
-    settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_") and item[0] != "VIGIL_JDK")
+    settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_") and not item[0].startswith(NEUTRAL))
     jdk = re.findall(r"(?m)^(?:IMPLEMENTOR|JAVA_VERSION|OS_ARCH|OS_NAME)=.*", Path(os.environ["JAVA_HOME"], "release").read_text())
     conditions = f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings} {jdk}"
-    return Progress(tests.logs / "passed", conditions, sources, options.release)
+    return Progress(tests.logs / "results", conditions, sources, options.release)
 
 
 def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
@@ -168,6 +172,8 @@ def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
 
 
 def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sources: dict[str, inputs.File]) -> list[str]:
+    if options.release and options.restart and not options.chosen:
+        inputs.RELEASE_RECORD.unlink(missing_ok=True)
     progress = read_progress(options, tests, sources)
     repeats = options.restart or options.chosen and not options.release
     left = jobs if repeats else [job for job in jobs if not progress.restore(job, shares=options.release)]
@@ -183,8 +189,6 @@ def build_and_run(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]
     started = time.monotonic()
     if options.restart and not options.chosen or not options.all:
         shutil.rmtree(tests.logs, ignore_errors=True)
-        if options.release:
-            inputs.RELEASE_RECORD.unlink(missing_ok=True)
     tests.logs.mkdir(parents=True, exist_ok=True)
     sources = inputs.tree() if options.all else {}
     if not build(options, jobs):

@@ -231,7 +231,7 @@ def install_jobs() -> Iterator[Job]:
     for module in sorted(Path("packaging/tests").glob("test_*.py")):
         way = module.stem.removeprefix("test_")
         load = MANY_SERVERS if way in ("helm", "lifecycle", "production", "shards") else COMPUTES
-        yield Job("install", f"install/{way}", ["packaging/tests/run", way], load, time_limits=2)
+        yield Job("install", f"install/{way}", ["packaging/tests/run", way], load, time_limits=2, sources=(str(module),))
 
 
 def host_jobs() -> Iterator[Job]:

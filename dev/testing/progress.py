@@ -1,46 +1,51 @@
-"""Records the jobs that have passed, so that --all and --release repeat only those that an edit can affect."""
+"""Records the jobs' results, so that --all and --release repeat only those that failed or that an edit can affect."""
 
 from __future__ import annotations
 
+from datetime import datetime, timezone
 from pathlib import Path
 from typing import NamedTuple
 
 import inputs
 from jobs import Count, Job
 
-HEADING = "inputs           passed skipped  time/s   CPU/s  job\n"
+HEADING = "ended (UTC)             inputs           passed skipped  time/s   CPU/s  job"
 
 
 class Result(NamedTuple):
+    ended: str  # first, so that the latest result is the greatest
     digest: str
-    passed: int
+    passed: int  # 0 unless the whole job passed
     skipped: int
     seconds: int
     cpu_seconds: int
+    job: str
+
+    @staticmethod
+    def parse(line: str) -> Result:
+        ended, digest, passed, skipped, seconds, cpu_seconds, job = line.split(maxsplit=6)
+        return Result(ended, digest, int(passed), int(skipped), int(seconds), int(cpu_seconds), job)
 
 
-class Record:
-    """A file with a line for each job that has passed. After a merge that keeps both sides, a job may have several."""
+def read(file: Path) -> list[Result]:
+    lines = file.read_text().splitlines() if file.exists() else []
+    try:
+        return [Result.parse(line) for line in lines if line and line != HEADING]
+    except ValueError:
+        raise SystemExit(f"vigil test: {file} is damaged; restore it, or delete it to start again") from None
 
-    def __init__(self, file: Path) -> None:
-        self._file = file
 
-    def _read(self) -> set[tuple[str, Result]]:
-        lines = self._file.read_text().splitlines(keepends=True) if self._file.exists() else []
-        rows = (line.strip().split(maxsplit=5) for line in lines if line != HEADING)
-        try:
-            return {(name, Result(digest, int(passed), int(skipped), int(wall), int(cpu))) for digest, passed, skipped, wall, cpu, name in rows}
-        except ValueError:
-            raise SystemExit(f"vigil test: {self._file} is damaged; restore it, or delete it to start again") from None
+def store(file: Path, result: Result) -> None:
+    """Replaces the job's earlier results."""
+    results = sorted([result, *(each for each in read(file) if each.job != result.job)], key=lambda each: each.job)
+    new = file.with_suffix(".new")
+    new.write_text(f"{HEADING}\n" + "".join("{} {} {:6} {:7} {:7} {:7}  {}\n".format(*each) for each in results))
+    new.replace(file)
 
-    def find(self, name: str, digest: str) -> Result | None:
-        return next((result for each, result in self._read() if (each, result.digest) == (name, digest)), None)
 
-    def replace(self, name: str, result: Result | None) -> None:
-        rows = [row for row in self._read() if row[0] != name] + ([(name, result)] if result else [])
-        new = self._file.with_suffix(".new")
-        new.write_text(HEADING + "".join("{} {:6} {:7} {:7} {:7}  {}\n".format(*values, each) for each, values in sorted(rows)))
-        new.replace(self._file)
+def latest(files: list[Path], job: Job, digest: str) -> Result | None:
+    """A later failure overrules a pass, whether that comes from another file or from a merge."""
+    return max((each for file in files for each in read(file) if (each.job, each.digest) == (job.name, digest)), default=None)
 
 
 class Progress:
@@ -49,31 +54,32 @@ class Progress:
     --all trusts only this clone's results. A release also has a record in Git, so that another clone can continue its check."""
 
     def __init__(self, file: Path, conditions: str, built: dict[str, inputs.File], is_release: bool = False) -> None:
-        self._release = Record(inputs.RELEASE_RECORD)
-        self._records = [Record(file), self._release] if is_release else [Record(file)]
+        self._files = [file, inputs.RELEASE_RECORD] if is_release else [file]
         self._conditions = conditions
         self._built = built
 
     def restore(self, job: Job, shares: bool = False) -> bool:
         """Whether the job has passed before; it then has that result. `shares` copies it to the release's record."""
-        digest = inputs.digest(job, self._built, self._conditions)
-        result = next(filter(None, (record.find(job.name, digest) for record in self._records)), None)
-        if not self._built or not result:
+        result = latest(self._files, job, inputs.digest(job, self._built, self._conditions))
+        if not result or not result.passed:
             return False
         job.count, job.seconds, job.cpu_seconds = Count(result.passed, 0, result.skipped), result.seconds, result.cpu_seconds
-        if shares and not self._release.find(job.name, digest):
-            self._release.replace(job.name, result)
+        if shares:
+            store(inputs.RELEASE_RECORD, result)
         return True
 
     def record(self, job: Job) -> None:
-        digest = inputs.digest(job, self._built, self._conditions)
-        is_partial = any(line.startswith("left out:") for line in job.output().splitlines())
+        if not self._built:
+            return
         # An edit during the run makes bin/ rebuild, so the job may have tested other sources.
-        is_current = self._built and inputs.digest(job, inputs.tree(), self._conditions) == digest
-        if job.count.passed and not job.count.failed and not is_partial and is_current:
-            for record in self._records:
-                record.replace(job.name, Result(digest, job.count.passed, job.count.skipped, round(job.seconds), round(job.cpu_seconds)))
-        else:
-            for record in {*self._records, self._release}:
-                if record.find(job.name, digest):
-                    record.replace(job.name, None)
+        now = inputs.tree()
+        changed = sorted(path for path in {*inputs.of(job, self._built), *inputs.of(job, now)} if now.get(path) != self._built.get(path))
+        if changed:
+            print(f"{job.name} must run again, because {changed[0]} has changed during this run", flush=True)
+        is_partial = any(line.startswith("left out:") for line in job.output().splitlines())
+        passed = 0 if job.count.failed or is_partial or changed else job.count.passed
+        digest = inputs.digest(job, self._built, self._conditions)
+        ended = datetime.now(timezone.utc).replace(tzinfo=None).isoformat(timespec="milliseconds")
+        overruled = [inputs.RELEASE_RECORD] if not passed and latest([inputs.RELEASE_RECORD], job, digest) else []
+        for file in {*self._files, *overruled}:
+            store(file, Result(ended, digest, passed, job.count.skipped, round(job.seconds), round(job.cpu_seconds), job.name))

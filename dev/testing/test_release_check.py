@@ -4,6 +4,7 @@ import io
 import os
 import shutil
 import signal
+import subprocess
 import tempfile
 import unittest
 from contextlib import redirect_stdout
@@ -73,6 +74,33 @@ class ReleaseCheckTest(unittest.TestCase):
         shutil.rmtree("target")
         self.check("--release --status", 1, left="unit")
 
+    def test_a_failure_in_another_clone_overrules_an_earlier_pass(self) -> None:
+        self.scripts["unit"] = f"mkdir once && {PASS}"
+        self.check("--release", 0, ran="hosts unit soak")
+        ours = inputs.RELEASE_RECORD.read_text()
+        os.rename("target", "ours")
+        self.check("--release --restart unit", 1, ran="unit", left="unit")
+        shutil.copytree("ours", "target", dirs_exist_ok=True)
+        inputs.RELEASE_RECORD.write_text(f"{inputs.RELEASE_RECORD.read_text()}\n{ours}")
+        self.check("--release --status", 1, left="unit")
+        os.rmdir("once")
+        self.check("--release", 0, ran="unit")
+
+    def test_an_untracked_file_is_refused_unless_it_is_the_record(self) -> None:
+        subprocess.run(["git", "init", "--quiet"], check=True)
+        Path(".gitignore").write_text(".gitignore\nran\ntarget\n")
+        self.check("--release soak", 0, ran="soak", left="unit hosts")
+        self.check("--release unit", 0, ran="unit", left="hosts")
+        Path("nohup.out").touch()
+        self.check("--release", 2)
+
+    def test_a_files_mode_counts_but_not_the_publishers_variables(self) -> None:
+        self.check("--release", 0, ran="hosts unit soak")
+        os.environ["VIGIL_SIGNING_KEY"] = "secret"
+        self.check("--release --status", 0)
+        self.files["pom.xml"] = inputs.File("old", is_executable=True)
+        self.check("--release --status", 1, left="soak unit hosts")
+
     def test_another_jdk_starts_again(self) -> None:
         self.check("--release", 0, ran="hosts unit soak")
         shutil.copy(Path(os.environ["JAVA_HOME"], "release"), "release")
@@ -83,7 +111,7 @@ class ReleaseCheckTest(unittest.TestCase):
 
     def test_a_damaged_record_is_named(self) -> None:
         inputs.RELEASE_RECORD.write_text("<<<<<<< HEAD\n")
-        with patch("sys.argv", ["main.py", "--release", "--status"]), self.assertRaisesRegex(SystemExit, "release.passed is damaged"):
+        with patch("sys.argv", ["main.py", "--release", "--status"]), self.assertRaisesRegex(SystemExit, "release.results is damaged"):
             main.main()
 
     def test_a_job_that_is_skipped_partial_or_failed_is_left(self) -> None:

@@ -143,6 +143,16 @@ class RunnerTest(unittest.TestCase):
         for path, (_, affected) in cases.items():
             self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected | {"arch"}, path)
 
+    def test_an_install_job_is_repeated_for_the_tests_that_it_imports_or_runs(self):
+        cases = {
+            "packaging/tests/test_helm.py": ("", {"install/helm", "install/shards"}),
+            "packaging/tests/test_shards.py": ("from test_helm import CHART", {"install/shards"}),
+            "examples/spring-boot/src/test/java/ShopTest.java": ("", {"install/maven"}),
+        }
+        files = {path: inputs.parse(path, text.encode()) for path, (text, _) in cases.items()}
+        for path, (_, affected) in cases.items():
+            self.assertEqual({job.name for job in plan.install_jobs() if path in inputs.of(job, files)}, affected, path)
+
     def test_valkeys_suite_is_repeated_for_its_lists(self):
         files = {"tests/conformance/valkey/skip": inputs.File("a")}
         for job in plan.valkey_jobs():
