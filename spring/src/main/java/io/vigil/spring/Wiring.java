@@ -14,6 +14,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.data.redis.connection.ReactiveRedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.util.ClassUtils;
 
 /** What the bean definitions say about an application's Redis clients, before any is created. */
 record Wiring(ConfigurableListableBeanFactory beans) {
@@ -108,6 +109,9 @@ record Wiring(ConfigurableListableBeanFactory beans) {
       for (Class<?> type = beans.getType(bean, false);
           type != null && !isFramework(type);
           type = type.getSuperclass()) {
+        if (type != ClassUtils.getUserClass(type)) {
+          continue; // Spring's subclass of a @Configuration class always holds the BeanFactory.
+        }
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
           types.addAll(List.of(constructor.getGenericParameterTypes()));
         }

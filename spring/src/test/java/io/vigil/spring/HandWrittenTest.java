@@ -37,6 +37,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
@@ -82,6 +83,10 @@ class HandWrittenTest {
       return new LettuceConnectionFactory(host, port);
     }
   }
+
+  /** Spring generates a subclass of it, which holds the BeanFactory. */
+  @Configuration
+  static class AnnotatedLettuce extends OwnLettuce {}
 
   static class OwnJedis extends FromProperties {
     @Bean
@@ -180,6 +185,7 @@ class HandWrittenTest {
     }
   }
 
+  @Configuration
   static class MainFromContext {
     @Bean
     @Primary
@@ -314,6 +320,7 @@ class HandWrittenTest {
   @ValueSource(
       classes = {
         OwnLettuce.class,
+        AnnotatedLettuce.class,
         OwnJedis.class,
         OwnRedisson.class,
         OwnRedissonFactory.class,
