@@ -34,6 +34,7 @@ class File(NamedTuple):
     classes: frozenset[str] = frozenset()  # that a test mentions outside comments; in Python, the modules that it imports
     pages: frozenset[str] = frozenset()  # the pages that it names, or else the manual's folder if it names that
     names_shipped: bool = False
+    names_spring: bool = False
     is_executable: bool = False
 
 
@@ -50,7 +51,7 @@ def parse(path: str, content: bytes) -> File:
     pages = re.findall(r"[\w-]*\.md\b", text) or re.findall(r'\bdocs/?(?=")', text)
     names_shipped = bool(re.search(r'\b(Dockerfile|deploy|packaging)[/"]', text))
     classes = re.findall(r"(?m)^ *(?:from|import) (\w+)" if is_install_source(path) else r"\b[A-Z]\w+", text)
-    return File(hashlib.sha256(content).hexdigest(), frozenset(classes), frozenset(pages), names_shipped)
+    return File(hashlib.sha256(content).hexdigest(), frozenset(classes), frozenset(pages), names_shipped, bool(re.search("(?i)spring|starter|boot4", text)))
 
 
 @cache
@@ -100,6 +101,8 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
         unused += ("packaging/tests/hosts/",)
     elif not pages and not any(files[path].names_shipped for path in sources):
         unused += SHIPPED
+    if sources and not any(files[path].names_spring for path in sources):
+        unused += ("spring/src/",)
     is_suite = job.kind.endswith("-suite")
     if is_suite or job.kind == "soak":
         unused += NOT_IN_PROGRAMS

@@ -123,7 +123,7 @@ class RunnerTest(unittest.TestCase):
         cases = {
             "CHANGELOG.md": ("", set()),
             "README.md": ("", {"it/ReadmeIT"}),
-            it + "manual/ReadmeIT.java": ('read("README.md")', {"it/ReadmeIT"}),
+            it + "manual/ReadmeIT.java": ('read("README.md"); run("spring/target")', {"it/ReadmeIT"}),
             it + "security/JdkTlsIT.java": ('extends TlsIT "deploy/alerts.yml"', {"it/JdkTlsIT"}),
             it + "security/TlsIT.java": ("Await.until", {"it/TlsIT", "it/JdkTlsIT"}),
             it + "Await.java": ("", {"it/TlsIT", "it/JdkTlsIT"}),
@@ -131,7 +131,7 @@ class RunnerTest(unittest.TestCase):
             "tests/conformance/skip": ("", {"unit/sort"}),
             "tests/conformance/valkey/skip": ("", set()),
             "tests/it/src/test/fixtures/recipe": ("", servers - {"unit/sort"}),
-            "spring/src/main/java/Starter.java": ("", servers - {"unit/sort"}),
+            "spring/src/main/java/Starter.java": ("", {"it/ReadmeIT", "install/jar"}),
             "dev/cut-release": ("", set()),
             "tests/sim/src/main/java/World.java": ("", {"sim/A-G"}),
             "server/src/main/java/ServerMain.java": ("", servers),
