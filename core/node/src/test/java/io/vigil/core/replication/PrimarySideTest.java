@@ -137,6 +137,29 @@ class PrimarySideTest {
         .isEqualTo("-ERR value is out of range, must be positive\r\n");
   }
 
+  /** Writes before the first replica do not advance the stream, so they are at offset 0. */
+  @Test
+  void theFirstReplicaCountsForWaitOnlyOnceItHasLoadedTheSnapshot() {
+    TestClient replica = replica();
+    replica.send("PSYNC", "?", "-1");
+    replica.pump();
+    assertThat(tester.node().stream().offset()).isZero();
+    TestClient waiting = tester.connect();
+    assertThat(waiting.raw("WAIT", "1", "0")).isEmpty();
+    replica.send("REPLCONF", "ACK", "0");
+    assertThat(waiting.takeText()).isEqualTo(":1\r\n");
+  }
+
+  @Test
+  void theFirstReplicaCountsForWaitAofOnlyOnceItHasReportedAnFsync() {
+    TestClient replica = replica();
+    assertThat(synchronise(replica)).isZero();
+    TestClient waiting = tester.connect();
+    assertThat(waiting.raw("WAITAOF", "0", "1", "0")).isEmpty();
+    replica.send("REPLCONF", "ACK", "0", "FACK", "0");
+    assertThat(waiting.takeText()).isEqualTo("*2\r\n:0\r\n:1\r\n");
+  }
+
   @Test
   void whatTheBacklogCannotServeIsSentWhole() {
     TestClient replica = replica();

@@ -123,7 +123,7 @@ final class ReplconfCommand {
     if (in.isInteger(i + 1)) {
       // Replicas since 7.2 that have an append-only file tell what is safe there.
       boolean saves = i + 3 < in.count() && in.is(i + 2, "FACK") && in.isInteger(i + 3);
-      long savedOffset = saves ? in.integer(i + 3) : 0;
+      long savedOffset = saves ? in.integer(i + 3) : -1;
       primary.acknowledged(in.session(), in.integer(i + 1), savedOffset);
       int more = saves ? i + 4 : i + 2;
       if (more + 3 >= in.count()) {

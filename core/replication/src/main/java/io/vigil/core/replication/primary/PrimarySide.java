@@ -308,7 +308,7 @@ public final class PrimarySide {
   /**
    * REPLCONF ACK.
    *
-   * @param savedOffset up to where the replica has the stream in its append-only file, 0 for none
+   * @param savedOffset up to where the replica has the stream in its append-only file, -1 for none
    */
   public void acknowledged(Session session, long offset, long savedOffset) {
     Replica replica = replicas.get(session);
@@ -316,6 +316,7 @@ public final class PrimarySide {
       return;
     }
     boolean first = replica.acknowledgedOffset == 0 && offset > 0;
+    replica.hasAcknowledged = true;
     replica.acknowledgedOffset = Math.max(replica.acknowledgedOffset, offset);
     replica.savedOffset = Math.max(replica.savedOffset, savedOffset);
     replica.acknowledgedMs = nowMs();
@@ -748,7 +749,7 @@ public final class PrimarySide {
 
   /** How many online replicas have acknowledged {@code offset}. */
   public int acknowledgedBy(long offset) {
-    return countOnline(replica -> replica.acknowledgedOffset >= offset);
+    return countOnline(replica -> replica.hasAcknowledged && replica.acknowledgedOffset >= offset);
   }
 
   /**

@@ -69,8 +69,11 @@ public final class Replica implements Peer {
 
   long acknowledgedOffset;
 
-  /** Up to where the stream is safe in its append-only file; 0 for one that has none. */
-  long savedOffset;
+  /** False until its first ACK. Offset 0 does not tell, since the first snapshot is taken there. */
+  boolean hasAcknowledged;
+
+  /** Up to where the stream is safe in its append-only file; -1 until it has reported that. */
+  long savedOffset = -1;
 
   long acknowledgedMs;
   long askedMs;
