@@ -23,6 +23,10 @@ ABOVE_CORE = (*SHIPPED, "bin/", "embed/", "junit/", "server/", "spring/", "tests
 NOT_ON_HOSTS = ("deploy/helm/", "examples/", "junit/", "packaging/publish/", "spring/", "tests/")
 # The upstream suites and the soaks start only the programs in bin/, with new data.
 NOT_IN_PROGRAMS = ("examples/", "junit/", "spring/", "tests/boot4/", "tests/it/src/test/fixtures/")
+# Only `vigil backup` and `vigil import` load these classes.
+BACKUP_TOOL = "tools/backup/src/"
+# Where a test's word "import" does not mean that tool: in an import statement, or as Docker's command.
+OTHER_IMPORTS = r'(?m)^ *(from \S+ )?import |docker\("import"'
 # These matter only to the checks of the whole tree.
 DEVELOPER_TOOLS = (".gitignore", *(f"dev/{name}" for name in "console-picture cut-release fuzz lint lint-exempt micro mutants new-seeds quick".split()))
 # Tests of other modules that a job reads or runs.
@@ -35,6 +39,7 @@ class File(NamedTuple):
     pages: frozenset[str] = frozenset()  # the pages that it names, or else the manual's folder if it names that
     names_shipped: bool = False
     names_spring: bool = False
+    names_backup: bool = False  # or the import, which is part of the same tool
     is_executable: bool = False
 
 
@@ -51,7 +56,9 @@ def parse(path: str, content: bytes) -> File:
     pages = re.findall(r"[\w-]*\.md\b", text) or re.findall(r'\bdocs/?(?=")', text)
     names_shipped = bool(re.search(r'\b(Dockerfile|deploy|packaging)[/"]', text))
     classes = re.findall(r"(?m)^ *(?:from|import) (\w+)" if is_install_source(path) else r"\b[A-Z]\w+", text)
-    return File(hashlib.sha256(content).hexdigest(), frozenset(classes), frozenset(pages), names_shipped, bool(re.search("(?i)spring|starter|boot4", text)))
+    names_spring = bool(re.search("(?i)spring|starter|boot4", text))
+    names_backup = bool(re.search("(?i)backup|import", re.sub(OTHER_IMPORTS, "", text)))
+    return File(hashlib.sha256(content).hexdigest(), frozenset(classes), frozenset(pages), names_shipped, names_spring, names_backup)
 
 
 @cache
@@ -106,6 +113,8 @@ def of(job: Job, files: dict[str, File]) -> list[str]:
     is_suite = job.kind.endswith("-suite")
     if is_suite or job.kind == "soak":
         unused += NOT_IN_PROGRAMS
+    if is_suite or sources and job.kind != "install" and not pages and not any(files[path].names_backup for path in sources):
+        unused += (BACKUP_TOOL,)
     if is_suite and "--valkey" not in job.command:
         unused += ("tests/conformance/valkey/",)
 

@@ -153,6 +153,25 @@ class RunnerTest(unittest.TestCase):
         for path, (_, affected) in cases.items():
             self.assertEqual({job.name for job in plan.install_jobs() if path in inputs.of(job, files)}, affected, path)
 
+    def test_the_backup_tool_repeats_only_the_jobs_that_may_run_it(self):
+        it, tool = "tests/it/src/test/java/io/vigil/it/", "tools/backup/src/main/java/Retention.java"
+        texts = {
+            tool: "",
+            it + "security/TlsIT.java": "import java.util.List;",
+            it + "security/JdkTlsIT.java": 'run("vigil", "import")',
+            it + "security/SecretsIT.java": "new Helper()",
+            it + "Helper.java": 'run("vigil-backup")',
+            it + "manual/ReadmeIT.java": 'follow("README.md")',
+            "packaging/tests/hosts/on_compose.py": 'from engine import docker\ndocker("import", base)',
+            "packaging/tests/hosts/on_systemd.py": '"vigil-backup"',
+        }
+        affected = {"it/JdkTlsIT", "it/SecretsIT", "it/ReadmeIT", "hosts/systemd UnitsTest", "install/jar", "redis-py"}
+        others = {"it/TlsIT", "hosts/compose ComposeTest", "unit/sort"}
+        files = {path: inputs.parse(path, text.encode()) for path, text in texts.items()}
+        jobs = [job for job in plan.Plan("all", frozenset(), isolated=True, release=True).jobs() if job.name in affected | others]
+        self.assertEqual(len(jobs), len(affected | others))
+        self.assertEqual({job.name for job in jobs if tool in inputs.of(job, files)}, affected)
+
     def test_valkeys_suite_is_repeated_for_its_lists(self):
         files = {"tests/conformance/valkey/skip": inputs.File("a")}
         for job in plan.valkey_jobs():
