@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archives that the real writers have made from scripted streams, read by the real commands. */
@@ -294,10 +295,36 @@ class RestoreTest {
   @ValueSource(booleans = {true, false})
   void retentionMakesNoGapWhereAShardJoined(boolean leaves) throws IOException {
     recording.tick(20_000);
+    assertRetentionMakesNoGapAtTheJoinOf(shardWithoutSlots(), leaves);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0, false", "false, 0, false", "true, 3, false", "false, 3, true"})
+  void retentionMakesNoGapWhereAShardWaitedForSlots(
+      boolean leaves, int minutes, boolean hasLateSnapshot) throws IOException {
+    Feed joined = shardWithoutSlots();
+    for (int i = 0; i < minutes; i++) {
+      joined.write("PING");
+      recording.tick(60_000);
+    }
+    feed.snapshot("old", "1");
+    recording.tick(5000);
+    if (hasLateSnapshot) {
+      joined.snapshot();
+    }
+    assertRetentionMakesNoGapAtTheJoinOf(joined, leaves);
+  }
+
+  private Feed shardWithoutSlots() throws IOException {
     Feed joined = recording.follow('b', 0).snapshot();
     joined.slots.clear();
     joined.required = false;
     recording.settle();
+    return joined;
+  }
+
+  private void assertRetentionMakesNoGapAtTheJoinOf(Feed joined, boolean leaves)
+      throws IOException {
     joined.required = true;
     feed.slots.clear(slot("new"));
     joined.slots.set(slot("new"));

@@ -183,12 +183,17 @@ public final class Catalog {
     return bases(span.history(), Math.min(span.boundary(), limit(span.history())));
   }
 
+  /** The first time that a snapshot can restore. */
+  static long readyMs(Snapshot base) {
+    return base.time().to() + MAX_LAG_MS;
+  }
+
   /** The times that can be restored, in order. */
   public List<Interval> ranges() {
     List<Interval> ranges = summary.covered();
     for (Span span : summary.spans()) {
       List<Snapshot> bases = bases(span);
-      long readyMs = bases.isEmpty() ? Long.MAX_VALUE : bases.getFirst().time().to() + MAX_LAG_MS;
+      long readyMs = bases.isEmpty() ? Long.MAX_VALUE : readyMs(bases.getFirst());
       if (span.required() && readyMs > span.time().from()) {
         Interval hole = new Interval(coveredFrom(span), Math.min(span.time().to(), readyMs - 1));
         ranges = ranges.stream().flatMap(each -> each.without(hole).stream()).toList();

@@ -32,9 +32,8 @@ public final class Retention {
     long horizonMs =
         ranges.isEmpty() ? 0 : Math.min(nowMs - retentionMs, ranges.getLast().to()) - MARGIN_MS;
     Set<Snapshot> needed = neededFrom(catalog, horizonMs);
-    long keepFromMs =
-        needed.stream().mapToLong(each -> each.time().from()).reduce(horizonMs, Math::min);
-    needed.addAll(firstBasesAfter(catalog, keepFromMs));
+    needed.addAll(basesOfJoinsAfter(catalog, earliest(needed, horizonMs)));
+    long keepFromMs = earliest(needed, horizonMs);
     archive
         .snapshotObjects()
         .forEach(
@@ -108,14 +107,26 @@ public final class Retention {
     return needed;
   }
 
+  private static long earliest(Set<Snapshot> snapshots, long latestMs) {
+    return snapshots.stream().mapToLong(each -> each.time().from()).reduce(latestMs, Math::min);
+  }
+
   /**
-   * A shard that joined after {@code ms} keeps its first base. Without it, the restorable time
-   * before the join would be followed by a gap that looks like a failure of the backup.
+   * The bases of the shards that appeared or got their first slots after {@code ms}. Without them,
+   * the restorable time before a join would be followed by a gap that looks like a failed backup.
    */
-  private static List<Snapshot> firstBasesAfter(Catalog catalog, long ms) {
-    return catalog.summary().spans().stream()
-        .flatMap(span -> catalog.bases(span).stream().limit(1))
-        .filter(base -> base.time().from() > ms)
-        .toList();
+  private static List<Snapshot> basesOfJoinsAfter(Catalog catalog, long ms) {
+    List<Snapshot> kept = new ArrayList<>();
+    for (Span span : catalog.summary().spans()) {
+      List<Snapshot> bases = catalog.bases(span);
+      bases.stream().limit(1).filter(base -> base.time().from() > ms).forEach(kept::add);
+      if (!span.required() && span.time().to() > ms) {
+        bases.reversed().stream()
+            .filter(base -> Catalog.readyMs(base) <= span.time().to())
+            .findFirst()
+            .ifPresent(kept::add);
+      }
+    }
+    return kept;
   }
 }
