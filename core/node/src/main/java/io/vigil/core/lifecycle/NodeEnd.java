@@ -81,6 +81,11 @@ public record NodeEnd(
   }
 
   @Override
+  public boolean hasUnconfirmedReplica() {
+    return replication.primary.hasUnconfirmedReplica();
+  }
+
+  @Override
   public void startWaiting() {
     if (!pause.isActive()) {
       replication.primary.wantAcknowledgements();

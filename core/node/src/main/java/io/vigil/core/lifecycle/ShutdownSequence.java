@@ -124,6 +124,11 @@ public final class ShutdownSequence {
       return true;
     }
 
+    /** True while a replica has not confirmed that it has loaded its snapshot. */
+    default boolean hasUnconfirmedReplica() {
+      return false;
+    }
+
     /** Pauses writes and asks replicas where they are. */
     default void startWaiting() {}
 
@@ -374,7 +379,7 @@ public final class ShutdownSequence {
   }
 
   private void awaitReplicas() {
-    if (options.now() || isOutOfTime() || owner.replicasInSync()) {
+    if (options.now() || isOutOfTime() || areReplicasReady()) {
       finish();
       return;
     }
@@ -384,11 +389,16 @@ public final class ShutdownSequence {
   }
 
   private void lookAgain() {
-    if (owner.replicasInSync() || isOutOfTime()) {
+    if (areReplicasReady() || isOutOfTime()) {
       finish();
     } else {
       timer = env.timers().schedule(LOOK_AGAIN_MS, this::lookAgain);
     }
+  }
+
+  /** NOSAVE gives the data up, so it goes by the offsets alone, as Redis's own tests require. */
+  private boolean areReplicasReady() {
+    return owner.replicasInSync() && (options.noSave() || !owner.hasUnconfirmedReplica());
   }
 
   private boolean isOutOfTime() {

@@ -2,6 +2,7 @@ package io.vigil.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.session.ClientPause;
@@ -47,6 +48,12 @@ class PrimarySideTest {
     replica.send("REPLCONF", "ACK", Long.toString(offset));
     replica.pump();
     return offset;
+  }
+
+  private void shutDown(boolean noSave) {
+    new ShutdownSequence(
+            tester.world().env(tester.disk()), tester.node().shutdownOwner(null, () -> {}))
+        .request(new ShutdownSequence.Options(false, noSave, false, false), null);
   }
 
   @Test
@@ -318,7 +325,7 @@ class PrimarySideTest {
   }
 
   @Test
-  void aReplicaThatSynchronisesIsNoReasonToPingNorToWaitAtTheEnd() {
+  void aReplicaThatSynchronisesIsNoReasonToPingNorToDelayShutdownNosave() {
     tester.configure("rdb-key-save-delay", "30000000");
     tester.run("SET", "b", "2");
     TestClient replica = replica();
@@ -327,7 +334,37 @@ class PrimarySideTest {
     replica.pump();
     assertThat(replica.takeText()).contains("+FULLRESYNC ").doesNotContain("PING");
     assertThat(tester.node().stream().offset()).isZero();
-    assertThat(tester.node().shutdownOwner(null, () -> {}).replicasInSync()).isTrue();
+    shutDown(true);
+    assertThat(tester.world().exitStatus()).isZero();
+    assertThat(tester.world().logged())
+        .contains("0 of 1 replicas are in sync when shutting down.")
+        .anyMatch(line -> line.startsWith("Lagging replica"));
+  }
+
+  @Test
+  void aShutdownWaitsForAFirstSyncAtOffsetZero() {
+    TestClient replica = replica();
+    replica.send("PSYNC", "?", "-1");
+    replica.pump();
+    assertThat(tester.node().stream().offset()).isZero();
+    shutDown(false);
+    tester.world().advanceMs(3_000);
+    assertThat(tester.world().exitStatus()).isEqualTo(-1);
+    replica.send("REPLCONF", "ACK", Long.toString(tester.node().stream().offset()));
+    tester.world().advanceMs(100);
+    assertThat(tester.world().exitStatus()).isZero();
+    assertThat(tester.world().logged()).contains("1 of 1 replicas are in sync when shutting down.");
+  }
+
+  @Test
+  void aShutdownAtOffsetZeroWaitsNeitherForAConfirmedReplicaNorForOneThatNeverConfirms() {
+    assertThat(synchronise(replica())).isZero();
+    TestClient tool = tester.connect();
+    tool.send("SYNC");
+    tool.pump();
+    assertThat(tester.node().primary().replicas()).hasSize(2);
+    shutDown(false);
+    assertThat(tester.world().exitStatus()).isZero();
   }
 
   @Test

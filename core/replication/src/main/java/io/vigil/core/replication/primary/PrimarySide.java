@@ -926,6 +926,11 @@ public final class PrimarySide {
         || (goesByLag() ? goodReplicas() : countOnline(any -> true)) >= requiredReplicas;
   }
 
+  /** True while a replica may lack its snapshot, which offsets do not show while they are 0. */
+  public boolean hasUnconfirmedReplica() {
+    return replicas().stream().anyMatch(Replica::isUnconfirmed);
+  }
+
   /** True when every replica has acknowledged all of the stream, or there is none. */
   public boolean replicasInSync() {
     return replicas().stream().allMatch(replica -> replica.acknowledgedOffset == stream.offset());
@@ -946,7 +951,7 @@ public final class PrimarySide {
     List<Replica> all = replicas();
     int lagging = 0;
     for (Replica replica : all) {
-      if (replica.acknowledgedOffset != stream.offset()) {
+      if (replica.isUnconfirmed() || replica.acknowledgedOffset != stream.offset()) {
         lagging++;
         log()
             .warning(

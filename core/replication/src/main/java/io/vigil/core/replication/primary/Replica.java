@@ -143,6 +143,11 @@ public final class Replica implements Peer {
     return acknowledgedOffset;
   }
 
+  /** True until its first ACK, unless it is of the kind that sends none. */
+  boolean isUnconfirmed() {
+    return !hasAcknowledged && !isOld;
+  }
+
   public ReplicaFormats formats() {
     return formats;
   }
