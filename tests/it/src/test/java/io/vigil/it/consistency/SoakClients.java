@@ -36,7 +36,8 @@ final class SoakClients implements AutoCloseable {
   volatile History history;
 
   /**
-   * Only then may a resident be closed: its old password does not open a shard that is new to it.
+   * Only then may a resident be refused or closed: its old password does not open a shard that is
+   * new to it.
    */
   volatile boolean resharding;
 
@@ -100,7 +101,8 @@ final class SoakClients implements AutoCloseable {
           lastError = e.toString();
           if (resident && !stopped && steps.get() > before) {
             boolean closed = e instanceof EOFException || e instanceof SocketException;
-            if (closed && resharding && !password.equals(deployment.password())) {
+            boolean refused = lastError.contains("its password is no longer valid");
+            if ((closed || refused) && resharding && !password.equals(deployment.password())) {
               report.accept("note: " + thread.getName() + " reconnects to the proxy after " + e);
             } else {
               failure = new IllegalStateException("the proxy did not hide a fault: " + e, e);
