@@ -396,9 +396,20 @@ public final class ShutdownSequence {
     }
   }
 
-  /** NOSAVE gives the data up, so it goes by the offsets alone, as Redis's own tests require. */
   private boolean areReplicasReady() {
-    return owner.replicasInSync() && (options.noSave() || !owner.hasUnconfirmedReplica());
+    return owner.replicasInSync() && !(owner.hasUnconfirmedReplica() && waitsForFirstSync());
+  }
+
+  /**
+   * Without an AOF, NOSAVE gives the data up, and a final save must not be delayed, because the
+   * process may be killed during the wait.
+   */
+  private boolean waitsForFirstSync() {
+    return owner.hasCompleteAof() || !(options.noSave() || savesAtExit());
+  }
+
+  private boolean savesAtExit() {
+    return (owner.hasSavePoints() && !options.noSave()) || options.save();
   }
 
   private boolean isOutOfTime() {
@@ -454,7 +465,7 @@ public final class ShutdownSequence {
       log()
           .warning(
               "A script is still running. Its writes and those of its transaction are discarded.");
-    } else if ((owner.hasSavePoints() && !options.noSave()) || options.save()) {
+    } else if (savesAtExit()) {
       log().notice("Saving the final RDB snapshot before exiting.");
       if (!owner.saveFinally()) {
         if (!options.force()) {

@@ -10,6 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A primary of ours whose replicas are played by the test. */
 class PrimarySideTest {
@@ -342,12 +344,28 @@ class PrimarySideTest {
   }
 
   @Test
-  void aShutdownWaitsForAFirstSyncAtOffsetZero() {
+  void aFirstSyncAtOffsetZeroDoesNotDelayTheOnlySave() {
+    tester.configure("save", "3600 1");
     TestClient replica = replica();
     replica.send("PSYNC", "?", "-1");
     replica.pump();
     assertThat(tester.node().stream().offset()).isZero();
     shutDown(false);
+    assertThat(tester.world().exitStatus()).isZero();
+    assertThat(tester.world().logged())
+        .contains("0 of 1 replicas are in sync when shutting down.", "DB saved on disk");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"no, '', false", "yes, '', false", "yes, 3600 1, false", "yes, 3600 1, true"})
+  void aShutdownWaitsForAFirstSyncAtOffsetZero(String appendOnly, String save, boolean noSave) {
+    tester.configure("appendonly", appendOnly, "save", save);
+    tester.world().advanceMs(1_000);
+    TestClient replica = replica();
+    replica.send("PSYNC", "?", "-1");
+    replica.pump();
+    assertThat(tester.node().stream().offset()).isZero();
+    shutDown(noSave);
     tester.world().advanceMs(3_000);
     assertThat(tester.world().exitStatus()).isEqualTo(-1);
     replica.send("REPLCONF", "ACK", Long.toString(tester.node().stream().offset()));
