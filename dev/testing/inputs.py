@@ -79,6 +79,18 @@ def tree() -> dict[str, File]:
     return {path: read(path, os.stat(path).st_ctime_ns) for path in list_files("--cached", "--others")}
 
 
+def tree_at(commit: str) -> dict[str, File]:
+    files = tree()
+    fields = os.fsdecode(subprocess.check_output(["git", "diff", "--raw", "-z", "--no-renames", "--no-abbrev", commit, "--"])).split("\0")
+    for change, path in zip(fields[::2], fields[1::2]):
+        mode, _, blob, _, status = change.split()
+        if status == "A":
+            files.pop(path, None)
+        elif path != str(RELEASE_RECORD):
+            files[path] = parse(path, subprocess.check_output(["git", "cat-file", "blob", blob]))._replace(is_executable=mode == ":100755")
+    return files
+
+
 def test_sources(job: Job, files: dict[str, File]) -> set[str]:
     """The job's classes, and those that they mention. Only the modules of core share test classes."""
     roots = tuple({source.partition("/")[0] if source.startswith("core/") else source.partition("/src/")[0] for source in job.sources})

@@ -39,6 +39,7 @@ def parse_options() -> argparse.Namespace:
     tier("--all", action="store_true", help="every check and test; unless WHAT is given, skips the jobs that have passed and that no edit can affect")
     tier("--release", action="store_true", help="the emulated hosts, --all and the soaks; skips what has passed, also within WHAT, and lists what is left")
     add("--status", action="store_true", help="with --release: list what is left and run nothing; fails if anything is")
+    add("--keep", metavar="COMMIT", help="with --release, after a late fix that cannot affect WHAT: keep its passes from COMMIT, and run nothing")
     add("--restart", action="store_true", help="with --all or --release: forget which jobs have passed, or repeat only WHAT")
     add("--record-costs", action="store_true", help=f"after a whole tier, rewrite its file in {costs.RECORDS}")
     add("--list", action="store_true", help="print the jobs and run nothing")
@@ -51,6 +52,8 @@ def parse_options() -> argparse.Namespace:
         parser.error("--record-costs needs a whole tier")
     if options.status and (options.restart or not options.release):
         parser.error("--status needs --release, and does not go with --restart")
+    if options.keep and (options.status or options.restart or not options.release or not options.chosen):
+        parser.error("--keep needs --release and the jobs to keep, and does not go with --status or --restart")
     if options.release and (options.no_build or options.without_peers):
         parser.error("--release does not go with --no-build or --without-peers")
     if options.release and (narrowing := [name for name in NARROWING if name in os.environ]):
@@ -165,10 +168,25 @@ def read_progress(options: argparse.Namespace, tests: plan.Plan, sources: dict[s
 def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
     """Prints and returns the jobs that have not passed on the files as they are now."""
     progress, jobs = read_progress(options, tests, inputs.tree()), tests.jobs()
-    left = [job.name for job in jobs if not progress.restore(job)]
-    print("", *(f"still to run: {name}" for name in left), sep="\n")
-    print(f"{len(jobs) - len(left)} of the release's {len(jobs)} jobs have passed on these files, with this user, JDK and VIGIL_ variables")
+    passes = {job.name: progress.earlier_pass(job) for job in jobs}
+    left = [name for name, result in passes.items() if not result]
+    kept = [f"kept from {result.kept_from}: {name}" for name, result in passes.items() if result and result.kept_from]
+    print("", *kept, *(f"still to run: {name}" for name in left), sep="\n")
+    print(f"{len(jobs) - len(left) - len(kept)} of the release's {len(jobs)} jobs have passed on these files, with this user, JDK and VIGIL_ variables")
+    if kept:
+        print(f"{len(kept)} more passed before a late fix, and were kept")
     return set(left)
+
+
+def keep_results(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> int:
+    found = subprocess.run(["git", "rev-parse", "--quiet", "--verify", "--short=9", f"{options.keep}^{{commit}}"], stdout=subprocess.PIPE, text=True, check=False)
+    if not (commit := found.stdout.strip()):
+        sys.exit(f"vigil test: {options.keep} is not a commit")
+    progress, its_files = read_progress(options, tests, inputs.tree()), inputs.tree_at(commit)
+    for job in jobs:
+        if not progress.earlier_pass(job) and not progress.keep(job, commit, its_files):
+            print(f"not kept, because its last run was not a pass on {commit}: {job.name}")
+    return 0
 
 
 def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sources: dict[str, inputs.File]) -> list[str]:
@@ -226,7 +244,7 @@ def main() -> int:
     if not options.status:
         lock_clone()
     try:
-        status = 0 if options.status else build_and_run(options, tests, jobs)
+        status = 0 if options.status else (keep_results if options.keep else build_and_run)(options, tests, jobs)
     finally:
         left = report_release(options, tests) if options.release else set()
     return 1 if any(job.name in left for job in jobs) else status

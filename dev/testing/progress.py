@@ -10,6 +10,7 @@ import inputs
 from jobs import Count, Job
 
 HEADING = "ended (UTC)             inputs           passed skipped  time/s   CPU/s  job"
+KEPT = "  kept from "
 
 
 class Result(NamedTuple):
@@ -20,11 +21,16 @@ class Result(NamedTuple):
     seconds: int
     cpu_seconds: int
     job: str
+    kept_from: str = ""  # the commit whose files it tested, if those are not the ones in the digest
 
     @staticmethod
     def parse(line: str) -> Result:
-        ended, digest, passed, skipped, seconds, cpu_seconds, job = line.split(maxsplit=6)
-        return Result(ended, digest, int(passed), int(skipped), int(seconds), int(cpu_seconds), job)
+        ended, digest, passed, skipped, seconds, cpu_seconds, rest = line.split(maxsplit=6)
+        job, _, kept_from = rest.partition(KEPT)
+        return Result(ended, digest, int(passed), int(skipped), int(seconds), int(cpu_seconds), job, kept_from)
+
+    def line(self) -> str:
+        return "{} {} {:6} {:7} {:7} {:7}  {}".format(*self) + (self.kept_from and KEPT + self.kept_from)
 
 
 def read(file: Path) -> list[Result]:
@@ -39,7 +45,7 @@ def store(file: Path, result: Result) -> None:
     """Replaces the job's earlier results."""
     results = sorted([result, *(each for each in read(file) if each.job != result.job)], key=lambda each: each.job)
     new = file.with_suffix(".new")
-    new.write_text(f"{HEADING}\n" + "".join("{} {} {:6} {:7} {:7} {:7}  {}\n".format(*each) for each in results))
+    new.write_text(f"{HEADING}\n" + "".join(f"{each.line()}\n" for each in results))
     new.replace(file)
 
 
@@ -58,10 +64,21 @@ class Progress:
         self._conditions = conditions
         self._built = built
 
+    def earlier_pass(self, job: Job) -> Result | None:
+        result = latest(self._files, job, inputs.digest(job, self._built, self._conditions))
+        return result if result and result.passed else None
+
+    def keep(self, job: Job, commit: str, its_files: dict[str, inputs.File]) -> bool:
+        """Lets a pass on the commit's files count for the present ones, unless the job has run since."""
+        result = latest(self._files, job, inputs.digest(job, its_files, self._conditions))
+        if not result or not result.passed or any(each.job == job.name and each.ended > result.ended for file in self._files for each in read(file)):
+            return False
+        store(inputs.RELEASE_RECORD, result._replace(digest=inputs.digest(job, self._built, self._conditions), kept_from=result.kept_from or commit))
+        return True
+
     def restore(self, job: Job, shares: bool = False) -> bool:
         """Whether the job has passed before; it then has that result. `shares` copies it to the release's record."""
-        result = latest(self._files, job, inputs.digest(job, self._built, self._conditions))
-        if not result or not result.passed:
+        if not (result := self.earlier_pass(job)):
             return False
         job.count, job.seconds, job.cpu_seconds = Count(result.passed, 0, result.skipped), result.seconds, result.cpu_seconds
         if shares:

@@ -31,7 +31,8 @@ class ReleaseCheckTest(unittest.TestCase):
         self.addCleanup(patch.stopall)
         patch.dict("os.environ", {name: value for name, value in os.environ.items() if name not in main.NARROWING}, clear=True).start()
         patch("plan.Plan.jobs", lambda tests: self.jobs(tests)).start()
-        patch("inputs.tree", self.files.copy).start()
+        self.stand_in_tree = patch("inputs.tree", self.files.copy)
+        self.stand_in_tree.start()
         patch("main.lock_clone").start()
         patch("subprocess.call", return_value=0).start()
 
@@ -39,13 +40,53 @@ class ReleaseCheckTest(unittest.TestCase):
         kinds = self.scripts if tests.release else ["unit"]
         return [Job(kind, kind, ["sh", "-c", f"echo {kind} >> ran; {self.scripts[kind]}"], logs=tests.logs) for kind in kinds]
 
-    def check(self, options: str, status: int, ran: str = "", left: str = "") -> None:
+    def check(self, options: str, status: int, ran: str = "", left: str = "", kept: str = "") -> None:
         Path("ran").write_text("")
         with patch("sys.argv", ["main.py", "--cores=0", *options.split()]), redirect_stdout(io.StringIO()) as output:
             with self.assertRaises(SystemExit) as end:
                 raise SystemExit(main.main())
         listed = [line.split()[-1] for line in output.getvalue().splitlines() if line.startswith("still to run:")]
         self.assertEqual((end.exception.code, Path("ran").read_text().split(), listed), (status, ran.split(), left.split()))
+        self.assertEqual([line.removeprefix("kept from ") for line in output.getvalue().splitlines() if line.startswith("kept from ")], kept.splitlines())
+
+    def commit(self, **files: str) -> str:
+        """Replaces the stand-in tree with a repository that has just these files."""
+        self.stand_in_tree.stop()
+        Path(".gitignore").write_text(".gitignore\nran\ntarget\n")
+        git = ["git", "-c", "user.name=Test", "-c", "user.email=test@example.invalid", "-c", "commit.gpgsign=false"]
+        for old in Path().glob("*.java"):
+            old.unlink()
+        for name, text in files.items():
+            Path(f"{name}.java").write_text(text)
+            Path(f"{name}.java").chmod(0o755 if text.startswith("#!") else 0o644)
+        for arguments in ["init", "--quiet"], ["add", "."], ["commit", "--quiet", "--message=Edit"]:
+            subprocess.run([*git, *arguments], check=True)
+        return subprocess.check_output(["git", "rev-parse", "--short=9", "HEAD"], text=True).strip()
+
+    def test_a_late_fix_keeps_only_the_named_passes_and_says_so(self) -> None:
+        first = self.commit(Changed="#!1", Removed="")
+        self.check("--release", 0, ran="hosts unit soak")
+        second = self.commit(Changed="2", Added="")
+        self.check(f"--release --keep {first} soak", 0, left="unit hosts", kept=f"{first}: soak")
+        self.check("--release", 0, ran="hosts unit", kept=f"{first}: soak")
+        self.commit(Changed="3")
+        self.check(f"--release --keep {second} soak hosts", 0, left="unit", kept=f"{first}: soak\n{second}: hosts")
+        self.check("--release --restart soak", 0, ran="soak", left="unit", kept=f"{second}: hosts")
+        self.commit(Changed="4")
+        self.check("--release --status", 1, left="soak unit hosts")
+
+    def test_only_a_last_run_that_passed_on_that_commit_is_kept(self) -> None:
+        self.scripts["unit"] = f"mkdir once && {PASS}"
+        self.commit(Changed="1")
+        self.check("--release soak", 0, ran="soak", left="unit hosts")
+        second = self.commit(Changed="2")
+        self.check("--release unit", 0, ran="unit", left="soak hosts")
+        self.commit(Changed="3")
+        self.check("--all unit", 1, ran="unit")
+        self.check(f"--release --keep {second} soak unit hosts", 1, left="soak unit hosts")
+        self.check(f"--release --keep {second}", 2)
+        with patch("sys.argv", ["main.py", "--release", "--keep", "absent", "soak"]), redirect_stdout(io.StringIO()):
+            self.assertRaisesRegex(SystemExit, "absent is not a commit", main.main)
 
     def test_pieces_and_all_add_up(self) -> None:
         self.check("--release --status", 1, left="soak unit hosts")
