@@ -81,13 +81,12 @@ def tree() -> dict[str, File]:
 
 def tree_at(commit: str) -> dict[str, File]:
     files = tree()
-    fields = os.fsdecode(subprocess.check_output(["git", "diff", "--raw", "-z", "--no-renames", "--no-abbrev", commit, "--"])).split("\0")
-    for change, path in zip(fields[::2], fields[1::2]):
-        mode, _, blob, _, status = change.split()
+    changes = os.fsdecode(subprocess.check_output(["git", "diff", "--raw", "-z", "--no-renames", "--no-abbrev", commit, "--"]))
+    for mode, blob, status, path in re.findall(r":(\d+) \d+ (\w+) \w+ (\w)\0([^\0]+)\0", changes):
         if status == "A":
             files.pop(path, None)
         elif path != str(RELEASE_RECORD):
-            files[path] = parse(path, subprocess.check_output(["git", "cat-file", "blob", blob]))._replace(is_executable=mode == ":100755")
+            files[path] = parse(path, subprocess.check_output(["git", "cat-file", "blob", blob]))._replace(is_executable=mode == "100755")
     return files
 
 
