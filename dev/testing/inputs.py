@@ -79,8 +79,8 @@ def tree() -> dict[str, File]:
     return {path: read(path, os.stat(path).st_ctime_ns) for path in list_files("--cached", "--others")}
 
 
-def tree_at(commit: str) -> dict[str, File]:
-    files = tree()
+def tree_at(commit: str, current: dict[str, File]) -> dict[str, File]:
+    files = dict(current)
     changes = os.fsdecode(subprocess.check_output(["git", "diff", "--raw", "-z", "--no-renames", "--no-abbrev", commit, "--"]))
     for mode, blob, status, path in re.findall(r":(\d+) \d+ (\w+) \w+ (\w)\0([^\0]+)\0", changes):
         if status == "A":

@@ -182,7 +182,8 @@ def keep_results(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job])
     found = subprocess.run(["git", "rev-parse", "--quiet", "--verify", "--short=9", f"{options.keep}^{{commit}}"], stdout=subprocess.PIPE, text=True, check=False)
     if not (commit := found.stdout.strip()):
         sys.exit(f"vigil test: {options.keep} is not a commit")
-    progress, its_files = read_progress(options, tests, inputs.tree()), inputs.tree_at(commit)
+    sources = inputs.tree()
+    progress, its_files = read_progress(options, tests, sources), inputs.tree_at(commit, sources)
     for job in jobs:
         if not progress.earlier_pass(job) and not progress.keep(job, commit, its_files):
             print(f"not kept, because its last run was not a pass on {commit}: {job.name}")

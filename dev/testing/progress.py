@@ -30,7 +30,8 @@ class Result(NamedTuple):
         return Result(ended, digest, int(passed), int(skipped), int(seconds), int(cpu_seconds), job, kept_from)
 
     def line(self) -> str:
-        return "{} {} {:6} {:7} {:7} {:7}  {}".format(*self) + (self.kept_from and KEPT + self.kept_from)
+        kept = KEPT + self.kept_from if self.kept_from else ""
+        return f"{self.ended} {self.digest} {self.passed:6} {self.skipped:7} {self.seconds:7} {self.cpu_seconds:7}  {self.job}{kept}"
 
 
 def read(file: Path) -> list[Result]:
