@@ -87,7 +87,9 @@ def tree_at(commit: str, current: dict[str, File]) -> dict[str, File]:
             files.pop(path, None)
         elif path != str(RELEASE_RECORD):
             files[path] = parse(path, subprocess.check_output(["git", "cat-file", "blob", blob]))._replace(is_executable=mode == "100755")
-    return files
+    # Git reports no change for a symbolic link whose target has changed.
+    targets = {path: os.path.relpath(os.path.realpath(path)) for path in files if os.path.islink(path)}
+    return files | {path: files[target] for path, target in targets.items() if target in files}
 
 
 def test_sources(job: Job, files: dict[str, File]) -> set[str]:

@@ -52,7 +52,7 @@ def parse_options() -> argparse.Namespace:
         parser.error("--record-costs needs a whole tier")
     if options.status and (options.restart or not options.release):
         parser.error("--status needs --release, and does not go with --restart")
-    if options.keep and (options.status or options.restart or not options.release or not options.chosen):
+    if options.keep is not None and (options.status or options.restart or not options.release or not options.chosen):
         parser.error("--keep needs --release and the jobs to keep, and does not go with --status or --restart")
     if options.release and (options.no_build or options.without_peers):
         parser.error("--release does not go with --no-build or --without-peers")
@@ -180,13 +180,13 @@ def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
 
 def keep_results(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> int:
     found = subprocess.run(["git", "rev-parse", "--quiet", "--verify", "--short=9", f"{options.keep}^{{commit}}"], stdout=subprocess.PIPE, text=True, check=False)
-    if not (commit := found.stdout.strip()):
+    if not (commit := found.stdout.strip()).isalnum():
         sys.exit(f"vigil test: {options.keep} is not a commit")
     sources = inputs.tree()
     progress, its_files = read_progress(options, tests, sources), inputs.tree_at(commit, sources)
     for job in jobs:
         if not progress.earlier_pass(job) and not progress.keep(job, commit, its_files):
-            print(f"not kept, because its last run was not a pass on {commit}: {job.name}")
+            print(f"not kept, because its last run was not a pass on {commit}, or it has failed on the present files: {job.name}")
     return 0
 
 
@@ -245,7 +245,7 @@ def main() -> int:
     if not options.status:
         lock_clone()
     try:
-        status = 0 if options.status else (keep_results if options.keep else build_and_run)(options, tests, jobs)
+        status = 0 if options.status else (build_and_run if options.keep is None else keep_results)(options, tests, jobs)
     finally:
         left = report_release(options, tests) if options.release else set()
     return 1 if any(job.name in left for job in jobs) else status

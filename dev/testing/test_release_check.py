@@ -14,6 +14,7 @@ from unittest.mock import patch
 import inputs
 import main
 import plan
+import progress
 from jobs import Job
 
 PASS = "echo 1 passed, 0 failed, 0 skipped"
@@ -85,8 +86,38 @@ class ReleaseCheckTest(unittest.TestCase):
         self.check("--all unit", 1, ran="unit")
         self.check(f"--release --keep {second} soak unit hosts", 1, left="soak unit hosts")
         self.check(f"--release --keep {second}", 2)
-        with patch("sys.argv", ["main.py", "--release", "--keep", "absent", "soak"]), redirect_stdout(io.StringIO()):
-            self.assertRaisesRegex(SystemExit, "absent is not a commit", main.main)
+        self.check("--release --keep= --restart", 2)
+        for name in "absent", "", f"^{second}":
+            with patch("sys.argv", ["main.py", "--release", "--keep", name, "soak"]), redirect_stdout(io.StringIO()):
+                self.assertRaisesRegex(SystemExit, "is not a commit", main.main)
+
+    def test_a_pass_is_kept_after_a_fix_to_the_target_of_a_link(self) -> None:
+        Path("link").symlink_to("Changed.java")
+        first = self.commit(Changed="1")
+        self.check("--release", 0, ran="hosts unit soak")
+        self.commit(Changed="2")
+        self.check(f"--release --keep {first} soak", 0, left="unit hosts", kept=f"{first}: soak")
+
+    def test_a_merged_later_failure_overrules_a_kept_pass(self) -> None:
+        first = self.commit(Changed="1")
+        self.check("--release soak", 0, ran="soak", left="unit hosts")
+        [passed] = progress.read(inputs.RELEASE_RECORD)
+        self.commit(Changed="2")
+        self.check(f"--release --keep {first} soak", 0, left="unit hosts", kept=f"{first}: soak")
+        with inputs.RELEASE_RECORD.open("a") as record:
+            print(passed._replace(ended="9999", passed=0).line(), file=record)
+        self.check("--release --status", 1, left="soak unit hosts")
+
+    def test_a_newer_pass_on_the_commit_does_not_hide_a_failure_on_the_fix(self) -> None:
+        self.commit(Changed="fix")
+        self.check("--release soak", 0, ran="soak", left="unit hosts")
+        [on_fix] = progress.read(inputs.RELEASE_RECORD)
+        without_fix = self.commit(Changed="1")
+        self.check("--release soak", 0, ran="soak", left="unit hosts")
+        self.commit(Changed="fix")
+        with inputs.RELEASE_RECORD.open("a") as record:
+            print(on_fix._replace(passed=0).line(), file=record)
+        self.check(f"--release --keep {without_fix} soak", 1, left="soak unit hosts")
 
     def test_pieces_and_all_add_up(self) -> None:
         self.check("--release --status", 1, left="soak unit hosts")
