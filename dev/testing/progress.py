@@ -50,9 +50,13 @@ def store(file: Path, result: Result) -> None:
     new.replace(file)
 
 
+def results_of(files: list[Path], job: Job) -> list[Result]:
+    return [each for file in files for each in read(file) if each.job == job.name]
+
+
 def latest(files: list[Path], job: Job, digest: str) -> Result | None:
     """A later failure overrules a pass, whether that comes from another file or from a merge."""
-    return max((each for file in files for each in read(file) if (each.job, each.digest) == (job.name, digest)), default=None)
+    return max((each for each in results_of(files, job) if each.digest == digest), default=None)
 
 
 class Progress:
@@ -70,20 +74,17 @@ class Progress:
         if not result or not result.passed:
             return None
         # A kept pass no longer has the digest that it ran with, so a later failure on any files overrules it.
-        is_overruled = result.kept_from and any(not each.passed and each.ended > result.ended for each in self._results(job))
+        is_overruled = result.kept_from and any(not each.passed and each.ended > result.ended for each in results_of(self._files, job))
         return None if is_overruled else result
 
     def keep(self, job: Job, commit: str, its_files: dict[str, inputs.File]) -> bool:
         """Lets a pass on the commit's files count for the present ones, unless the job has run since, or on the present files."""
         result = latest(self._files, job, inputs.digest(job, its_files, self._conditions))
         present = inputs.digest(job, self._built, self._conditions)
-        if not result or not result.passed or any(each.ended > result.ended or each.digest == present for each in self._results(job)):
+        if not result or not result.passed or any(each.ended > result.ended or each.digest == present for each in results_of(self._files, job)):
             return False
         store(inputs.RELEASE_RECORD, result._replace(digest=present, kept_from=result.kept_from or commit))
         return True
-
-    def _results(self, job: Job) -> list[Result]:
-        return [each for file in self._files for each in read(file) if each.job == job.name]
 
     def restore(self, job: Job, shares: bool = False) -> bool:
         """Whether the job has passed before; it then has that result. `shares` copies it to the release's record."""

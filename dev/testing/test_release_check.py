@@ -2,6 +2,7 @@
 
 import io
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -89,7 +90,7 @@ class ReleaseCheckTest(unittest.TestCase):
         self.check("--release --keep= --restart", 2)
         for name in "absent", "", f"^{second}":
             with patch("sys.argv", ["main.py", "--release", "--keep", name, "soak"]), redirect_stdout(io.StringIO()):
-                self.assertRaisesRegex(SystemExit, "is not a commit", main.main)
+                self.assertRaisesRegex(SystemExit, re.escape(f": {name} is not a commit"), main.main)
 
     def test_a_pass_is_kept_after_a_fix_to_the_target_of_a_link(self) -> None:
         Path("link").symlink_to("Changed.java")
