@@ -17,6 +17,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -60,6 +61,21 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
                   failWrites(List.copyOf(commands.getStack()));
                 }
                 context.fireChannelInactive();
+              }
+
+              /**
+               * Treats a reset as a close. Lettuce would fail its oldest command, even a read, and
+               * after a reset in its handshake every new command until it has reconnected.
+               */
+              @Override
+              public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                if (cause instanceof IOException) {
+                  System.getLogger("io.vigil")
+                      .log(System.Logger.Level.DEBUG, "A connection of Lettuce failed.", cause);
+                  context.close();
+                } else {
+                  context.fireExceptionCaught(cause);
+                }
               }
             });
     if (hasClientTimeout) {

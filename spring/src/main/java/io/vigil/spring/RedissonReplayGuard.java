@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.redisson.client.NettyHook;
 import org.redisson.client.RedisConnection;
+import org.redisson.client.RedisConnectionException;
 import org.redisson.client.RedisException;
 import org.redisson.client.RedisTryAgainException;
 import org.redisson.client.handler.CommandsQueue;
@@ -52,7 +53,26 @@ final class RedissonReplayGuard implements NettyHook {
     if (channel.pipeline().get(CommandsQueue.class) != null) { // Not a subscriber's connection.
       channel.pipeline().addLast(new Handler());
     }
+    channel.closeFuture().addListener(unused -> failHandshake(channel));
     application.afterChannelInitialization(channel);
+  }
+
+  /**
+   * Fails an unfinished handshake as soon as its connection closes. Redisson would wait for the
+   * command timeout, and two such waits keep its whole pool from reconnecting.
+   */
+  private static void failHandshake(Channel channel) {
+    RedisConnection connection = RedisConnection.getFrom(channel);
+    // Redisson closes a refused connection itself, just before it reports the server's error.
+    if (connection != null
+        && !connection.isClosed()
+        && !connection.getConnectionPromise().isDone()) {
+      connection.closeAsync(); // Otherwise Redisson would reconnect it outside of any pool.
+      connection
+          .getConnectionPromise()
+          .completeExceptionally(
+              new RedisConnectionException("The connection closed during its handshake."));
+    }
   }
 
   /** Guards a connection that was established before this hook was set. */

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -24,8 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.redisson.api.RBlockingQueue;
+import org.redisson.api.RTopic;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -110,8 +113,9 @@ class ReplayTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lettuce", "redisson"})
-  void readsAndListenersOutlastACloseAndAPopIsNotRepeated(String client) {
+  @CsvSource({"lettuce, false", "lettuce, true", "redisson, false", "redisson, true"})
+  void readsAndListenersOutlastACloseAndAPopIsNotRepeated(String client, boolean resets) {
+    network.setResets(resets);
     application(client, null)
         .run(
             context -> {
@@ -165,6 +169,34 @@ class ReplayTest {
               assertThat(next.toCompletableFuture().get()).isEqualTo("second");
               assertThat(log).anyMatch(line -> line.contains("waiting for the reply to BLPOP"));
             });
+  }
+
+  /** A dying proxy may still accept a connection, and then reset it. */
+  @ParameterizedTest
+  @EnumSource(names = {"NORMAL", "PUBSUB"})
+  void redissonReconnectsAfterACloseDuringItsHandshake(ClientType type) {
+    application("redisson", Duration.ofMinutes(10))
+        .run(
+            context -> {
+              var messages = new LinkedBlockingQueue<String>();
+              RTopic topic = context.getBean(RedissonClient.class).getTopic("t");
+              topic.addListener(String.class, (channel, message) -> messages.add(message));
+              long connected = direct.clientList(type).lines().count();
+              network.drop("PONG", 0);
+              direct.clientKill(ClientKillParams.clientKillParams().type(type));
+              while (direct.clientList(type).lines().count() < connected || !network.hasDropped()) {
+                Thread.sleep(10);
+              }
+              assertThat(topic.publish("news")).isOne();
+              assertThat(messages.take()).isEqualTo("news");
+            });
+  }
+
+  @Test
+  void aRefusedHandshakeOfRedissonKeepsItsReason() {
+    direct.configSet("requirepass", "secret");
+    application("redisson", null)
+        .run(context -> assertThat(context).getFailure().hasStackTraceContaining("NOAUTH"));
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ final class ReplyDropper implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
   private final AtomicReference<String> marker = new AtomicReference<>();
   private volatile long closeAfterMs;
+  private volatile boolean resets;
 
   ReplyDropper(int serverPort) throws IOException {
     Thread.ofPlatform().daemon().start(() -> accept(serverPort));
@@ -25,6 +26,11 @@ final class ReplyDropper implements AutoCloseable {
   void drop(String text, long afterMs) {
     closeAfterMs = afterMs;
     marker.set(text);
+  }
+
+  /** Whether the client then sees a TCP reset, as from a process that dies with unread input. */
+  void setResets(boolean resets) {
+    this.resets = resets;
   }
 
   boolean hasDropped() {
@@ -54,6 +60,7 @@ final class ReplyDropper implements AutoCloseable {
             && new String(buffer, 0, count, StandardCharsets.ISO_8859_1).contains(text)
             && marker.compareAndSet(text, null)) {
           Thread.sleep(closeAfterMs);
+          to.setSoLinger(resets, 0);
           return;
         }
         to.getOutputStream().write(buffer, 0, count);
