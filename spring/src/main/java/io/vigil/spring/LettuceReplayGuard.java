@@ -1,27 +1,24 @@
 package io.vigil.spring;
 
 import io.lettuce.core.RedisCommandExecutionException;
-import io.lettuce.core.RedisException;
 import io.lettuce.core.protocol.CommandHandler;
 import io.lettuce.core.protocol.CommandType;
-import io.lettuce.core.protocol.CommandWrapper;
 import io.lettuce.core.protocol.DefaultEndpoint;
 import io.lettuce.core.protocol.RedisCommand;
 import io.lettuce.core.protocol.RedisHandshakeHandler;
-import io.lettuce.core.protocol.TransactionalCommand;
 import io.lettuce.core.resource.NettyCustomizer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import io.netty.channel.ChannelPromise;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -35,6 +32,10 @@ import org.springframework.util.ReflectionUtils;
  */
 record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
     implements NettyCustomizer {
+  /** An endpoint outlives its channels. */
+  private static final Map<DefaultEndpoint, WatchedChannels> WATCHES =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   @Override
   public void afterBootstrapInitialized(Bootstrap bootstrap) {
     application.afterBootstrapInitialized(bootstrap);
@@ -44,7 +45,8 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
   public void afterChannelInitialized(Channel channel) {
     CommandHandler commands = channel.pipeline().get(CommandHandler.class);
     DefaultEndpoint endpoint = (DefaultEndpoint) commands.getEndpoint();
-    channel.pipeline().addLast(new TransactionGuard());
+    WatchedChannels watches = WATCHES.computeIfAbsent(endpoint, unused -> new WatchedChannels());
+    channel.pipeline().addLast(new LettuceTransactionGuard(watches));
     // Lettuce would make a system call for each command.
     channel
         .pipeline()
@@ -96,7 +98,8 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
     for (int i = 0; i < end; i++) {
       RedisCommand<?, ?, ?> command = unanswered.get(i);
       String name = names.get(i);
-      if (isQueued(command) || !(Replay.isRead(name) || Replay.endsEmpty(name))) {
+      if (LettuceTransactionGuard.isQueued(command)
+          || !(Replay.isRead(name) || Replay.endsEmpty(name))) {
         command.completeExceptionally(new RedisCommandExecutionException(Replay.inDoubt(name)));
       } else if (Replay.endsEmpty(name) && !command.isDone()) {
         Replay.warnOfEmptyPoll();
@@ -124,33 +127,5 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
     return command.getType() instanceof CommandType type
         ? type.toString()
         : new String(command.getType().getBytes(), StandardCharsets.US_ASCII);
-  }
-
-  private static boolean isQueued(RedisCommand<?, ?, ?> command) {
-    return CommandWrapper.unwrap(command, TransactionalCommand.class) != null;
-  }
-
-  /** Keeps the rest of an interrupted transaction from running singly on the next connection. */
-  private static final class TransactionGuard extends ChannelOutboundHandlerAdapter {
-    private boolean sawMulti;
-
-    @Override
-    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-      if (message instanceof Collection<?> batch) {
-        batch.forEach(this::check);
-      } else {
-        check(message);
-      }
-      context.write(message, promise); // Lettuce skips a completed command.
-    }
-
-    private void check(Object message) {
-      if (!sawMulti && message instanceof RedisCommand<?, ?, ?> command) {
-        sawMulti = command.getType().toString().equals(CommandType.MULTI.name());
-        if (isQueued(command)) {
-          command.completeExceptionally(new RedisException(Replay.DISCARDED));
-        }
-      }
-    }
   }
 }

@@ -15,6 +15,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.redisson.client.NettyHook;
 import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisConnectionException;
@@ -36,6 +37,9 @@ final class RedissonReplayGuard implements NettyHook {
 
   /** The error for a command's next attempt. All attempts share one array of arguments. */
   private final Map<Object, String> refusals = Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final WatchedChannels watches = new WatchedChannels();
+  private final AtomicBoolean hasWarnedOfWatch = new AtomicBoolean();
 
   /** With {@code hasClientTimeout}, MASTERDOWN is not retried either. */
   RedissonReplayGuard(NettyHook application, boolean hasClientTimeout) {
@@ -109,6 +113,24 @@ final class RedissonReplayGuard implements NettyHook {
               "Redisson has given up waiting for the reply to "
                   + write
                   + ", and returns nothing. The command may have taken an element.");
+    }
+  }
+
+  private void trackWatch(Attempt attempt, Channel channel) {
+    for (CommandData<?, ?> command : attempt.commands()) {
+      String name = command.getCommand().getName();
+      if (WatchedChannels.tracks(name)) {
+        attempt
+            .reply()
+            .whenComplete((unused, failure) -> watches.ended(name, channel, failure == null));
+      }
+      if (name.equals("WATCH") && !hasWarnedOfWatch.getAndSet(true)) {
+        System.getLogger("io.vigil")
+            .log(
+                System.Logger.Level.WARNING,
+                "Redisson may send WATCH and EXEC on different connections of its pool, and the"
+                    + " transaction then runs unprotected. Use a script, or Lettuce or Jedis.");
+      }
     }
   }
 
@@ -188,6 +210,7 @@ final class RedissonReplayGuard implements NettyHook {
           };
       if (attempt != null && established) {
         String refusal = takeRefusal(attempt);
+        trackWatch(attempt, context.channel());
         if (refusal != null) {
           attempt.reply().completeExceptionally(new RedisException(refusal));
           written.trySuccess();
@@ -207,13 +230,17 @@ final class RedissonReplayGuard implements NettyHook {
 
     private String takeRefusal(Attempt attempt) {
       String refusal = null;
+      boolean lostWatch = false;
       for (CommandData<?, ?> command : attempt.commands()) {
         String own = refusals.remove(command.getParams());
         refusal = own != null ? own : refusal;
-        sawMulti = sawMulti || command.getCommand().getName().equals("MULTI");
+        if (command.getCommand().getName().equals("MULTI")) {
+          lostWatch = watches.takeLoss();
+          sawMulti = !lostWatch;
+        }
       }
-      if (refusal == null && attempt.isInTransaction() && !sawMulti) {
-        return Replay.DISCARDED; // The rest of it would run singly.
+      if (refusal == null && (lostWatch || (attempt.isInTransaction() && !sawMulti))) {
+        return Replay.DISCARDED; // It would run unprotected, or the rest of it singly.
       }
       return refusal;
     }

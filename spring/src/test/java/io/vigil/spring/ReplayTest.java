@@ -1,5 +1,6 @@
 package io.vigil.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -262,6 +263,84 @@ class ReplayTest {
               assertFailsPromptly(() -> incrementTwice(redis, between));
               assertThat(direct.get("n")).isEqualTo(stored);
             });
+  }
+
+  /** The connections close after WATCH, and a read waits until the client has reconnected. */
+  @ParameterizedTest
+  @CsvSource({"lettuce, false", "lettuce, true", "redisson, false", "redisson, true"})
+  void aTransactionFailsOnceItsWatchIsLost(String client, boolean pipelined) {
+    var log = new CopyOnWriteArrayList<String>();
+    logger.setFilter(entry -> log.add(entry.getMessage()));
+    application(client, null)
+        .run(
+            context -> {
+              var redis = context.getBean(StringRedisTemplate.class);
+              direct.set("n", "7000");
+              assertThatThrownBy(() -> checkAndSet(redis, pipelined, this::closeAndChange))
+                  .hasStackTraceContaining(Replay.DISCARDED);
+              assertThat(direct.get("n")).isEqualTo("other");
+
+              checkAndSet(redis, pipelined, () -> {});
+              assertThat(direct.get("n")).isEqualTo("other+");
+              assertThat(log)
+                  .filteredOn(line -> line.contains("WATCH and EXEC on different connections"))
+                  .hasSize(client.equals("redisson") ? 1 : 0);
+            });
+  }
+
+  /** The connection closes at the reply to WATCH, after its EXEC, and after an UNWATCH. */
+  @Test
+  void aCloseOutsideOfAWatchFailsNoTransactionOfLettuce() {
+    application("lettuce", null)
+        .run(
+            context -> {
+              var factory = context.getBean(LettuceConnectionFactory.class);
+              var commands = ((RedisClient) factory.getNativeClient()).connect().sync();
+              Runnable increment =
+                  () -> {
+                    commands.multi();
+                    commands.incr("n");
+                    assertThat(commands.exec()).hasSize(1);
+                  };
+              network.drop("OK", 0);
+              commands.watch("n");
+              increment.run();
+
+              network.drop("closed", 0);
+              commands.echo("closed");
+              increment.run();
+
+              commands.watch("n");
+              commands.unwatch();
+              network.drop("closed", 0);
+              commands.echo("closed");
+              increment.run();
+              assertThat(direct.get("n")).isEqualTo("3");
+            });
+  }
+
+  private void closeAndChange() {
+    direct.clientKill(ClientKillParams.clientKillParams().type(ClientType.NORMAL));
+    direct.set("n", "other");
+  }
+
+  private static void checkAndSet(StringRedisTemplate redis, boolean pipelined, Runnable between) {
+    byte[] key = {'n'};
+    RedisCallback<Object> transaction =
+        connection -> {
+          connection.watch(key);
+          String value = new String(connection.stringCommands().get(key), UTF_8);
+          between.run();
+          connection.stringCommands().get(key);
+          if (pipelined) {
+            connection.openPipeline();
+          }
+          connection.multi();
+          connection.stringCommands().set(key, (value + "+").getBytes(UTF_8));
+          connection.exec();
+          return pipelined ? connection.closePipeline() : null;
+        };
+    redis.execute(transaction);
   }
 
   private static void incrementTwice(StringRedisTemplate redis, Runnable between) {

@@ -1,0 +1,70 @@
+package io.vigil.spring;
+
+import io.lettuce.core.RedisException;
+import io.lettuce.core.protocol.CommandWrapper;
+import io.lettuce.core.protocol.CompleteableCommand;
+import io.lettuce.core.protocol.RedisCommand;
+import io.lettuce.core.protocol.TransactionalCommand;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+
+/** Fails a transaction whose MULTI or WATCH went to a connection that has closed since. */
+final class LettuceTransactionGuard extends ChannelOutboundHandlerAdapter {
+  private final WatchedChannels watches;
+  private boolean sawMulti;
+  private boolean lostWatch;
+
+  /** All successive channels of a connection share {@code watches}. */
+  LettuceTransactionGuard(WatchedChannels watches) {
+    this.watches = watches;
+  }
+
+  static boolean isQueued(RedisCommand<?, ?, ?> command) {
+    return CommandWrapper.unwrap(command, TransactionalCommand.class) != null;
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    if (message instanceof Collection<?> batch) {
+      batch.forEach(each -> check(each, context.channel()));
+    } else {
+      check(message, context.channel());
+    }
+    context.write(message, promise); // Lettuce skips a completed command.
+  }
+
+  private void check(Object message, Channel channel) {
+    if (!(message instanceof RedisCommand<?, ?, ?> command)) {
+      return;
+    }
+    String name = command.getType().toString();
+    if (WatchedChannels.tracks(name) && command instanceof CompleteableCommand<?> reply) {
+      reply.onComplete((unused, failure) -> watches.ended(name, channel, failure == null));
+    }
+    if (name.equals("MULTI")) {
+      lostWatch = watches.takeLoss();
+      sawMulti = !lostWatch;
+      if (lostWatch) {
+        // If MULTI failed, Lettuce would send the commands that follow singly.
+        skip(command);
+      }
+    } else if (lostWatch && name.equals("DISCARD")) {
+      lostWatch = false;
+      skip(command);
+    } else if (lostWatch && name.equals("EXEC")) {
+      lostWatch = false;
+      command.completeExceptionally(new RedisException(Replay.DISCARDED));
+    } else if (!sawMulti && isQueued(command)) {
+      command.completeExceptionally(new RedisException(Replay.DISCARDED));
+    }
+  }
+
+  private static void skip(RedisCommand<?, ?, ?> command) {
+    command.getOutput().set(StandardCharsets.US_ASCII.encode("OK"));
+    command.complete();
+  }
+}
