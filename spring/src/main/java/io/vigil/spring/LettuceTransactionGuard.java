@@ -1,6 +1,10 @@
 package io.vigil.spring;
 
 import io.lettuce.core.RedisException;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.output.StatusOutput;
+import io.lettuce.core.protocol.Command;
+import io.lettuce.core.protocol.CommandType;
 import io.lettuce.core.protocol.CommandWrapper;
 import io.lettuce.core.protocol.CompleteableCommand;
 import io.lettuce.core.protocol.RedisCommand;
@@ -29,17 +33,18 @@ final class LettuceTransactionGuard extends ChannelOutboundHandlerAdapter {
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-    if (message instanceof Collection<?> batch) {
-      batch.forEach(each -> check(each, context.channel()));
-    } else {
-      check(message, context.channel());
-    }
-    context.write(message, promise); // Lettuce skips a completed command.
+    Channel channel = context.channel();
+    context.write(
+        message instanceof Collection<?> batch
+            ? batch.stream().map(each -> check(each, channel)).toList()
+            : check(message, channel),
+        promise);
   }
 
-  private void check(Object message, Channel channel) {
+  /** Returns what to send in place of {@code message}. Lettuce skips a completed command. */
+  private Object check(Object message, Channel channel) {
     if (!(message instanceof RedisCommand<?, ?, ?> command)) {
-      return;
+      return message;
     }
     String name = command.getType().toString();
     if (WatchedChannels.tracks(name) && command instanceof CompleteableCommand<?> reply) {
@@ -52,15 +57,19 @@ final class LettuceTransactionGuard extends ChannelOutboundHandlerAdapter {
         // If MULTI failed, Lettuce would send the commands that follow singly.
         skip(command);
       }
-    } else if (lostWatch && name.equals("DISCARD")) {
+    } else if (lostWatch && (name.equals("EXEC") || name.equals("DISCARD"))) {
       lostWatch = false;
-      skip(command);
-    } else if (lostWatch && name.equals("EXEC")) {
-      lostWatch = false;
-      command.completeExceptionally(new RedisException(Replay.DISCARDED));
+      if (name.equals("EXEC")) {
+        command.completeExceptionally(new RedisException(Replay.DISCARDED));
+      } else {
+        skip(command);
+      }
+      // A WATCH since the reconnect would otherwise abort the next transaction.
+      return new Command<>(CommandType.UNWATCH, new StatusOutput<>(StringCodec.UTF8));
     } else if (!sawMulti && isQueued(command)) {
       command.completeExceptionally(new RedisException(Replay.DISCARDED));
     }
+    return command;
   }
 
   private static void skip(RedisCommand<?, ?, ?> command) {

@@ -208,7 +208,9 @@ final class RedissonReplayGuard implements NettyHook {
                 new Attempt(batch, List.copyOf(batch.getCommands()), replyTo(batch), written);
             default -> null;
           };
-      if (attempt != null && established) {
+      // On a closed channel the write fails, and Redisson retries it after reconnecting. A refusal
+      // would hand the closed connection to the next transaction, which would fail in turn.
+      if (attempt != null && established && context.channel().isActive()) {
         String refusal = takeRefusal(attempt);
         trackWatch(attempt, context.channel());
         if (refusal != null) {

@@ -319,6 +319,33 @@ class ReplayTest {
             });
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRefusedTransactionOfLettuceLeavesNoWatchBehind(boolean discards) {
+    application("lettuce", null)
+        .run(
+            context -> {
+              var factory = context.getBean(LettuceConnectionFactory.class);
+              var commands = ((RedisClient) factory.getNativeClient()).connect().sync();
+              commands.watch("first");
+              network.drop("closed", 0);
+              commands.echo("closed");
+              commands.watch("second");
+              commands.multi();
+              commands.incr("n");
+              if (discards) {
+                assertThat(commands.discard()).isEqualTo("OK");
+              } else {
+                assertThatThrownBy(commands::exec).hasMessageContaining(Replay.DISCARDED);
+              }
+              commands.ping();
+              direct.set("second", "changed");
+              commands.multi();
+              commands.incr("n");
+              assertThat(commands.exec()).containsExactly(1L);
+            });
+  }
+
   private void closeAndChange() {
     direct.clientKill(ClientKillParams.clientKillParams().type(ClientType.NORMAL));
     direct.set("n", "other");
