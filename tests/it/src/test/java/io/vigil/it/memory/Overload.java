@@ -146,7 +146,10 @@ final class Overload implements Callable<Void> {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  private static void expect(String reply, String... allowed) {
+  private static void expect(String reply, String... allowed) throws EOFException {
+    if (reply.matches("-INDOUBT .*: evicted")) {
+      throw new EOFException(reply); // The close follows, and must be an eviction in the log.
+    }
     assertThat(reply.startsWith("-OOM ") || List.of(allowed).contains(reply))
         .as(reply.substring(0, Math.min(200, reply.length())))
         .isTrue();
@@ -310,11 +313,13 @@ final class Overload implements Callable<Void> {
         4,
         (client, i) -> {
           String series = key + i;
-          pipeline(
+          for (String reply :
+              pipeline(
                   client,
                   2000,
-                  n -> List.of("TS.ADD", series + ":" + n, "1", "1", "LABELS", "g", group))
-              .forEach(reply -> expect(reply, "1"));
+                  n -> List.of("TS.ADD", series + ":" + n, "1", "1", "LABELS", "g", group))) {
+            expect(reply, "1");
+          }
           client.call("TS.CREATE", series, "CHUNK_SIZE", "1048576", "LABELS", "g", group);
           client.call("TS.CREATERULE", series, series + ":0", "AGGREGATION", "avg", "10");
           for (long batch = 0; batch < 50; batch++) {
