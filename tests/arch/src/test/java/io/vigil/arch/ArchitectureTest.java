@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
@@ -126,13 +125,5 @@ class ArchitectureTest {
     assertThatThrownBy(() -> wall.rule.apply(FIXTURE).check(fixture))
         .isInstanceOf(AssertionError.class)
         .hasMessageContainingAll(wall.planted);
-  }
-
-  @Test
-  void onlyEnvHoldsAPlantedBugOutsideTheSimulator() {
-    assertThat(product.get(PlantedBug.class).getFieldsWithTypeOfSelf())
-        .filteredOn(field -> !field.getOwner().getPackageName().equals("io.vigil.sim"))
-        .extracting(field -> field.getOwner().getSimpleName())
-        .containsOnly("Env", "PlantedBug");
   }
 }

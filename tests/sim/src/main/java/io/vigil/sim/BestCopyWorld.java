@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static io.vigil.sim.OneLineGroup.consensus;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.config.Durability;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +47,8 @@ final class BestCopyWorld {
     rng = scenario.rng("best copy world");
   }
 
-  static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {
-    Scenario scenario = new Scenario(seed, bug, loud);
+  static Outcome<Counts> run(long seed, boolean loud) {
+    Scenario scenario = new Scenario(seed, loud);
     BestCopyWorld world = new BestCopyWorld(scenario);
     Kind kind = Kind.values()[(int) (seed % Kind.values().length)];
     String violation =

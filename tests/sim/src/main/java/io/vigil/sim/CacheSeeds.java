@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 
 /** The group, shard and site worlds with the near cache and a {@link CacheWorkload}, and totals. */
@@ -12,8 +11,8 @@ final class CacheSeeds implements Totals<CacheSeeds> {
   long restarts;
   long cuts;
 
-  static Outcome<CacheSeeds> run(long seed, PlantedBug bug, boolean loud) {
-    Scenario scenario = new Scenario(seed, bug, loud);
+  static Outcome<CacheSeeds> run(long seed, boolean loud) {
+    Scenario scenario = new Scenario(seed, loud);
     scenario.nearCache = new CacheSeeds();
     StrongPlan plan = StrongPlan.drawGroup(seed);
     Outcome<?> outcome =

@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.ClusterIncidents.Kind;
 import java.util.ArrayList;
@@ -59,9 +58,9 @@ final class ClusterIncidentWorld implements Workload.Listener {
   }
 
   /** Runs {@code kinds}, or incidents drawn from the seed if there are none. */
-  ClusterIncidentWorld(long seed, boolean loud, PlantedBug bug, Kind... kinds) {
+  ClusterIncidentWorld(long seed, boolean loud, Kind... kinds) {
     this.seed = seed;
-    scenario = new Scenario(seed, bug, loud);
+    scenario = new Scenario(seed, loud);
     rng = scenario.rng("cluster");
     waitsForReplicas = rng.nextInt(3) != 0;
     plan =

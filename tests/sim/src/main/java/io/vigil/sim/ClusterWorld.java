@@ -1,7 +1,6 @@
 package io.vigil.sim;
 
 import io.vigil.core.base.KeySlot;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.ClusterView;
@@ -75,7 +74,7 @@ final class ClusterWorld {
   private final List<ClusterClient> clients = new ArrayList<>();
   private final ClusterFaults plan;
   private final boolean loud;
-  private final PlantedBug bug;
+
   private ClusterAdmin admin;
   private String configuration;
 
@@ -87,13 +86,12 @@ final class ClusterWorld {
   private long looks;
 
   ClusterWorld(long seed, boolean loud) {
-    this(seed, loud, PlantedBug.NONE, new ClusterFaults(Rng.stream(seed, "plan"), FAULTS_MS));
+    this(seed, loud, new ClusterFaults(Rng.stream(seed, "plan"), FAULTS_MS));
   }
 
-  ClusterWorld(long seed, boolean loud, PlantedBug bug, ClusterFaults plan) {
+  ClusterWorld(long seed, boolean loud, ClusterFaults plan) {
     this.seed = seed;
     this.loud = loud;
-    this.bug = bug;
     this.plan = plan;
     this.network = new SimNetwork(scheduler, Rng.stream(seed, "network"), trace);
     this.faultRng = Rng.stream(seed, "faults");
@@ -252,7 +250,7 @@ final class ClusterWorld {
     try {
       new ConfigLoader(registry, env.disk(), env.host(), env.log(), false)
           .load("/node.conf", null, "");
-      Node node = new Node(env.withBug(bug), registry);
+      Node node = new Node(env, registry);
       node.cluster().open();
       nodes.put(machine, node);
     } catch (ConfigError wrong) {

@@ -1,7 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
-
 /**
  * The seeds of a self-managed group, and their totals. Every third is a {@link LivenessWorld}, and
  * the others are a {@link StrongWorld}.
@@ -12,16 +10,16 @@ record GroupSeeds(StrongTotals faults, LivenessWorld.Counts outages, RelayTotals
     this(new StrongTotals(true), new LivenessWorld.Counts(true), new RelayTotals());
   }
 
-  static Outcome<GroupSeeds> run(long seed, PlantedBug bug, boolean loud) {
+  static Outcome<GroupSeeds> run(long seed, boolean loud) {
     GroupSeeds totals = new GroupSeeds();
     Outcome<?> outcome;
     if (seed % 3 == 0) {
-      var liveness = new LivenessWorld(seed, LivenessPlan.drawGroup(seed), bug, loud).run();
+      var liveness = new LivenessWorld(seed, LivenessPlan.drawGroup(seed), loud).run();
       totals.outages.add(liveness.totals());
       totals.clients.add(liveness.totals().relay);
       outcome = liveness;
     } else {
-      var strong = new StrongWorld(seed, StrongPlan.drawGroup(seed), bug, loud).run();
+      var strong = new StrongWorld(seed, StrongPlan.drawGroup(seed), loud).run();
       totals.faults.add(strong.totals());
       totals.clients.add(strong.totals().relay);
       outcome = strong;

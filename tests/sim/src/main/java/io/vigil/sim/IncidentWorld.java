@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.Deployment.Safety;
 import java.util.List;
@@ -33,8 +32,8 @@ final class IncidentWorld {
   }
 
   /** A random deployment with random incidents. */
-  static IncidentWorld draw(long seed, boolean loud, PlantedBug bug) {
-    Scenario scenario = new Scenario(seed, bug, loud);
+  static IncidentWorld draw(long seed, boolean loud) {
+    Scenario scenario = new Scenario(seed, loud);
     Rng rng = scenario.rng("plan");
     Stream<Incident> incidents = Stream.generate(() -> Deployment.oneOf(rng, Incident.values()));
     return new IncidentWorld(

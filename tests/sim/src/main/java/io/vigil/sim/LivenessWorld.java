@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.LivenessPlan.Outage;
 import io.vigil.sim.history.History;
@@ -82,10 +81,10 @@ final class LivenessWorld {
   /** Null unless the group is self-managed and keeps its data. */
   private SteadyWorkload steady;
 
-  LivenessWorld(long seed, LivenessPlan plan, PlantedBug bug, boolean loud) {
+  LivenessWorld(long seed, LivenessPlan plan, boolean loud) {
     this.seed = seed;
     this.plan = plan;
-    scenario = new Scenario(seed, bug, loud);
+    scenario = new Scenario(seed, loud);
     rng = scenario.rng("liveness world");
     counts = new Counts(plan.topology() == Topology.GROUP);
     scenario.network.backOffRetransmissions();

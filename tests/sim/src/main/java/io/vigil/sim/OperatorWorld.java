@@ -1,7 +1,6 @@
 package io.vigil.sim;
 
 import io.vigil.core.acl.User;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.config.Durability;
 import java.util.ArrayList;
@@ -106,8 +105,8 @@ final class OperatorWorld {
     formerFiles = files;
   }
 
-  static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {
-    Scenario scenario = new Scenario(seed, bug, loud);
+  static Outcome<Counts> run(long seed, boolean loud) {
+    Scenario scenario = new Scenario(seed, loud);
     OperatorWorld world = new OperatorWorld(scenario);
     String violation = Violation.foundBy(world::operate);
     return new Outcome<>(

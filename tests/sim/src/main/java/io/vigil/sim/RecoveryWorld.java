@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static io.vigil.sim.OneLineGroup.consensus;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.Leadership;
@@ -63,10 +62,10 @@ final class RecoveryWorld {
   private long firstFaultMs;
   private boolean writing;
 
-  RecoveryWorld(long seed, Durability level, PlantedBug bug, boolean loud) {
+  RecoveryWorld(long seed, Durability level, boolean loud) {
     this.seed = seed;
     this.level = level;
-    scenario = new Scenario(seed, bug, loud);
+    scenario = new Scenario(seed, loud);
     rng = scenario.rng("recovery world");
   }
 

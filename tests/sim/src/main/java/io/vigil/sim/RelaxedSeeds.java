@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 
 /**
@@ -15,16 +14,16 @@ record RelaxedSeeds(StrongTotals faults, RecoveryWorld.Counts recoveries)
     this(new StrongTotals(true), new RecoveryWorld.Counts());
   }
 
-  static Outcome<RelaxedSeeds> run(long seed, PlantedBug bug, boolean loud) {
+  static Outcome<RelaxedSeeds> run(long seed, boolean loud) {
     Durability level = seed / 2 % 2 == 0 ? Durability.EVERYSEC : Durability.MEMORY;
     RelaxedSeeds totals = new RelaxedSeeds();
     Outcome<?> outcome;
     if (seed % 2 == 1) {
-      var recovery = new RecoveryWorld(seed, level, bug, loud).run();
+      var recovery = new RecoveryWorld(seed, level, loud).run();
       totals.recoveries.add(recovery.totals());
       outcome = recovery;
     } else {
-      var strong = new StrongWorld(seed, StrongPlan.drawGroup(seed).at(level), bug, loud).run();
+      var strong = new StrongWorld(seed, StrongPlan.drawGroup(seed).at(level), loud).run();
       totals.faults.add(strong.totals());
       outcome = strong;
     }

@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static io.vigil.sim.OneLineGroup.consensus;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.config.Durability;
 import java.util.ArrayList;
@@ -53,8 +52,8 @@ final class RestartWorld {
     scenario.onLog((_, line) -> counts.read(line));
   }
 
-  static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {
-    Scenario scenario = new Scenario(seed, bug, loud);
+  static Outcome<Counts> run(long seed, boolean loud) {
+    Scenario scenario = new Scenario(seed, loud);
     RestartWorld world = new RestartWorld(scenario);
     Kind kind = Kind.values()[(int) (seed % Kind.values().length)];
     String violation =

@@ -1,7 +1,6 @@
 package io.vigil.sim;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 import java.util.ArrayList;
@@ -36,7 +35,6 @@ final class Scenario {
   final Trace trace = new Trace();
   final GroupTotals totals = new GroupTotals();
   final SimNetwork network;
-  final PlantedBug bug;
 
   /** The environment of the client machine. */
   final Env clients;
@@ -69,12 +67,11 @@ final class Scenario {
   private int addresses;
 
   Scenario(long seed) {
-    this(seed, PlantedBug.NONE, false);
+    this(seed, false);
   }
 
-  Scenario(long seed, PlantedBug bug, boolean loud) {
+  Scenario(long seed, boolean loud) {
     this.seed = seed;
-    this.bug = bug;
     this.loud = loud || System.getenv("SIM_LOG") != null;
     network = new SimNetwork(scheduler, rng("network"), trace);
     clients = newProcess(CLIENT, new SimDisk()).env();

@@ -3,7 +3,6 @@ package io.vigil.sim;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.search.index.Catalog;
@@ -72,14 +71,14 @@ final class SearchWorld {
     }
   }
 
-  SearchWorld(long seed, PlantedBug bug, boolean loud) {
-    scenario = new Scenario(seed, bug, loud);
+  SearchWorld(long seed, boolean loud) {
+    scenario = new Scenario(seed, loud);
     rng = scenario.rng("search world");
   }
 
-  /** Each node builds a graph of its own, as the replicas of a Redis do. */
+  /** Expects nodes that have built their own graphs, as the replicas of a Redis do, to copy one. */
   static SearchWorld buildsApart(long seed) {
-    SearchWorld world = new SearchWorld(seed, PlantedBug.INDEX_ORDER_NOT_SENT, false);
+    SearchWorld world = new SearchWorld(seed, false);
     world.awaitsCopies = true;
     return world;
   }

@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -94,8 +93,8 @@ final class ShardWorld {
     }
   }
 
-  ShardWorld(long seed, PlantedBug bug, boolean loud) {
-    this(new Scenario(seed, bug, loud));
+  ShardWorld(long seed, boolean loud) {
+    this(new Scenario(seed, loud));
   }
 
   ShardWorld(Scenario scenario) {

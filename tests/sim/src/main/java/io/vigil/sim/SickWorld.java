@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import java.util.List;
 
@@ -8,13 +7,13 @@ import java.util.List;
 final class SickWorld {
   private SickWorld() {}
 
-  static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {
+  static Outcome<Counts> run(long seed, boolean loud) {
     List<Sickness> all = Sickness.all();
-    return run(seed, all.get((int) (seed % all.size())), bug, loud);
+    return run(seed, all.get((int) (seed % all.size())), loud);
   }
 
-  static Outcome<Counts> run(long seed, Sickness sickness, PlantedBug bug, boolean loud) {
-    Scenario scenario = new Scenario(seed, bug, loud);
+  static Outcome<Counts> run(long seed, Sickness sickness, boolean loud) {
+    Scenario scenario = new Scenario(seed, loud);
     Counts counts = new Counts();
     String violation = Violation.foundBy(() -> simulate(scenario, sickness, counts));
     return new Outcome<>(

@@ -68,7 +68,7 @@ final class SimMachine {
     scenario.totals.restarts += process == null ? 0 : 1;
     process = scenario.newProcess(id, disk);
     lostPower = false;
-    Env env = process.env().withBug(scenario.bug);
+    Env env = process.env();
     ConfigRegistry registry = new ConfigRegistry(new Settings(env.host()));
     ConfigLoader loader = new ConfigLoader(registry, disk, env.host(), env.log(), sentinel);
     try {

@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,10 +21,10 @@ import java.util.function.LongFunction;
  * incident at a time ({@link IncidentWorld}).
  *
  * <p>{@code --strong} checks groups and clusters in strong mode for linearizability ({@link
- * StrongWorld}). Its controls, {@code --async} and {@code --bug NAME}, must make seeds fail.
+ * StrongWorld}). Its control, {@code --async}, must make seeds fail.
  *
  * <p>{@code --liveness} checks that writes resume in time on slow machines and after partitions
- * ({@link LivenessWorld}). It takes {@code --bug NAME} too.
+ * ({@link LivenessWorld}).
  *
  * <p>{@code --group} runs both of these on self-managed groups ({@link GroupSeeds}).
  *
@@ -84,7 +83,7 @@ public final class SimMain {
     long[] range = range(words);
     if (range == null) {
       System.err.println(
-          "usage: sim [WORLD] [--async] [--bug NAME] --seeds FIRST..LAST | --hashes FIRST..LAST |"
+          "usage: sim [WORLD] [--async] --seeds FIRST..LAST | --hashes FIRST..LAST |"
               + " --seed N [--loud]");
       System.err.println("       sim --minutes N [WORLD...]");
       System.err.println("worlds: " + String.join(" ", WORLDS));
@@ -202,9 +201,7 @@ public final class SimMain {
   }
 
   private static Outcome<GroupTotals> group(long seed, boolean loud) {
-    return seed % 2 == 1
-        ? new World(seed, loud).run()
-        : IncidentWorld.draw(seed, loud, PlantedBug.NONE).run();
+    return seed % 2 == 1 ? new World(seed, loud).run() : IncidentWorld.draw(seed, loud).run();
   }
 
   /** Runs seeds of a cluster that has one incident at a time. */
@@ -212,28 +209,22 @@ public final class SimMain {
       long first, long last, boolean loud, boolean printHashes) {
     ClusterIncidentWorld.Counts totals = new ClusterIncidentWorld.Counts();
     var failures =
-        run(
-            first,
-            last,
-            seed -> new ClusterIncidentWorld(seed, loud, PlantedBug.NONE).run(),
-            totals,
-            printHashes);
+        run(first, last, seed -> new ClusterIncidentWorld(seed, loud).run(), totals, printHashes);
     return new Summary<>(CLUSTER_INCIDENTS + " ", last - first + 1, totals, failures);
   }
 
   /** Runs seeds of groups and clusters in strong mode. */
   static Summary<StrongTotals> strong(long first, long last, List<String> options) {
     boolean async = options.contains("--async");
-    PlantedBug bug = bug(options);
     LongFunction<Outcome<StrongTotals>> world =
         seed -> {
           StrongPlan plan =
               async ? StrongPlan.draw(seed).in(StrongPlan.Mode.ASYNC) : StrongPlan.draw(seed);
-          return new StrongWorld(seed, plan, bug, options.contains("--loud")).run();
+          return new StrongWorld(seed, plan, options.contains("--loud")).run();
         };
     StrongTotals totals = new StrongTotals(false);
     var failures = run(first, last, world, totals, options.contains("--hashes"));
-    String replay = "--strong " + (async ? "--async " : "") + option(bug);
+    String replay = "--strong " + (async ? "--async " : "");
     return new Summary<>(replay, last - first + 1, totals, failures);
   }
 
@@ -245,7 +236,7 @@ public final class SimMain {
         last,
         options,
         new LivenessWorld.Counts(false),
-        (seed, bug, loud) -> new LivenessWorld(seed, LivenessPlan.draw(seed), bug, loud).run());
+        (seed, loud) -> new LivenessWorld(seed, LivenessPlan.draw(seed), loud).run());
   }
 
   /** Runs seeds of self-managed groups. */
@@ -292,7 +283,7 @@ public final class SimMain {
         last,
         options,
         new ShardWorld.Counts(),
-        (seed, bug, loud) -> new ShardWorld(seed, bug, loud).run());
+        (seed, loud) -> new ShardWorld(seed, loud).run());
   }
 
   /** Runs seeds of a group with a search index. */
@@ -303,7 +294,7 @@ public final class SimMain {
         last,
         options,
         new SearchWorld.Counts(),
-        (seed, bug, loud) -> new SearchWorld(seed, bug, loud).run());
+        (seed, loud) -> new SearchWorld(seed, loud).run());
   }
 
   /** Runs seeds with caching proxies. */
@@ -312,25 +303,15 @@ public final class SimMain {
   }
 
   private interface Seeded<T extends Totals<T>> {
-    Outcome<T> run(long seed, PlantedBug bug, boolean loud);
+    Outcome<T> run(long seed, boolean loud);
   }
 
   private static <T extends Totals<T>> Summary<T> seeds(
       String mode, long first, long last, List<String> options, T totals, Seeded<T> world) {
-    PlantedBug bug = bug(options);
     boolean loud = options.contains("--loud");
     var failures =
-        run(first, last, seed -> world.run(seed, bug, loud), totals, options.contains("--hashes"));
-    return new Summary<>(mode + option(bug), last - first + 1, totals, failures);
-  }
-
-  private static PlantedBug bug(List<String> options) {
-    int named = options.indexOf("--bug") + 1;
-    return named == 0 ? PlantedBug.NONE : PlantedBug.valueOf(options.get(named));
-  }
-
-  private static String option(PlantedBug bug) {
-    return bug == PlantedBug.NONE ? "" : "--bug " + bug + " ";
+        run(first, last, seed -> world.run(seed, loud), totals, options.contains("--hashes"));
+    return new Summary<>(mode, last - first + 1, totals, failures);
   }
 
   /** Runs seeds of a cluster. */

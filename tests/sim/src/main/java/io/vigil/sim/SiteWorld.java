@@ -4,7 +4,6 @@ import static io.vigil.sim.OneLineGroup.consensus;
 import static io.vigil.sim.TwoSites.EAST;
 import static io.vigil.sim.TwoSites.WEST;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.config.Durability;
 import io.vigil.sim.Deployment.Storage;
@@ -69,8 +68,8 @@ final class SiteWorld {
         "plan", level + ", " + eastSize + " + " + westSize + " nodes, " + oneWayMs + " ms apart");
   }
 
-  static Outcome<Counts> run(long seed, PlantedBug bug, boolean loud) {
-    return run(new Scenario(seed, bug, loud), Kind.of(seed));
+  static Outcome<Counts> run(long seed, boolean loud) {
+    return run(new Scenario(seed, loud), Kind.of(seed));
   }
 
   static Outcome<Counts> run(Scenario scenario, Kind kind) {

@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.FaultStep.Moment;
 import io.vigil.sim.StrongPlan.Mode;
@@ -53,8 +52,8 @@ final class StrongWorld {
   /** True if the next round begins before the group has formed. */
   private boolean forming;
 
-  StrongWorld(long seed, StrongPlan plan, PlantedBug bug, boolean loud) {
-    this(new Scenario(seed, bug, loud), plan);
+  StrongWorld(long seed, StrongPlan plan, boolean loud) {
+    this(new Scenario(seed, loud), plan);
   }
 
   StrongWorld(Scenario scenario, StrongPlan plan) {

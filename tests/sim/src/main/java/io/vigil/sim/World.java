@@ -1,6 +1,5 @@
 package io.vigil.sim;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.node.Node;
 import io.vigil.sim.FaultPlan.Fault;
@@ -48,16 +47,12 @@ final class World {
   private boolean diskLost;
 
   World(long seed, boolean loud) {
-    this(seed, loud, PlantedBug.NONE);
+    this(seed, loud, new FaultPlan(Rng.stream(seed, "plan")));
   }
 
-  World(long seed, boolean loud, PlantedBug bug) {
-    this(seed, loud, bug, new FaultPlan(Rng.stream(seed, "plan")));
-  }
-
-  World(long seed, boolean loud, PlantedBug bug, FaultPlan plan) {
+  World(long seed, boolean loud, FaultPlan plan) {
     this.plan = plan;
-    scenario = new Scenario(seed, bug, loud);
+    scenario = new Scenario(seed, loud);
     network = scenario.network;
     totals = scenario.totals;
     faultRng = scenario.rng("faults");

@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -36,10 +35,9 @@ class BestCopyTest {
     "FORCED_PROMOTION_OUTBID, OVERRULED, overrules the operator"
   })
   void eachRuleIsNeeded(PlantedBug bug, BestCopyWorld.Kind kind, String violation) {
-    boolean found =
-        LongStream.range(0, 30)
-            .mapToObj(i -> BestCopyWorld.run(i * KINDS + kind.ordinal(), bug, false).violation())
-            .anyMatch(text -> text != null && text.contains(violation));
-    assertThat(found).isTrue();
+    bug.assertCaught(
+        violation,
+        LongStream.range(0, 30).map(i -> i * KINDS + kind.ordinal()),
+        seed -> BestCopyWorld.run(seed, false).violation());
   }
 }

@@ -2,9 +2,7 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,11 +22,9 @@ final class CacheSimulatorTest {
   }
 
   @Test
+  @Tag("slow")
   void aWriteThatDoesNotWaitForTheCachesIsFound() {
-    assertThat(
-            LongStream.rangeClosed(1, 20)
-                .mapToObj(seed -> CacheSeeds.run(seed, PlantedBug.NEAR_CACHE_NOT_AWAITED, false))
-                .anyMatch(each -> String.valueOf(each.violation()).contains(CacheWorkload.STALE)))
-        .isTrue();
+    new PlantedBug("NEAR_CACHE_NOT_AWAITED")
+        .assertCaught(CacheWorkload.STALE, 20, seed -> CacheSeeds.run(seed, false).violation());
   }
 }

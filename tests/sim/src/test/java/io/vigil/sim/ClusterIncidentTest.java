@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.ClusterIncidents.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,21 +12,21 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A cluster keeps its data through each incident, and the simulator notices when it does not. */
 @Tag("extended")
 final class ClusterIncidentTest {
-  private static String violation(long seed, PlantedBug bug, Kind... kinds) {
-    return new ClusterIncidentWorld(seed, false, bug, kinds).run().violation();
+  private static String violation(long seed, Kind... kinds) {
+    return new ClusterIncidentWorld(seed, false, kinds).run().violation();
   }
 
   @ParameterizedTest
   @EnumSource(Kind.class)
   void anIncidentAfterAPlannedFailoverLosesNothing(Kind kind) {
-    assertThat(violation(kind.ordinal(), PlantedBug.NONE, Kind.PLANNED_FAILOVER, kind)).isNull();
+    assertThat(violation(kind.ordinal(), Kind.PLANNED_FAILOVER, kind)).isNull();
   }
 
   @Test
   @Tag("slow")
   void randomSequencesOfIncidentsLoseNothing() {
     for (long seed = 1; seed <= 30; seed++) {
-      assertThat(violation(seed, PlantedBug.NONE)).as("seed %d", seed).isNull();
+      assertThat(violation(seed)).as("seed %d", seed).isNull();
     }
   }
 
@@ -43,12 +42,6 @@ final class ClusterIncidentTest {
   })
   @Tag("slow")
   void aMissingSafeguardIsFound(PlantedBug bug, Kind kind, String symptom) {
-    long seed = 0;
-    String found = null;
-    while (found == null && seed < 30) {
-      found = violation(++seed, bug, kind);
-    }
-    assertThat(found).containsPattern(symptom);
-    assertThat(violation(seed, PlantedBug.NONE, kind)).isNull();
+    bug.assertCaught(symptom, 30, seed -> violation(seed, kind));
   }
 }

@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.ClusterFaults.Fault;
 import io.vigil.sim.ClusterFaults.Kind;
@@ -43,60 +42,38 @@ final class ClusterSimulatorTest {
   void aPrimaryThatForgotItsPromotionLeadsAgain(long seed) {
     Fault fault = new Fault(Kind.FORGET_PROMOTION, 5_000, 1_000, seed);
     Outcome<ClusterTotals> outcome =
-        new ClusterWorld(seed, false, PlantedBug.NONE, new ClusterFaults(List.of(fault))).run();
+        new ClusterWorld(seed, false, new ClusterFaults(List.of(fault))).run();
     assertThat(outcome.violation()).isNull();
   }
 
   /** It knows from its file who there is, and nobody is suspected yet. */
   @Test
+  @Tag("slow")
   void aPrimaryThatStartsWithoutItsClusterTakesNoWrites() {
-    Fault[] restartWhilePartitioned = {
-      new Fault(Kind.PART_PRIMARY, 1_000, 15_000, 0), new Fault(Kind.KILL_ANY, 1_100, 5_000, 0)
-    };
-    assertFoundOnlyWith(
-        PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED,
-        "after it lost its cluster",
-        restartWhilePartitioned);
+    List<Fault> restartWhilePartitioned =
+        List.of(
+            new Fault(Kind.PART_PRIMARY, 1_000, 15_000, 0),
+            new Fault(Kind.KILL_ANY, 1_100, 5_000, 0));
+    new PlantedBug("CLUSTER_UNHEARD_NODES_COUNTED")
+        .assertCaught(
+            "after it lost its cluster", 30, seed -> violation(seed, restartWhilePartitioned));
   }
 
-  /** Some seed must show the violation with the bug, and that seed none without it. */
-  private static void assertFoundOnlyWith(PlantedBug bug, String expected, Fault... faults) {
-    ClusterFaults plan = new ClusterFaults(List.of(faults));
-    for (long seed = 1; seed <= 30; seed++) {
-      String violation = new ClusterWorld(seed, false, bug, plan).run().violation();
-      if (violation != null) {
-        System.out.println(bug + " found by seed " + seed + ": " + violation);
-        assertThat(violation).containsPattern(expected);
-        assertThat(new ClusterWorld(seed, false, PlantedBug.NONE, plan).run().violation()).isNull();
-        return;
-      }
-    }
-    throw new AssertionError("no seed finds " + bug);
+  private static String violation(long seed, List<Fault> faults) {
+    return new ClusterWorld(seed, false, new ClusterFaults(faults)).run().violation();
   }
 
   @Test
   @Tag("slow")
   void aVoteThatIsSentBeforeItIsSavedIsFound() {
-    long seed = seedThatFinds(PlantedBug.CLUSTER_VOTE_NOT_SAVED, 1, 15);
-    assertThat(seed).isPositive();
-    assertThat(seedThatFinds(PlantedBug.NONE, seed, seed + 1)).isZero();
+    new PlantedBug("CLUSTER_VOTE_NOT_SAVED")
+        .assertCaught("and had voted for", 15, seed -> violation(seed, splitVotes(seed)));
   }
 
-  /** The first seed in which a voter votes twice; 0 for none. */
-  private static long seedThatFinds(PlantedBug bug, long first, long last) {
-    for (long seed = first; seed <= last; seed++) {
-      Rng rng = Rng.stream(seed, "split votes");
-      List<Fault> faults =
-          List.of(
-              new Fault(Kind.SPLIT_VOTE, 1_000, 500, rng.nextLong(1_000)),
-              new Fault(Kind.SPLIT_VOTE, 15_000, 500, rng.nextLong(1_000)));
-      Outcome<ClusterTotals> outcome =
-          new ClusterWorld(seed, false, bug, new ClusterFaults(faults)).run();
-      if (outcome.violation() != null) {
-        assertThat(outcome.violation()).contains("and had voted for");
-        return seed;
-      }
-    }
-    return 0;
+  private static List<Fault> splitVotes(long seed) {
+    Rng rng = Rng.stream(seed, "split votes");
+    return List.of(
+        new Fault(Kind.SPLIT_VOTE, 1_000, 500, rng.nextLong(1_000)),
+        new Fault(Kind.SPLIT_VOTE, 15_000, 500, rng.nextLong(1_000)));
   }
 }

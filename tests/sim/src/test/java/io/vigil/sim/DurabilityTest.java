@@ -3,11 +3,8 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.JsonObject;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -216,8 +213,9 @@ class DurabilityTest {
 
   @Test
   @Tag("slow")
+  @Planted("RECOVERY_TOO_EAGER")
   void aRecoveryThatIsTooEagerLosesThatWrite() {
-    scenario = new Scenario(1, PlantedBug.RECOVERY_TOO_EAGER, false);
+    scenario = new Scenario(1);
     restartOneWhileThePrimaryIsAway("memory");
     assertThat(group.primary().call("GET", "late")).isEqualTo("nil");
   }
@@ -397,13 +395,10 @@ class DurabilityTest {
   @Tag("slow")
   @Test
   void amnesiaMustBeNoticed() {
-    PlantedBug bug = PlantedBug.AMNESIA_IGNORED;
-    assertThat(
-            LongStream.rangeClosed(1, 300)
-                .mapToObj(seed -> new RecoveryWorld(seed, Durability.EVERYSEC, bug, false).run())
-                .map(Outcome::violation)
-                .filter(Objects::nonNull)
-                .findFirst())
-        .hasValueSatisfying(text -> assertThat(text).containsAnyOf("is lost", "not recorded"));
+    new PlantedBug("AMNESIA_IGNORED")
+        .assertCaught(
+            "is lost|not recorded",
+            300,
+            seed -> new RecoveryWorld(seed, Durability.EVERYSEC, false).run().violation());
   }
 }

@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.FaultPlan.Fault;
 import io.vigil.sim.FaultPlan.Kind;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +14,7 @@ final class FirstElectionTest {
   void theFirstLeaderKnowsWhomToPromote() {
     for (long atMs = 25_000; atMs < 35_000; atMs += 1_000) {
       FaultPlan plan = new FaultPlan(new Fault(Kind.CRASH_PRIMARY, atMs, 5_000, 0));
-      Outcome<GroupTotals> outcome = new World(atMs, false, PlantedBug.NONE, plan).run();
+      Outcome<GroupTotals> outcome = new World(atMs, false, plan).run();
       assertThat(outcome.violation()).isNull();
       assertThat(outcome.totals().failovers).as("failovers").isPositive();
       assertThat(outcome.totals().vainElections).as("in vain, killed at " + atMs).isZero();

@@ -2,31 +2,29 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.search.index.Catalog;
 import io.vigil.core.search.index.GraphCopy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A chain of replicas that have built their own HNSW graphs, as those of a Redis do. */
 @Tag("extended")
+@Planted("INDEX_ORDER_NOT_SENT")
 final class GraphCopyTest {
   private static final int KEYS = 3000;
 
-  private final Scenario scenario = new Scenario(1, PlantedBug.INDEX_ORDER_NOT_SENT, false);
+  private final Scenario scenario = new Scenario(1);
   private final Rng rng = scenario.rng("vectors");
   private final SimMachine primary = scenario.server("10.0.0.1", "repl-diskless-sync-delay 0");
   private final SimMachine replica =
       scenario.server("10.0.0.2", "replicaof 10.0.0.1 6379", "appendonly yes");
   private final SimMachine last = scenario.server("10.0.0.3", "replicaof 10.0.0.2 6379");
 
-  @BeforeEach
-  void buildApart() {
+  private void buildApart() {
     scenario.await("the chain", 30_000, () -> last.info("master_link_status").equals("up"));
     try (SimClient client = primary.connect()) {
       IntStream.range(0, KEYS).forEach(key -> client.send("HSET", "k" + key, "v", vector()));
@@ -69,6 +67,7 @@ final class GraphCopyTest {
 
   @Test
   void oneCopyUnderWritesServesAllWithoutAFullSyncAndLastsThroughARestart() {
+    buildApart();
     long bytes = Long.parseLong(last.info("search_used_memory_indexes"));
     last.call("BGSAVE");
     int writes = 0;
@@ -96,6 +95,7 @@ final class GraphCopyTest {
 
   @Test
   void writesDoNotOutrunACopyThatWaitsForAcknowledgements() {
+    buildApart();
     scenario.run(3);
     scenario.partition(List.of(primary), List.of(replica), 3_000);
     SimClient client = primary.connect();
@@ -112,6 +112,7 @@ final class GraphCopyTest {
 
   @Test
   void aGraphThatANodeBuiltAloneLastsThroughARestart() {
+    buildApart();
     primary.kill();
     scenario.run(1_000);
     byte[] own = copy(replica).check();
@@ -123,6 +124,7 @@ final class GraphCopyTest {
 
   @Test
   void aReplicasReplicaGetsItsRequestPassedOn() {
+    buildApart();
     scenario.partition(List.of(last), List.of(replica), 500);
     primary.require("FT.ALTER", "i", "SCHEMA", "ADD", "t", "TAG");
     last.require("CONFIG", "SET", "replica-read-only", "no");
@@ -139,6 +141,7 @@ final class GraphCopyTest {
 
   @Test
   void aDroppedIndexEndsItsCopy() {
+    buildApart();
     scenario.run(3);
     primary.require("FT.DROPINDEX", "i");
     scenario.run(1_000);

@@ -3,7 +3,6 @@ package io.vigil.sim;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.resp.Reply;
 import java.util.List;
@@ -28,8 +27,8 @@ class GroupEvictionTest {
   private int written;
 
   /** Node 0 is the primary, and node 1 its successor. */
-  private SimMachine start(PlantedBug bug, String config, int... dataLimitsMib) {
-    scenario = new Scenario(1, bug, false);
+  private SimMachine start(String config, int... dataLimitsMib) {
+    scenario = new Scenario(1);
     group = new OneLineGroup(scenario);
     for (int i = 0; i < 3; i++) {
       scenario.dataLimitBytes = (long) dataLimitsMib[i] * MIB;
@@ -86,7 +85,7 @@ class GroupEvictionTest {
   @Test
   @Tag("slow")
   void aLargePrimaryEvictsForASmallReplicaWhichThenTakesOver() {
-    SimMachine large = start(PlantedBug.NONE, "maxmemory-policy allkeys-lru", 200, 32, 64);
+    SimMachine large = start("maxmemory-policy allkeys-lru", 200, 32, 64);
     assertThat(large.info("vigil_maxmemory_effective"))
         .isEqualTo(group.node(1).info("vigil_maxmemory_effective"));
     for (int valueBytes : List.of(20_000, 8_000, 1_500_000, 50_000)) {
@@ -101,23 +100,23 @@ class GroupEvictionTest {
 
   @Test
   @Tag("slow")
+  @Planted("PEER_MEMORY_IGNORED")
   void controlTheSmallReplicaFallsOut() {
-    SimMachine large =
-        start(PlantedBug.PEER_MEMORY_IGNORED, "maxmemory-policy allkeys-lru", 200, 32, 64);
+    SimMachine large = start("maxmemory-policy allkeys-lru", 200, 32, 64);
     write(large, 40, 20_000);
     assertThat(number(group.node(1), "vigil_stream_failures")).isPositive();
   }
 
   @Test
   void withoutAPolicyWritesStopAtTheSmallestHeap() {
-    SimMachine large = start(PlantedBug.NONE, "", 200, 16, 16);
+    SimMachine large = start("", 200, 16, 16);
     assertThat(write(large, 20, 50_000)).isFalse();
     assertEqualWithoutResync();
   }
 
   @Test
   void aReplicasMaxmemoryCountsWithAPolicyEvenWhileItIsDown() {
-    SimMachine primary = start(PlantedBug.NONE, "", 64, 64, 64);
+    SimMachine primary = start("", 64, 64, 64);
     group.node(2).require("CONFIG", "SET", "maxmemory", "3mb");
     scenario.run(300);
     assertThat(write(primary, 4, 20_000)).isTrue();
@@ -134,7 +133,7 @@ class GroupEvictionTest {
   @Test
   @Tag("slow")
   void theCacheShrinksForASmallerReplacement() {
-    SimMachine primary = start(PlantedBug.NONE, "maxmemory-policy allkeys-lru", 48, 48, 48);
+    SimMachine primary = start("maxmemory-policy allkeys-lru", 48, 48, 48);
     write(primary, 42, 50_000);
     scenario.dataLimitBytes = 24 * MIB;
     group.node(2).kill().wipe().start();
@@ -147,7 +146,7 @@ class GroupEvictionTest {
   @Test
   @Tag("slow")
   void aFullReplicaSurvivesItsOwnSlowSnapshot() {
-    SimMachine primary = start(PlantedBug.NONE, "maxmemory-policy allkeys-lru", 32, 32, 32);
+    SimMachine primary = start("maxmemory-policy allkeys-lru", 32, 32, 32);
     write(primary, 35, 20_000);
     group.node(1).require("CONFIG", "SET", "auto-aof-rewrite-percentage", "0");
     scenario.run(1_000);
@@ -160,7 +159,7 @@ class GroupEvictionTest {
   @Test
   @Tag("slow")
   void andOneThatPinsItsSlabs() {
-    SimMachine primary = start(PlantedBug.NONE, "maxmemory-policy allkeys-random", 64, 16, 64);
+    SimMachine primary = start("maxmemory-policy allkeys-random", 64, 16, 64);
     write(primary, 14, 1_000);
     group.node(1).require("CONFIG", "SET", "auto-aof-rewrite-percentage", "0");
     scenario.run(1_000);
@@ -201,9 +200,9 @@ class GroupEvictionTest {
    * The hit rate after a burst of new keys, as from a batch job. It is the hard case: a new primary
    * must evict before it has seen any reads.
    */
-  private double hitRate(String policy, PlantedBug bug, boolean failover) {
+  private double hitRate(String policy, boolean failover) {
     String config = "maxmemory 1mb\nrepl-backlog-size 256kb\nmaxmemory-policy " + policy;
-    SimMachine primary = start(bug, config, 64, 64, 64);
+    SimMachine primary = start(config, 64, 64, 64);
     Rng rng = scenario.rng("requests");
     serve(primary, rng, 40_000);
     if (failover) {
@@ -223,9 +222,11 @@ class GroupEvictionTest {
   @ValueSource(strings = {"allkeys-lru", "allkeys-lfu"})
   @Tag("slow")
   void aFailoverKeepsTheHitRate(String policy) {
-    double undisturbed = hitRate(policy, PlantedBug.NONE, false);
-    double after = hitRate(policy, PlantedBug.NONE, true);
-    double control = hitRate(policy, PlantedBug.KEY_USAGE_NOT_REPORTED, true);
+    double undisturbed = hitRate(policy, false);
+    double after = hitRate(policy, true);
+    double control =
+        new PlantedBug("KEY_USAGE_NOT_REPORTED")
+            .run(1, _ -> new GroupEvictionTest().hitRate(policy, true));
     assertThat(after).isGreaterThan(undisturbed - 1);
     assertThat(control).isLessThan(undisturbed - 2);
   }
@@ -235,7 +236,7 @@ class GroupEvictionTest {
   @Tag("slow")
   void keysThatAreReadOnAReplicaStayAlsoAfterAFailover(String policy) {
     String config = "\nmaxmemory 4mb\nrepl-backlog-size 256kb\nmaxmemory-policy " + policy;
-    SimMachine primary = start(PlantedBug.NONE, ReadPortTest.LINE + config, 64, 64, 64);
+    SimMachine primary = start(ReadPortTest.LINE + config, 64, 64, 64);
     write(primary, 2, 5_000);
     RawClient reader = new RawClient(scenario, group.node(2), ReadPortTest.PORT);
     String[] reads = IntStream.range(0, 30).mapToObj(i -> "STRLEN k" + i).toArray(String[]::new);
@@ -257,8 +258,7 @@ class GroupEvictionTest {
 
   @Test
   void reportsReachReplicasButNoFileAndEndWithTheReads() {
-    SimMachine primary =
-        start(PlantedBug.NONE, "maxmemory 2500kb\nmaxmemory-policy allkeys-lfu", 64, 64, 64);
+    SimMachine primary = start("maxmemory 2500kb\nmaxmemory-policy allkeys-lfu", 64, 64, 64);
     write(primary, 1, 10_000);
     primary.require("SET", "\u00ff\0 \r\n", "v");
     IntStream.range(0, 50).forEach(i -> primary.call("GET", "\u00ff\0 \r\n"));

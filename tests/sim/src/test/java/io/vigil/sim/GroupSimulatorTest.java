@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.Deployment.Storage;
 import io.vigil.sim.LivenessPlan.Outage;
 import io.vigil.sim.LivenessPlan.Slow;
@@ -10,8 +9,6 @@ import io.vigil.sim.StrongPlan.Mode;
 import io.vigil.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,38 +34,29 @@ final class GroupSimulatorTest {
   @Test
   void aSeedReplaysIdentically() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.MOVED_NODES.steps);
-    assertThat(new StrongWorld(1, plan, PlantedBug.NONE, false).run().traceHash())
-        .isEqualTo(new StrongWorld(1, plan, PlantedBug.NONE, false).run().traceHash());
+    assertThat(new StrongWorld(1, plan, false).run().traceHash())
+        .isEqualTo(new StrongWorld(1, plan, false).run().traceHash());
   }
 
   @Test
-  @Tag("extended")
+  @Tag("slow")
   void aTtlThatEndsEarlyIsRejected() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.ISOLATED_PRIMARY.steps);
-    assertFailsOnlyWith(
-        PlantedBug.OWN_CLOCK_TRUSTED,
-        ExpiryCheck.EARLY,
-        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+    assertCaught(new PlantedBug("OWN_CLOCK_TRUSTED"), ExpiryCheck.EARLY, plan);
   }
 
   @Test
-  @Tag("extended")
+  @Tag("slow")
   void aBlindResendIsRejected() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.UNANSWERED_WRITES.steps);
-    assertFailsOnlyWith(
-        PlantedBug.RELAY_RESENDS_BLINDLY,
-        SteadyWorkload.WRONG_REPLY,
-        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+    assertCaught(new PlantedBug("RELAY_RESENDS_BLINDLY"), SteadyWorkload.WRONG_REPLY, plan);
   }
 
   @Test
-  @Tag("extended")
+  @Tag("slow")
   void aGapInASubscriptionIsRejected() {
     StrongPlan plan = plan(3, Mode.STRONG, FaultScript.UNANSWERED_WRITES.steps);
-    assertFailsOnlyWith(
-        PlantedBug.MESSAGES_NOT_REPLAYED,
-        MessageCheck.GAP,
-        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+    assertCaught(new PlantedBug("MESSAGES_NOT_REPLAYED"), MessageCheck.GAP, plan);
   }
 
   @Test
@@ -81,10 +69,7 @@ final class GroupSimulatorTest {
       steps.add(FaultStep.parse("SOON REWRITE_AOF PRIMARY"));
     }
     StrongPlan plan = plan(3, Mode.STRONG, steps);
-    assertFailsOnlyWith(
-        PlantedBug.RELAY_LEASE_IGNORED,
-        SteadyWorkload.TAKEN,
-        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+    assertCaught(new PlantedBug("RELAY_LEASE_IGNORED"), SteadyWorkload.TAKEN, plan);
   }
 
   @Tag("slow")
@@ -98,8 +83,8 @@ final class GroupSimulatorTest {
   })
   void eachRuleOfTheGroupIsNeeded(PlantedBug bug, int size, Outage outage, String violation) {
     LivenessPlan plan = new LivenessPlan(Topology.GROUP, true, size, 1_000, Slow.ALL, 0, 0, outage);
-    assertFailsOnlyWith(
-        bug, violation, (seed, planted) -> new LivenessWorld(seed, plan, planted, false).run());
+    bug.assertCaught(
+        violation, SEARCHED_SEEDS, seed -> new LivenessWorld(seed, plan, false).run().violation());
   }
 
   @Tag("slow")
@@ -111,10 +96,7 @@ final class GroupSimulatorTest {
   })
   void aHistoryThatIsNotLinearizableIsRejected(PlantedBug bug, FaultScript script) {
     StrongPlan plan = plan(3, Mode.STRONG, script.steps);
-    assertFailsOnlyWith(
-        bug,
-        History.NOT_LINEARIZABLE,
-        (seed, planted) -> new StrongWorld(seed, plan, planted, false).run());
+    assertCaught(bug, History.NOT_LINEARIZABLE, plan);
   }
 
   @Tag("slow")
@@ -130,9 +112,7 @@ final class GroupSimulatorTest {
   void aSequenceThatOnceFailedHolds(String name, int size, Mode mode, String steps) {
     StrongPlan plan = plan(size, mode, Stream.of(steps.split(", ")).map(FaultStep::parse).toList());
     for (long seed = 1; seed <= 10; seed++) {
-      assertThat(new StrongWorld(seed, plan, PlantedBug.NONE, false).run().violation())
-          .as("seed %d", seed)
-          .isNull();
+      assertThat(new StrongWorld(seed, plan, false).run().violation()).as("seed %d", seed).isNull();
     }
   }
 
@@ -143,20 +123,15 @@ final class GroupSimulatorTest {
     LivenessPlan plan =
         new LivenessPlan(Topology.GROUP, true, 3, 2_000, Slow.ALL, fsyncMs, lagMs, outage);
     for (long seed = 1; seed <= 10; seed++) {
-      assertThat(new LivenessWorld(seed, plan, PlantedBug.NONE, false).run().violation())
+      assertThat(new LivenessWorld(seed, plan, false).run().violation())
           .as("seed %d", seed)
           .isNull();
     }
   }
 
-  private static void assertFailsOnlyWith(
-      PlantedBug bug, String violation, BiFunction<Long, PlantedBug, Outcome<?>> world) {
-    long seed =
-        LongStream.rangeClosed(1, SEARCHED_SEEDS)
-            .filter(each -> String.valueOf(world.apply(each, bug).violation()).contains(violation))
-            .findFirst()
-            .orElseThrow(() -> new AssertionError("No seed shows " + bug));
-    assertThat(world.apply(seed, PlantedBug.NONE).violation()).isNull();
+  private static void assertCaught(PlantedBug bug, String violation, StrongPlan plan) {
+    bug.assertCaught(
+        violation, SEARCHED_SEEDS, seed -> new StrongWorld(seed, plan, false).run().violation());
   }
 
   private static StrongPlan plan(int size, Mode mode, List<FaultStep> steps) {

@@ -2,13 +2,10 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.Deployment.Safety;
 import io.vigil.sim.Deployment.Storage;
 import io.vigil.sim.SentinelGroup.Addressing;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,7 +43,7 @@ final class IncidentTest {
 
   private static void assertSurvives(Incident incident, int deployment) {
     long seed = (long) incident.ordinal() * DEPLOYMENTS.size() + deployment + 1;
-    assertThat(violation(seed, PlantedBug.NONE, DEPLOYMENTS.get(deployment), incident)).isNull();
+    assertThat(violation(seed, DEPLOYMENTS.get(deployment), incident)).isNull();
   }
 
   /** The plan is fixed and the seeds vary only its timing, so no test depends on one seed. */
@@ -75,19 +72,11 @@ final class IncidentTest {
       Safety safety,
       String symptom) {
     Deployment deployment = new Deployment(servers, storage, safety, Addressing.IP, 1_000);
-    long seed =
-        LongStream.rangeClosed(1, TIMINGS)
-            .filter(
-                each ->
-                    Objects.toString(violation(each, bug, deployment, incident)).contains(symptom))
-            .findFirst()
-            .orElseThrow(() -> new AssertionError(incident + " does not find " + bug));
-    assertThat(violation(seed, PlantedBug.NONE, deployment, incident)).isNull();
+    bug.assertCaught(symptom, TIMINGS, seed -> violation(seed, deployment, incident));
   }
 
-  private static String violation(
-      long seed, PlantedBug bug, Deployment deployment, Incident incident) {
-    Scenario scenario = new Scenario(seed, bug, false);
+  private static String violation(long seed, Deployment deployment, Incident incident) {
+    Scenario scenario = new Scenario(seed);
     return new IncidentWorld(scenario, deployment, List.of(incident)).run().violation();
   }
 }

@@ -2,11 +2,9 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.LivenessPlan.Outage;
 import io.vigil.sim.LivenessPlan.Slow;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +25,7 @@ final class LivenessTest {
   @CsvSource({"SENTINEL, LEAVING_VOTERS", "CLUSTER, LEAVING_VOTERS", "SENTINEL, EDITED_FILE"})
   void anElectedNodeThatIsSetToAsyncKeepsItsGroupStrong(Topology topology, Outage outage) {
     assertFailsOnlyWith(
-        PlantedBug.LEAVING_VOTER_ENDS_STRONG_MODE,
+        new PlantedBug("LEAVING_VOTER_ENDS_STRONG_MODE"),
         new LivenessPlan(topology, true, 3, 1_000, Slow.ALL, 0, 0, outage),
         LivenessWorld.ENDED_STRONG_MODE);
   }
@@ -35,7 +33,7 @@ final class LivenessTest {
   @Test
   void dataNodesElectOnSlowDisks() {
     assertFailsOnlyWith(
-        PlantedBug.ELECTION_TIMEOUTS_FIXED,
+        new PlantedBug("ELECTION_TIMEOUTS_FIXED"),
         new LivenessPlan(
             Topology.SENTINEL, true, 3, 10_000, Slow.DATA_NODES, 2_000, 0, Outage.CRASH),
         LivenessWorld.TOO_LATE);
@@ -44,7 +42,7 @@ final class LivenessTest {
   @Test
   void aClusterElectsOnSlowDisks() {
     assertFailsOnlyWith(
-        PlantedBug.ELECTION_TIMEOUTS_FIXED,
+        new PlantedBug("ELECTION_TIMEOUTS_FIXED"),
         new LivenessPlan(Topology.CLUSTER, false, 3, 1_000, Slow.ALL, 600, 0, Outage.CRASH),
         LivenessWorld.TOO_LATE);
   }
@@ -53,7 +51,7 @@ final class LivenessTest {
   void clusterReplicasTakeTurnsOnDisksThatHaveJustBecomeSlow() {
     LivenessPlan plan =
         new LivenessPlan(Topology.CLUSTER, true, 3, 5_000, Slow.ALL, 242, 0, Outage.CRASH);
-    assertThat(new LivenessWorld(255, plan, PlantedBug.NONE, false).run().violation()).isNull();
+    assertThat(new LivenessWorld(255, plan, false).run().violation()).isNull();
   }
 
   @ParameterizedTest
@@ -63,20 +61,20 @@ final class LivenessTest {
     LivenessPlan plan =
         new LivenessPlan(
             Topology.SENTINEL, false, 3, timeoutMs, Slow.DATA_NODES, fsyncMs, 0, outage);
-    assertThat(new LivenessWorld(seed, plan, PlantedBug.NONE, false).run().violation()).isNull();
+    assertThat(new LivenessWorld(seed, plan, false).run().violation()).isNull();
   }
 
   @Test
   void aCandidateKeepsItsMajorityDespiteARivalInTheSameEpoch() {
     LivenessPlan plan =
         new LivenessPlan(Topology.CLUSTER, true, 5, 5_000, Slow.ALL, 634, 0, Outage.EDITED_FILE);
-    assertThat(new LivenessWorld(1894, plan, PlantedBug.NONE, false).run().violation()).isNull();
+    assertThat(new LivenessWorld(1894, plan, false).run().violation()).isNull();
   }
 
   @Test
   void silentLinksAreRedialed() {
     assertFailsOnlyWith(
-        PlantedBug.SILENT_LINK_NOT_REDIALLED,
+        new PlantedBug("SILENT_LINK_NOT_REDIALLED"),
         new LivenessPlan(
             Topology.SENTINEL,
             true,
@@ -95,7 +93,7 @@ final class LivenessTest {
     LivenessPlan plan =
         new LivenessPlan(
             Topology.CLUSTER, false, 3, 2_000, Slow.ALL, 0, 0, Outage.HEALED_PARTITION);
-    assertThat(new LivenessWorld(781, plan, PlantedBug.NONE, false).run().violation()).isNull();
+    assertThat(new LivenessWorld(781, plan, false).run().violation()).isNull();
   }
 
   @Test
@@ -104,14 +102,14 @@ final class LivenessTest {
     LivenessPlan plan =
         new LivenessPlan(
             Topology.SENTINEL, true, 3, 5_000, Slow.DATA_NODES, 641, 430, Outage.EDITED_FILE);
-    assertThat(new LivenessWorld(1532, plan, PlantedBug.NONE, false).run().violation()).isNull();
+    assertThat(new LivenessWorld(1532, plan, false).run().violation()).isNull();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"SENTINEL", "CLUSTER"})
   void aCleanFailoverEndsSoonAfterTheTimeout(Topology topology) {
     LivenessPlan plan = new LivenessPlan(topology, true, 3, 1_000, Slow.ALL, 0, 0, Outage.CRASH);
-    LivenessWorld world = new LivenessWorld(1, plan, PlantedBug.NONE, false);
+    LivenessWorld world = new LivenessWorld(1, plan, false);
     assertThat(world.run().violation()).isNull();
     assertThat(world.recoveryMs()).isLessThan(plan.timeoutMs() + 1_000);
   }
@@ -121,16 +119,10 @@ final class LivenessTest {
   void aFrozenClusterPrimaryIsReplacedSoonAfterALongNodeTimeout(long seed) {
     LivenessPlan plan =
         new LivenessPlan(Topology.CLUSTER, false, 3, 15_000, Slow.ALL, 0, 0, Outage.FREEZE);
-    assertThat(new LivenessWorld(seed, plan, PlantedBug.NONE, false).run().violation()).isNull();
+    assertThat(new LivenessWorld(seed, plan, false).run().violation()).isNull();
   }
 
   private static void assertFailsOnlyWith(PlantedBug bug, LivenessPlan plan, String violation) {
-    assertThat(new LivenessWorld(1, plan, PlantedBug.NONE, false).run().violation()).isNull();
-    // Without a safeguard, a run can still be lucky.
-    boolean rejected =
-        LongStream.rangeClosed(1, 10)
-            .mapToObj(seed -> new LivenessWorld(seed, plan, bug, false).run().violation())
-            .anyMatch(found -> found != null && found.contains(violation));
-    assertThat(rejected).as("%s with %s", violation, bug).isTrue();
+    bug.assertCaught(violation, 10, seed -> new LivenessWorld(seed, plan, false).run().violation());
   }
 }

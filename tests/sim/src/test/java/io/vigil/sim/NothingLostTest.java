@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.FaultPlan.Fault;
 import io.vigil.sim.FaultPlan.Kind;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,7 @@ final class NothingLostTest {
     long failovers = 0;
     for (int seed = 1; seed <= seeds; seed++) {
       Fault fault = new Fault(kind, 20_000 + seed * 137L, 6_000, seed);
-      World world = new World(seed, false, PlantedBug.NONE, new FaultPlan(fault)).losingNothing();
+      World world = new World(seed, false, new FaultPlan(fault)).losingNothing();
       Outcome<GroupTotals> outcome = world.run();
       assertThat(outcome.violation()).as(kind + ", seed " + seed).isNull();
       assertThat(outcome.totals().lostWrites).as(kind + ", seed " + seed).isZero();

@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.FaultPlan.Fault;
 import io.vigil.sim.FaultPlan.Kind;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +20,7 @@ final class OrderedFailoversTest {
     long failovers = 0;
     for (int seed = 1; seed <= seeds; seed++) {
       FaultPlan plan = new FaultPlan(new Fault(Kind.FAILOVERS_ORDERED, 20_000, 0, seed));
-      Outcome<GroupTotals> outcome = new World(seed, false, PlantedBug.NONE, plan).run();
+      Outcome<GroupTotals> outcome = new World(seed, false, plan).run();
       assertThat(outcome.violation()).as("seed " + seed).isNull();
       assertThat(outcome.totals().longestSilenceMs).as("seed " + seed).isLessThan(4_000);
       failovers += outcome.totals().failovers;

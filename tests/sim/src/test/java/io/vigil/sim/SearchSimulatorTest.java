@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,13 +22,14 @@ final class SearchSimulatorTest {
   }
 
   @Test
+  @Planted("INDEX_ORDER_NOT_SENT")
   void controlReplicasThatBuildByThemselvesAnswerDifferently() {
-    assertThat(new SearchWorld(1, PlantedBug.INDEX_ORDER_NOT_SENT, false).run().violation())
-        .contains("answers differently");
+    assertThat(new SearchWorld(1, false).run().violation()).contains("answers differently");
   }
 
   @Test
   @Tag("slow")
+  @Planted("INDEX_ORDER_NOT_SENT")
   void replicasThatBuiltByThemselvesCopyThePrimarysGraph() {
     assertCopies(1, 3);
   }

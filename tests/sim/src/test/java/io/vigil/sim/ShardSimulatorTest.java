@@ -2,13 +2,11 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards pass the simulator's checks, and each control fails them. */
 @Tag("extended")
@@ -18,15 +16,14 @@ final class ShardSimulatorTest {
   @Test
   @Tag("slow")
   void aSeedHoldsAndReplaysIdentically() {
-    var outcome = new ShardWorld(2, PlantedBug.NONE, false).run();
+    var outcome = new ShardWorld(2, false).run();
     assertThat(outcome.violation()).isNull();
-    assertThat(new ShardWorld(2, PlantedBug.NONE, false).run().traceHash())
-        .isEqualTo(outcome.traceHash());
+    assertThat(new ShardWorld(2, false).run().traceHash()).isEqualTo(outcome.traceHash());
   }
 
   @Test
   void anOperatorsCommandsLoseNoKey() {
-    var outcome = new ShardWorld(1, PlantedBug.NONE, false).run();
+    var outcome = new ShardWorld(1, false).run();
 
     assertThat(outcome.violation()).isNull();
     assertThat(outcome.totals().orders).isPositive();
@@ -40,11 +37,9 @@ final class ShardSimulatorTest {
 
   @ParameterizedTest
   @Tag("slow")
-  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "SHARD_.*")
+  @ValueSource(
+      strings = {"SHARD_COMMAND_OVERTAKES", "SHARD_RESENDS_AFTER_LOST_LINK", "SHARD_SERVES_BY_MAP"})
   void aPlantedBugIsFound(PlantedBug bug) {
-    assertThat(
-            LongStream.rangeClosed(1, SEARCHED_SEEDS)
-                .anyMatch(seed -> new ShardWorld(seed, bug, false).run().violation() != null))
-        .isTrue();
+    bug.assertCaught(".", SEARCHED_SEEDS, seed -> new ShardWorld(seed, false).run().violation());
   }
 }

@@ -1,12 +1,8 @@
 package io.vigil.sim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.Sickness.Kind;
 import io.vigil.sim.Sickness.Target;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,17 +18,11 @@ final class SickSimulatorTest {
     "SICK_PRIMARY_KEEPS_ROLE, PRIMARY, '" + AvailabilityCheck.NO_SERVICE + "'",
     "HEARTBEATS_PROVE_HEALTH, REPLICA, '" + AvailabilityCheck.FALSE_VERDICT + "'"
   })
+  @Tag("slow")
   void eachPropertyNeedsItsSafeguard(PlantedBug bug, Target target, String violation) {
     Sickness sickness = new Sickness(Kind.BLACK_HOLE, target);
-    long seed =
-        LongStream.rangeClosed(1, SEARCHED_SEEDS)
-            .filter(
-                each ->
-                    String.valueOf(SickWorld.run(each, sickness, bug, false).violation())
-                        .contains(violation))
-            .findFirst()
-            .orElseThrow(() -> new AssertionError("No seed shows " + bug));
-    assertThat(SickWorld.run(seed, sickness, PlantedBug.NONE, false).violation()).isNull();
+    bug.assertCaught(
+        violation, SEARCHED_SEEDS, seed -> SickWorld.run(seed, sickness, false).violation());
   }
 
   @Test

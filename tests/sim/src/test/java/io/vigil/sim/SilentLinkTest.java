@@ -2,9 +2,9 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,8 +70,10 @@ final class SilentLinkTest {
   }
 
   @Test
+  @Tag("slow")
+  @Planted("SILENT_LINK_NOT_REDIALLED")
   void withoutRedialingWritesWaitForTheRetransmission() {
-    scenario = new Scenario(1, PlantedBug.SILENT_LINK_NOT_REDIALLED, false);
+    scenario = new Scenario(1);
     SentinelGroup group = start(StrongGroupTest.STRONG);
     partition(group.server(0), group.servers().subList(1, 3), 15_000);
     assertThat(msUntil(() -> writes(group.server(0)))).isGreaterThan(5_000);

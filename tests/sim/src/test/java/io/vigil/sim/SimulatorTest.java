@@ -2,18 +2,16 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The group bears every fault plan, and the simulator finds what it is there to find. */
 @Tag("extended")
@@ -64,40 +62,21 @@ final class SimulatorTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"QUORUM_NOT_COUNTED", "WRITE_LENT_TOO_LONG", "BACKLOG_OFF_BY_ONE"})
+  @ValueSource(strings = {"QUORUM_NOT_COUNTED", "WRITE_LENT_TOO_LONG", "BACKLOG_OFF_BY_ONE"})
   @Tag("slow")
   void aPlantedBugIsFoundWithinTheSeeds(PlantedBug bug) {
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      Outcome<GroupTotals> outcome = new World(seed, false, bug).run();
-      if (outcome.violation() != null) {
-        System.out.println(
-            bug
-                + " found by seed "
-                + seed
-                + ": "
-                + outcome.violation().lines().findFirst().orElse(""));
-        return;
-      }
-    }
-    assertThat(bug).as("not found within " + SEEDS + " seeds").isEqualTo(PlantedBug.NONE);
+    bug.assertCaught(".", SEEDS, seed -> new World(seed, false).run().violation());
   }
 
   /** It takes a Sentinel that votes, dies, and is asked by another one in the same epoch. */
   @Test
   @Tag("slow")
   void aVoteThatIsNotPersistedIsFoundAmongElections() {
-    long seed =
-        LongStream.rangeClosed(1, 40)
-            .filter(each -> electionsViolation(each, PlantedBug.VOTE_NOT_PERSISTED) != null)
-            .findFirst()
-            .orElseThrow();
-    for (long each = seed; each < seed + 4; each++) {
-      assertThat(electionsViolation(each, PlantedBug.NONE)).as("seed %d", each).isNull();
-    }
+    new PlantedBug("VOTE_NOT_PERSISTED").assertCaught(".", 40, seed -> electionsViolation(seed));
   }
 
-  private static String electionsViolation(long seed, PlantedBug bug) {
+  private static String electionsViolation(long seed) {
     FaultPlan plan = FaultPlan.ofElections(Rng.stream(seed, "elections"));
-    return new World(seed, false, bug, plan).run().violation();
+    return new World(seed, false, plan).run().violation();
   }
 }

@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -34,12 +33,8 @@ class SiteSimulatorTest {
     "ABSENT_COPY_NOT_AWAITED, POWER_CUT, copy is lost"
   })
   void eachRuleIsNeeded(PlantedBug bug, SiteWorld.Kind kind, String violation) {
-    boolean found =
-        LongStream.iterate(1, seed -> seed + 1)
-            .filter(seed -> SiteWorld.Kind.of(seed) == kind)
-            .limit(40)
-            .mapToObj(seed -> SiteWorld.run(seed, bug, false).violation())
-            .anyMatch(text -> text != null && text.contains(violation));
-    assertThat(found).isTrue();
+    LongStream seeds =
+        LongStream.iterate(1, seed -> seed + 1).filter(seed -> SiteWorld.Kind.of(seed) == kind);
+    bug.assertCaught(violation, seeds.limit(40), seed -> SiteWorld.run(seed, false).violation());
   }
 }

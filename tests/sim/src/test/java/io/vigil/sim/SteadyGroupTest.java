@@ -3,7 +3,6 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.group.Member;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
@@ -169,8 +168,10 @@ class SteadyGroupTest {
   }
 
   @Test
+  @Tag("slow")
+  @Planted("STEADY_NODE_IGNORES_CHANGES")
   void theCheckFindsAStepThatShouldHaveRun() {
-    scenario = new Scenario(1, PlantedBug.STEADY_NODE_IGNORES_CHANGES, false);
+    scenario = new Scenario(1);
     start("memory");
     scenario.run(450);
     group.nodes().forEach(SkippedStepCheck::install);

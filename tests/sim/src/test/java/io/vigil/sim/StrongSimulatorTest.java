@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.sim.Deployment.Storage;
 import io.vigil.sim.StrongPlan.Mode;
 import io.vigil.sim.history.History;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Strong mode passes the simulator's oracles, and each of its controls fails them. */
@@ -38,46 +36,39 @@ final class StrongSimulatorTest {
   @ValueSource(booleans = {false, true})
   void aSeedReplaysIdentically(boolean cluster) {
     StrongPlan plan = plan(cluster, Storage.AOF_ALWAYS, FaultScript.POWER_CUT_IN_FAILOVER.steps);
-    assertThat(run(1, plan, PlantedBug.NONE).traceHash())
-        .isEqualTo(run(1, plan, PlantedBug.NONE).traceHash());
+    assertThat(run(1, plan).traceHash()).isEqualTo(run(1, plan).traceHash());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void asynchronousReplicationIsRejected(boolean cluster) {
     StrongPlan plan = plan(cluster, Storage.AOF_ALWAYS, FaultScript.ISOLATED_PRIMARY.steps);
-    long seed = firstRejectedSeed(plan.in(Mode.ASYNC), PlantedBug.NONE);
-    assertThat(run(seed, plan, PlantedBug.NONE).violation()).isNull();
+    long seed = firstRejectedSeed(plan.in(Mode.ASYNC));
+    assertThat(run(seed, plan).violation()).isNull();
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "(STRONG|AOF)_.*")
+  @CsvSource({
+    "STRONG_MINORITY_COMMITS, ISOLATED_PRIMARY, AOF_ALWAYS, false",
+    "STRONG_DIRTY_READ, ISOLATED_PRIMARY, AOF_ALWAYS, false",
+    "STRONG_MINORITY_ELECTS, LAGGING_MINORITY, AOF_ALWAYS, false",
+    "STRONG_STALE_NODE_ELECTED, LAGGING_CANDIDATE, AOF_ALWAYS, false",
+    "STRONG_VOTER_NOT_FENCED, HIDDEN_PRIMARY, AOF_ALWAYS, false",
+    "STRONG_VOTE_NOT_SAVED, FORGOTTEN_VOTE, AOF_ALWAYS, false",
+    "STRONG_LOST_STATE_IGNORED, FORGOTTEN_WRITES, AOF, false",
+    "STRONG_ACKNOWLEDGED_BEFORE_FSYNC, UNFINISHED_REWRITE, AOF_ALWAYS, false",
+    "STRONG_UNSYNCED_PRIMARY_COUNTED, UNSYNCED_PRIMARY, AOF_ALWAYS, false",
+    "STRONG_READ_WITHOUT_LEASE, ISOLATED_READERS, AOF_ALWAYS, false",
+    "STRONG_LEASE_NOT_AWAITED, FRESH_LEASE, AOF_ALWAYS, false",
+    "STRONG_SLOTS_NOT_CHECKED, UNHEARD_CLAIM, AOF_ALWAYS, true",
+    "STRONG_SHORT_LOG_IGNORED, SHORTENED_LOG, AOF_ALWAYS, false",
+    "AOF_CHECKSUMS_IGNORED, CHANGED_VALUE, AOF_ALWAYS, false"
+  })
   @Tag("slow")
-  void aPlantedBugIsRejected(PlantedBug bug) {
-    Storage storage =
-        bug == PlantedBug.STRONG_LOST_STATE_IGNORED ? Storage.AOF : Storage.AOF_ALWAYS;
-    StrongPlan plan =
-        plan(bug == PlantedBug.STRONG_SLOTS_NOT_CHECKED, storage, scriptFor(bug).steps);
-    assertThat(run(firstRejectedSeed(plan, bug), plan, PlantedBug.NONE).violation()).isNull();
-  }
-
-  private static FaultScript scriptFor(PlantedBug bug) {
-    return switch (bug) {
-      case STRONG_MINORITY_COMMITS, STRONG_DIRTY_READ -> FaultScript.ISOLATED_PRIMARY;
-      case STRONG_MINORITY_ELECTS -> FaultScript.LAGGING_MINORITY;
-      case STRONG_STALE_NODE_ELECTED -> FaultScript.LAGGING_CANDIDATE;
-      case STRONG_VOTER_NOT_FENCED -> FaultScript.HIDDEN_PRIMARY;
-      case STRONG_VOTE_NOT_SAVED -> FaultScript.FORGOTTEN_VOTE;
-      case STRONG_LOST_STATE_IGNORED -> FaultScript.FORGOTTEN_WRITES;
-      case STRONG_ACKNOWLEDGED_BEFORE_FSYNC -> FaultScript.UNFINISHED_REWRITE;
-      case STRONG_UNSYNCED_PRIMARY_COUNTED -> FaultScript.UNSYNCED_PRIMARY;
-      case STRONG_READ_WITHOUT_LEASE -> FaultScript.ISOLATED_READERS;
-      case STRONG_LEASE_NOT_AWAITED -> FaultScript.FRESH_LEASE;
-      case STRONG_SLOTS_NOT_CHECKED -> FaultScript.UNHEARD_CLAIM;
-      case STRONG_SHORT_LOG_IGNORED -> FaultScript.SHORTENED_LOG;
-      case AOF_CHECKSUMS_IGNORED -> FaultScript.CHANGED_VALUE;
-      default -> throw new AssertionError("No script shows " + bug);
-    };
+  void aPlantedBugIsRejected(PlantedBug bug, FaultScript script, Storage storage, boolean cluster) {
+    StrongPlan plan = plan(cluster, storage, script.steps);
+    bug.assertCaught(
+        "^" + History.NOT_LINEARIZABLE, SEARCHED_SEEDS, seed -> run(seed, plan).violation());
   }
 
   @Tag("slow")
@@ -95,16 +86,15 @@ final class StrongSimulatorTest {
         plan(
             false, Storage.AOF_ALWAYS, Stream.of(steps.split(", ")).map(FaultStep::parse).toList());
     for (long seed = 1; seed <= 10; seed++) {
-      assertThat(run(seed, plan, PlantedBug.NONE).violation()).as("seed %d", seed).isNull();
+      assertThat(run(seed, plan).violation()).as("seed %d", seed).isNull();
     }
   }
 
-  private static long firstRejectedSeed(StrongPlan plan, PlantedBug bug) {
+  private static long firstRejectedSeed(StrongPlan plan) {
     return LongStream.rangeClosed(1, SEARCHED_SEEDS)
         .filter(
             seed ->
-                String.valueOf(run(seed, plan, bug).violation())
-                    .startsWith(History.NOT_LINEARIZABLE))
+                String.valueOf(run(seed, plan).violation()).startsWith(History.NOT_LINEARIZABLE))
         .findFirst()
         .orElseThrow(() -> new AssertionError("Every history was accepted: " + plan));
   }
@@ -114,7 +104,7 @@ final class StrongSimulatorTest {
     return new StrongPlan(topology, 3, storage, Mode.STRONG, 500, List.of(steps));
   }
 
-  private static Outcome<StrongTotals> run(long seed, StrongPlan plan, PlantedBug bug) {
-    return new StrongWorld(seed, plan, bug, false).run();
+  private static Outcome<StrongTotals> run(long seed, StrongPlan plan) {
+    return new StrongWorld(seed, plan, false).run();
   }
 }

@@ -3,10 +3,8 @@ package io.vigil.sim;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -315,10 +313,6 @@ class SupervisedRestartTest {
     "GARBAGE_TAIL_IS_DAMAGE, has set its files aside"
   })
   void eachRuleIsNeeded(PlantedBug bug, String violation) {
-    boolean found =
-        LongStream.rangeClosed(1, 25)
-            .mapToObj(seed -> RestartWorld.run(seed, bug, false).violation())
-            .anyMatch(text -> text != null && text.contains(violation));
-    assertThat(found).isTrue();
+    bug.assertCaught(violation, 25, seed -> RestartWorld.run(seed, false).violation());
   }
 }

@@ -1,9 +1,5 @@
 package io.vigil.core.env;
 
-import static io.vigil.core.base.PlantedBug.NONE;
-
-import io.vigil.core.base.PlantedBug;
-
 /** Everything a node is given of the world. */
 public record Env(
     Clock clock,
@@ -15,35 +11,10 @@ public record Env(
     Offload offload,
     Processes processes,
     Host host,
-    Log log,
-    PlantedBug plantedBug) {
-
-  public Env {
-    plantedBug.requireAllowed();
-  }
-
-  public Env(
-      Clock clock,
-      Timers timers,
-      Entropy entropy,
-      Network network,
-      Disk disk,
-      Dns dns,
-      Offload offload,
-      Processes processes,
-      Host host,
-      Log log) {
-    this(clock, timers, entropy, network, disk, dns, offload, processes, host, log, NONE);
-  }
+    Log log) {
 
   public Env withClock(Clock other) {
-    return new Env(
-        other, timers, entropy, network, disk, dns, offload, processes, host, log, plantedBug);
-  }
-
-  /** For the simulator; throws {@link IllegalStateException} anywhere else. */
-  public Env withBug(PlantedBug bug) {
-    return new Env(clock, timers, entropy, network, disk, dns, offload, processes, host, log, bug);
+    return new Env(other, timers, entropy, network, disk, dns, offload, processes, host, log);
   }
 
   /** For work on files whose failure only needs to be logged. */
@@ -56,9 +27,5 @@ public record Env(
             log.warning(problem + ": " + failure.getMessage());
           }
         });
-  }
-
-  public boolean hasBug(PlantedBug bug) {
-    return plantedBug == bug;
   }
 }

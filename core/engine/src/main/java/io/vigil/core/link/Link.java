@@ -2,7 +2,6 @@ package io.vigil.core.link;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.ConnectionEvents;
@@ -112,7 +111,7 @@ public abstract class Link implements ConnectionEvents {
     prover = dialer.prover();
     dialed = peer;
     connection = dialer.env().network().connect(target, this);
-    if (policy.probeMs() > 0 && !dialer.env().hasBug(PlantedBug.SILENT_LINK_NOT_REDIALLED)) {
+    if (policy.probeMs() > 0) {
       watch = new OutageWatch(this, dialer, peer, policy.probeMs());
       watch.expect();
     }

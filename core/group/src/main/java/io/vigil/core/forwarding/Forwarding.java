@@ -5,7 +5,6 @@ import io.vigil.core.acl.User;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.ConfigRegistry;
@@ -368,9 +367,6 @@ public final class Forwarding
   /** Where a relayed connection continues; null if that is unknown. */
   Resumption resume(String relay, long channel, Opening opening) throws Malformed {
     ReplyTable.Entry entry = table.entry(relay, channel);
-    if (entry != null && env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
-      entry.done = 0;
-    }
     Resumption from = Resumption.of(opening, entry);
     return from == null || subscribers.isAmbiguous(opening, from, entry) ? null : from;
   }

@@ -2,7 +2,6 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.env.Clock;
 import io.vigil.core.replication.InfoLines;
@@ -242,9 +241,7 @@ public final class NearCaches implements Tracking.Caches {
   /** Keeps the running write invisible until the next review, and returns an offset before it. */
   long withhold() {
     tickLater();
-    return node.env.hasBug(PlantedBug.NEAR_CACHE_NOT_AWAITED)
-        ? Long.MAX_VALUE
-        : leadership.withhold();
+    return leadership.withhold();
   }
 
   private void tickLater() {

@@ -1,7 +1,6 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.MemoryBudget;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
@@ -177,8 +176,7 @@ final class OwnClients {
       } else if (journal.frozenEpoch < lossEpoch) {
         frozen.remove(journal);
         giveUp(journal, Relay.DATA_LOST);
-      } else if (!(journal.hasUncommittedEffect() || journal.hasStoppingCommand())
-          || node.env.hasBug(PlantedBug.RELAY_RESENDS_BLINDLY)) {
+      } else if (!(journal.hasUncommittedEffect() || journal.hasStoppingCommand())) {
         forward(journal, journal.frozenCommitted);
       } else if (epoch == journal.frozenEpoch) {
         forward(journal, SAME_EPOCH);

@@ -4,7 +4,6 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.relay.Frame;
@@ -135,7 +134,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   // ---- the lease
 
   boolean holdsLease(long nowMs) {
-    return lease.isHeld(nowMs - openedMs) || node.env.hasBug(PlantedBug.RELAY_LEASE_IGNORED);
+    return lease.isHeld(nowMs - openedMs);
   }
 
   void awaitLease(RelayedConnection channel) {

@@ -2,7 +2,6 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Ascii;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Timers.Timer;
@@ -274,7 +273,7 @@ final class Subscribers implements KeyspaceEvents.Recorder {
 
   /** {@link #catchUp} must follow before any command runs. */
   void resume(Session session, Resumption from) {
-    if (session.isSubscribed() && !node.env.hasBug(PlantedBug.MESSAGES_NOT_REPLAYED)) {
+    if (session.isSubscribed()) {
       behind.put(session, from.messagesFrom());
     }
   }

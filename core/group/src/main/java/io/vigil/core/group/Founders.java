@@ -2,7 +2,6 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.group.FoundingVerdict.Kind;
 import java.util.Comparator;
@@ -33,8 +32,7 @@ record Founders(
     boolean remembersGroup,
     String seeker,
     boolean listening,
-    boolean succeedsOutsider,
-    Predicate<PlantedBug> hasBug) {
+    boolean succeedsOutsider) {
   record Founder(
       Address address, Heartbeat.Data data, long offset, int priority, Address outsidePrimary) {
     static Founder of(Peer peer) {
@@ -93,7 +91,7 @@ record Founders(
     if (seeker != null) {
       return Kind.SOUGHT.with(seeker);
     }
-    if (!silent.isEmpty() && !hasBug.test(PlantedBug.SILENT_FOUNDERS_IGNORED)) {
+    if (!silent.isEmpty()) {
       return Kind.SILENT_NODES.with(describe(silent));
     }
     if (!members()

@@ -106,8 +106,7 @@ final class Founding {
         !group.controls().rememberedGroup().isEmpty(),
         group.nowMs() - soughtMs < SOUGHT_MS ? seeker.replaceAll("[^ -~]", "?") : null,
         group.nowMs() - group.watch.lostMs() < DISCOVERY_MS,
-        group.outside.wasPromoted(),
-        group.env::hasBug);
+        group.outside.wasPromoted());
   }
 
   private FoundingVerdict exclusion() {

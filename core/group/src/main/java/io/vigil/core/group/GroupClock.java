@@ -2,7 +2,6 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Env;
 import java.util.List;
@@ -46,7 +45,7 @@ public final class GroupClock implements Clock {
   @Override
   public long wallMicros() {
     long own = local.wallMicros();
-    if (!started || env.hasBug(PlantedBug.OWN_CLOCK_TRUSTED)) {
+    if (!started) {
       return own;
     }
     long agreed = (originMs + local.skippedMs()) * 1000 + local.monotonicNanos() / 1000;

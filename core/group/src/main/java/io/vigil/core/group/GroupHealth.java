@@ -3,7 +3,6 @@ package io.vigil.core.group;
 import static io.vigil.core.group.GroupSites.seconds;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.SteadyState;
 import io.vigil.core.consensus.View;
@@ -91,7 +90,7 @@ public final class GroupHealth {
     if (voter.id().equals(group.controls().id())) {
       Voter.State state =
           stateOf(group.controls().status(), group.consensus().leadership() != null);
-      return new Voter(key, name, state, group.priority() != 0, false, trusted(vitals));
+      return new Voter(key, name, state, group.priority() != 0, false, vitals);
     }
     for (Peer peer : group.roster.peers()) {
       if (peer.id().equals(voter.id()) && peer.isReachable()) {
@@ -102,16 +101,12 @@ public final class GroupHealth {
             stateOf(peer.status(), leader != null && leader.id().equals(voter.id())),
             peer.heartbeat().priority() != 0,
             group.nowMs() - group.controls().busyMs(voter.id()) < BUSY_MS,
-            trusted(peer.heartbeat().vitals()));
+            peer.heartbeat().vitals());
       }
     }
     Peer wiped = group.roster.at(address);
     return absent(
         key, name, Objects.equals(address, group.self()) || (wiped != null && wiped.isReachable()));
-  }
-
-  private Vitals trusted(Vitals measured) {
-    return group.env.hasBug(PlantedBug.HEARTBEATS_PROVE_HEALTH) ? Vitals.UNKNOWN : measured;
   }
 
   private static Voter absent(String key, String name, boolean replies) {

@@ -1,7 +1,6 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.Consensus;
 import io.vigil.core.consensus.Manager;
@@ -357,9 +356,7 @@ final class GroupManager implements Manager {
 
   @Override
   public String flags() {
-    boolean withholds =
-        group.watch.withholdsVote() && !group.env.hasBug(PlantedBug.VOTE_NOT_WITHHELD);
-    return (withholds ? "" + Status.WITHHOLDS : "")
+    return (group.watch.withholdsVote() ? "" + Status.WITHHOLDS : "")
         + (group.consensus().isServing() ? Status.SERVING : "")
         + (group.health.isUnfitToLead() ? Status.UNFIT : "")
         + (group.siteSwitch.asksToOverrule() ? Status.OVERRULES : "")

@@ -166,8 +166,7 @@ final class Identities {
         judge,
         group.view(),
         seen,
-        disputed ? group.controls().contacts() : List.of(),
-        group.env::hasBug);
+        disputed ? group.controls().contacts() : List.of());
   }
 
   private String objection(IdentityClaim claim) {

@@ -1,7 +1,6 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Contact;
 import io.vigil.core.consensus.LogPosition;
 import io.vigil.core.consensus.Status;
@@ -27,8 +26,7 @@ record IdentityClaim(
     Judge judge,
     View view,
     Map<Address, Seen> seen,
-    List<Contact> contacts,
-    Predicate<PlantedBug> hasBug) {
+    List<Contact> contacts) {
   enum Verdict {
     GENUINE,
     COPY,
@@ -107,8 +105,7 @@ record IdentityClaim(
             && last.acknowledged.isAfter(peer.position())
             && !last.runId.equals(runId)
             && !peer.introduction().isEmpty()
-            && !peer.isAmnesic()
-            && !hasBug.test(PlantedBug.STRONG_SHORT_LOG_IGNORED);
+            && !peer.isAmnesic();
     return forgot ? new Reminder(peer.id(), last.acknowledged) : null;
   }
 

@@ -1,6 +1,5 @@
 package io.vigil.core.group;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Controls;
@@ -78,7 +77,7 @@ public final class LastCopy {
   /** Why this node must not end yet; null if it may. */
   public String objection() {
     lastShutdown.record();
-    if (gaveUp || !holdsData() || env.hasBug(PlantedBug.LAST_COPY_ENDS)) {
+    if (gaveUp || !holdsData()) {
       return null;
     }
     long nowMs = env.clock().monotonicMs();

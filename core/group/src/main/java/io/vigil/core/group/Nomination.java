@@ -70,7 +70,7 @@ final class Nomination {
   }
 
   private Optional<Objection> objection(PreVote vote) {
-    PreVote.Result result = vote.result(group.env.plantedBug());
+    PreVote.Result result = vote.result();
     return switch (result) {
       case PASSED -> Optional.empty();
       case NO_VIEW -> group.founding.founders().verdict().objection();

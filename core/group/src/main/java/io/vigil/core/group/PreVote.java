@@ -1,7 +1,6 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.LogPosition;
@@ -83,7 +82,7 @@ record PreVote(
           .thenComparingLong(each -> -each.position().offset())
           .thenComparing(Rival::name);
 
-  Result result(PlantedBug bug) {
+  Result result() {
     Invariant.check(
         recoverers.isEmpty() || recoverers.contains(own.id()), "an outsider leads a recovery");
     Result passed = clocksDisagree ? Result.CLOCKS_DISAGREE : Result.PASSED;
@@ -96,8 +95,7 @@ record PreVote(
     if (!view.isActive()) {
       return Result.NO_VIEW;
     }
-    if (view.hasMajority(id -> canVote(id) && hearsNoPrimary(id))
-        || bug == PlantedBug.PRE_VOTE_SKIPPED) {
+    if (view.hasMajority(id -> canVote(id) && hearsNoPrimary(id))) {
       return passed;
     }
     if (view.hasMajority(this::canVote)) {

@@ -2,7 +2,6 @@ package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.Tenure;
 import io.vigil.core.consensus.View;
@@ -211,8 +210,7 @@ final class PrimaryWatch {
 
   /** A primary that no majority answers makes room for one that the others can reach. */
   void requireMajority() {
-    if (group.consensus().leadership() == null
-        || group.env.hasBug(PlantedBug.PRIMARY_NEVER_STEPS_DOWN)) {
+    if (group.consensus().leadership() == null) {
       return;
     }
     View view = group.view();

@@ -1,7 +1,6 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.persist.store.MarkerFile;
@@ -48,9 +47,7 @@ final class Provenance {
   boolean isDisplaced() {
     if (!group.view().equals(judged)) {
       judged = group.view();
-      displaced =
-          isDisplaced(judged, listed())
-              && !group.env.hasBug(PlantedBug.DISPLACED_NODE_DIALS_VOTERS);
+      displaced = isDisplaced(judged, listed());
     }
     return displaced;
   }

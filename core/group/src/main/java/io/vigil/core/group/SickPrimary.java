@@ -1,7 +1,6 @@
 package io.vigil.core.group;
 
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.group.health.PrimaryVerdict;
 import io.vigil.core.group.health.PrimaryVerdict.Trouble;
@@ -109,7 +108,7 @@ final class SickPrimary {
     measureDistance();
     Leadership leadership = group.consensus().leadership();
     Voter self = leadership == null ? null : health.primary();
-    if (self == null || !mayAct || group.env.hasBug(PlantedBug.SICK_PRIMARY_KEEPS_ROLE)) {
+    if (self == null || !mayAct) {
       verdict = PrimaryVerdict.FIT;
       return;
     }

@@ -5,7 +5,6 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.MemoryBudget;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Dialer;
@@ -825,16 +824,6 @@ public final class Relay implements CommandRunner {
       link = null;
       backlog.clear();
       channels.values().forEach(Channel::linkLost);
-      if (env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK)) {
-        channels().stream()
-            .filter(Channel::hasSentWrite)
-            .forEach(
-                each -> {
-                  remove(each);
-                  each.session.attach(null);
-                  close(each.session, reason);
-                });
-      }
       becomeUnavailable();
     }
   }

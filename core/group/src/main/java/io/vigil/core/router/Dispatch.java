@@ -3,7 +3,6 @@ package io.vigil.core.router;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Relay;
@@ -95,8 +94,7 @@ final class Dispatch {
       failsFastUntilMs = version == router.version ? failsFastUntilMs : Long.MIN_VALUE;
       version = router.version;
     }
-    boolean isCurrent =
-        version == router.version || router.env.hasBug(PlantedBug.SHARD_COMMAND_OVERTAKES);
+    boolean isCurrent = version == router.version;
     while (queue.unsent != null && !rewinds && !client.isEnding()) {
       if (!queue.unsent.done
           && !overlap(queue.unsent)

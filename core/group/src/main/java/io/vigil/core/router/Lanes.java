@@ -3,7 +3,6 @@ package io.vigil.core.router;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.NotRun;
@@ -138,16 +137,12 @@ final class Lanes {
     String reason = lane.closeReason;
     NotRun promise = lane.promise();
     boolean moved = promise == NotRun.MOVED;
-    boolean ranNothing =
-        promise != null
-            || (client.router.env.hasBug(PlantedBug.SHARD_RESENDS_AFTER_LOST_LINK)
-                && !lane.inputEnded);
     // A shard that recovers from a loss may not have claimed its slots again yet.
     boolean mattered =
         lane.inFlight > 0
             || (lane.backend.isNeeded() && !lane.inputEnded)
             || Relay.DATA_LOST.equals(reason);
-    boolean fatal = mattered && (!ranNothing || lane.listens);
+    boolean fatal = mattered && (promise == null || lane.listens);
     if (!moved && !fatal && lane.hasServed && tracks()) {
       fatal = !invalidateAll(lane);
     }

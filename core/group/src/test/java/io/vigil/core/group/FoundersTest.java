@@ -67,8 +67,7 @@ class FoundersTest {
                 "remembers".equals(situation),
                 "sought".equals(situation) ? "d:1" : null,
                 "listening".equals(situation),
-                "promoted".equals(situation),
-                bug -> false)
+                "promoted".equals(situation))
             .verdict();
     assertThat(verdict.kind()).isEqualTo(expected);
     verdict.details().forEach(detail -> assertThat(verdict.text()).contains(detail.toString()));

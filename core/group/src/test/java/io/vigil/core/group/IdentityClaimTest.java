@@ -41,8 +41,7 @@ class IdentityClaimTest {
             new IdentityClaim.Judge("a", "same", false, Nodes.address("a"), Nodes.address("a")),
             Nodes.VIEW,
             Map.of(Nodes.address("b"), new IdentityClaim.Seen(before, "b", before.position())),
-            Nodes.all(replying).stream().map(Peer::contact).toList(),
-            bug -> false);
+            Nodes.all(replying).stream().map(Peer::contact).toList());
     assertThat(claim.verdict()).isEqualTo(expected);
   }
 

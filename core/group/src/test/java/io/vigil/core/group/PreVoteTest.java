@@ -2,7 +2,6 @@ package io.vigil.core.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import java.util.List;
@@ -33,7 +32,7 @@ class PreVoteTest {
           """)
   void aMajorityMustHaveLostThePrimaryToo(
       String own, String members, String recoverers, PreVote.Result expected) {
-    assertThat(vote(own, members, recoverers).result(PlantedBug.NONE)).isEqualTo(expected);
+    assertThat(vote(own, members, recoverers).result()).isEqualTo(expected);
   }
 
   @ParameterizedTest

@@ -1,7 +1,6 @@
 package io.vigil.core.eviction;
 
 import io.vigil.core.base.Numbers;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.group.Group;
@@ -81,10 +80,9 @@ public final class GroupEviction {
   private void step() {
     boolean leads = group.memory().leads();
     keyspace.memory().grantGrace(replication.role.isReplica());
-    boolean limited = leads && !services.env().hasBug(PlantedBug.PEER_MEMORY_IGNORED);
     // A node that is too small to join may shrink a cache, but must not make writes fail.
-    boolean evicts = limited && eviction.isEnabled();
-    limitTo(limited ? group.memory().lowest(evicts) : MemoryLimits.NONE, evicts);
+    boolean evicts = leads && eviction.isEnabled();
+    limitTo(leads ? group.memory().lowest(evicts) : MemoryLimits.NONE, evicts);
     boolean follows = group.primary() != null && replication.replica.isConnected();
     keyspace.logReads(follows && keyspace.settings().evictionPolicy.goesByReads() ? reads : null);
     if (leads && isReportWanted() && mayAppend()) {
@@ -121,8 +119,7 @@ public final class GroupEviction {
   private boolean isReportWanted() {
     long used = keyspace.memory().usedBytes() + BacklogSize.countedBytes(settings);
     return keyspace.settings().evictionPolicy.goesByReads()
-        && used > eviction.effectiveLimitBytes() / 2
-        && !services.env().hasBug(PlantedBug.KEY_USAGE_NOT_REPORTED);
+        && used > eviction.effectiveLimitBytes() / 2;
   }
 
   private boolean mayAppend() {

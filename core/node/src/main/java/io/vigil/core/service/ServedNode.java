@@ -1,7 +1,6 @@
 package io.vigil.core.service;
 
 import io.vigil.core.acl.CertificateLogin;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigRewriter;
@@ -114,7 +113,7 @@ public final class ServedNode implements Served {
       return false;
     }
     wasReady = health().problem() == null || (wasReady && node.replication().lineage.isSynced());
-    return wasReady || awaitsOthers || env.hasBug(PlantedBug.READY_BEFORE_SYNC);
+    return wasReady || awaitsOthers;
   }
 
   @Override

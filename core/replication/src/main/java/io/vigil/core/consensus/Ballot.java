@@ -2,7 +2,6 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Generations;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,7 +40,7 @@ final class Ballot {
     node.stepDown("it has voted in epoch " + epoch);
     boolean copiesPeer =
         node.isCatchingUp() && node.log.isTransferring() && node.handshakes().leaderEpoch() == 0;
-    if (!copiesPeer && !node.hasBug(PlantedBug.STRONG_VOTER_NOT_FENCED)) {
+    if (!copiesPeer) {
       node.log.reconnect();
       Invariant.check(!node.log.isLinked(), "a voter still replicates from before its vote");
     }

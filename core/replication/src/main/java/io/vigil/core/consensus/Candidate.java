@@ -3,7 +3,6 @@ package io.vigil.core.consensus;
 import static io.vigil.core.consensus.ElectionTiming.POLL_MS;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.RecoveryVerdict.Kind;
 import io.vigil.core.consensus.RecoveryVerdict.Plan;
 import io.vigil.core.consensus.Rivalry.Rival;
@@ -130,7 +129,9 @@ final class Candidate implements State {
 
   @Override
   public boolean lacksMajority() {
-    if (epoch != 0 || furthestAhead() != null || node.peers.any(peer -> peer.has(Status.LEADING))) {
+    if (epoch != 0
+        || node.peers.furthestAhead() != null
+        || node.peers.any(peer -> peer.has(Status.LEADING))) {
       return false;
     }
     if (node.recovery.isWaiting()) {
@@ -284,7 +285,7 @@ final class Candidate implements State {
   // ---- the poll
 
   private void standIfPossible() {
-    Peers.Peer best = furthestAhead();
+    Peers.Peer best = node.peers.furthestAhead();
     if (best != null && !nominated) {
       fallBehind(best);
       return;
@@ -357,13 +358,7 @@ final class Candidate implements State {
 
   /** A node that has been given the primary's role is the one that clients are sent to. */
   private boolean mayYield() {
-    return !actsAsPrimary() && !node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
-  }
-
-  private Peers.Peer furthestAhead() {
-    return node.hasBug(PlantedBug.STRONG_STALE_NODE_ELECTED) && node.view().isActive()
-        ? null
-        : node.peers.furthestAhead();
+    return !actsAsPrimary();
   }
 
   private void fallBehind(Peers.Peer best) {
@@ -425,9 +420,7 @@ final class Candidate implements State {
     }
     // Split votes do not extend a nomination, but the time for the first fsync is not counted.
     // Nobody else ends a self-managed node's nomination, so each attempt gets its full time.
-    boolean counted =
-        (hasStood && !node.manager.nominatesItself())
-            || node.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED);
+    boolean counted = hasStood && !node.manager.nominatesItself();
     progressMs = nominated && counted ? progressMs : node.nowMs();
     hasStood = true;
     hindered("waiting for votes in epoch " + epoch);
@@ -478,8 +471,7 @@ final class Candidate implements State {
     Election election = proposal == null ? Election.ORDINARY : Election.FIRST_VIEW;
     election = recovery == null ? election : Election.RECOVERY;
     List<Status> granted = votes.values().stream().map(Vote::voter).toList();
-    return new VoteCount(
-        election, electorate(), epoch, own, node.peers.statuses(), granted, node.env::hasBug);
+    return new VoteCount(election, electorate(), epoch, own, node.peers.statuses(), granted);
   }
 
   private void countVotes() {
@@ -505,7 +497,7 @@ final class Candidate implements State {
    * The log of a primary that has abdicated would not arrive, so other votes are awaited instead.
    */
   private Peers.Peer sourceOfLog(Status own) {
-    Peers.Peer best = furthestAhead();
+    Peers.Peer best = node.peers.furthestAhead();
     boolean avoids =
         best != null
             && best.status.has(Status.ABDICATED)

@@ -2,7 +2,6 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
@@ -545,9 +544,7 @@ public final class Consensus {
   }
 
   boolean replies(String id) {
-    return id.equals(voter.id())
-        || peers.any(peer -> peer.id().equals(id))
-        || (!(state instanceof Leader) && hasBug(PlantedBug.STRONG_MINORITY_ELECTS));
+    return id.equals(voter.id()) || peers.any(peer -> peer.id().equals(id));
   }
 
   /** As {@link #replies}, but an amnesic voter does not count. */
@@ -992,10 +989,6 @@ public final class Consensus {
   /** What is left of a timeout for a peer. In a group, this node's own stalls hardly count. */
   long leftMs(long timeoutMs, long sinceMs) {
     return stalls.leftMs(timeoutMs, sinceMs, nowMs());
-  }
-
-  public boolean hasBug(PlantedBug which) {
-    return env.hasBug(which);
   }
 
   Rng random() {

@@ -1,7 +1,6 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.ObservedDelay;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 
@@ -40,7 +39,7 @@ final class ElectionTiming {
   }
 
   private void record(ObservedDelay delay, long ms) {
-    delay.record(nowMs(), env.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED) ? 0 : ms);
+    delay.record(nowMs(), ms);
   }
 
   private long nowMs() {
@@ -105,7 +104,7 @@ final class ElectionTiming {
 
   /** One failure is usually a split vote, which more time would not have prevented. */
   private int doublings() {
-    return env.hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED) ? 0 : Math.max(0, failures() - 1);
+    return Math.max(0, failures() - 1);
   }
 
   // ---- a candidate

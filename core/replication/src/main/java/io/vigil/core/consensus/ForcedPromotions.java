@@ -2,7 +2,6 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.Generations;
-import io.vigil.core.base.PlantedBug;
 
 /**
  * Lets only an operator overrule CONSISTENCY ACCEPT-LOSS or SWITCH FORCE. Each forced promotion
@@ -48,9 +47,7 @@ record ForcedPromotions(Consensus node) {
     if (node.view().sites().exist() && !siteOf(next).equals(node.manager.site())) {
       next++;
     }
-    return node.hasBug(PlantedBug.FORCED_PROMOTION_OUTBID)
-        ? distantEpoch()
-        : (next << Generations.LOW_BITS) + 1 + node.random().nextInt(WIDE_SKIP);
+    return (next << Generations.LOW_BITS) + 1 + node.random().nextInt(WIDE_SKIP);
   }
 
   /** An epoch of this generation beyond those that nodes may have used and forgotten. */

@@ -1,7 +1,6 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -128,7 +127,7 @@ final class Formation {
         node.status(),
         node.peers.statuses(),
         node.peers.size(),
-        !node.peers.silent().isEmpty() && !node.hasBug(PlantedBug.SILENT_FOUNDERS_IGNORED),
+        !node.peers.silent().isEmpty(),
         switchedOnLive,
         wasPromoted,
         switchedOnLive || node.manager.knowsAllPeers(),

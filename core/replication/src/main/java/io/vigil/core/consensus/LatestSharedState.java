@@ -1,6 +1,5 @@
 package io.vigil.core.consensus;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.RecoverableState;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.link.RespLink;
@@ -35,7 +34,7 @@ public final class LatestSharedState {
   }
 
   public void bind(RecoverableState own) {
-    store = node.hasBug(PlantedBug.SAVED_USERS_IGNORED) ? null : own;
+    store = own;
   }
 
   /** Where in the log this node's latest state belongs; the start if its data include that. */

@@ -1,7 +1,6 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -82,9 +81,7 @@ final class Leader implements State {
     leadership.followers().stream()
         .filter(each -> each.link().isOpen())
         .forEach(each -> others.add(each.status()));
-    boolean ordered =
-        leadership.committedOffset() >= dissolveOffset
-            || node.hasBug(PlantedBug.LEAVING_VOTER_ENDS_STRONG_MODE);
+    boolean ordered = leadership.committedOffset() >= dissolveOffset;
     long ledMs = node.nowMs() - electedMs;
     return Tenure.ofAsyncLeader(node.view(), ordered, ledMs, others) == Tenure.DISSOLVED;
   }

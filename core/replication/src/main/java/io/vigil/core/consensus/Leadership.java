@@ -1,7 +1,6 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -78,7 +77,7 @@ public final class Leadership {
     this.uncommitted = new UncommittedKeys(log);
     this.epoch = marker.epoch();
     this.electedMs = node.nowMs();
-    this.leaseEndsMs = node.hasBug(PlantedBug.STRONG_LEASE_NOT_AWAITED) ? electedMs : leaseEndsMs;
+    this.leaseEndsMs = leaseEndsMs;
     this.inherited = node.view();
     this.inheritedOffset = log.offset();
     append(marker);
@@ -131,7 +130,7 @@ public final class Leadership {
     if (lease.isRenewalDue(nowMs) && !(node.isHandingOver() && lease.isHeld(nowMs))) {
       lease.renewBy(confirmation(log.offset()), nowMs);
     }
-    return lease.isHeld(nowMs) || node.hasBug(PlantedBug.STRONG_READ_WITHOUT_LEASE);
+    return lease.isHeld(nowMs);
   }
 
   /** Appends a view with another lease, if the links to the nearest majority call for one. */
@@ -285,9 +284,6 @@ public final class Leadership {
     flushedOffset = log.offset();
     if (ownOffset < flushedOffset) {
       long reached = node.voter.acknowledge(node.position());
-      if (established && node.hasBug(PlantedBug.STRONG_UNSYNCED_PRIMARY_COUNTED)) {
-        reached = flushedOffset;
-      }
       if (reached > ownOffset) {
         ownOffset = reached;
         advance();
@@ -306,9 +302,6 @@ public final class Leadership {
     }
     Arrays.sort(offsets);
     int needed = node.view().majority();
-    if (established && node.hasBug(PlantedBug.STRONG_MINORITY_COMMITS)) {
-      needed = Math.max(1, needed - 1);
-    }
     long reached = Math.min(offsets[offsets.length - needed], log.offset());
     if (reached > committed && reached >= markerOffset) {
       committed = reached;
@@ -393,7 +386,6 @@ public final class Leadership {
   public boolean otherSiteHolds(long offset) {
     Sites sites = node.view().sites();
     return !sites.exist()
-        || node.hasBug(PlantedBug.MOVE_IGNORES_STANDBY)
         || sites.hasMajority(
             sites.otherThan(node.manager.site()),
             id ->

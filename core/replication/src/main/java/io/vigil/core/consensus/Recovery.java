@@ -1,7 +1,6 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.RecoveryVerdict.None;
 import io.vigil.core.consensus.RecoveryVerdict.Plan;
@@ -78,20 +77,14 @@ final class Recovery {
     Own own = self.get();
     all.add(own.status);
     return new RecoveryPlanner(
-            own.view,
-            own.group,
-            all,
-            own.durability,
-            peers.silent().isEmpty(),
-            peers.closedPorts(),
-            env::hasBug)
+            own.view, own.group, all, own.durability, peers.silent().isEmpty(), peers.closedPorts())
         .plan();
   }
 
   /** The statuses of the other nodes that reply. */
   List<Status> others() {
     // A site that overrules the other must not catch up from it.
-    boolean onlyVoters = promotion.isRenewing() || env.hasBug(PlantedBug.NON_VOTER_COPY_IGNORED);
+    boolean onlyVoters = promotion.isRenewing();
     View view = self.get().view;
     return peers.statuses().stream()
         .filter(each -> !(onlyVoters && (view.isRemoved(each.id()) || view.isStandby(each.id()))))
@@ -104,9 +97,7 @@ final class Recovery {
   }
 
   private boolean awaits(AbsentNodes absent) {
-    return absent.verdict() != AbsentNodes.Wait.NONE
-        && !promotion.isOrdered()
-        && !env.hasBug(PlantedBug.ABSENT_COPY_NOT_AWAITED);
+    return absent.verdict() != AbsentNodes.Wait.NONE && !promotion.isOrdered();
   }
 
   AbsentNodes absent() {

@@ -2,7 +2,6 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Durability;
 import io.vigil.core.consensus.RecoveryVerdict.Kind;
@@ -26,8 +25,7 @@ record RecoveryPlanner(
     List<Status> all,
     Durability durability,
     boolean allReply,
-    List<Address> portClosed,
-    Predicate<PlantedBug> hasBug) {
+    List<Address> portClosed) {
   RecoveryVerdict plan() {
     if (any(Status::knowsOfPrimary)) {
       return None.PRIMARY_POSSIBLE;
@@ -87,7 +85,7 @@ record RecoveryPlanner(
       voters.add(successor == null ? voter : new View.Voter(successor.id(), voter.name()));
     }
     int mayBeIntact = voters.size() - amnesic - replaced - ended;
-    if (mayBeIntact >= view.majority() && !hasBug.test(PlantedBug.RECOVERY_TOO_EAGER)) {
+    if (mayBeIntact >= view.majority()) {
       return None.AWAITS_NODES;
     }
     Plan plan =

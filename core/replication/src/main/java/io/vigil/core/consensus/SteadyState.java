@@ -1,6 +1,5 @@
 package io.vigil.core.consensus;
 
-import io.vigil.core.base.PlantedBug;
 import java.util.function.Consumer;
 
 /**
@@ -86,8 +85,8 @@ public final class SteadyState {
     return steady
         && !hasInput
         && !node.manager.isStepDue()
-        && (node.hasBug(PlantedBug.STEADY_NODE_IGNORES_CHANGES)
-            || (node.peers.areSettled() && isQuiet(node.status())));
+        && node.peers.areSettled()
+        && isQuiet(node.status());
   }
 
   void offerToAudit(Runnable step) {

@@ -2,7 +2,6 @@ package io.vigil.core.consensus;
 
 import io.vigil.core.base.Generations;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.RecoveryVerdict.Plan;
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,8 +18,7 @@ record VoteCount(
     long epoch,
     Status own,
     List<Status> peers,
-    List<Status> votes,
-    Predicate<PlantedBug> hasBug) {
+    List<Status> votes) {
   enum Election {
     ORDINARY,
     FIRST_VIEW,
@@ -54,17 +52,14 @@ record VoteCount(
       return Result.OPEN;
     }
     // Another node of this site may have been promoted in the same generation.
-    if (requested.forced()
-        && !Generations.separate(held.epoch(), epoch)
-        && !hasBug.test(PlantedBug.FORCED_PROMOTION_OUTBID)) {
+    if (requested.forced() && !Generations.separate(held.epoch(), epoch)) {
       return Result.OPEN;
     }
     boolean behind =
         copies.stream()
             .filter(Status::holdsCopy)
             .anyMatch(each -> each.isAheadOf(own) || !own.has(Status.COMPLETE));
-    boolean skips = requested.forced() && hasBug.test(PlantedBug.FORCE_SKIPS_CATCH_UP);
-    return behind && !skips ? Result.OPEN : Result.WON;
+    return behind ? Result.OPEN : Result.WON;
   }
 
   private boolean allVoted(Plan plan) {
@@ -90,25 +85,19 @@ record VoteCount(
     Invariant.check(
         votes.stream().allMatch(vote -> vote.promised() == epoch), "another epoch's vote counts");
     return switch (election) {
-      case ORDINARY ->
-          own.has(Status.COMPLETE)
-              && (electorate.hasMajority(this::supports)
-                  || hasBug.test(PlantedBug.STRONG_MINORITY_ELECTS));
+      case ORDINARY -> own.has(Status.COMPLETE) && electorate.hasMajority(this::supports);
       case FIRST_VIEW -> electorate.count(this::supports) == electorate.voters().size();
       case RECOVERY -> false; // See resultOf.
     };
   }
 
   private boolean supports(String id) {
-    boolean anyLog = hasBug.test(PlantedBug.STRONG_STALE_NODE_ELECTED);
     return (id.equals(own.id()) && !own.isAmnesic())
-        || has(votes, id, vote -> anyLog || !vote.isAheadOf(own));
+        || has(votes, id, vote -> !vote.isAheadOf(own));
   }
 
   private boolean replies(String id) {
-    return id.equals(own.id())
-        || has(peers, id, any -> true)
-        || hasBug.test(PlantedBug.STRONG_MINORITY_ELECTS);
+    return id.equals(own.id()) || has(peers, id, any -> true);
   }
 
   /** The voters that have given this epoch to another node. */

@@ -1,7 +1,6 @@
 package io.vigil.core.consensus;
 
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Durability;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Offload.FileJob;
@@ -268,10 +267,9 @@ final class VoterState {
       return;
     }
     remembered = Remembered.NOTHING;
-    if (proof == VoterFile.Proof.VOTES_AND_WRITES
-        || env.hasBug(PlantedBug.STRONG_LOST_STATE_IGNORED)) {
+    if (proof == VoterFile.Proof.VOTES_AND_WRITES) {
       id = savedId;
-      promised = env.hasBug(PlantedBug.STRONG_VOTE_NOT_SAVED) ? 0 : savedPromise;
+      promised = savedPromise;
     } else if (!savedGroup.isEmpty()) {
       env.log()
           .warning(
@@ -285,10 +283,7 @@ final class VoterState {
     id = savedId;
     group = savedGroup;
     promised = Math.max(savedPromise, remembered.view().epoch());
-    amnesic =
-        remembered.view().isActive()
-            && !reachesMark(loaded)
-            && !env.hasBug(PlantedBug.AMNESIA_IGNORED);
+    amnesic = remembered.view().isActive() && !reachesMark(loaded);
     if (amnesic) {
       floor = LogPosition.START;
       env.log()
@@ -339,10 +334,7 @@ final class VoterState {
       savedBoot = fields[FIELDS];
       remembered = stored;
     }
-    if (summed
-        && isDurable()
-        && !savedGroup.isEmpty()
-        && !env.hasBug(PlantedBug.STRONG_SHORT_LOG_IGNORED)) {
+    if (summed && isDurable() && !savedGroup.isEmpty()) {
       savedFloor = savedFloor.max(mark.read(savedId, savedGroup));
       awaitedFirstSync = savedFloor.equals(LogPosition.START);
     }
@@ -459,9 +451,7 @@ final class VoterState {
         return -1;
       }
       boolean syncs = isDurable() || storage.durability() == Durability.ALWAYS;
-      boolean all =
-          (syncs ? storage.isDurable() : storage.isWritten())
-              || env.hasBug(PlantedBug.STRONG_ACKNOWLEDGED_BEFORE_FSYNC);
+      boolean all = syncs ? storage.isDurable() : storage.isWritten();
       kept = in(current.epoch(), syncs ? storage.durablePosition() : storage.writtenPosition());
       reached = all ? current : kept;
       if (reached == null || (kept != null && !record(kept))) {

@@ -1,6 +1,5 @@
 package io.vigil.core.role;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.reply.CommitRule;
 import io.vigil.core.reply.Dependency;
@@ -25,9 +24,6 @@ final class AcknowledgedRule implements CommitRule {
 
   @Override
   public Dependency classify(DataInvocation call, Session client) {
-    if (node.env.hasBug(PlantedBug.NO_OP_WRITE_NOT_HELD) && call.dirtyCount() == 0) {
-      return Dependency.NONE;
-    }
     CommandSpec spec = call.spec();
     if (spec.has(CommandFlag.WRITE)) {
       return Dependency.WRITE;

@@ -1,6 +1,5 @@
 package io.vigil.core.role;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.spec.CommandError;
@@ -51,7 +50,7 @@ record AsyncSafeguards(Replication node) implements Safeguards {
   @Override
   public void promote(long epoch) {
     boolean wasReplica = node.role.isReplica();
-    if (wasReplica && !node.lineage.isSynced() && !node.env.hasBug(PlantedBug.UNSYNCED_PROMOTED)) {
+    if (wasReplica && !node.lineage.isSynced()) {
       node.log().warning("Promotion refused: this replica has never completed a sync.");
       throw new CommandError("ERR This replica has never completed a sync");
     }

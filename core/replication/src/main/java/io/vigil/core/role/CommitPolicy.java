@@ -57,7 +57,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
       return acknowledged;
     }
     if (quorum == null || quorum.leadership() != current) {
-      quorum = new QuorumRule(node.env, node.stream, current);
+      quorum = new QuorumRule(node.stream, current);
     }
     return quorum;
   }

@@ -1,7 +1,6 @@
 package io.vigil.core.role;
 
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.Handshakes;
@@ -252,8 +251,7 @@ public final class GroupMember {
         && !theirs.has(Position.VERIFIED)
         && node.lineage.isStrangerTo(theirs.group())
         && !id.equals(node.stream.id())
-        && !id.equals(node.stream.secondId())
-        && !node.env.hasBug(PlantedBug.GROUP_NOT_CHECKED);
+        && !id.equals(node.stream.secondId());
   }
 
   /** A stock replica proves that it is ahead only within the history that this node loaded. */

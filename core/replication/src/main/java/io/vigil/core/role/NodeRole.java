@@ -2,7 +2,6 @@ package io.vigil.core.role;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.replication.Role;
 import io.vigil.core.replication.replica.ReplicaSide;
 import io.vigil.core.role.Cause.Step;
@@ -208,9 +207,7 @@ public final class NodeRole implements Role {
   }
 
   private boolean movesClients(Cause cause) {
-    return !cause.has(Step.ONLY_IF_WATCHED)
-        || node.entry.hasGroup()
-        || (node.lineage.isWatched() && !node.env.hasBug(PlantedBug.HANDOVER_NOT_FINISHED));
+    return !cause.has(Step.ONLY_IF_WATCHED) || node.entry.hasGroup() || node.lineage.isWatched();
   }
 
   private void checkInvariants() {

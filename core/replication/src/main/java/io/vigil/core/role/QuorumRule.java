@@ -1,10 +1,8 @@
 package io.vigil.core.role;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.consensus.UncommittedKeys;
-import io.vigil.core.env.Env;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.reply.CommitRule;
 import io.vigil.core.reply.Dependency;
@@ -14,7 +12,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 
 /** The commit rule of one epoch in strong mode: output shows only what a majority holds. */
-record QuorumRule(Env env, ReplicationStream stream, Leadership leadership) implements CommitRule {
+record QuorumRule(ReplicationStream stream, Leadership leadership) implements CommitRule {
   @Override
   public Dependency classify(DataInvocation call, Session client) {
     if (call.spec().has(CommandFlag.PUBSUB)
@@ -26,10 +24,7 @@ record QuorumRule(Env env, ReplicationStream stream, Leadership leadership) impl
       // Otherwise its client could read a cached value from before a write that WATCH has missed.
       return read(leadership.uncommitted().affects(call.command(), call.arguments()));
     }
-    Dependency found = classify(call, leadership.uncommitted());
-    return found == Dependency.EARLIER_WRITES && env.hasBug(PlantedBug.STRONG_DIRTY_READ)
-        ? Dependency.READ
-        : found;
+    return classify(call, leadership.uncommitted());
   }
 
   /** Also notes the keys that the command may have changed. */

@@ -90,7 +90,7 @@ public final class RestartCheck {
     startedMs = node.nowMs();
     changesAtStart = changes.getAsLong();
     dispute.load();
-    if (node.role.isReplica() || node.env.plantedBug().skipsRestartCheck()) {
+    if (node.role.isReplica()) {
       state = State.DONE;
     } else if (restored) {
       state = State.RESTORED;

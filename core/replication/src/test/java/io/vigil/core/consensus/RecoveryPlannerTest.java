@@ -67,8 +67,7 @@ class RecoveryPlannerTest {
     View held = all.getLast().has(Status.ACTIVE) ? Nodes.VIEW : View.NONE;
     List<Address> ports = closed == null ? List.of() : List.of(new Address(closed, 1));
     RecoveryVerdict verdict =
-        new RecoveryPlanner(held, "group", all, durability, all.size() == 3, ports, bug -> false)
-            .plan();
+        new RecoveryPlanner(held, "group", all, durability, all.size() == 3, ports).plan();
     assertThat(
             verdict instanceof RecoveryVerdict.Plan plan
                 ? plan.kind() + " " + String.join(" ", plan.participants())

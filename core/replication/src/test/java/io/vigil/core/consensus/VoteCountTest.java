@@ -47,8 +47,7 @@ class VoteCountTest {
             Nodes.EPOCH + 1,
             Nodes.one(own + "/voted"),
             peers,
-            Nodes.all(votes),
-            bug -> false);
+            Nodes.all(votes));
     assertThat(count.result()).isEqualTo(expected);
   }
 
@@ -82,8 +81,7 @@ class VoteCountTest {
             own.promised(),
             own,
             List.of(),
-            Nodes.all(votes),
-            bug -> false);
+            Nodes.all(votes));
     Plan before = new Plan(requested, Nodes.VIEW, List.of("a", "b"));
     Plan after = new Plan(decided, Nodes.VIEW, List.of("a", "b"));
     assertThat(count.resultOf(before, after, Nodes.VIEW, Nodes.all(copies))).isEqualTo(expected);

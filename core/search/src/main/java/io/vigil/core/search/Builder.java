@@ -2,7 +2,6 @@ package io.vigil.core.search;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.IndexRecord;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.env.Env;
 import io.vigil.core.propagation.Propagation;
@@ -67,9 +66,7 @@ final class Builder {
   }
 
   private boolean guides(SearchIndex index) {
-    return index.hasHnsw()
-        && propagation.isPrimary()
-        && !env.hasBug(PlantedBug.INDEX_ORDER_NOT_SENT);
+    return index.hasHnsw() && propagation.isPrimary();
   }
 
   private boolean owesReport(SearchIndex index) {

@@ -1,7 +1,6 @@
 package io.vigil.core.cluster.failover;
 
 import io.vigil.core.base.ObservedDelay;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -275,17 +274,13 @@ final class Candidacy {
 
   /** How long a node takes to save nodes.conf and to reply. */
   private long stepMs() {
-    return context.env().hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED)
-        ? 0
-        : Math.max(context.file().saveMs(), voteTime.ms());
+    return Math.max(context.file().saveMs(), voteTime.ms());
   }
 
   /** Gives the attempt at least {@code moreMs} from now, but not beyond its siblings' fences. */
   private void extendAttempt(long moreMs) {
-    if (!context.env().hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED)) {
-      long wantedMs = Math.min(context.nowMs() - startMs + moreMs, failover.fencing.maxAttemptMs());
-      attemptMs = Math.max(timeoutMs(), wantedMs);
-    }
+    long wantedMs = Math.min(context.nowMs() - startMs + moreMs, failover.fencing.maxAttemptMs());
+    attemptMs = Math.max(timeoutMs(), wantedMs);
   }
 
   /** A replica that is preferred gets the time to save and send its request first. */

@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.failover;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.bus.BusMessage.Header;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -54,7 +53,7 @@ final class Fencing {
   }
 
   void begin() {
-    if (!isActive() && !context.env().hasBug(PlantedBug.CLUSTER_REPLICAS_NOT_FENCED)) {
+    if (!isActive()) {
       startedMs = context.nowMs();
       pingShard();
     }

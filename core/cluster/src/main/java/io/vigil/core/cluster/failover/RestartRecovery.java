@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.failover;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.bus.BusMessage.Type;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -62,8 +61,7 @@ final class RestartRecovery {
     Step step = step(self, server.isBehindReplica(), failover.policy.wantsReplacement());
     if (step == Step.NONE) {
       declaredMs = ClusterNode.NEVER;
-    } else if (step == Step.ACCEPT_LOSS
-        || context.env().hasBug(PlantedBug.CLUSTER_RESTART_NOT_CHECKED)) {
+    } else if (step == Step.ACCEPT_LOSS) {
       server.acceptLoss();
     } else if (context.nowMs() - declaredMs >= REPEAT_MS) {
       if (declaredMs == ClusterNode.NEVER) {

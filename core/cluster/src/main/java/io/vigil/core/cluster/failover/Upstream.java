@@ -1,7 +1,6 @@
 package io.vigil.core.cluster.failover;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.bus.BusLink;
 import io.vigil.core.cluster.bus.BusMessage.Header;
 import io.vigil.core.cluster.bus.BusMessage.Type;
@@ -71,10 +70,6 @@ final class Upstream {
 
   /** The replication link has connected to {@code peerAddress}; {@code sync} sends its PSYNC. */
   void verify(String peerAddress, Runnable sync) {
-    if (context.env().hasBug(PlantedBug.CLUSTER_SYNC_SOURCE_NOT_VERIFIED)) {
-      sync.run();
-      return;
-    }
     peerHost = Address.hostOf(peerAddress);
     pendingSync = sync;
     ClusterNode source = source();

@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.failover;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.bus.BusMessage.Header;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -67,10 +66,6 @@ final class Voting {
           failover.bus.send(
               inbound ? failover.bus.inbound(candidate) : failover.bus.outbound(candidate), vote);
         };
-    if (context.env().hasBug(PlantedBug.CLUSTER_VOTE_NOT_SAVED)) {
-      give.run();
-      return;
-    }
     context
         .file()
         .save(

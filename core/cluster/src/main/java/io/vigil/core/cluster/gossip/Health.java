@@ -2,7 +2,6 @@ package io.vigil.core.cluster.gossip;
 
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.KeySlot;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
@@ -114,11 +113,10 @@ public final class Health {
   private int countReachable() {
     size = 0;
     int reachable = 0;
-    boolean trustsFile = context.env().hasBug(PlantedBug.CLUSTER_UNHEARD_NODES_COUNTED);
     for (ClusterNode node : context.map().nodes()) {
       if (node.isPrimary() && node.slotCount() > 0) {
         size++;
-        reachable += canBeReached(node) || trustsFile && !node.isDoubted() ? 1 : 0;
+        reachable += canBeReached(node) ? 1 : 0;
       }
     }
     return reachable;

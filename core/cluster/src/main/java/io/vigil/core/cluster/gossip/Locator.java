@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.gossip;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusLink;
@@ -160,7 +159,7 @@ final class Locator {
     expireProbes();
     List<ClusterNode> unreachable = map.nodes();
     unreachable.removeIf(node -> !isUnreachable(node));
-    if (unreachable.isEmpty() || context.env().hasBug(PlantedBug.CLUSTER_ADDRESSES_NOT_PROBED)) {
+    if (unreachable.isEmpty()) {
       return;
     }
     for (ClusterNode node : unreachable) {

@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.local;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.topology.ClientRoute;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
@@ -137,8 +136,7 @@ public final class ClusterContext {
 
   /** True if this node holds a complete copy of its shard's data, however old. */
   public boolean isSynced() {
-    return server.position().has(Position.SYNCED)
-        || env.hasBug(PlantedBug.CLUSTER_UNSYNCED_REPLICA_PROMOTED);
+    return server.position().has(Position.SYNCED);
   }
 
   public boolean waitsForReplicas() {

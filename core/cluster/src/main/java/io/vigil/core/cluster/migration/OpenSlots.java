@@ -2,7 +2,6 @@ package io.vigil.core.cluster.migration;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
@@ -162,9 +161,6 @@ public final class OpenSlots {
 
   /** This node has become its shard's primary: it takes the slots that the last one imported. */
   public void promoted() {
-    if (context.env().hasBug(PlantedBug.CLUSTER_OPEN_SLOTS_FORGOTTEN)) {
-      clear();
-    }
     ClusterNode self = map.myself();
     finished.stream().forEach(slot -> map.reassign(slot, self));
     finished.clear();

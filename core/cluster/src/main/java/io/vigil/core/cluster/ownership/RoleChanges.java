@@ -1,6 +1,5 @@
 package io.vigil.core.cluster.ownership;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.failover.Failover;
 import io.vigil.core.cluster.failover.Roles;
 import io.vigil.core.cluster.gossip.Membership;
@@ -92,7 +91,7 @@ public final class RoleChanges implements Roles {
     map.follow(self, primary);
     failover.cancelElection();
     failover.liftFences();
-    if (demoted && !context.env().hasBug(PlantedBug.CLUSTER_BLOCKED_CLIENTS_NOT_REDIRECTED)) {
+    if (demoted) {
       // Blocked clients get MOVED now; the role change would fail them with UNBLOCKED.
       context.server().reviewWaitingClients();
       context.server().closeBlockedClients();

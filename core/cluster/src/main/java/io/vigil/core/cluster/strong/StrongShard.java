@@ -1,7 +1,6 @@
 package io.vigil.core.cluster.strong;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.migration.SlotMoves;
@@ -132,10 +131,7 @@ public final class StrongShard implements OwnershipPolicy, LedgerKeeper {
 
   @Override
   public boolean withholds(int slot) {
-    return isActive()
-        && consensus.isServing()
-        && !ledger().owned().get(slot)
-        && !consensus.hasBug(PlantedBug.STRONG_SLOTS_NOT_CHECKED);
+    return isActive() && consensus.isServing() && !ledger().owned().get(slot);
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.vigil.core.persist.load;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
@@ -209,8 +208,7 @@ public final class AofLoad {
         && index == segments.size() - 1
         && segment.kind() != Manifest.Kind.BASE
         && persistence.settings().vigilGroup.isSet()
-        && owner.cutsUnsyncedHoles()
-        && !env.hasBug(PlantedBug.GARBAGE_TAIL_IS_DAMAGE);
+        && owner.cutsUnsyncedHoles();
   }
 
   /** Intact writes may follow the garbage. A full disk must not cost the rest of the file. */
@@ -237,10 +235,7 @@ public final class AofLoad {
         env.timers().schedule(0, () -> verify(scan));
         return;
       }
-      verdict =
-          env.hasBug(PlantedBug.AOF_CHECKSUMS_IGNORED) && found.fault() == AofScan.Fault.DAMAGE
-              ? AofScan.Verdict.unchecked(segmentBytes)
-              : found;
+      verdict = found;
       steps.rewind(verdict.goodBytes());
     } catch (IOException e) {
       readFailed(e);

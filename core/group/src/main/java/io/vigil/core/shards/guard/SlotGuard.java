@@ -7,7 +7,6 @@ import static io.vigil.core.shards.guard.Placement.SEVERAL_SLOTS;
 import static io.vigil.core.shards.guard.Placement.WHOLE;
 
 import io.vigil.core.base.KeySlot;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
@@ -214,7 +213,7 @@ public final class SlotGuard {
       return slots.objection() == null ? await(in) : objection();
     }
     if (!in.session().isClusterClient()) {
-      return services.env().hasBug(PlantedBug.SHARD_SERVES_BY_MAP) ? null : turnAway(in);
+      return turnAway(in);
     }
     String redirection = redirection(place);
     return redirection == null ? suspend(in) : Refusal.elsewhere(redirection);

@@ -2,7 +2,6 @@ package io.vigil.core.replication.primary;
 
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.Backoff;
@@ -466,8 +465,7 @@ public final class PrimarySide {
     }
     replica.state = Replica.State.ONLINE;
     replica.acknowledgedMs = nowMs();
-    boolean late = env.hasBug(PlantedBug.BACKLOG_OFF_BY_ONE) && offset <= stream.offset();
-    replica.cursor = stream.cursorAt(late ? offset + 1 : offset);
+    replica.cursor = stream.cursorAt(offset);
     replica.catchesUp = true;
     cursorsChanged();
     say(replica, replica.takesNewIds ? "+CONTINUE " + stream.id() : "+CONTINUE");

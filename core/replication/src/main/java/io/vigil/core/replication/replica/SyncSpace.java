@@ -1,6 +1,5 @@
 package io.vigil.core.replication.replica;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.propagation.Position;
 
 /**
@@ -33,9 +32,7 @@ final class SyncSpace {
   }
 
   private boolean avoidsDisk() {
-    return side.settings.isMemoryOnly()
-        && side.group.comparesLogs()
-        && !side.env.hasBug(PlantedBug.SYNC_NEEDS_DISK);
+    return side.settings.isMemoryOnly() && side.group.comparesLogs();
   }
 
   boolean needsDisk() {

@@ -1,6 +1,5 @@
 package io.vigil.core.sentinel.failover;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.monitor.Deadline;
@@ -60,8 +59,7 @@ final class Fencing {
 
   private void fence(MonitoredReplica replica) {
     asked.add(replica);
-    if (replica.report().knowsPositions()
-        && !group.sentinel().hasBug(PlantedBug.REPLICAS_NOT_FENCED)) {
+    if (replica.report().knowsPositions()) {
       String command = replica.command("REPLCONF");
       String leader = group.sentinel().myId();
       replica

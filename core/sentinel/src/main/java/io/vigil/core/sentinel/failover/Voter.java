@@ -1,6 +1,5 @@
 package io.vigil.core.sentinel.failover;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.env.Log.Level;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
@@ -140,9 +139,7 @@ public final class Voter {
       return;
     }
     current.waiting.add(outcome);
-    if (sentinel.hasBug(PlantedBug.VOTE_NOT_PERSISTED)) {
-      saved(current, true);
-    } else if (current.waiting.size() == 1) {
+    if (current.waiting.size() == 1) {
       sentinel.saveConfiguration(error -> saved(current, error == null));
     }
   }

@@ -1,6 +1,5 @@
 package io.vigil.core.sentinel.lease;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.monitor.DataNode;
 import io.vigil.core.sentinel.monitor.Deadline;
@@ -76,8 +75,7 @@ public final class Lending implements DataNode.LeaseRenewal {
   private List<String> loan(MonitoredPrimary group) {
     hasLent = true;
     loans.lent(node.address(), heardMs + group.downAfterMs());
-    boolean tooLong = node.sentinel().hasBug(PlantedBug.WRITE_LENT_TOO_LONG);
-    String forMs = Long.toString(tooLong ? group.downAfterMs() * 3 : group.downAfterMs() * 9 / 10);
+    String forMs = Long.toString(group.downAfterMs() * 9 / 10);
     return List.of("RUN", run, "SINCE", Long.toString(namedMs), "FOR", forMs);
   }
 

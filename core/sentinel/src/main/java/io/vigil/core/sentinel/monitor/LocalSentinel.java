@@ -3,7 +3,6 @@ package io.vigil.core.sentinel.monitor;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.NumericAddress;
 import io.vigil.core.base.ObservedDelay;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.base.Rng;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
@@ -256,10 +255,6 @@ public final class LocalSentinel {
 
   public void announceEpoch(Instance about) {
     events.plain(Level.WARNING, "+new-epoch", about, Long.toUnsignedString(currentEpoch));
-  }
-
-  public boolean hasBug(PlantedBug which) {
-    return env.hasBug(which);
   }
 
   // ---- hello

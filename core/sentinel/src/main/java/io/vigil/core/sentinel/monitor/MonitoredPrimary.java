@@ -1,7 +1,6 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.sentinel.config.GroupOptions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -437,8 +436,7 @@ public final class MonitoredPrimary extends DataNode {
         agree += other.saysPrimaryDown ? 1 : 0;
       }
     }
-    boolean down =
-        agree >= options.quorum() || (agree > 0 && sentinel.hasBug(PlantedBug.QUORUM_NOT_COUNTED));
+    boolean down = agree >= options.quorum();
     if (down && !objectivelyDown) {
       objectivelyDown = true;
       objectivelyDownSinceMs = nowMs;

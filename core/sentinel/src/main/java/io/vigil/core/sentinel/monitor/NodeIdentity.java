@@ -1,6 +1,5 @@
 package io.vigil.core.sentinel.monitor;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.net.Replies;
@@ -75,10 +74,7 @@ public final class NodeIdentity {
   public boolean isStranger() {
     String ours = node.primary().groupId;
     String theirs = node.report.groupId;
-    return ours != null
-        && theirs != null
-        && !ours.equals(theirs)
-        && !node.sentinel.hasBug(PlantedBug.GROUP_NOT_CHECKED);
+    return ours != null && theirs != null && !ours.equals(theirs);
   }
 
   /** True if the node has accepted REPLCONF GROUP on this connection. */

@@ -1,6 +1,5 @@
 package io.vigil.core.sentinel.policy;
 
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.monitor.DataNode;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
@@ -27,8 +26,7 @@ public final class Candidates {
         new Copies(
             group.report(),
             group.info() == null || group.report().knowsPositions(),
-            heard.stream().map(DataNode::report).toList(),
-            group.sentinel().hasBug(PlantedBug.UNSYNCED_PROMOTED));
+            heard.stream().map(DataNode::report).toList());
     this.holders =
         heard.stream()
             .filter(each -> copies.judge(each.report()) == Copies.Verdict.CURRENT)

@@ -10,8 +10,7 @@ import java.util.Objects;
  * @param hasEpochs false under a stock primary
  * @param replicas those whose reports are current
  */
-record Copies(
-    InfoReport primary, boolean hasEpochs, List<InfoReport> replicas, boolean trustsUnsynced) {
+record Copies(InfoReport primary, boolean hasEpochs, List<InfoReport> replicas) {
   enum Verdict {
     CURRENT,
     NEVER_SYNCED,
@@ -27,7 +26,7 @@ record Copies(
   }
 
   private Verdict judgeAlone(InfoReport replica) {
-    if (!replica.isSynced() && !trustsUnsynced) {
+    if (!replica.isSynced()) {
       return Verdict.NEVER_SYNCED;
     }
     boolean copiedStalePrimary =

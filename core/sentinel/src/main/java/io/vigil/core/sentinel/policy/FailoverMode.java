@@ -1,7 +1,6 @@
 package io.vigil.core.sentinel.policy;
 
 import io.vigil.core.base.ObservedDelay;
-import io.vigil.core.base.PlantedBug;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.config.StateFields;
 import io.vigil.core.sentinel.monitor.DataNode;
@@ -127,9 +126,7 @@ public final class FailoverMode {
         .send(
             reply -> {
               long nowMs = group.sentinel().nowMs();
-              if (!group.sentinel().env().hasBug(PlantedBug.ELECTION_TIMEOUTS_FIXED)) {
-                nomineeDelay.record(nowMs, nowMs - sentMs);
-              }
+              nomineeDelay.record(nowMs, nowMs - sentMs);
               if (!wanted.getAsBoolean()) {
                 return;
               }

@@ -25,7 +25,7 @@ class CopiesTest {
           """)
   void onlyACopyOfTheLatestHistoryIsPromoted(
       String primary, String replica, String other, Copies.Verdict expected) {
-    var copies = new Copies(report(primary), true, List.of(report(replica), report(other)), false);
+    var copies = new Copies(report(primary), true, List.of(report(replica), report(other)));
     assertThat(copies.judge(report(replica))).isEqualTo(expected);
   }
 

@@ -66,8 +66,7 @@ class SelectionTest {
       String primary, String facts, String replicas, Selection expected) {
     List<Contender> all = all(replicas);
     var copies =
-        new Copies(
-            one(primary).report(), true, all.stream().map(Contender::report).toList(), false);
+        new Copies(one(primary).report(), true, all.stream().map(Contender::report).toList());
     var promotable = all.stream().filter(each -> each.priority() != 0).toList();
     assertThat(
             Selection.of(
