@@ -34,16 +34,17 @@ set_up_packages() {
   return "$status"
 }
 
-# install_locally PACKAGE INSTALLER...: once per version of the package.
+# install_locally PACKAGE[,PACKAGE...] INSTALLER...: once per version of the package.
 install_locally() {
-  local package=$1
+  local package=$1 parts
+  IFS=, read -r -a parts <<< "$package"
   shift
   if grep -qsxF -- "$package" "$packages/installed"; then return 0; fi
   mkdir -p "$packages"
-  if command -v "$1" > /dev/null && echo "vigil test: installing $package" >&2 && "$@" "$package" >&2; then
+  if command -v "$1" > /dev/null && echo "vigil test: installing $package" >&2 && "$@" "${parts[@]}" >&2; then
     echo "$package" >> "$packages/installed"
   else
-    echo "vigil test: $package is missing; to get it: $* $package" >&2
+    echo "vigil test: $package is missing; to get it: $* ${parts[*]}" >&2
     return 1
   fi
 }

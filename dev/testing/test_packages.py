@@ -18,7 +18,8 @@ STUBS = {
 class PinTest(unittest.TestCase):
     def test_packages_and_actions_have_exact_versions(self) -> None:
         for package in re.findall(r"(?m)^\w+ +(?:conda|npm|tarball) +(\S+)", Path("dev/packages").read_text()):
-            self.assertRegex(package, r"[=@]\d+\.\d+(\.\d+)?$")
+            for part in package.split(","):
+                self.assertRegex(part, r"[=@]\d+\.\d+(\.\d+)?([+~][\w.]+)?$")
         for file in Path(".github").rglob("*.yml"):
             for action in re.findall(r"uses: (\w\S+)", file.read_text()):
                 self.assertRegex(action, r"@(v\d+\.\d+\.\d+|[0-9a-f]{40})$")
