@@ -1,4 +1,5 @@
 # Three servers (6380-6382) that elect their primary without Sentinels, and reply to Sentinel clients as "mymaster".
+# The proxy on 6389 keeps its clients connected when any of them fails. Its /health and /metrics are on 9189.
 # All nodes share the network of one idle container, so 127.0.0.1:PORT is the same node to them and to clients on the host.
 name: vigil-group
 
@@ -28,6 +29,8 @@ services:
       test: [CMD, "true"] # with a disabled check, `up --wait` can fail
     ports:
       - 127.0.0.1:6380-6382:6380-6382
+      - 127.0.0.1:6389:6389
+      - 127.0.0.1:9189:9189
   server-1:
     <<: *node
     command: [vigil, join, group, "--self=127.0.0.1:6380", *servers, --config=/etc/vigil.conf]
@@ -40,6 +43,14 @@ services:
     <<: *node
     command: [vigil, join, group, "--self=127.0.0.1:6382", *servers, --config=/etc/vigil.conf]
     volumes: ["server-3:/data", "./server.conf:/etc/vigil.conf:ro"]
+  proxy:
+    image: *image
+    pull_policy: never
+    network_mode: service:network
+    restart: unless-stopped
+    stop_grace_period: 1m
+    # A published port arrives on the container's own address, so the default of loopback would not do.
+    command: [vigil, proxy, --group, "127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382", --bind, 0.0.0.0, --port, "6389", --vigil-http-port, "9189"]
 
 volumes:
   server-1:

@@ -1,4 +1,5 @@
 # Two shards of three servers each (6380-6382 and 6383-6385). Any port serves every key.
+# The proxy on 6389 keeps its clients connected when any of them fails. Its /health and /metrics are on 9189.
 # All nodes share the network of one idle container, so 127.0.0.1:PORT is the same node to them and to clients on the host.
 name: vigil-shards
 
@@ -29,6 +30,8 @@ services:
       test: [CMD, "true"] # with a disabled check, `up --wait` can fail
     ports:
       - 127.0.0.1:6380-6385:6380-6385
+      - 127.0.0.1:6389:6389
+      - 127.0.0.1:9189:9189
   server-1:
     <<: *node
     command: [vigil, join, group, "--self=127.0.0.1:6380", *first, --config=/etc/vigil.conf]
@@ -53,6 +56,14 @@ services:
     <<: *node
     command: [vigil, join, group, "--self=127.0.0.1:6385", *second, --config=/etc/vigil.conf]
     volumes: ["server-6:/data", "./shards.conf:/etc/vigil.conf:ro"]
+  proxy:
+    image: *image
+    pull_policy: never
+    network_mode: service:network
+    restart: unless-stopped
+    stop_grace_period: 1m
+    # A published port arrives on the container's own address, so the default of loopback would not do.
+    command: [vigil, proxy, --group, "127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382", --bind, 0.0.0.0, --port, "6389", --vigil-http-port, "9189"]
 
 volumes:
   server-1:

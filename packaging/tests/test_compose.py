@@ -1,7 +1,9 @@
 """The commands, variables and volumes that Compose resolves, run from the image in one shared network."""
 
+import http.client
 import json
 import signal
+from contextlib import closing
 from pathlib import Path
 
 import redis
@@ -10,6 +12,7 @@ from support import CLONE, InstallTest, await_shards, commands, connect, eventua
 from workload import Workload
 
 AUTH = {"password": "foobared", "socket_timeout": 5}
+PROXY_PORT, PROXY_HTTP_PORT = 6389, 9189
 
 
 def node(port):
@@ -28,18 +31,21 @@ class ComposeTest(InstallTest):
         text = run("docker-compose", *options, "config", "--format=json", cwd=CLONE)
         self.services = json.loads(text)["services"]
         published = {int(port["published"]): port["target"] for port in self.services.pop("network")["ports"]}
-        self.assertEqual(published, {port: port for port in ports})
-        return {service: self.start(service) for service in self.services}
+        proxied = [PROXY_PORT, PROXY_HTTP_PORT] if "proxy" in self.services else []
+        self.assertEqual(published, {port: port for port in [*ports, *proxied]})
+        containers = {service: self.start(service) for service in self.services}
+        self.proxy = containers.pop("proxy", None)
+        return containers
 
     def start(self, name):
         service = self.services[name]
         self.assertEqual(service["network_mode"], "service:network")
         self.assertEqual(service["image"], image()[2])
         mounts = {}
-        for volume in service["volumes"]:
+        for volume in service.get("volumes", ()):
             source = Path(volume["source"]) if volume["type"] == "bind" else self.directory(volume["source"], 999)
             mounts[volume["target"]] = (source, not volume.get("read_only"))
-        return from_image(mounts, service["environment"]).start(self, name, *entrypoint(*service["command"]))
+        return from_image(mounts, service.get("environment")).start(self, name, *entrypoint(*service["command"]))
 
     def test_replication(self):
         containers = self.up("replication", [6380, 6381, 6382])
@@ -67,6 +73,11 @@ class ComposeTest(InstallTest):
         for port, container in zip(ports, containers.values(), strict=True):  # what --wait does
             node(port)
             check_health(container)
+        node(PROXY_PORT)
+        check_health(self.proxy)
+        with closing(http.client.HTTPConnection("127.0.0.1", PROXY_HTTP_PORT)) as connection:
+            connection.request("GET", "/health")
+            self.assertEqual(connection.getresponse().status, 200)
         terminal = from_image({})
         self.assertEqual(terminal.run("sh", "-c", count), "1\n")
         containers[victim].stop(signal.SIGKILL)
@@ -85,6 +96,7 @@ class ComposeTest(InstallTest):
         ports = range(6380, 6386)
         containers = self.up("shards", ports)
         primary = await_shards(node, ports)
+        self.assertTrue(node(PROXY_PORT).set("key", "value"))
         self.survive_kill(containers, f"server-{primary - 6379}", primary, lambda: node(6380))
 
     def test_a_client_follows_a_cluster_failover(self):

@@ -2,13 +2,15 @@
 
 import json
 import signal
+import textwrap
+from typing import Any
 
 import redis
 import yaml
-from containers import image
+from containers import entrypoint, image
 from control_plane import ControlPlane
 from pods import Pod, Release
-from support import CLONE, InstallTest, certificate, commands, eventually, run
+from support import CLONE, InstallTest, blocks, certificate, commands, eventually, run
 from workload import Workload
 
 CHART = CLONE / "deploy/helm/vigil"
@@ -41,7 +43,30 @@ def render(*options, values=None):
     return {(item["kind"], item["metadata"]["name"]): item for item in yaml.safe_load_all(rendered) if item}
 
 
+def sidecar_in_notes(release: str, values: str) -> dict[str, Any]:
+    """The part of a pod's spec that the notes of a group offer for pasting."""
+    output = run("helm", "install", release, CHART, "--dry-run=client", "--namespace=default", f"--set=mode=group,{values}")
+    notes = output.split("\nNOTES:\n")[1]
+    return yaml.safe_load(textwrap.dedent(next(part for part in notes.split("\n\n") if "initContainers:" in part)))
+
+
 class ManifestTest(InstallTest):
+    def test_the_sidecar_can_be_pasted_into_a_pod(self) -> None:
+        plain = sidecar_in_notes("store", "image.repository=REGISTRY/vigil")
+        (shown,) = blocks("docs/containers.md#connect-the-application")
+        self.assertEqual(yaml.safe_load(shown), plain)
+        (proxy,) = plain["initContainers"]
+        self.assertEqual({value["httpGet"]["path"] for key, value in proxy.items() if key.endswith("Probe")}, {"/live"})
+        trusting = sidecar_in_notes("store", "tls.enabled=true,tls.existingSecret=certificates")
+        self.assertEqual([item["key"] for item in trusting["volumes"][0]["secret"]["items"]], ["ca.crt"])
+
+        plane = ControlPlane(self)  # It warns of a pod that is not "restricted".
+        application = {"name": "app", "image": "app", "securityContext": proxy["securityContext"]}
+        for spec in plain, trusting, sidecar_in_notes("store", f"{TLS},group.shards=2,image.pullSecrets[0].name=pull"):
+            pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "app"}, "spec": spec | {"containers": [application]}}
+            options = "--dry-run=server --validate=strict --warnings-as-errors -f-".split()
+            run("kubectl", "create", *options, input=json.dumps(pod), env=plane.env)
+
     def test_install_and_upgrade(self):
         plane = ControlPlane(self)
         plane.define_service_monitor()
@@ -370,6 +395,21 @@ class PodTest(InstallTest):
         primary.start()
         self.settle()
         self.assertEqual(self.sentinel_client().get("unreplicated"), b"1")
+
+    def test_the_sidecar_starts_without_the_group_and_outlives_it(self) -> None:
+        self.release = Release(self, render("--namespace=default", "--set=mode=group,auth.enabled=false").values(), {})
+        (proxy,) = sidecar_in_notes("vigil", "auth.enabled=false")["initContainers"]
+        container = proxy | {"command": entrypoint(*proxy["args"]), "args": [], "env": [], "volumeMounts": []}
+        spec = {"containers": [container], "securityContext": proxy["securityContext"]}
+        pod = Pod(self.release, {"template": {"spec": spec}}, "app-0")
+        pod.start()
+        eventually("the startup probe", lambda: pod.probe("startupProbe"))
+        self.assertRaises(redis.ConnectionError, redis.Redis(pod.ip).ping)
+        self.release.start()
+        self.assertEqual(pod.container.execute("vigil-cli", "incr", "visits"), "1\n")
+        self.release.stop(signal.SIGKILL)
+        self.assertTrue(pod.probe("livenessProbe"))
+        self.assertEqual(pod.delete(signal.SIGTERM), 0)
 
     def test_group_restarts(self) -> None:
         self.install("group")

@@ -3,21 +3,16 @@ package io.vigil.server;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
-import io.vigil.admin.discovery.Insider;
-import io.vigil.admin.doctor.Doctor;
 import io.vigil.core.base.ByteText;
 import io.vigil.core.base.JsonObject;
-import io.vigil.core.base.Version;
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
-import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.Exposition;
 import io.vigil.core.observe.Metrics;
-import io.vigil.core.service.ChartHistory;
 import io.vigil.core.service.Health;
-import io.vigil.core.service.LocalView;
+import io.vigil.core.service.MetricsSource;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.Telemetry;
 import io.vigil.core.session.ClientSettings;
@@ -32,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -60,6 +54,7 @@ final class HttpDoor {
   private static final String PLAIN = "text/plain; charset=utf-8";
   private static final String PATHS =
       "the paths are /metrics, /health, /ready, /live, /primary, /replica and /\n";
+  private static final String PROXY_PATHS = "the paths are /metrics, /health, /ready and /live\n";
 
   private static final Answer TIMEOUT =
       new Answer(503, PLAIN, "no response within " + PATIENCE_SECONDS + " seconds\n");
@@ -69,13 +64,16 @@ final class HttpDoor {
   private final Settings settings;
   private final Log log;
   private final Served served;
-  private final Telemetry telemetry;
+  private final MetricsSource source;
+  private final Supplier<List<String>> bind;
   private final Consumer<Runnable> core;
   private final HttpWorkers threads = new HttpWorkers();
   private final ScrapeStats scrapes = new ScrapeStats();
-  private final ChartHistory history;
-  private final ConsoleDoctor doctor;
   private final Https https;
+
+  /** Null on a proxy. */
+  private final ConsoleData console;
+
   private volatile HttpPassword password;
   private List<HttpServer> servers = List.of();
 
@@ -104,6 +102,8 @@ final class HttpDoor {
   private record Scrape(long startedNanos, String info, Metrics others) {}
 
   /**
+   * @param source a {@link Telemetry} also gets the web console
+   * @param bind supplies the addresses to listen on, in the syntax of that directive
    * @param core runs a task in the core soon, from any thread
    * @param tlsEngines supplies an engine for each connection, with {@code vigil-http-tls}
    */
@@ -111,15 +111,20 @@ final class HttpDoor {
       ConfigRegistry registry,
       Env env,
       Served served,
+      MetricsSource source,
+      Supplier<List<String>> bind,
       Consumer<Runnable> core,
       Supplier<SSLEngine> tlsEngines) {
     this.settings = registry.settings();
     this.log = env.log();
     this.served = served;
-    this.telemetry = Telemetry.of(served);
+    this.source = source;
+    this.bind = bind;
     this.core = core;
-    this.history = new ChartHistory(telemetry, env.timers());
-    this.doctor = new ConsoleDoctor(env.clock()::monotonicMs, core);
+    this.console =
+        source instanceof Telemetry telemetry
+            ? new ConsoleData(settings, env, served.mode(), telemetry, core)
+            : null;
     this.https = new Https(tlsEngines);
     readPassword();
     registry.afterChange("vigil-http-password", this::readPassword);
@@ -143,13 +148,15 @@ final class HttpDoor {
   boolean open() {
     close();
     int port = settings.vigilHttpPort.getInt();
-    history.enable(port != 0);
+    if (console != null) {
+      console.recordHistory(port != 0);
+    }
     if (port == 0) {
       return true;
     }
     List<HttpServer> opened = new ArrayList<>();
     servers = opened;
-    for (String address : addresses(settings.bindAddresses.get())) {
+    for (String address : addresses(bind.get())) {
       boolean optional = address.startsWith("-");
       String host = optional ? address.substring(1) : address;
       try {
@@ -182,9 +189,7 @@ final class HttpDoor {
             ? new InetSocketAddress(port)
             : new InetSocketAddress(InetAddress.getByName(host), port);
     BoundAddresses bound =
-        address.getAddress().isAnyLocalAddress()
-            ? new BoundAddresses(settings.bindAddresses.get())
-            : null;
+        address.getAddress().isAnyLocalAddress() ? new BoundAddresses(bind.get()) : null;
     HttpServer server = create(address, settings.tcpBacklog.getInt());
     server.createContext(
         "/",
@@ -246,7 +251,7 @@ final class HttpDoor {
     return switch (request.getPath()) {
       case "/live" -> inCore(() -> new Answer(200, PLAIN, "live\n")).orElse(TIMEOUT);
       case "/health" -> check(served::health, null);
-      case "/ready" -> check(telemetry::readiness, null);
+      case "/ready" -> check(source::readiness, null);
       case "/primary" -> check(served::health, "primary");
       case "/replica" -> check(served::health, "replica");
       default -> password.admits(authorization) ? guardedAnswer(request) : UNAUTHORIZED;
@@ -256,8 +261,15 @@ final class HttpDoor {
   private Answer guardedAnswer(URI request) throws IOException {
     return switch (request.getPath()) {
       case "/metrics" -> metrics();
-      case "/console/status" -> status(Objects.requireNonNullElse(request.getQuery(), ""));
-      case "/console/history" -> history(Objects.requireNonNullElse(request.getQuery(), ""));
+      default -> console == null ? new Answer(404, PLAIN, PROXY_PATHS) : consoleAnswer(request);
+    };
+  }
+
+  private Answer consoleAnswer(URI request) throws IOException {
+    String query = Objects.requireNonNullElse(request.getQuery(), "");
+    return switch (request.getPath()) {
+      case "/console/status" -> json(() -> console.status(query));
+      case "/console/history" -> json(() -> console.history(query));
       default -> {
         ConsoleFiles.Content file = ConsoleFiles.find(request.getPath());
         yield file == null
@@ -265,6 +277,13 @@ final class HttpDoor {
             : new Answer(200, file.type(), file.text());
       }
     };
+  }
+
+  /** Runs {@code collect} in the core, and its result on this thread. */
+  private Answer json(Supplier<Supplier<JsonObject>> collect) {
+    return inCore(collect)
+        .map(result -> new Answer(200, "application/json", result.get().toString()))
+        .orElse(TIMEOUT);
   }
 
   /**
@@ -290,55 +309,18 @@ final class HttpDoor {
       return TIMEOUT;
     }
     Metrics metrics = new Metrics();
-    Exposition.add(scrape.info, metrics);
-    scrapes.finished(
-        metrics, scrape.startedNanos - requestedNanos, System.nanoTime() - requestedNanos);
+    if (!scrape.info.isEmpty()) {
+      Exposition.add(scrape.info, metrics);
+      scrapes.finished(
+          metrics, scrape.startedNanos - requestedNanos, System.nanoTime() - requestedNanos);
+    }
     return new Answer(200, Exposition.CONTENT_TYPE, metrics.text() + scrape.others.text());
   }
 
   private Scrape scrape() {
-    Scrape scrape = new Scrape(System.nanoTime(), telemetry.info(), new Metrics());
-    telemetry.addMetrics(scrape.others);
+    Scrape scrape = new Scrape(System.nanoTime(), source.info(), new Metrics());
+    source.addMetrics(scrape.others);
     return scrape;
-  }
-
-  private Answer status(String group) {
-    Supplier<JsonObject> collect =
-        () -> {
-          JsonObject status =
-              new JsonObject().put("version", Version.VIGIL).put("mode", served.mode());
-          telemetry.writeStatus(status, group);
-          String shown = telemetry.shownGroup(group);
-          status.put("doctor", doctor.report(shown, () -> examination(shown)));
-          return status.put("wallMs", System.currentTimeMillis());
-        };
-    return inCore(collect)
-        .map(status -> new Answer(200, "application/json", status.toString()))
-        .orElse(TIMEOUT);
-  }
-
-  private Callable<JsonObject> examination(String group) {
-    LocalView view = telemetry.localView(group);
-    if (view == null) {
-      return () -> new JsonObject().put("error", "there is no group");
-    }
-    Insider insider = new Insider(view, settings);
-    return () ->
-        Doctor.console(insider.self, insider.access()).put("self", insider.self.toString());
-  }
-
-  private Answer history(String group) {
-    return inCore(() -> chartPoints(group))
-        .map(Supplier::get)
-        .map(samples -> new JsonObject().put("samples", samples).toString())
-        .map(json -> new Answer(200, "application/json", json))
-        .orElse(TIMEOUT);
-  }
-
-  private Supplier<List<JsonObject>> chartPoints(String group) {
-    List<ChartSample> own = history.of(telemetry.shownGroup(group));
-    return Objects.requireNonNullElse(
-        telemetry.groupPoints(group), () -> own.stream().map(ChartSample::toJson).toList());
   }
 
   private Answer check(Supplier<Health> check, String role) {

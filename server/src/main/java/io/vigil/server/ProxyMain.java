@@ -8,7 +8,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.service.Doors;
-import io.vigil.core.service.Served;
+import io.vigil.core.service.ProxyMetrics;
 import io.vigil.core.service.ServedProxy;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SerialHeap;
@@ -33,7 +33,7 @@ public final class ProxyMain {
       System.out.print(ProxyOptions.USAGE);
       return;
     }
-    ProcessList.hide(typed, option -> option.endsWith("-pass"), true)
+    ProcessList.hide(typed, option -> option.matches(".*-pass(word)?"), true)
         .ifPresent(System.err::println);
     ProxyMain proxy = new ProxyMain();
     try {
@@ -62,13 +62,13 @@ public final class ProxyMain {
       transport.allowIoUring();
     }
     Env env = transport.env();
-    Served served = new ServedProxy(env, settings, options.nodes());
+    ServedProxy served = new ServedProxy(env, settings, options.nodes());
     log.role(served::role);
     log.watchSyslog(env.timers());
     List<String> nodes = options.nodes().stream().map(Address::joined).toList();
     log.notice("Vigil " + Version.VIGIL + " starts as a proxy for " + String.join(" ", nodes));
     Doors doors = new Doors(configuration.registry, env, served);
-    if (!doors.open()) {
+    if (!doors.open() || !openHttp(options, transport, served)) {
       return 1;
     }
     ShutdownSequence shutdown = new ShutdownSequence(env, served.owner(doors::close));
@@ -85,5 +85,24 @@ public final class ProxyMain {
         });
     transport.run();
     return 0;
+  }
+
+  /** The port stays open until the exit, so that a liveness probe does not cut a drain short. */
+  private boolean openHttp(ProxyOptions options, Transport transport, ServedProxy served) {
+    Settings settings = configuration.settings;
+    if (settings.vigilHttpPort.get() == 0) {
+      return true; // A proxy has no CONFIG SET, so it need not load the HTTP server.
+    }
+    HttpDoor.limitConnections(host.openFilesLimit(), settings);
+    List<String> bind = options.hasBind() ? settings.bindAddresses.get() : List.of("*", "-::*");
+    return new HttpDoor(
+            configuration.registry,
+            transport.env(),
+            served,
+            new ProxyMetrics(transport.env(), served),
+            () -> bind,
+            transport::execute,
+            transport::httpsEngine)
+        .open();
   }
 }

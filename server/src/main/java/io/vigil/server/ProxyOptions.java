@@ -12,8 +12,10 @@ import java.util.List;
  * The arguments of {@code vigil proxy}.
  *
  * @param directives all but {@code --group}, with the proxy's defaults, as a server takes them
+ * @param hasBind without {@code --bind}, only local clients are accepted, but the HTTP port listens
+ *     on all addresses, because probes and scrapes come from other machines
  */
-record ProxyOptions(List<Address> nodes, List<String> directives) {
+record ProxyOptions(List<Address> nodes, List<String> directives, boolean hasBind) {
   static final String USAGE =
       """
       Usage: vigil proxy --group HOST[:PORT]... [OPTION...]
@@ -29,13 +31,15 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
         --tls-cert-file FILE       The proxy's certificate, for --tls-port or if the group asks for one
         --tls-key-file FILE        Its key
         --tls-port PORT            Accept clients with TLS
+        --vigil-http-port PORT     Serve /health, /live and /metrics. Without --bind, on all addresses
         --vigil-group-client-timeout MS
                                    How long commands wait without a primary. If it is not
                                    set: 5000, or five minutes once they have been sent
 
       These directives of the server also apply: tls-*, unixsocketperm, unixsocketgroup,
       bind-source-addr, maxclients, tcp-backlog, tcp-keepalive, shutdown-timeout, loglevel, logfile,
-      log-format and supervised. The heap grows for large values; VIGIL_HEAP fixes it, in MiB.
+      log-format, supervised, vigil-http-password and vigil-http-tls.
+      The heap grows for large values; VIGIL_HEAP fixes it, in MiB.
       """;
 
   static ProxyOptions parse(List<String> arguments) throws ConfigError {
@@ -43,7 +47,9 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
         new Options(
             new Options.Syntax(
                 "",
-                "--(group|supervised|" + ProxyConfig.DIRECTIVES + ")",
+                "--(group|supervised|vigil-http-(port|password|tls)|"
+                    + ProxyConfig.DIRECTIVES
+                    + ")",
                 "--group",
                 true,
                 word -> "'" + word + "' is not an option of the proxy"),
@@ -65,6 +71,6 @@ record ProxyOptions(List<Address> nodes, List<String> directives) {
     if (nodes.isEmpty()) {
       throw new ConfigError("--group needs the addresses of the group's nodes");
     }
-    return new ProxyOptions(nodes, directives);
+    return new ProxyOptions(nodes, directives, given.has("--bind"));
   }
 }

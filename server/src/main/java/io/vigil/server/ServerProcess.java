@@ -14,6 +14,7 @@ import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
 import io.vigil.core.service.ServedSentinel;
 import io.vigil.core.service.StartedFrom;
+import io.vigil.core.service.Telemetry;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SystemHost;
 import io.vigil.transport.SystemText;
@@ -158,7 +159,13 @@ final class ServerProcess {
     HttpDoor.limitConnections(host.openFilesLimit(), settings);
     httpDoor =
         new HttpDoor(
-            configuration.registry, env, served, transport::execute, transport::httpsEngine);
+            configuration.registry,
+            env,
+            served,
+            Telemetry.of(served),
+            settings.bindAddresses::get,
+            transport::execute,
+            transport::httpsEngine);
     if (!doors.open() || !httpDoor.open()) {
       return 1;
     }

@@ -137,6 +137,24 @@ class ProxyTest implements GroupFixture {
   }
 
   @Test
+  void itReportsAnOutageAndCountsOnlyTheErrorsThatItWritesItself() {
+    SimMachine machine = proxyFor(group.nodes());
+    RawClient client = new RawClient(scenario, machine);
+    assertThat(client.send("INCR n", "LPOP n").read(500)).startsWith(":1 -WRONGTYPE");
+    assertThat(machine.proxy().healthProblem()).isNull();
+    replicas.forEach(SimMachine::kill);
+    assertThat(client.send("INCR n").read(6_000)).startsWith("-INDOUBT");
+    assertThat(machine.proxy().healthProblem()).contains("no node that this proxy reaches");
+    for (int i = 0; i < 2; i++) {
+      assertThat(new RawClient(scenario, machine).send("GET n").read(3_500))
+          .startsWith("-MASTERDOWN");
+    }
+    assertThat(machine.proxy().errors().countOf("INDOUBT")).isEqualTo(1);
+    assertThat(machine.proxy().errors().countOf("MASTERDOWN")).isEqualTo(2);
+    assertThat(machine.proxy().errors().total()).isEqualTo(3);
+  }
+
+  @Test
   void aCommandThatEndsThePrimaryIsNotRepeatedOnItsSuccessor() {
     RawClient client = new RawClient(scenario, proxyFor(group.nodes()));
     assertThat(client.call("SHUTDOWN")).startsWith("-ERR 'shutdown' concerns a single node");

@@ -5,6 +5,7 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
+import io.vigil.core.observe.ErrorStats;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.Relay;
@@ -36,6 +37,7 @@ public final class Proxy implements Relay.Site, Router.Home {
   private final BufferMemory memory;
   private final Relay relay;
   private final Directory directory;
+  private final ErrorStats errors = new ErrorStats();
   private final Supplier<CommandTable> routedCommands;
 
   /** Null until a node has reported that its group is a shard. */
@@ -63,6 +65,7 @@ public final class Proxy implements Relay.Site, Router.Home {
     dialer = new Dialer(env, settings.bindSourceAddr.orNull(), settings.tlsReplication.get());
     sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     settings.protectedMode.adjust(false); // The primary applies its own to each client.
+    sessions.onError(errors::count);
     memory = new BufferMemory(sessions.budget(), env);
     sessions.budget().bind(memory);
     sessions.backpressure().supply(memory);
@@ -172,6 +175,24 @@ public final class Proxy implements Relay.Site, Router.Home {
   /** The shards, or the only group. */
   public List<KnownShard> shards() {
     return directory.shards();
+  }
+
+  /** Why some commands cannot reach their primary now, or null. */
+  public String healthProblem() {
+    if (primary() == null) {
+      return problem();
+    }
+    for (KnownShard shard : shards()) {
+      if (shard.primary() == null && shard.ownsSlots()) {
+        return "the shard " + shard.name() + " is unavailable: " + shard.problem("proxy");
+      }
+    }
+    return relay.welcome() == null ? primary() + " has not accepted this proxy's link" : null;
+  }
+
+  /** The errors that the proxy has written itself, and not passed on from a primary. */
+  public ErrorStats errors() {
+    return errors;
   }
 
   public Sessions sessions() {

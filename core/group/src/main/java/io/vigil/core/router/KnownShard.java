@@ -39,6 +39,10 @@ public final class KnownShard {
     return listed.name();
   }
 
+  public boolean ownsSlots() {
+    return !slots.isEmpty();
+  }
+
   public boolean isLeaving() {
     return listed.leaving();
   }

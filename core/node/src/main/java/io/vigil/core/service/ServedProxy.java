@@ -39,7 +39,7 @@ public final class ServedProxy implements Served {
 
   @Override
   public Health health() {
-    return new Health(mode(), proxy.primary() == null ? proxy.problem() : null);
+    return new Health(mode(), proxy.healthProblem());
   }
 
   @Override

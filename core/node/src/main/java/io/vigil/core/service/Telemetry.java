@@ -1,26 +1,16 @@
 package io.vigil.core.service;
 
 import io.vigil.core.base.JsonObject;
-import io.vigil.core.observe.Metrics;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What the HTTP port reports of a process. Called in the core. */
-public interface Telemetry extends ChartHistory.Source {
+/** The metrics and the web console of a node or Sentinel. Called in the core. */
+public interface Telemetry extends MetricsSource, ChartHistory.Source {
   static Telemetry of(Served served) {
     return served instanceof ServedSentinel sentinel
         ? new SentinelTelemetry(sentinel)
         : new ServerTelemetry((ServedNode) served);
   }
-
-  /** The INFO fields that become metrics. */
-  String info();
-
-  /** Adds the metrics that do not come from INFO. */
-  void addMetrics(Metrics out);
-
-  /** Like {@link Served#health}, but a Sentinel also needs a quorum for each of its groups. */
-  Health readiness();
 
   /** The group that the console shows when asked for this one; empty on a data node. */
   default String shownGroup(String group) {

@@ -87,6 +87,7 @@ final class TlsSetup {
   private boolean hasIdentity() {
     return !isProxy
         || settings.tlsPort.getInt() != 0
+        || settings.vigilHttpTls.get()
         || settings.tlsCertFile.isSet()
         || settings.tlsKeyFile.isSet();
   }

@@ -12,6 +12,7 @@ import io.vigil.it.Ports;
 import io.vigil.it.Programs;
 import io.vigil.it.Resp;
 import io.vigil.it.RunningUp;
+import io.vigil.it.ServerProcess;
 import io.vigil.it.Tool;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,7 +128,8 @@ class PrometheusIT {
 
   @Test
   void everyQueryFindsDataAfterAFailover() throws IOException {
-    int first = Ports.block(7);
+    int first = Ports.block(9);
+    int proxyMetrics = first + 8;
     int web = first + 4;
     int backupMetrics = first + 5;
     GroupProcesses group = new GroupProcesses(folder, 2);
@@ -141,6 +143,7 @@ class PrometheusIT {
             first + 3102,
             first + 3200,
             backupMetrics,
+            proxyMetrics,
             first + 3);
     try (group;
         RunningUp up =
@@ -156,6 +159,9 @@ class PrometheusIT {
                 "--consistency",
                 "strong");
         DataNode _ = clusterNodeWithTls(targets.getLast(), first + 6);
+        ServerProcess _ =
+            group.startProxy(
+                first + 7, "--bind", "127.0.0.1", "--vigil-http-port", "" + proxyMetrics);
         BackupTool backup = new BackupTool(folder)) {
       group.with("--vigil-group-site", "east").start(member);
       group.with("--vigil-group-site", "west").start(group.otherThan(member));
@@ -193,13 +199,13 @@ class PrometheusIT {
     JSONObject dashboard = new JSONObject(Files.readString(MONITORING.resolve("dashboard.json")));
     assertThat(dashboard.getJSONArray("panels")).isNotEmpty();
     for (Object panel : dashboard.getJSONArray("panels")) {
-      for (Object target : ((JSONObject) panel).getJSONArray("targets")) {
+      for (Object target : ((JSONObject) panel).optJSONArray("targets", new JSONArray())) {
         awaitData(
             web,
             ((JSONObject) target)
                 .getString("expr")
                 .replace("$__rate_interval", "1m")
-                .replaceAll("\\$(job|instance)", ".+"));
+                .replaceAll("\\$(job|instance|proxy)", ".+"));
       }
     }
     // The rules' own tests invent their series, so they would miss a misspelled metric.
