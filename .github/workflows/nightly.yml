@@ -23,13 +23,20 @@ jobs:
           - compatibility
           - install
           - redis-suite sentinel-suite cluster-suite
+          - hosts/systemd
+          - hosts/docker
+          - hosts/compose
+          - hosts/arm
+          - soak/shards
+          - soak/sites
+          - soak/saturate
     steps:
       - uses: actions/checkout@v5.0.0
         with:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/set-up
-      - name: Run as root, which the tests of installations need
+      - name: Run as root, which the tests of installations and hosts need
         run: sudo --preserve-env env "PATH=$PATH" ./vigil test --all ${{ matrix.kinds }}
       - if: failure()
         run: sudo chmod -R a+rX target/tests

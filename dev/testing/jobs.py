@@ -80,7 +80,6 @@ class Job:
     time_limits: int = 1  # how many times the usual limit it may take
     logs: Path = LOGS
     only_lists: bool = False  # JUnit discovers the tests, which count as skipped
-    sources: tuple[str, ...] = ()  # of its test classes
     yields: bool = False  # it has a low priority and no timeouts, so it can use the CPU that others leave
     uses_guest: bool = False  # a clone has one emulated guest, so these jobs take turns
     count: Count = field(default=Count(), init=False)
@@ -107,7 +106,7 @@ class Job:
         return names
 
     def output(self) -> str:
-        """Empty if the job ran in another clone."""
+        """Empty if a later run has removed the log."""
         return self.log.read_text(errors="replace") if self.log.exists() else ""
 
     def start(self) -> None:

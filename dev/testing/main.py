@@ -3,7 +3,6 @@
 import argparse
 import fcntl
 import os
-import re
 import shutil
 import signal
 import subprocess
@@ -12,22 +11,20 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
-from pathlib import Path
 
 import costs
-import inputs
 import plan
 import scheduler
 from jobs import LOGS, Count, Job
-from progress import Progress
+from progress import Progress, clean_commit
 from scheduler import minutes
 
 FAILURE_LINES = 60
-KINDS = [*plan.KINDS, *plan.RELEASE_KINDS]
+KINDS = [*plan.KINDS, *plan.NAMED_KINDS]
 # With these, a job passes on a part of its tests, or on other programs than a release has.
 NARROWING = ["VIGIL_HEAP", "VIGIL_IT_PROGRAMS", "VIGIL_KEEP_DIST", "VIGIL_RECOVERY_ROWS", "VIGIL_SUITES", "VIGIL_TEST_SERVER"]
-# Prefixes of variables that change no test: they find the JDK, or publish.
-NEUTRAL = ("VIGIL_CENTRAL_", "VIGIL_DEVELOPERS", "VIGIL_FETCH_JDK", "VIGIL_JDK", "VIGIL_REGISTRY", "VIGIL_SIGNING_", "VIGIL_URL")
+
+Chosen = dict[plan.Plan, list[Job]]  # the jobs to run, by tier
 
 
 def parse_options() -> argparse.Namespace:
@@ -36,11 +33,11 @@ def parse_options() -> argparse.Namespace:
     add("chosen", nargs="*", metavar="WHAT", help=f"a kind ({', '.join(KINDS)}) or a job that --list names")
     tier = parser.add_mutually_exclusive_group().add_argument
     tier("--extended", action="store_true", help="the static checks, and the tests that CI runs after the fast tier")
-    tier("--all", action="store_true", help="every check and test; unless WHAT is given, skips the jobs that have passed and that no edit can affect")
-    tier("--release", action="store_true", help="the emulated hosts, --all and the soaks; skips what has passed, also within WHAT, and lists what is left")
+    tier("--all", action="store_true", help=f"every check and test, but {' and '.join(plan.NAMED_KINDS)} only by name; without WHAT, skips what has passed on this commit")
+    tier("--release", action="store_true", help="both tiers of CI, upgrades, installations, outages and a soak; skips what has passed on this commit")
     add("--status", action="store_true", help="with --release: list what is left and run nothing; fails if anything is")
-    add("--keep", metavar="COMMIT", help="with --release, after a late fix that cannot affect WHAT: keep its passes from COMMIT, and run nothing")
-    add("--restart", action="store_true", help="with --all or --release: forget which jobs have passed, or repeat only WHAT")
+    add("--keep", metavar="COMMIT", help="has no effect: a result counts only for the commit that it tested")
+    add("--restart", action="store_true", help="with --all or --release: also repeat the jobs that have passed")
     add("--record-costs", action="store_true", help=f"after a whole tier, rewrite its file in {costs.RECORDS}")
     add("--list", action="store_true", help="print the jobs and run nothing")
     add("--no-build", action="store_true", help="use what the last test run built")
@@ -48,46 +45,60 @@ def parse_options() -> argparse.Namespace:
     add("--cores", type=float, default=len(scheduler.own_cores()), metavar="N", help="cores to keep busy (default: all)")
     add("--missing", action="append", default=[], help=argparse.SUPPRESS)  # groups of dev/packages, from dev/test
     options = parser.parse_intermixed_args()
-    if options.record_costs and options.chosen:
+    if options.record_costs and (options.chosen or options.release):
         parser.error("--record-costs needs a whole tier")
     if options.status and (options.restart or not options.release):
         parser.error("--status needs --release, and does not go with --restart")
-    if options.keep is not None and (options.status or options.restart or not options.release or not options.chosen):
-        parser.error("--keep needs --release and the jobs to keep, and does not go with --status or --restart")
+    if options.keep is not None:
+        print("vigil test: --keep has no effect, because a result counts only for the commit that it tested", file=sys.stderr)
     if options.release and (options.no_build or options.without_peers):
         parser.error("--release does not go with --no-build or --without-peers")
     if options.release and (narrowing := [name for name in NARROWING if name in os.environ]):
         parser.error(f"--release runs every test as it is; unset {', '.join(narrowing)}")
-    if options.release and not (options.status or options.list) and (untracked := inputs.list_files("--others")):
-        parser.error(f"results that depend on an untracked file count for no commit; add, ignore or remove {', '.join(untracked)}")
+    if options.release and not options.list and not clean_commit():
+        parser.error("--release checks one commit, so it needs a Git clone; commit or remove your changes and untracked files")
     options.all |= options.release
     return options
 
 
-def make_plan(options: argparse.Namespace) -> plan.Plan:
-    tier = "all" if options.all else "extended" if options.extended else "fast"
+def make_plan(options: argparse.Namespace, tier: str) -> plan.Plan:
     isolated = subprocess.call([plan.ISOLATE, "true"], stderr=subprocess.DEVNULL) == 0
     # CI and a release skip nothing, so a missing package fails exactly the jobs that use it.
     missing = [] if os.environ.get("CI") or options.release else options.missing
-    return plan.Plan(tier, frozenset(["fast"] if options.without_peers else missing), isolated, options.release)
+    return plan.Plan(tier, frozenset(["fast"] if options.without_peers else missing), isolated)
 
 
-def choose_jobs(options: argparse.Namespace, tests: plan.Plan) -> list[Job]:
-    def is_named(job: Job, word: str) -> bool:
-        return word in (job.kind, job.name, *job.name.split())
+def named(jobs: list[Job], words: list[str]) -> list[Job]:
+    return [job for job in jobs if {job.kind, job.name, *job.name.split()} & set(words)]
 
-    jobs = tests.jobs()
-    for word in options.chosen:
-        if not any(is_named(job, word) for job in jobs):
-            print(f"vigil test: this tier has no kind or job '{word}'; see --list, --extended, --all and --release", file=sys.stderr)
-            sys.exit(2)
-    named = [job for job in jobs if not options.chosen or any(is_named(job, word) for word in options.chosen)]
-    jobs = [job for job in jobs if job in named or job.only_lists and any(each.folder == job.folder for each in named)]
-    # The hosts go first, since no other run covers them, and the soaks last, since any fix repeats them.
-    # Between them heavy jobs go first, so that they do not compete with those that have timeouts to meet.
-    # Among equals the longest go first, so that no core is idle at the end.
+
+def choose_jobs(options: argparse.Namespace) -> Chosen:
+    tiers = ["fast", "extended", "all"] if options.release else ["all" if options.all else "extended" if options.extended else "fast"]
+    offered = {tests: tests.jobs() for tests in (make_plan(options, tier) for tier in tiers)}
+    *_, last = offered
+    if options.release:
+        chosen = offered | {last: named(offered[last], plan.RELEASE)}
+    else:
+        chosen = offered if options.chosen else {last: [job for job in offered[last] if job.kind not in plan.NAMED_KINDS]}
+    if options.chosen:
+        # With --release, a name outside the release check means the job of --all.
+        outside = [word for word in options.chosen if not any(named(jobs, [word]) for jobs in chosen.values())]
+        for word in outside:
+            if not named(offered[last], [word]):
+                print(f"vigil test: this tier has no kind or job '{word}'; see --list, --extended, --all and --release", file=sys.stderr)
+                sys.exit(2)
+        chosen = {tests: named(jobs, options.chosen) for tests, jobs in chosen.items()}
+        chosen[last] += [job for job in named(offered[last], outside) if job not in chosen[last]]
+        folders = {job.folder for job in chosen[last]}
+        chosen[last] += [job for job in offered[last] if job.only_lists and job.folder in folders and job not in chosen[last]]
+    return {tests: in_order(tests, jobs) for tests, jobs in chosen.items() if jobs}
+
+
+def in_order(tests: plan.Plan, jobs: list[Job]) -> list[Job]:
+    """Heavy jobs go first, so that they do not compete with those that have timeouts to meet. Soaks go last, so that other failures show early.
+    Among equals the longest go first, so that no core is idle at the end."""
     seconds = {name: cost.seconds for name, cost in costs.read(costs.RECORDS / tests.costs_name).items()}
-    return sorted(jobs, key=lambda job: (job.kind != "hosts", job.kind == "soak", -job.load, job.yields, -seconds.get(job.name, float("inf"))))
+    return sorted(jobs, key=lambda job: (job.kind == "soak", -job.load, job.yields, -seconds.get(job.name, float("inf"))))
 
 
 def retry_alone(jobs: list[Job], ended: Callable[[Job], None] = lambda _: None) -> list[str]:
@@ -149,81 +160,48 @@ def build(options: argparse.Namespace, jobs: list[Job]) -> bool:
 def cheap_servers() -> Iterator[None]:
     """The fast and extended tiers start hundreds of servers. With a small heap they neither compile eagerly nor warm up,
     which cuts a start to a third. With their files in memory, a slow disk cannot stall them."""
-    os.environ.setdefault("VIGIL_HEAP", str(plan.SMALL_HEAP_MIB))
     # The default of macOS is behind a link, and too long for a Unix socket's path.
     parent = plan.memory_disk() or ("/private/tmp" if sys.platform == "darwin" else None)
     with tempfile.TemporaryDirectory(prefix="vigil-", dir=parent) as folder:
         os.chmod(folder, 0o755)  # some tests run a program as another user
+        before = dict(os.environ)
+        os.environ.setdefault("VIGIL_HEAP", str(plan.SMALL_HEAP_MIB))
         os.environ["TMPDIR"] = os.environ["CONFORMANCE_TREES"] = folder
-        yield
+        # A fresh clone lacks these, so a test of these tiers that uses one must also fail where they are installed.
+        os.environ["REDIS8_BIN"] = os.environ["VALKEY9_BIN"] = "/only-in-the-slow-tier"
+        try:
+            yield
+        finally:
+            os.environ.clear()
+            os.environ.update(before)
 
 
-def read_progress(options: argparse.Namespace, tests: plan.Plan, sources: dict[str, inputs.File]) -> Progress:
-    settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_") and not item[0].startswith(NEUTRAL))
-    jdk = re.findall(r"(?m)^(?:IMPLEMENTOR|JAVA_VERSION|OS_ARCH|OS_NAME)=.*", Path(os.environ["JAVA_HOME"], "release").read_text())
-    conditions = f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {options.no_build} {settings} {jdk}"
-    return Progress(tests.logs / "results", conditions, sources, options.release)
+def report_release(options: argparse.Namespace, chosen: Chosen) -> bool:
+    """Lists the release's jobs that have not passed on this commit. Returns whether the chosen ones all have."""
+
+    def left_of(tiers: Chosen) -> list[str]:
+        progress = {tests: Progress(tests, options.no_build) for tests in tiers}
+        return [f"{job.name} ({tests.tier})" for tests, jobs in tiers.items() for job in jobs if not progress[tests].has_passed(job)]
+
+    whole = choose_jobs(argparse.Namespace(**vars(options) | {"chosen": []}))
+    left, total = left_of(whole), sum(map(len, whole.values()))
+    print("", *(f"still to run: {name}" for name in left), sep="\n")
+    print(f"{total - len(left)} of the release's {total} jobs have passed on this commit, with this user, JDK and VIGIL_ variables")
+    return not left_of(chosen)
 
 
-def report_release(options: argparse.Namespace, tests: plan.Plan) -> set[str]:
-    """Prints and returns the jobs that have not passed on the files as they are now."""
-    progress, jobs = read_progress(options, tests, inputs.tree()), tests.jobs()
-    passes = {job.name: progress.earlier_pass(job) for job in jobs}
-    left = [name for name, result in passes.items() if not result]
-    kept = [f"kept from {result.kept_from}: {name}" for name, result in passes.items() if result and result.kept_from]
-    print("", *kept, *(f"still to run: {name}" for name in left), sep="\n")
-    print(f"{len(jobs) - len(left) - len(kept)} of the release's {len(jobs)} jobs have passed on these files, with this user, JDK and VIGIL_ variables")
-    if kept:
-        print(f"{len(kept)} more passed before a late fix, and were kept")
-    return set(left)
-
-
-def keep_results(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> int:
-    found = subprocess.run(["git", "rev-parse", "--quiet", "--verify", "--short=9", f"{options.keep}^{{commit}}"], stdout=subprocess.PIPE, text=True, check=False)
-    if not (commit := found.stdout.strip()).isalnum():
-        sys.exit(f"vigil test: {options.keep} is not a commit")
-    sources = inputs.tree()
-    progress, its_files = read_progress(options, tests, sources), inputs.tree_at(commit, sources)
-    for job in jobs:
-        if not progress.earlier_pass(job) and not progress.keep(job, commit, its_files):
-            print(f"not kept, because its last run was not a pass on {commit}, or it has failed on the present files: {job.name}")
-    return 0
-
-
-def run_all(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job], sources: dict[str, inputs.File]) -> list[str]:
-    if options.release and options.restart and not options.chosen:
-        inputs.RELEASE_RECORD.unlink(missing_ok=True)
-    progress = read_progress(options, tests, sources)
-    repeats = options.restart or options.chosen and not options.release
-    left = jobs if repeats else [job for job in jobs if not progress.restore(job, shares=options.release)]
-    notes = [] if sources else ["this is not a Git clone, so a run cannot resume"]
-    if len(left) < len(jobs):
-        notes.append(f"{len(jobs) - len(left)} jobs passed in an earlier run with the same inputs; --restart repeats them")
-    print(*notes, sep="\n", flush=True)
-    scheduler.run(left, options.cores, progress.record)
-    return notes + retry_alone(left, progress.record)
-
-
-def build_and_run(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]) -> int:
-    started = time.monotonic()
-    if options.restart and not options.chosen or not options.all:
+def run_tier(options: argparse.Namespace, tests: plan.Plan, progress: Progress) -> tuple[list[Job], list[str]]:
+    """Returns the jobs with their results, and notes for the report."""
+    if not options.all:
         shutil.rmtree(tests.logs, ignore_errors=True)
     tests.logs.mkdir(parents=True, exist_ok=True)
-    sources = inputs.tree() if options.all else {}
-    if not build(options, jobs):
-        print("the build failed", Count(failed=1), sep="\n")
-        return 1
-    built = time.monotonic()
-
-    notes = []
-    with nullcontext() if options.all else cheap_servers():
-        jobs = choose_jobs(options, tests)  # again, with the class paths of this build
-        if options.all:
-            notes = run_all(options, tests, jobs, sources)
-        else:
-            # A fresh clone lacks these, so a test of this tier that uses one must also fail where they are installed.
-            os.environ["REDIS8_BIN"] = os.environ["VALKEY9_BIN"] = "/only-in-the-slow-tier"
-            scheduler.run(jobs, options.cores)
+    resumes = not options.restart and (options.release or options.all and not options.chosen)
+    with nullcontext() if tests.tier == "all" else cheap_servers():
+        jobs = choose_jobs(options)[tests]  # again, with the class paths of this build
+        left = [job for job in jobs if not (resumes and progress.restore(job))]
+        notes = [f"{len(jobs) - len(left)} jobs had passed on this commit ({tests.tier}); --restart repeats them"] if left != jobs else []
+        scheduler.run(left, options.cores, progress.record)
+        notes += retry_alone(left, progress.record)
     notes += costs.compare(costs.read(costs.RECORDS / tests.costs_name), costs.measured(jobs))
     costs.write((costs.RECORDS if options.record_costs else LOGS) / tests.costs_name, costs.measured(jobs))
     if not tests.isolated and tests.tier != "fast":
@@ -231,24 +209,36 @@ def build_and_run(options: argparse.Namespace, tests: plan.Plan, jobs: list[Job]
     if options.missing:
         outcome = "were skipped" if tests.missing else "fail"
         notes.append(f"tests whose peer is missing {outcome}; the first lines of this run say how to get it")
+    return jobs, notes
+
+
+def build_and_run(options: argparse.Namespace, chosen: Chosen) -> int:
+    started = time.monotonic()
+    progress = {tests: Progress(tests, options.no_build) for tests in chosen}  # notes the commit before the build reads it
+    if not build(options, [job for jobs in chosen.values() for job in jobs]):
+        print("the build failed", Count(failed=1), sep="\n")
+        return 1
+    built = time.monotonic()
+    tiers = [run_tier(options, tests, progress[tests]) for tests in chosen]
+    notes = [note for _, own in tiers for note in own]
     notes.append(f"{minutes(time.monotonic() - started)} in all, {minutes(built - started)} of it for the build")
-    return 1 if report(jobs, notes).failed else 0
+    return 1 if report([job for jobs, _ in tiers for job in jobs], notes).failed else 0
 
 
 def main() -> int:
     options = parse_options()
-    tests = make_plan(options)
-    jobs = choose_jobs(options, tests)
+    chosen = choose_jobs(options)
     if options.list:
-        print(*(f"{job.kind:15} {job.name}" for job in jobs), sep="\n")
+        for tests, jobs in chosen.items():
+            print(*(f"{job.kind:15} {job.name}" + (f" ({tests.tier})" if options.release else "") for job in jobs), sep="\n")
         return 0
     if not options.status:
         lock_clone()
     try:
-        status = 0 if options.status else (build_and_run if options.keep is None else keep_results)(options, tests, jobs)
+        status = 0 if options.status else build_and_run(options, chosen)
     finally:
-        left = report_release(options, tests) if options.release else set()
-    return 1 if any(job.name in left for job in jobs) else status
+        is_complete = not options.release or report_release(options, chosen)
+    return status if is_complete else 1
 
 
 def unwind(signal_number: int, _frame: object) -> None:

@@ -13,7 +13,10 @@ from jobs import ALONE, COMPUTES, LOGS, MANY_SERVERS, WAITS, Count, Job
 
 SUITES = ["redis-suite", "sentinel-suite", "cluster-suite"]
 KINDS = ["static", "unit", "architecture", "simulator", "clients", "integration", "compatibility", "install", *SUITES]
-RELEASE_KINDS = ["hosts", "soak"]
+NAMED_KINDS = ["hosts", "soak"]  # they take hours, so --all runs them only by name
+
+# The kinds and jobs of --all that --release runs after both tiers of CI. All of it must fit in two hours on two cores.
+RELEASE = ["it/StoredFormatsIT", "it/RollingUpgradeIT", "compatibility", "install", "it/OutageMatrixIT", "soak/short"]
 
 TEST_CLASS = r".*(Test|Tests|IT)"
 ALL_CLASSES = "--scan-classpath=target/test-classes"
@@ -35,6 +38,8 @@ SMALL_HEAP = f"VIGIL_HEAP={SMALL_HEAP_MIB}"
 # Where Linux shares the CPU among sessions, only a session's own nice value has an effect.
 LOW_PRIORITY = ["sh", "-c", '[ ! -w /proc/self/autogroup ] || echo 19 > /proc/self/autogroup; exec nice -n 19 "$@"', "sh"]
 
+PORTABILITY = Job("integration", "portability", ["tests/portability/run"], ALONE)
+
 
 def memory_disk() -> str | None:
     if not os.access(MEMORY_DISK, os.W_OK):
@@ -48,7 +53,6 @@ class Plan:
     tier: str  # fast, extended or all
     missing: frozenset[str]  # groups of dev/packages
     isolated: bool
-    release: bool = False  # adds RELEASE_KINDS to the tier "all"
 
     @property
     def logs(self) -> Path:
@@ -86,23 +90,16 @@ class Plan:
             jobs += map(skipped, suites) if self.missing - {"slow"} else suites
         if self.tier == "all":
             rest = [*suite_jobs(["tls"], self.isolated), *model_jobs(), *install_jobs()]
-            isolating = [*valkey_jobs(), *redis_py_jobs(), *compatibility_jobs(), portability_job(self)]
+            isolating = [*valkey_jobs(), *redis_py_jobs(), *compatibility_jobs(), PORTABILITY]
             jobs += map(skipped, rest) if self.missing else rest
             jobs += map(skipped, isolating) if self.missing or not self.isolated else isolating
             jobs = [yielding(job) if job.kind == "simulator" or job.name == "lint java" else job for job in jobs]
-        if self.release:
             jobs += [job if self.isolated else skipped(job) for job in (*host_jobs(), *soak_jobs())]
         return [replace(job, logs=self.logs) for job in jobs]
 
 
 def yielding(job: Job) -> Job:
     return replace(job, command=[*LOW_PRIORITY, *job.command], yields=True, time_limits=3)
-
-
-def portability_job(plan: Plan) -> Job:
-    """It repeats the part of the fast tier that uses the operating system."""
-    jobs = [job for job in junit_jobs(replace(plan, tier="fast")) if not job.folder.startswith(("core/", "lua", "tests/sim", "tests/arch"))]
-    return Job("integration", "portability", ["tests/portability/run"], ALONE, sources=tuple(path for job in jobs for path in job.sources))
 
 
 def skipped(job: Job) -> Job:
@@ -137,18 +134,13 @@ def junit_jobs(plan: Plan) -> Iterator[Job]:
             name = str(directory) if directory.parent.name == "core" else module
             parts = SIMULATOR_PARTS if module == "sim" and plan.tier == "all" else {name: ""}
             for part, initials in parts.items():
-                own = paths(directory, [name for name in sources if re.match(initials, name.rpartition(".")[2])])
                 filters = [rf"--exclude-classname=(?!.*\.(?:{initials})).*"] if initials else []
-                job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs, sources=own)
+                job = Job(kind, part, [ISOLATE] if plan.isolated else [], load, str(directory), logs=plan.logs)
                 yield with_junit(plan, job, [ALL_CLASSES, *filters])
         if plan.missing and any('@Tag("peer")' in source for source in sources.values()):
             options = [ALL_CLASSES, "--details=flat", *(f"--include-tag={tag}" for tag in plan.lacking_peer)]
             command = junit_command(plan, directory, "discover") + options
             yield Job(kind, f"{module} (no peer)", command, folder=str(directory), only_lists=True)
-
-
-def paths(module: Path, classes: list[str]) -> tuple[str, ...]:
-    return tuple(f"{module}/src/test/java/{name.replace('.', '/')}.java" for name in classes)
 
 
 def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> Iterator[Job]:
@@ -162,7 +154,7 @@ def integration_jobs(plan: Plan, directory: Path, sources: dict[str, str]) -> It
         kind = "clients" if name.endswith("ClientIT") else "integration"
         load = WAITS if own_ports and "alone" not in tags else ALONE
         heap = ["env", SMALL_HEAP] if plan.tier == "all" and "default-heap" not in tags else []
-        job = Job(kind, f"it/{name.rpartition('.')[2]}", own_ports + heap, load, str(directory), logs=plan.logs, sources=paths(directory, [name]))
+        job = Job(kind, f"it/{name.rpartition('.')[2]}", own_ports + heap, load, str(directory), logs=plan.logs)
         yield with_junit(plan, job, [f"--select-class={name}"])
 
 
@@ -203,10 +195,9 @@ def java_17_jobs(plan: Plan) -> Iterator[Job]:
     if plan.tier == "all":
         classes |= dict.fromkeys(["embed", "junit", "lua"], "Test")
     for module, pattern in classes.items():
-        sources = tuple(str(file) for file in sorted(Path(module, "src/test/java").rglob("*.java")) if re.search(pattern, file.stem))
         options = ["--details=summary", *([] if module == "spring" else ["--exclude-tag=extended"])]
         command = [*([ISOLATE] if plan.isolated else []), "dev/java17", module, pattern, *options]
-        yield Job("unit", f"java17 {module}", command, COMPUTES, sources=sources)
+        yield Job("unit", f"java17 {module}", command, COMPUTES)
 
 
 def model_jobs() -> Iterator[Job]:
@@ -231,7 +222,7 @@ def install_jobs() -> Iterator[Job]:
     for module in sorted(Path("packaging/tests").glob("test_*.py")):
         way = module.stem.removeprefix("test_")
         load = MANY_SERVERS if way in ("helm", "lifecycle", "production", "shards") else COMPUTES
-        yield Job("install", f"install/{way}", ["packaging/tests/run", way], load, time_limits=2, sources=(str(module),))
+        yield Job("install", f"install/{way}", ["packaging/tests/run", way], load, time_limits=2)
 
 
 def host_jobs() -> Iterator[Job]:
@@ -242,16 +233,15 @@ def host_jobs() -> Iterator[Job]:
             if "def test" in body or f"({name}):" not in source:
                 # A guest that a killed run has left may still be in the middle of a test.
                 command = ["sh", "-c", f"packaging/tests/hosts/guest stop && exec packaging/tests/run hosts {host} -k .{name}."]
-                job = Job("hosts", f"hosts/{host} {name}", command, time_limits=8, sources=(str(module), "packaging/tests/main.py"))
+                job = Job("hosts", f"hosts/{host} {name}", command, time_limits=8)
                 yield replace(job, load=ALONE) if host == "arm" else replace(job, load=COMPUTES, uses_guest=True)
 
 
 def soak_jobs() -> Iterator[Job]:
     """A soak judges growth over its whole length, so it cannot be split. It also finishes its rounds after that time."""
-    sources = paths(Path("tests/it"), ["io.vigil.it.consistency.ConsistencyCheck"])
-    for name, options in {"shards": "60", "sites": "20 --sites", "saturate": "20 --saturate"}.items():
+    for name, options in {"short": "20", "shards": "60", "sites": "20 --sites", "saturate": "20 --saturate"}.items():
         line = f"dev/check-consistency --soak {options} && echo {Count(passed=1)}"
-        yield Job("soak", f"soak/{name}", [ISOLATE, "sh", "-c", line], ALONE, time_limits=4, sources=sources)
+        yield Job("soak", f"soak/{name}", [ISOLATE, "sh", "-c", line], ALONE, time_limits=4)
 
 
 def valkey_jobs() -> Iterator[Job]:

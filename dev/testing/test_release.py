@@ -59,7 +59,7 @@ class ReleaseTest(CloneTest):
     def test_the_next_version_compares_with_the_release_even_without_its_tag(self) -> None:
         self.shell(f"dev/cut-release && git tag -d v{VERSION} && git commit --allow-empty -m later && dev/cut-release --next 99.0.0")
         self.assertEqual(self.shell("dev/release latest --commit"), self.shell("git rev-parse HEAD~2"))
-        self.assertEqual(self.shell("cat CHANGELOG.md"), f"# Changelog\n## 99.0.0 (unreleased)\n\n## {VERSION}\n\nNews")
+        self.assertRegex(self.shell("cat CHANGELOG.md"), rf"^# Changelog\n## 99.0.0 \(unreleased\)\n\n## {VERSION} \(\d{{4}}-\d\d-\d\d\)\n\nNews$")
         self.assertEqual(self.shell("cat dev/release-differences"), "# Format")
         self.assertEqual(self.shell("cat page.md"), f"vigil-99.0.0.jar needs {VERSION} or later")
         self.assertEqual(self.shell(f"git grep -lwF {VERSION}").split(), ["CHANGELOG.md", "dev/releases", "page.md"])

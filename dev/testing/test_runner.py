@@ -1,7 +1,7 @@
 """The runner must never report a failure as a success."""
 
 import ast
-import os
+import re
 import sys
 import tempfile
 import unittest
@@ -9,12 +9,10 @@ from pathlib import Path
 from unittest.mock import Mock, patch
 
 import costs
-import inputs
 import main
 import plan
 import scheduler
 from jobs import Count, Job, read_count
-from progress import Progress
 
 PASS = "echo 1 passed, 0 failed, 0 skipped"
 
@@ -74,9 +72,14 @@ class RunnerTest(unittest.TestCase):
         self.assertGreater(busy.cpu_seconds, 0.4)
         self.assertLess(idle.cpu_seconds, 0.4)
 
-    def test_the_nightly_matrix_has_every_kind(self):
+    def test_the_nightly_matrix_has_each_job_once(self):
         matrix = Path(".github/workflows/nightly.yml").read_text().partition("kinds:")[2].partition("steps:")[0]
-        self.assertCountEqual([word for word in matrix.split() if word != "-"], plan.KINDS)
+        jobs = [job for job in jobs_of("all") if job.name != "soak/short"]  # a third of soak/shards
+        nightly = [job.name for row in matrix.split("- ")[1:] for job in main.named(jobs, row.split())]
+        self.assertCountEqual(nightly, [job.name for job in jobs])
+
+    def test_each_part_of_the_release_check_exists(self):
+        self.assertEqual([word for word in plan.RELEASE if not main.named(jobs_of("all"), [word])], [])
 
     def test_ci_has_no_retries(self):
         self.assertEqual({job.may_retry for job in jobs_of("fast") + jobs_of("extended")}, {False})
@@ -99,122 +102,7 @@ class RunnerTest(unittest.TestCase):
     def test_a_missing_peer_skips_no_job_in_ci(self):
         for ci, skipped in [("true", set()), ("", {"slow"})]:
             with patch.dict("os.environ", CI=ci), patch("sys.argv", ["main.py", "--all", "--missing=slow"]):
-                self.assertEqual(main.make_plan(main.parse_options()).missing, skipped)
-
-    def test_only_jobs_that_passed_with_the_same_inputs_and_conditions_are_resumed(self):
-        file, old, new = Path(self.folder, "passed"), {"pom.xml": inputs.File("a")}, {"pom.xml": inputs.File("b")}
-        tree = patch("inputs.tree", return_value=old).start()
-        scheduler.run([self.job("good", PASS), self.job("bad", "false")], 1, Progress(file, "root", old).record)
-        good = self.job("good", PASS)
-        self.assertTrue(Progress(file, "root", old).restore(good))
-        self.assertEqual(good.count, Count(passed=1))
-        self.assertFalse(Progress(file, "root", old).restore(self.job("bad", "false")))
-        self.assertFalse(Progress(file, "root", old).restore(self.job("good", "another command")))
-        self.assertFalse(Progress(file, "another user", old).restore(good))
-        self.assertFalse(Progress(file, "root", new).restore(good))
-        tree.return_value = new  # an edit during the run
-        Progress(file, "root", old).record(good)
-        self.assertFalse(Progress(file, "root", old).restore(good))
-
-    def test_an_edit_repeats_only_the_jobs_that_it_can_affect(self):
-        it = "tests/it/src/test/java/io/vigil/it/"
-        servers = {"it/TlsIT", "it/JdkTlsIT", "it/ReadmeIT", "unit/sort", "install/jar"}
-        core = {"sim/A-G", "core/base"}
-        cases = {
-            "CHANGELOG.md": ("", set()),
-            "README.md": ("", {"it/ReadmeIT"}),
-            it + "manual/ReadmeIT.java": ('read("README.md"); run("spring/target")', {"it/ReadmeIT"}),
-            it + "security/JdkTlsIT.java": ('extends TlsIT "deploy/alerts.yml"', {"it/JdkTlsIT"}),
-            it + "security/TlsIT.java": ("Await.until", {"it/TlsIT", "it/JdkTlsIT"}),
-            it + "Await.java": ("", {"it/TlsIT", "it/JdkTlsIT"}),
-            "deploy/alerts.yml": ("", {"it/JdkTlsIT", "it/ReadmeIT", "install/jar"}),
-            "tests/conformance/skip": ("", {"unit/sort"}),
-            "tests/conformance/valkey/skip": ("", set()),
-            "tests/it/src/test/fixtures/recipe": ("", servers - {"unit/sort"}),
-            "spring/src/main/java/Starter.java": ("", {"it/ReadmeIT", "install/jar"}),
-            "dev/cut-release": ("", set()),
-            "tests/sim/src/main/java/World.java": ("", {"sim/A-G"}),
-            "server/src/main/java/ServerMain.java": ("", servers),
-            "core/base/src/main/java/Glob.java": ("", servers | core),
-            "a/new/folder": ("", servers | core),
-        }
-        files = {path: inputs.parse(path, text.encode()) for path, (text, _) in cases.items()}
-        jobs = [job for job in jobs_of("all") if job.name in servers | core | {"model", "arch"}]
-        for path, (_, affected) in cases.items():
-            self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected | {"arch"}, path)
-
-    def test_an_install_job_is_repeated_for_the_tests_that_it_imports_or_runs(self):
-        cases = {
-            "packaging/tests/test_helm.py": ("", {"install/helm", "install/shards"}),
-            "packaging/tests/test_shards.py": ("from test_helm import CHART", {"install/shards"}),
-            "examples/spring-boot/src/test/java/ShopTest.java": ("", {"install/maven"}),
-        }
-        files = {path: inputs.parse(path, text.encode()) for path, (text, _) in cases.items()}
-        for path, (_, affected) in cases.items():
-            self.assertEqual({job.name for job in plan.install_jobs() if path in inputs.of(job, files)}, affected, path)
-
-    def test_the_backup_tool_repeats_only_the_jobs_that_may_run_it(self):
-        it, tool = "tests/it/src/test/java/io/vigil/it/", "tools/backup/src/main/java/Retention.java"
-        texts = {
-            tool: "",
-            it + "security/TlsIT.java": "import java.util.List;",
-            it + "security/JdkTlsIT.java": 'run("vigil", "import")',
-            it + "security/SecretsIT.java": "new Helper()",
-            it + "Helper.java": 'run("vigil-backup")',
-            it + "manual/ReadmeIT.java": 'follow("README.md")',
-            "packaging/tests/hosts/on_compose.py": 'from engine import docker\ndocker("import", base)',
-            "packaging/tests/hosts/on_systemd.py": '"vigil-backup"',
-        }
-        affected = {"it/JdkTlsIT", "it/SecretsIT", "it/ReadmeIT", "hosts/systemd UnitsTest", "install/jar", "redis-py"}
-        others = {"it/TlsIT", "hosts/compose ComposeTest", "unit/sort"}
-        files = {path: inputs.parse(path, text.encode()) for path, text in texts.items()}
-        jobs = [job for job in plan.Plan("all", frozenset(), isolated=True, release=True).jobs() if job.name in affected | others]
-        self.assertEqual(len(jobs), len(affected | others))
-        self.assertEqual({job.name for job in jobs if tool in inputs.of(job, files)}, affected)
-
-    def test_valkeys_suite_is_repeated_for_its_lists(self):
-        files = {"tests/conformance/valkey/skip": inputs.File("a")}
-        for job in plan.valkey_jobs():
-            self.assertEqual(inputs.of(job, files), list(files), job.name)
-
-    def test_no_digest_depends_on_where_the_clone_or_the_jdk_is(self):
-        with patch.dict("os.environ", JAVA_HOME="/somewhere/jdk", TMPDIR="/somewhere/tmp"):
-            for job in plan.Plan("all", frozenset(), isolated=True, release=True).jobs():
-                for place in os.getcwd(), "/somewhere", ".jar", plan.MEMORY_DISK:
-                    self.assertNotIn(place, " ".join(inputs.portable(job.command)), job.name)
-
-    def test_an_install_job_is_repeated_for_the_pages_that_it_reads(self):
-        readers = {"docs/own.md": "test_image", "docs/shared.md": "containers", "docs/other.md": "test_jar"}
-        texts = {f"packaging/tests/{module}.py": f'blocks("{page}#heading")' for page, module in readers.items()} | dict.fromkeys(readers, "")
-        files = {path: inputs.parse(path, text.encode()) for path, text in texts.items()}
-        (job,) = (job for job in plan.install_jobs() if job.name == "install/image")
-        self.assertEqual(readers.keys() & inputs.of(job, files), {"docs/own.md", "docs/shared.md"})
-
-    def test_hosts_and_soaks_are_repeated_only_for_what_they_read(self):
-        systemd, arm, soak, install = names = "hosts/systemd UnitsTest", "hosts/arm ArmTest", "soak/sites", "install/jar"
-        cases = {
-            "CHANGELOG.md": ("", set()),
-            "bench/RESULTS.md": ("", set()),
-            "docs/install.md": ("", {install}),
-            "docs/production.md": ("", {systemd}),
-            "packaging/tests/containers.py": ('"docs/install.md"', {install}),
-            "packaging/tests/support.py": ("", {systemd, install}),
-            "packaging/tests/hosts/cache.py": ("from support import run", {systemd}),
-            "packaging/tests/hosts/on_systemd.py": ('import cache\n"docs/production.md"', {systemd}),
-            "packaging/tests/hosts/run": ("", {systemd, arm}),
-            "packaging/debian/postinst": ("", {systemd, arm, install}),
-            "tests/it/src/test/java/io/vigil/it/consistency/ConsistencyCheck.java": ("new Soak()", {soak}),
-            "tests/it/src/test/java/io/vigil/it/consistency/Soak.java": ("", {soak}),
-            "server/src/main/java/ServerMain.java": ("", set(names)),
-        }
-        files = {path: inputs.parse(path, text.encode()) for path, (text, _) in cases.items()}
-        jobs = [job for job in plan.Plan("all", frozenset(), isolated=True, release=True).jobs() if job.name in names]
-        for path, (_, affected) in cases.items():
-            self.assertEqual({job.name for job in jobs if path in inputs.of(job, files)}, affected, path)
-
-    def test_a_test_reads_the_whole_manual_only_if_it_names_no_page(self):
-        for text, pages in [(b'Path.of("docs", "commands.md")', {"commands.md"}), (b'list("docs")', {"docs"})]:
-            self.assertEqual(inputs.parse("a/src/test/java/ATest.java", text).pages, pages)
+                self.assertEqual(main.make_plan(main.parse_options(), "all").missing, skipped)
 
     def test_each_class_of_the_hosts_tests_has_a_job(self):
         nodes = [node for file in Path("packaging/tests/hosts").glob("on_*.py") for node in ast.parse(file.read_bytes()).body]
@@ -229,8 +117,8 @@ class RunnerTest(unittest.TestCase):
         self.assertIs(scheduler.next_job([second, large], [small], 2), second)
 
     def test_the_simulators_parts_have_each_class_once(self):
-        parts = [path for job in jobs_of("all") if job.kind == "simulator" for path in job.sources]
-        self.assertCountEqual(parts, map(str, Path("tests/sim/src/test").rglob("*Test.java")))
+        for file in Path("tests/sim/src/test").rglob("*Test.java"):
+            self.assertEqual(sum(bool(re.match(initials, file.stem)) for initials in plan.SIMULATOR_PARTS.values()), 1, file)
 
     def test_one_job_that_yields_runs_beside_a_large_one(self):
         large, small = self.job("large", PASS, load=plan.ALONE), self.job("small", PASS)

@@ -28,10 +28,11 @@ def check_tag(tag: str, version: str) -> None:
         ("core/base/src/main/java/io/vigil/core/base/Version.java", f'VIGIL = "{version}"'),
         (f"{CHART}/Chart.yaml", f"\nversion: {version}\n"),
         (f"{CHART}/Chart.yaml", f"\nappVersion: {version}\n"),
-        ("CHANGELOG.md", f"\n## {version}\n"),
     ]:
         if text not in Path(file).read_text(encoding="utf-8"):
             raise Refusal(f"{file} lacks the line {text.strip()}; make releases with dev/cut-release")
+    if not re.search(rf"(?m)^## {re.escape(version)} \(\d", Path("CHANGELOG.md").read_text(encoding="utf-8")):
+        raise Refusal(f"CHANGELOG.md lacks a dated heading for {version}; make releases with dev/cut-release")
     if subprocess.run(["git", "diff", "--quiet", f"refs/tags/{tag}", "--"]).returncode:
         raise Refusal(f"the files are not those of the tag {tag}")
 
