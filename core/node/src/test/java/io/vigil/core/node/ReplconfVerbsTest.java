@@ -25,9 +25,9 @@ class ReplconfVerbsTest {
   private final List<Verb> verbs = tester.node().services().table().verbs.all();
 
   @Test
-  void theArchitecturePageListsEveryVerbWithItsRight() throws IOException {
+  void theCodeMapListsEveryVerbWithItsRight() throws IOException {
     Map<String, String> listed = new HashMap<>();
-    Files.readAllLines(Path.of("../../docs/ARCHITECTURE.md")).stream()
+    Files.readAllLines(Path.of("../../docs/code-map.md")).stream()
         .dropWhile(line -> !line.startsWith("| REPLCONF verb"))
         .skip(2)
         .takeWhile(line -> line.startsWith("|"))
