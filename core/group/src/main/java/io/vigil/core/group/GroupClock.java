@@ -23,7 +23,6 @@ public final class GroupClock implements Clock {
    */
   private static final long AGREEMENT_MS = 3_000;
 
-  private final Env env;
   private final Clock local;
   private long originMs;
   private boolean started;
@@ -33,7 +32,6 @@ public final class GroupClock implements Clock {
   record Origin(long minMs, long maxMs) {}
 
   public GroupClock(Env env) {
-    this.env = env;
     this.local = env.clock();
   }
 
