@@ -148,8 +148,8 @@ public final class GuestHost implements Host {
     LongAdder count = new LongAdder();
     return new Counter() {
       @Override
-      public void increment() {
-        count.increment();
+      public void add(long amount) {
+        count.add(amount);
       }
 
       @Override

@@ -318,7 +318,9 @@ final class NearCacheFaultsTest {
     start();
     for (int i = 0; i < 30; i++) {
       primary.call("SETRANGE", "c:" + i, "200000", "x");
-      assertThat(proxy.call("GET", "c:" + i)).hasSize(200_001);
+      for (int read = 0; read < 3; read++) {
+        assertThat(reader.call("GET c:" + i)).hasSizeGreaterThan(200_000);
+      }
     }
     assertThat(statistics().bytes()).isBetween(3L << 20, 4L << 20);
     assertThat(hits("GET c:0")).isTrue();

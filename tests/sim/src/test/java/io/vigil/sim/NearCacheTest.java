@@ -106,6 +106,30 @@ class NearCacheTest implements GroupFixture {
   }
 
   @Test
+  void anUncommittedValueIsNotCached() {
+    RawClient second = connect(proxy);
+    cache("GET c:other");
+    second.call("GET c:other");
+    scenario.partition(List.of(primary), group.others(primary), 1_000);
+    connect(primary).send("SET c:k new").read(5);
+    assertThat(reader.send("GET c:k").read(10)).isEmpty();
+    assertThat(second.send("GET c:k").read(10)).isEmpty();
+  }
+
+  @Test
+  void aLinkThatOnlyThePrimaryKnowsToBeClosedKeepsItsLease() {
+    RawClient direct = connect(primary);
+    cache("GET c:k");
+    isolateProxy();
+    scenario.network.reject(SimNetwork.ways(primary.id(), List.of(proxy.id()), true, false));
+    scenario.run(5);
+    assertThat(direct.send("SET c:k new").read(20)).isEmpty();
+    assertThat(reader.send("GET c:k").read(5)).isEqualTo("$3 old");
+    msUntilReply(direct);
+    assertThat(reader.call("GET c:k")).isEmpty();
+  }
+
+  @Test
   void aFrozenProxyDelaysWritersOnceAndIsNamed() {
     RawClient other = connect(primary);
     RawClient replica = connect(group.others(primary).getLast());
@@ -224,13 +248,20 @@ class NearCacheTest implements GroupFixture {
     reader.call("GET c:k");
     assertThat(statistics().entries()).isZero();
     assertThat(primary.log()).anyMatch(line -> line.contains("off while a replica outside"));
+    assertThat(primary.info("vigil_near_cache_off_reason")).contains("from 10.0.2.2");
     outsider.kill();
     scenario.run(100);
     cache("GET c:k");
-    connect(primary).call("CLIENT TRACKING ON BCAST");
+    assertThat(primary.info("vigil_near_cache_off")).isEqualTo("0");
+    RawClient listener = connect(proxy);
+    String id = listener.call("CLIENT ID").substring(1);
+    listener.call("CLIENT SETNAME flags=on", "CLIENT TRACKING ON BCAST");
+    assertThat(primary.info("vigil_near_cache_off")).isEqualTo("1");
+    assertThat(primary.info("vigil_near_cache_off_reason"))
+        .contains("client " + id + " named flags?on at " + listener.connection.localAddress());
     reader.call("GET c:k");
     assertThat(statistics().entries()).isZero();
-    assertThat(primary.log()).anyMatch(line -> line.contains("off while a client uses"));
+    assertThat(primary.log()).anyMatch(line -> line.contains("uses CLIENT TRACKING with BCAST"));
   }
 
   @Test
@@ -256,6 +287,11 @@ class NearCacheTest implements GroupFixture {
       scenario.run(500);
       reader.call("GET c:k");
       assertThat(statistics().entries()).isZero();
+      assertThat(node.info("vigil_near_cache_off_reason"))
+          .endsWith(monitor.connection.localAddress() + " uses MONITOR");
+      if (node != primary) {
+        assertThat(primary.info("vigil_near_cache_off_reason")).contains(node.address());
+      }
       monitor.call("QUIT");
       scenario.run(300);
     }
@@ -378,14 +414,16 @@ class NearCacheTest implements GroupFixture {
   }
 
   @Test
-  void aFullTrackingTableInvalidatesAndAnIdleCacheEmpties() {
+  void aFullTrackingTableDelaysNoWriteAndAnIdleCacheEmpties() {
     writer.call("CONFIG SET tracking-table-max-keys 2");
     for (int i = 0; i < 6; i++) {
       reader.call("GET c:" + i);
     }
     assertThat(statistics().entries()).isEqualTo(2);
-    scenario.run(12_000);
+    assertThat(primary.info("vigil_near_cache_delayed_writes")).isEqualTo("0");
+    scenario.run(14_000);
     assertThat(primary.info("vigil_near_cache_bytes")).isEqualTo("0");
+    assertThat(primary.info("tracking_total_keys")).isEqualTo("0");
   }
 
   @Test

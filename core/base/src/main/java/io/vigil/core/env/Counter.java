@@ -4,8 +4,12 @@ package io.vigil.core.env;
 public class Counter {
   private long count;
 
-  public void increment() {
-    count++;
+  public final void increment() {
+    add(1);
+  }
+
+  public void add(long amount) {
+    count += amount;
   }
 
   public long sum() {

@@ -89,6 +89,19 @@ public final class KeyUsage {
     }
   }
 
+  /** Counts reads of a key that a near cache has answered. */
+  public void countCachedReads(byte[] key, int reads) {
+    long record = database.peekStored(key, 0, key.length);
+    if (record != 0 && database.keyspace().settings().evictionPolicy.countsReads()) {
+      int usage = database.records().clock(record);
+      for (int i = 0; i < reads; i++) {
+        usage = clock.touched(usage);
+      }
+      database.records().setClock(record, usage);
+      database.keyspace().stats().cachedReads += reads;
+    }
+  }
+
   /** Takes over another node's usage of a key, if the key exists. */
   public void adopt(byte[] key, int usage) {
     long record = database.peekStored(key, 0, key.length);

@@ -8,6 +8,9 @@ public final class KeyspaceStats {
   /** {@code keyspace_misses}. */
   public long misses;
 
+  /** The hits of near caches that have counted as use. {@link #hits} omits them. */
+  public long cachedReads;
+
   /** {@code expired_keys}. */
   public long expiredKeys;
 
@@ -36,6 +39,7 @@ public final class KeyspaceStats {
   public void reset() {
     hits = 0;
     misses = 0;
+    cachedReads = 0;
     expiredKeys = 0;
     expiredFields = 0;
     activelyExpiredKeys = 0;

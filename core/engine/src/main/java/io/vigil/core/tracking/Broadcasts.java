@@ -30,6 +30,10 @@ final class Broadcasts {
     return prefixes.size();
   }
 
+  Session firstClient() {
+    return prefixes.isEmpty() ? null : prefixes.firstEntry().getValue().clients.iterator().next();
+  }
+
   void add(ByteString prefix, Session client) {
     prefixes.computeIfAbsent(prefix, absent -> new Prefix()).clients.add(client);
   }

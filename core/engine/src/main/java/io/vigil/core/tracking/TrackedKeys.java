@@ -2,7 +2,9 @@ package io.vigil.core.tracking;
 
 import io.vigil.core.base.KeyHash;
 import io.vigil.core.base.Rng;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The keys that clients have read, each with the numbers of these clients.
@@ -23,6 +25,10 @@ final class TrackedKeys {
   private static final int ROW = 1024;
   private static final int ENTRY_BYTES = 72;
   private static final int HOLDER_BYTES = 12;
+  private static final int END_TIME_BYTES = 32;
+
+  /** The end time of a client's copy. Only those of near caches, with negative ids, expire. */
+  static final long NEVER = Long.MAX_VALUE;
 
   private final KeyHash hash;
   private final Rng rng;
@@ -32,6 +38,10 @@ final class TrackedKeys {
   private int count;
   private long holders;
   private long keyBytes;
+  private long expiringHolders;
+
+  /** The buckets below this one have yet to be swept. */
+  private int unswept;
 
   /** One key and who has read it: numbers of clients in ascending order. */
   static final class Entry {
@@ -40,6 +50,9 @@ final class TrackedKeys {
     private Entry next;
     private long[] ids;
     private int idCount;
+
+    /** Parallel to {@link #ids}: when each copy expires. Null while none does. */
+    private long[] endsMs;
 
     private Entry(byte[] key, long hash) {
       this.key = key;
@@ -55,22 +68,52 @@ final class TrackedKeys {
       return ids[index];
     }
 
-    private boolean add(long id) {
+    long endMs(int index) {
+      return endsMs == null ? NEVER : endsMs[index];
+    }
+
+    private boolean add(long id, long endMs) {
       int at = idCount;
       if (idCount > 0 && ids[idCount - 1] >= id) {
         at = Arrays.binarySearch(ids, 0, idCount, id);
         if (at >= 0) {
+          if (endsMs != null) {
+            endsMs[at] = Math.max(endsMs[at], endMs);
+          }
           return false;
         }
         at = -at - 1;
       }
       if (idCount == ids.length) {
         ids = Arrays.copyOf(ids, idCount + Math.max(1, idCount >> 1));
+        endsMs = endsMs == null ? null : Arrays.copyOf(endsMs, ids.length);
+      }
+      if (endsMs == null && endMs != NEVER) {
+        endsMs = new long[ids.length];
+        Arrays.fill(endsMs, NEVER);
       }
       System.arraycopy(ids, at, ids, at + 1, idCount - at);
       ids[at] = id;
+      if (endsMs != null) {
+        System.arraycopy(endsMs, at, endsMs, at + 1, idCount - at);
+        endsMs[at] = endMs;
+      }
       idCount++;
       return true;
+    }
+
+    /** Returns how many holders it has dropped. */
+    private int dropExpired(long nowMs) {
+      int kept = 0;
+      for (int i = 0; i < idCount; i++) {
+        if (nowMs < endsMs[i]) {
+          ids[kept] = ids[i];
+          endsMs[kept++] = endsMs[i];
+        }
+      }
+      int dropped = idCount - kept;
+      idCount = kept;
+      return dropped;
     }
 
     private boolean is(long keyHash, byte[] array, int offset, int length) {
@@ -95,7 +138,10 @@ final class TrackedKeys {
   }
 
   long heapBytes() {
-    return keyBytes + (long) ENTRY_BYTES * count + HOLDER_BYTES * holders;
+    return keyBytes
+        + (long) ENTRY_BYTES * count
+        + HOLDER_BYTES * holders
+        + END_TIME_BYTES * expiringHolders;
   }
 
   private int bucketOf(long keyHash) {
@@ -111,13 +157,28 @@ final class TrackedKeys {
     rows[bucket / ROW][bucket % ROW] = entry;
   }
 
-  /** Remembers that a client has read a key. */
-  void add(byte[] array, int offset, int length, long id) {
-    long keyHash = hash.hash(array, offset, length);
+  private Entry find(long keyHash, byte[] array, int offset, int length) {
     Entry entry = first(bucketOf(keyHash));
     while (entry != null && !entry.is(keyHash, array, offset, length)) {
       entry = entry.next;
     }
+    return entry;
+  }
+
+  boolean isHeldBy(byte[] key, long id) {
+    Entry entry = find(hash.hash(key, 0, key.length), key, 0, key.length);
+    return entry != null && Arrays.binarySearch(entry.ids, 0, entry.idCount, id) >= 0;
+  }
+
+  /** Remembers that a client has read a key. */
+  void add(byte[] array, int offset, int length, long id) {
+    add(array, offset, length, id, NEVER);
+  }
+
+  /** The same for a copy that is not used from {@code endMs} on. */
+  void add(byte[] array, int offset, int length, long id, long endMs) {
+    long keyHash = hash.hash(array, offset, length);
+    Entry entry = find(keyHash, array, offset, length);
     if (entry == null) {
       entry = new Entry(Arrays.copyOfRange(array, offset, offset + length), keyHash);
       push(entry);
@@ -127,7 +188,42 @@ final class TrackedKeys {
         grow();
       }
     }
-    holders += entry.add(id) ? 1 : 0;
+    if (entry.add(id, endMs)) {
+      holders++;
+      expiringHolders += endMs == NEVER ? 0 : 1;
+    }
+  }
+
+  boolean hasExpiringHolders() {
+    return expiringHolders > 0;
+  }
+
+  /**
+   * Drops the expired holders in up to that many buckets, and the keys that are left without any.
+   * It walks downwards, because a shrinking table moves keys to lower buckets.
+   *
+   * @return true if the pass is complete, and the next call begins another
+   */
+  boolean sweep(long nowMs, int buckets) {
+    unswept = unswept == 0 ? base + split : unswept;
+    for (int i = 0; i < buckets && unswept > 0; i++) {
+      unswept = Math.min(unswept, base + split) - 1;
+      sweep(first(unswept), nowMs);
+    }
+    return unswept == 0;
+  }
+
+  private void sweep(Entry chain, long nowMs) {
+    List<byte[]> unheld = new ArrayList<>(0);
+    for (Entry entry = chain; entry != null; entry = entry.next) {
+      int dropped = entry.endsMs == null ? 0 : entry.dropExpired(nowMs);
+      holders -= dropped;
+      expiringHolders -= dropped;
+      if (entry.idCount == 0) {
+        unheld.add(entry.key);
+      }
+    }
+    unheld.forEach(key -> remove(key, 0, key.length));
   }
 
   private void push(Entry entry) {
@@ -157,6 +253,9 @@ final class TrackedKeys {
     count--;
     keyBytes -= length;
     holders -= entry.idCount;
+    for (int i = 0; entry.endsMs != null && i < entry.idCount; i++) {
+      expiringHolders -= entry.endsMs[i] == NEVER ? 0 : 1;
+    }
     if (count < base + split && base + split > FIRST_BASE) {
       shrink();
     }
@@ -189,6 +288,7 @@ final class TrackedKeys {
     count = 0;
     holders = 0;
     keyBytes = 0;
+    expiringHolders = 0;
   }
 
   private void grow() {

@@ -50,6 +50,7 @@ public final class Tracking {
   private static final int KEYS_PER_EFFORT = 100;
 
   private static final int BUDGET_SHARE = 8;
+  private static final int BUCKETS_PER_SWEEP = 1024;
 
   /** Stands for all keys. */
   private static final byte[] ALL_KEYS = new byte[0];
@@ -98,7 +99,8 @@ public final class Tracking {
   public interface Caches {
     boolean isEmpty();
 
-    void invalidate(long id, byte[] key);
+    /** The copy is not used from {@code endMs} on, even without an invalidation. */
+    void invalidate(long id, byte[] key, long endMs);
 
     void recallAll();
   }
@@ -204,6 +206,11 @@ public final class Tracking {
   /** Different prefixes that clients have asked for. */
   public int prefixes() {
     return broadcasts.size();
+  }
+
+  /** The first client that has asked for prefixes, or null. */
+  public Session broadcastClient() {
+    return broadcasts.firstClient();
   }
 
   /** Most keys remembered, 0 for any number: {@code tracking-table-max-keys}. */
@@ -328,9 +335,31 @@ public final class Tracking {
     observer = value;
   }
 
-  /** A near cache is about to get a copy of a key. */
-  public void rememberForCache(long id, byte[] key) {
-    keys.add(key, 0, key.length, id);
+  /**
+   * False if a further copy of {@code key} could make the table forget another key early. Writes
+   * would wait for that invalidation, so the near caches keep below the limit on memory.
+   */
+  public boolean hasRoomForCache(long id, byte[] key) {
+    return (maxKeys == 0 || keys.size() < maxKeys || keys.isHeldBy(key, id))
+        && keys.heapBytes() + key.length < budget.capacityBytes() / BUDGET_SHARE / 4 * 3;
+  }
+
+  /** A near cache is about to get a copy of a key, which it does not use from {@code endMs} on. */
+  public void rememberForCache(long id, byte[] key, long endMs) {
+    keys.add(key, 0, key.length, id, endMs);
+  }
+
+  public boolean isCachedBy(long id, byte[] key) {
+    return keys.isHeldBy(key, id);
+  }
+
+  public boolean hasCachedCopies() {
+    return keys.hasExpiringHolders();
+  }
+
+  /** Forgets the expired copies in the next part of the table; true at the end of a pass. */
+  public boolean forgetExpiredCopies(long nowMs) {
+    return keys.sweep(nowMs, BUCKETS_PER_SWEEP);
   }
 
   /** Empties the near caches before the running change becomes visible. */
@@ -382,7 +411,7 @@ public final class Tracking {
     }
     for (int i = 0; i < entry.holders(); i++) {
       if (entry.holder(i) < 0) {
-        caches.invalidate(entry.holder(i), entry.key);
+        caches.invalidate(entry.holder(i), entry.key, entry.endMs(i));
         continue;
       }
       Session holder = clients.get(entry.holder(i));

@@ -40,6 +40,29 @@ class TrackedKeysTest {
   }
 
   @Test
+  void onePassOfTheSweepDropsExactlyTheExpiredCopies() {
+    Rng rng = new Rng(3);
+    for (int i = 0; i < 30_000; i++) {
+      String key = "key:" + rng.nextInt(9000);
+      byte[] name = key.getBytes(StandardCharsets.ISO_8859_1);
+      long id = rng.nextInt(30) == 0 ? 1 : -1 - rng.nextInt(3);
+      long endMs = id > 0 ? TrackedKeys.NEVER : 70 + rng.nextInt(32);
+      keys.add(name, 0, name.length, id, endMs);
+      if (endMs > 100) {
+        twin.computeIfAbsent(key, absent -> new TreeSet<>()).add(id);
+      }
+    }
+    int steps = 1;
+    while (!keys.sweep(100, 100)) {
+      steps++;
+    }
+    assertThat(steps).isGreaterThan(10);
+    assertThat(keys.size()).isEqualTo(twin.size());
+    twin.forEach((key, ids) -> assertThat(remove(key)).isEqualTo(ids));
+    assertThat(keys.heapBytes()).isZero();
+  }
+
+  @Test
   void anyKeyCanBeTheOneThatIsChosen() {
     for (int i = 0; i < 200; i++) {
       add("k" + i, 1);

@@ -16,7 +16,8 @@ import io.vigil.core.session.Session;
  * every invalidation of it. That is safe because only a visible value is offered.
  */
 record CacheFills(Forwarding node, Keyspace keyspace) {
-  private static final long NO_TTL_MS = 3_600_000;
+  /** A proxy uses four fifths of a lifetime, to allow for the drift of the clocks. */
+  private static final long MAX_LIFETIME_MS = CachedRead.MAX_AGE_MS * 5 / 4;
 
   /** The command has just written its reply from {@code replyStart} on. */
   void offer(CacheHolder holder, RelayedConnection from, Arguments command, long replyStart) {
@@ -29,10 +30,12 @@ record CacheFills(Forwarding node, Keyspace keyspace) {
     for (int key = 1; key <= read.keyCount(command); key++) {
       wanted |= holder.takeWish(command.copy(key));
     }
-    byte[] reply = wanted ? replyOf(from, replyStart) : null;
-    if (reply == null
-        || !session.lastCommand().fullName().equalsIgnoreCase(read.name()) // See rename-command.
-        || !node.caches.mayOffer(holder, session.lastCommand(), command)) {
+    boolean offered =
+        wanted
+            && session.lastCommand().fullName().equalsIgnoreCase(read.name()) // See rename-command.
+            && node.caches.mayOffer(holder, session.lastCommand(), command);
+    byte[] reply = offered ? replyOf(from, replyStart) : null;
+    if (reply == null) {
       return;
     }
     ByteString scope =
@@ -43,13 +46,17 @@ record CacheFills(Forwarding node, Keyspace keyspace) {
       int start = at;
       at = scanner.scan(reply, at, reply.length);
       byte[] name = command.copy(key);
-      node.caches.remember(holder, name);
+      if (!node.services.tracking().hasRoomForCache(holder.id, name)) {
+        break;
+      }
+      long lifetimeMs = lifetimeMs(keyspace.database(session.database()), name);
+      node.caches.remember(holder, name, lifetimeMs);
       holder
           .link
           .begin()
           .number(from.number)
           .number(holder.wantedAt)
-          .number(lifetimeMs(keyspace.database(session.database()), name))
+          .number(lifetimeMs)
           .bytes(scope.array())
           .bytes(read.id(scope, command, key).array())
           .bytes(name)
@@ -58,6 +65,14 @@ record CacheFills(Forwarding node, Keyspace keyspace) {
       holder.link.output().write(reply, start, at - start);
     }
     node.services.tracking().limit();
+  }
+
+  /** Counts a proxy's hits of a key as reads, so that eviction spares it. */
+  void countUse(CacheHolder holder, long database, byte[] key, int hits) {
+    if (database < keyspace.databaseCount()
+        && node.services.tracking().isCachedBy(holder.id, key)) {
+      keyspace.database((int) database).usage().countCachedReads(key, hits);
+    }
   }
 
   /** Null for an error, and where pushes may be mixed in. */
@@ -83,6 +98,6 @@ record CacheFills(Forwarding node, Keyspace keyspace) {
     long record = database.peekStored(key, 0, key.length);
     long deadlineMs = record == 0 ? Long.MAX_VALUE : database.expiry().earliestDeadlineMs(record);
     return Arithmetic.clamp(
-        deadlineMs - node.caches.wallMs() - NearCaches.CLOCK_STEP_MS, 0L, NO_TTL_MS);
+        deadlineMs - node.caches.wallMs() - NearCaches.CLOCK_STEP_MS, 0L, MAX_LIFETIME_MS);
   }
 }

@@ -9,6 +9,7 @@ import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -22,6 +23,9 @@ final class CacheHolder {
   private static final int MAX_BACKLOG_BYTES = 4 * Frame.BACKLOG_BYTES;
 
   final RelayLink link;
+
+  /** Shared by all links of the proxy. */
+  final DelayBudget budget;
 
   /** Its id in the tracking table; 0 while it has been offered nothing since the last recall. */
   long id;
@@ -45,16 +49,29 @@ final class CacheHolder {
   private long invalidations;
   private long confirmed;
 
-  // An invalidation that writes have waited for, and for how many ticks it has been unconfirmed.
-  private long watched;
-  private int watchedTicks;
+  /** From when the present delay is still to be charged, or {@link #NONE}. */
+  private long chargeFromMs = NONE;
 
   /**
    * Nothing after {@code offset} is visible until that many are confirmed, or the time has come.
    */
-  private record Wait(long invalidations, long offset, long untilMs) {}
+  private static final class Wait {
+    final long invalidations;
+    final long offset;
+    final long untilMs;
 
-  CacheHolder(NearCaches caches, RelayLink link) {
+    /** When a majority had the write, so that it began to wait for this proxy alone. */
+    long replicatedMs = NONE;
+
+    Wait(long invalidations, long offset, long untilMs) {
+      this.invalidations = invalidations;
+      this.offset = offset;
+      this.untilMs = untilMs;
+    }
+  }
+
+  CacheHolder(NearCaches caches, RelayLink link, DelayBudget budget) {
+    this.budget = budget;
     this.caches = caches;
     this.link = link;
   }
@@ -65,6 +82,9 @@ final class CacheHolder {
         wantedAt = in.number();
         wanted.set(in.below(CachedRead.BUCKETS));
       }
+      case CACHE_USE ->
+          caches.countUse(
+              this, in.number(), in.bytes(), in.below(CachedRead.MAX_REPORTED_HITS + 1));
       case CACHE_REPORT -> {
         long at = in.number();
         askedAt = in.flag() ? at : NONE;
@@ -137,10 +157,6 @@ final class CacheHolder {
       untilMs = Math.max(untilMs, waits.removeLast().untilMs);
     }
     waits.add(new Wait(invalidations, offset, untilMs));
-    if (watched <= confirmed) {
-      watched = invalidations;
-      watchedTicks = 0;
-    }
   }
 
   /** The offset up to which this proxy allows writes to be visible. */
@@ -161,19 +177,31 @@ final class CacheHolder {
     return untilMs;
   }
 
-  /** True while {@link #tickAndCheckLate} may still become true. */
-  boolean isWatched() {
-    return watched > confirmed;
+  /**
+   * The time since the last call in which a replicated write has waited for this proxy, beyond its
+   * grace.
+   *
+   * @param maxStepMs a longer time between two calls is a stall of the primary, and is not counted
+   */
+  long takeDelayMs(long replicatedOffset, long nowMs, long maxStepMs) {
+    long delayMs = chargeFromMs == NONE ? 0 : Math.max(0, nowMs - chargeFromMs);
+    chargeFromMs = NONE;
+    if (limit(nowMs) < replicatedOffset) {
+      noteReplicated(replicatedOffset, nowMs);
+      chargeFromMs = Math.max(nowMs, waits.getFirst().replicatedMs + DelayBudget.GRACE_MS);
+    }
+    return delayMs <= maxStepMs ? delayMs : 0;
   }
 
-  int waitedTicks() {
-    return isWatched() ? watchedTicks : 0;
-  }
-
-  /** Ticks stand for time here, so that the primary's own stall makes no proxy late. */
-  boolean tickAndCheckLate(int maxTicks) {
-    boolean late = isWatched() && ++watchedTicks >= maxTicks;
-    watched = late ? 0 : watched;
-    return late;
+  private void noteReplicated(long replicatedOffset, long nowMs) {
+    for (Iterator<Wait> newest = waits.descendingIterator(); newest.hasNext(); ) {
+      Wait wait = newest.next();
+      if (wait.replicatedMs != NONE) {
+        return;
+      }
+      if (wait.offset < replicatedOffset) {
+        wait.replicatedMs = nowMs;
+      }
+    }
   }
 }

@@ -448,6 +448,7 @@ public final class Forwarding
     if (serving == null) {
       return;
     }
+    caches.chargeDelays();
     long committed = serving.committedOffset();
     relayed.send(committed);
     if (committed != sweptOffset || committed == offset()) {

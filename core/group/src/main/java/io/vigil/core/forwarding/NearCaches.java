@@ -8,7 +8,9 @@ import io.vigil.core.replication.InfoLines;
 import io.vigil.core.spec.Command;
 import io.vigil.core.tracking.Tracking;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -21,8 +23,8 @@ public final class NearCaches implements Tracking.Caches {
   static final long CLOCK_STEP_MS = 20;
 
   private static final long TICK_MS = 10;
-  private static final int SLOW_TICKS = 4;
-  private static final int LATE_TICKS = 10;
+  private static final long MAX_TICK_MS = 3 * TICK_MS;
+  private static final long SWEEP_INTERVAL_MS = 1_000;
   private static final long NOTICE_INTERVAL_MS = 600_000;
 
   final WriteFollowers followers;
@@ -31,8 +33,9 @@ public final class NearCaches implements Tracking.Caches {
   private final Clock clock;
   private final List<CacheHolder> holders = new ArrayList<>();
   private final Map<Long, CacheHolder> byId = new HashMap<>();
-  private final CachePenalties penalties = new CachePenalties();
-  private final Map<String, Long> nextNoticeMsByObstacle = new HashMap<>();
+  private final Map<String, DelayBudget> budgetsByRelay = new LinkedHashMap<>();
+  private final Map<CacheObstacle, Long> nextNoticeMsByObstacle =
+      new EnumMap<>(CacheObstacle.class);
 
   /** That of the holders' leases. */
   private Leadership leadership;
@@ -45,6 +48,7 @@ public final class NearCaches implements Tracking.Caches {
 
   private long lastLeaseEndMs = CacheHolder.NONE;
   private boolean ticking;
+  private boolean sweeping;
   private boolean broadcastsInDoubt;
   private long hits;
   private long misses;
@@ -67,12 +71,24 @@ public final class NearCaches implements Tracking.Caches {
   void introduce(RelayLink link) {
     if (link.cache == null && !prefixes().isEmpty() && link.mayCache()) {
       followLeadership();
-      link.cache = new CacheHolder(this, link);
+      link.cache = new CacheHolder(this, link, budgetOf(link.relayId));
       holders.add(link.cache);
       node.services.tracking().caches(this);
       link.cache.prefixes = prefixes();
       link.cache.recall();
     }
+  }
+
+  /** A budget outlives its link, so that a proxy gains nothing by reconnecting. */
+  private DelayBudget budgetOf(String relayId) {
+    long nowMs = nowMs();
+    budgetsByRelay
+        .values()
+        .removeIf(
+            budget ->
+                budget.isForgiven(nowMs)
+                    && holders.stream().noneMatch(each -> each.budget == budget));
+    return budgetsByRelay.computeIfAbsent(relayId, id -> new DelayBudget(nowMs));
   }
 
   /** The next primary waits out the leases of an epoch that has ended. */
@@ -107,7 +123,7 @@ public final class NearCaches implements Tracking.Caches {
       serve(holder, nowMs);
       limit = Math.min(limit, holder.limit(nowMs));
       untilMs = Math.max(untilMs, holder.answersUntilMs());
-      if (holder.closed && nowMs >= holder.answersUntilMs() && !holder.isWatched()) {
+      if (holder.closed && nowMs >= holder.answersUntilMs()) {
         forget(holders.remove(i));
       }
     }
@@ -119,6 +135,34 @@ public final class NearCaches implements Tracking.Caches {
         node.env.timers().schedule(0, node.replication.handOver::check);
       }
     }
+  }
+
+  /** Suspends the proxies that have delayed commits for too long. Call after the reply gate. */
+  void chargeDelays() {
+    for (int i = 0; i < holders.size(); i++) {
+      charge(holders.get(i), nowMs());
+    }
+  }
+
+  private void charge(CacheHolder holder, long nowMs) {
+    long delayMs = holder.takeDelayMs(leadership.replicatedOffset(), nowMs, MAX_TICK_MS);
+    DelayBudget.Verdict verdict =
+        delayMs == 0 ? DelayBudget.Verdict.WITHIN : holder.budget.charge(delayMs, nowMs);
+    if (verdict == DelayBudget.Verdict.SUSPENDED) {
+      lateProxies++;
+      long seconds = holder.budget.suspensionMs() / 1000;
+      node.env.log().warning(delay(holder) + " Its near cache is off for " + seconds + " s.");
+      holder.recall();
+    } else if (verdict == DelayBudget.Verdict.NOTICEABLE && nowMs >= holder.nextNoticeMs) {
+      holder.nextNoticeMs = nowMs + NOTICE_INTERVAL_MS;
+      node.env.log().notice(delay(holder));
+    }
+  }
+
+  private static String delay(CacheHolder holder) {
+    return "The proxy at "
+        + holder.link.connection().remoteAddress()
+        + " has delayed writes: it was slow to confirm invalidations.";
   }
 
   private void serve(CacheHolder holder, long nowMs) {
@@ -149,25 +193,20 @@ public final class NearCaches implements Tracking.Caches {
     return node.serves() && !node.replication.consensus().isHandingOver() && obstacle() == null;
   }
 
-  /** What shows applications a write before its commit, or null. */
-  private String obstacle() {
-    if (node.services.tracking().prefixes() > 0) {
-      return "a client uses CLIENT TRACKING with BCAST";
-    }
-    if (leadership != null && leadership.hasUnguardedFollower()) {
-      return "a node of the group runs release 0.7.0 or older";
-    }
-    return followers.exist() || (leadership != null && leadership.hasExposingFollower())
-        ? "a replica outside the group or a MONITOR client follows a node"
-        : null;
+  private CacheObstacle obstacle() {
+    return CacheObstacle.find(node, node.replication.consensus().leadership());
+  }
+
+  private String describe(CacheObstacle obstacle) {
+    return obstacle.describe(node, node.replication.consensus().leadership());
   }
 
   private void logObstacle() {
-    String obstacle = obstacle();
+    CacheObstacle obstacle = obstacle();
     if (obstacle != null
         && nowMs() >= nextNoticeMsByObstacle.getOrDefault(obstacle, Long.MIN_VALUE)) {
       nextNoticeMsByObstacle.put(obstacle, nowMs() + NOTICE_INTERVAL_MS);
-      node.env.log().notice("The near caches are off while " + obstacle + ".");
+      node.env.log().notice("The near caches are off while " + describe(obstacle) + ".");
     }
   }
 
@@ -177,16 +216,35 @@ public final class NearCaches implements Tracking.Caches {
     logObstacle();
     return leadership == node.replication.consensus().leadership()
         && isOpen()
-        && !penalties.applies(holder.link.relayId, nowMs())
+        && !holder.budget.isSuspended(nowMs())
         && !leadership.uncommitted().affects(command, arguments);
   }
 
-  void remember(CacheHolder holder, byte[] key) {
+  /** The proxy counts the lifetime from its request, so the copy ends sooner there than here. */
+  void remember(CacheHolder holder, byte[] key, long lifetimeMs) {
     if (holder.id == 0) {
       holder.id = --lastId;
       byId.put(holder.id, holder);
     }
-    node.services.tracking().rememberForCache(holder.id, key);
+    node.services.tracking().rememberForCache(holder.id, key, nowMs() + lifetimeMs);
+    if (!sweeping) {
+      sweeping = true;
+      node.env.timers().schedule(SWEEP_INTERVAL_MS, this::sweep);
+    }
+  }
+
+  /** Frees the tracking table of expired copies, a part at a time. */
+  private void sweep() {
+    Tracking tracking = node.services.tracking();
+    boolean passEnded = tracking.forgetExpiredCopies(nowMs());
+    sweeping = tracking.hasCachedCopies();
+    if (sweeping) {
+      node.env.timers().schedule(passEnded ? SWEEP_INTERVAL_MS : TICK_MS, this::sweep);
+    }
+  }
+
+  void countUse(CacheHolder holder, long database, byte[] key, int count) {
+    node.fills.countUse(holder, database, key, count);
   }
 
   /** The time from which a new entry's lifetime is computed. */
@@ -211,9 +269,9 @@ public final class NearCaches implements Tracking.Caches {
   }
 
   @Override
-  public void invalidate(long id, byte[] key) {
+  public void invalidate(long id, byte[] key, long endMs) {
     CacheHolder holder = byId.get(id);
-    if (holder != null) {
+    if (holder != null && nowMs() < endMs) {
       if (node.offset() != lastDelayedOffset && nowMs() < holder.leaseEndMs) {
         lastDelayedOffset = node.offset();
         delayedWrites++;
@@ -251,39 +309,12 @@ public final class NearCaches implements Tracking.Caches {
     }
   }
 
+  /** Wakes the event loop, so that {@link #review} sees leases end and delays add up. */
   private void tick() {
     ticking = false;
-    for (CacheHolder holder : holders) {
-      if (holder.tickAndCheckLate(LATE_TICKS) && !penalties.applies(holder.link.relayId, nowMs())) {
-        penalize(holder);
-      } else if (holder.waitedTicks() == SLOW_TICKS && nowMs() >= holder.nextNoticeMs) {
-        holder.nextNoticeMs = nowMs() + NOTICE_INTERVAL_MS;
-        node.env.log().notice(delay(holder, SLOW_TICKS));
-      }
-    }
-    if (awaitsProxies() || holders.stream().anyMatch(CacheHolder::isWatched)) {
+    if (awaitsProxies()) {
       tickLater();
     }
-  }
-
-  private void penalize(CacheHolder holder) {
-    lateProxies++;
-    node.env
-        .log()
-        .warning(
-            delay(holder, LATE_TICKS)
-                + " Its near cache is off for "
-                + penalties.add(holder.link.relayId, nowMs()) / 1000
-                + " s.");
-    holder.recall();
-  }
-
-  private static String delay(CacheHolder holder, int ticks) {
-    return "The proxy at "
-        + holder.link.connection().remoteAddress()
-        + " has delayed writes: it did not confirm an invalidation within "
-        + ticks * TICK_MS
-        + " ms.";
   }
 
   long nowMs() {
@@ -307,6 +338,16 @@ public final class NearCaches implements Tracking.Caches {
         "vigil_near_cache_bytes", open.stream().mapToLong(each -> each.reported.bytes()).sum());
     out.field("vigil_near_cache_delayed_writes", delayedWrites);
     out.field("vigil_near_cache_late_proxies", lateProxies);
+    CacheObstacle obstacle = prefixes().isEmpty() ? null : obstacle();
+    out.field("vigil_near_cache_off", obstacle == null ? 0 : 1);
+    out.field("vigil_near_cache_off_reason", obstacle == null ? "" : describe(obstacle));
+    List<String> suspended =
+        open.stream()
+            .filter(holder -> holder.budget.isSuspended(nowMs()))
+            .map(holder -> holder.link.connection().remoteAddress())
+            .toList();
+    out.field("vigil_near_cache_suspended_proxies", suspended.size());
+    out.field("vigil_near_cache_suspended_addresses", String.join(" ", suspended));
   }
 
   void resetStatistics() {

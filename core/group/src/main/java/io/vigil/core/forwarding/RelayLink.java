@@ -212,7 +212,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       case OPEN -> open(in.number(), Opening.decode(in, stateRoomBytes()));
       case RESUMED -> forgetUnopened();
       case PING -> pinged(in);
-      case CACHE_WANT, CACHE_REPORT, CACHE_CONFIRM, CACHE_RELEASE -> {
+      case CACHE_WANT, CACHE_USE, CACHE_REPORT, CACHE_CONFIRM, CACHE_RELEASE -> {
         if (cache == null) {
           throw new Malformed("unexpected " + frame);
         }

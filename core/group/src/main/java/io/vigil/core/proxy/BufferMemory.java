@@ -23,6 +23,7 @@ final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
   private final long usualBytes;
   private final long maxBytes;
   private long limitBytes;
+  private long peakCacheBytes;
   private int quietTicks = TICKS_BEFORE_SHRINKING;
 
   BufferMemory(MemoryBudget budget, Env env) {
@@ -56,6 +57,12 @@ final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
         && quietTicks >= TICKS_BEFORE_SHRINKING
         && budget.bufferBytes() < usualBytes / 4 * 3) {
       limitBytes = usualBytes;
+      host.returnMemory();
+    }
+    // A proxy that allocates little collects no garbage, so it would keep an emptied cache's heap.
+    peakCacheBytes = Math.max(peakCacheBytes, cache.bytes());
+    if (peakCacheBytes > usualBytes / 2 && cache.bytes() < peakCacheBytes / 16) {
+      peakCacheBytes = cache.bytes();
       host.returnMemory();
     }
   }

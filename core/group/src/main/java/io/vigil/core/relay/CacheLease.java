@@ -17,6 +17,9 @@ final class CacheLease extends CacheTable.Lease {
   private static final long IDLE_MS = 2_000;
   private static final long IDLE_TICK_MS = 1_000;
 
+  /** Half of the resolution of the LRU clock. */
+  private static final long HIT_REPORT_MS = 500;
+
   long misses;
   List<ByteString> prefixes = List.of();
 
@@ -65,6 +68,7 @@ final class CacheLease extends CacheTable.Lease {
     reportedReads = hitCount + misses;
     renewing = nowMs - usedMs < IDLE_MS;
     cache.trim();
+    cache.reportHits();
     report(renewing);
     if (renewing || entries > 0) {
       timer = cache.env.timers().schedule(renewing ? RENEWAL_MS : IDLE_TICK_MS, this::tick);
@@ -82,6 +86,19 @@ final class CacheLease extends CacheTable.Lease {
     link.send(Frame.CACHE_REPORT);
   }
 
+  /** The primary counts them as uses of the key, so that eviction spares it. */
+  @Override
+  void reportHits(CacheTable.Entry entry, long nowMs) {
+    if (entry.unreportedHits > 0
+        && nowMs >= entry.nextReportMs
+        && link.welcome().revision() >= Frame.CACHE_USE_REVISION) {
+      link.begin().number(entry.database).bytes(entry.key.array()).number(entry.unreportedHits);
+      link.send(Frame.CACHE_USE);
+      entry.unreportedHits = 0;
+      entry.nextReportMs = nowMs + HIT_REPORT_MS;
+    }
+  }
+
   void received(Frame frame, Fields in) throws Malformed {
     if (closed) {
       return;
@@ -91,7 +108,7 @@ final class CacheLease extends CacheTable.Lease {
       case CACHE_FILL -> fill(in);
       case CACHE_INVALIDATE -> {
         countInvalidation();
-        cache.table().invalidate(ByteString.wrap(in.bytes()), relay.nowMs());
+        cache.invalidate(ByteString.wrap(in.bytes()));
       }
       case CACHE_RECALL -> {
         countInvalidation();
@@ -120,11 +137,12 @@ final class CacheLease extends CacheTable.Lease {
   private void fill(Fields in) throws Malformed {
     Channel channel = relay.channel(in.number());
     long entryEndMs =
-        Math.min(endOf(in.number(), in.number()), relay.nowMs() + CacheTable.MAX_AGE_MS);
+        Math.min(endOf(in.number(), in.number()), relay.nowMs() + CachedRead.MAX_AGE_MS);
     ByteString scope = ByteString.wrap(in.bytes());
     ByteString id = ByteString.wrap(in.bytes());
     ByteString key = ByteString.wrap(in.bytes());
-    cache.add(new CacheTable.Entry(this, id, key, in.bytes(), entryEndMs));
+    int database = CachedRead.databaseOf(scope);
+    cache.add(new CacheTable.Entry(this, id, database, key, in.bytes(), entryEndMs));
     if (channel != null) {
       cache.permit(channel.session, this, scope);
     }

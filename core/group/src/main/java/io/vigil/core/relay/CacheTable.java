@@ -1,6 +1,5 @@
 package io.vigil.core.relay;
 
-import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.env.Counter;
 import java.util.HashMap;
@@ -8,36 +7,34 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * The entries of a {@link NearCache}, and which keys it admits. A full table admits none until
- * entries expire, so a scan of many keys causes no churn. Only {@link #get} is thread-safe.
+ * The entries of a {@link NearCache}. A full table takes none until entries expire, so a scan of
+ * many keys causes no churn. Only {@link #get} is thread-safe.
  */
 final class CacheTable {
-  /** The primary does not see hits, so a hot key has to miss now and then to look used. */
-  static final long MAX_AGE_MS = 10_000;
-
   private static final int ENTRY_BYTES = 480;
 
-  /** A fill and its invalidation cost about as much as this many hits save. */
-  static final int BREAK_EVEN_HITS = 2;
+  /** The maps of a table that has had this many entries are rebuilt when it has shrunk. */
+  private static final int MANY_ENTRIES = 4096;
 
-  private static final int MAX_DEBT = 8;
-  private static final long BAN_MS = 5_000;
+  private final Supplier<Map<ByteString, Entry>> sharedMaps;
+  private volatile Map<ByteString, Entry> byId;
+  private Map<ByteString, Set<Entry>> byKey = new HashMap<>();
 
-  private final Map<ByteString, Entry> byId;
-  private final Map<ByteString, Set<Entry>> byKey = new HashMap<>();
-  private final Set<Entry> byAge = new LinkedHashSet<>();
-
-  // By bucket: the hits that its invalidated entries fell short by, and until when it is refused.
-  private final byte[] debts = new byte[CachedRead.BUCKETS];
-  private final long[] bannedUntilMs = new long[CachedRead.BUCKETS];
+  // The entries as a list by age, and the next one that visit() reaches.
+  private Entry oldest;
+  private Entry newest;
+  private Entry cursor;
 
   private long bytes;
+  private int peakEntries;
 
   /** What the entries from one primary share. */
-  static class Lease {
+  abstract static class Lease {
     final Counter hits;
     volatile long endMs = Long.MIN_VALUE;
     long entries;
@@ -50,23 +47,38 @@ final class CacheTable {
     final boolean isHeldAt(long nowMs) {
       return nowMs < endMs;
     }
+
+    /** Tells the primary of the entry's recent hits, if that is due. */
+    abstract void reportHits(Entry entry, long nowMs);
   }
 
   /** One reply, or one value of an MGET. */
   static final class Entry {
     final Lease lease;
     final ByteString id;
+    final int database;
     final ByteString key;
     final byte[] reply;
     final long endMs;
     volatile boolean removed;
 
-    /** Only guides admission, so threads may lose updates. */
+    // These only guide admission and eviction, so threads may lose updates. They saturate, so that
+    // threads do not contend for a hot entry.
     private int hits;
+    int unreportedHits;
 
-    Entry(Lease lease, ByteString id, ByteString key, byte[] reply, long endMs) {
+    long nextReportMs = Long.MIN_VALUE;
+
+    /** Those of the entries that it has replaced. */
+    private int earlierHits;
+
+    private Entry older;
+    private Entry newer;
+
+    Entry(Lease lease, ByteString id, int database, ByteString key, byte[] reply, long endMs) {
       this.lease = lease;
       this.id = id;
+      this.database = database;
       this.key = key;
       this.reply = reply;
       this.endMs = endMs;
@@ -77,10 +89,17 @@ final class CacheTable {
       return nowMs < endMs && lease.isHeldAt(nowMs) && !removed;
     }
 
-    void countHit() {
-      if (hits < MAX_DEBT) {
-        hits++;
+    void countHit(CacheAdmission admission, boolean isUse) {
+      if (hits < CacheAdmission.MAX_DEBT && hits++ < CacheAdmission.EARNING_HITS) {
+        admission.hit(reply.length);
       }
+      if (isUse && unreportedHits < CachedRead.MAX_REPORTED_HITS) {
+        unreportedHits++;
+      }
+    }
+
+    private int allHits() {
+      return Math.min(hits + earlierHits, CacheAdmission.MAX_DEBT);
     }
 
     private long heapBytes() {
@@ -88,8 +107,9 @@ final class CacheTable {
     }
   }
 
-  CacheTable(Map<ByteString, Entry> sharedMap) {
-    byId = sharedMap;
+  CacheTable(Supplier<Map<ByteString, Entry>> sharedMaps) {
+    this.sharedMaps = sharedMaps;
+    byId = sharedMaps.get();
   }
 
   Entry get(ByteString id) {
@@ -100,64 +120,112 @@ final class CacheTable {
     return bytes;
   }
 
-  /** False for a key that changes too often to be worth caching. */
-  boolean admits(int bucket, long nowMs) {
-    return debts[bucket] < MAX_DEBT || nowMs >= bannedUntilMs[bucket];
-  }
-
   void add(Entry entry, long limitBytes) {
-    Entry older = byId.get(entry.id);
-    if (older != null) {
-      entry.hits = older.hits;
-      remove(older);
+    Entry replaced = byId.get(entry.id);
+    if (replaced != null) {
+      entry.earlierHits = replaced.allHits();
+      entry.unreportedHits = replaced.unreportedHits;
+      entry.nextReportMs = replaced.nextReportMs;
+      remove(replaced);
     }
-    if (bytes + entry.heapBytes() <= limitBytes) {
-      byKey.computeIfAbsent(entry.key, key -> new LinkedHashSet<>(2)).add(entry);
-      byAge.add(entry);
-      count(entry, 1);
-      byId.put(entry.id, entry);
+    if (bytes + entry.heapBytes() > limitBytes) {
+      return;
     }
+    byKey.computeIfAbsent(entry.key, key -> new LinkedHashSet<>(2)).add(entry);
+    entry.older = newest;
+    if (newest == null) {
+      oldest = entry;
+    } else {
+      newest.newer = entry;
+    }
+    newest = entry;
+    count(entry, 1);
+    byId.put(entry.id, entry);
+    peakEntries = Math.max(peakEntries, byId.size());
   }
 
-  void invalidate(ByteString key, long nowMs) {
+  /** Removes the entries of a key. Returns their hits, or -1 if there were none. */
+  long invalidate(ByteString key) {
     Set<Entry> entries = byKey.get(key);
-    if (entries != null) {
-      int bucket = CachedRead.bucket(key.array());
-      long debt = (long) debts[bucket] + BREAK_EVEN_HITS;
-      for (Entry entry : List.copyOf(entries)) {
-        debt -= entry.hits;
-        remove(entry);
-      }
-      debts[bucket] = (byte) Arithmetic.clamp(debt, 0, MAX_DEBT);
-      bannedUntilMs[bucket] = nowMs + BAN_MS;
+    if (entries == null) {
+      return -1;
     }
+    long hits = 0;
+    for (Entry entry : List.copyOf(entries)) {
+      hits += entry.allHits();
+      remove(entry);
+    }
+    return hits;
   }
 
   /** Removes the oldest entries while they have expired or exceed the limit. */
   void trim(long nowMs, long limitBytes) {
-    while (!byAge.isEmpty()) {
-      Entry oldest = byAge.iterator().next();
-      if (nowMs < oldest.endMs && bytes <= limitBytes) {
-        return;
-      }
+    while (oldest != null && (nowMs >= oldest.endMs || bytes > limitBytes)) {
       remove(oldest);
     }
+    shrinkMaps();
   }
 
   void removeIf(Predicate<Entry> which) {
-    byAge.stream().filter(which).toList().forEach(this::remove);
+    for (Entry entry = oldest; entry != null; ) {
+      Entry next = entry.newer;
+      if (which.test(entry)) {
+        remove(entry);
+      }
+      entry = next;
+    }
+    shrinkMaps();
+  }
+
+  /** Visits up to that many entries, and goes on from there at the next call. */
+  void visit(int limit, Consumer<Entry> visitor) {
+    cursor = cursor == null ? oldest : cursor;
+    for (int i = 0; i < limit && cursor != null; i++) {
+      Entry entry = cursor;
+      cursor = entry.newer;
+      visitor.accept(entry);
+    }
+  }
+
+  /** A hash map keeps its largest table. A thread that still reads the old one checks the entry. */
+  private void shrinkMaps() {
+    if (peakEntries >= MANY_ENTRIES && byId.size() < peakEntries / 16) {
+      Map<ByteString, Entry> smaller = sharedMaps.get();
+      for (Entry entry = oldest; entry != null; entry = entry.newer) {
+        smaller.put(entry.id, entry);
+      }
+      byId = smaller;
+      byKey = new HashMap<>(byKey);
+      peakEntries = smaller.size();
+    }
   }
 
   private void remove(Entry entry) {
     entry.removed = true;
     byId.remove(entry.id);
-    byAge.remove(entry);
+    unlink(entry);
     Set<Entry> siblings = byKey.get(entry.key);
     siblings.remove(entry);
     if (siblings.isEmpty()) {
       byKey.remove(entry.key);
     }
     count(entry, -1);
+  }
+
+  private void unlink(Entry entry) {
+    cursor = cursor == entry ? entry.newer : cursor;
+    if (entry.older == null) {
+      oldest = entry.newer;
+    } else {
+      entry.older.newer = entry.newer;
+    }
+    if (entry.newer == null) {
+      newest = entry.older;
+    } else {
+      entry.newer.older = entry.older;
+    }
+    entry.older = null;
+    entry.newer = null;
   }
 
   private void count(Entry entry, int sign) {

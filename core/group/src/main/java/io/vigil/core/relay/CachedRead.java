@@ -17,6 +17,12 @@ public enum CachedRead {
   /** Larger requests and replies are not cached. */
   public static final int MAX_BYTES = 256 * 1024;
 
+  /** No entry is used for longer, so that the primary can forget who has its key. */
+  public static final long MAX_AGE_MS = 10_000;
+
+  /** The most hits of one entry that a {@link Frame#CACHE_USE} reports. */
+  public static final int MAX_REPORTED_HITS = 256;
+
   /** Keys are hashed into this many buckets wherever a collision only costs a hit. */
   public static final int BUCKETS = 1 << 14;
 
@@ -56,6 +62,16 @@ public enum CachedRead {
   /** What a reply depends on besides its command. A user's name has no space. */
   public static ByteString scope(String user, int database, boolean resp3) {
     return ByteString.of(user + " " + database + (resp3 ? " 3" : " 2"));
+  }
+
+  /** The database in a {@link #scope}. */
+  static int databaseOf(ByteString scope) {
+    byte[] text = scope.array();
+    int database = 0;
+    for (int at = text.length - 3, weight = 1; at >= 0 && text[at] != ' '; at--, weight *= 10) {
+      database += (text[at] - '0') * weight;
+    }
+    return database;
   }
 
   /** The keys are the arguments from 1 up to this one. */

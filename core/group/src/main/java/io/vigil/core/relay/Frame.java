@@ -95,13 +95,17 @@ public enum Frame {
   /** Channel, a time of the proxy, the lifetime from then on, scope, id, key, reply. */
   CACHE_FILL(34),
   /** Key. */
-  CACHE_INVALIDATE(35);
+  CACHE_INVALIDATE(35),
+
+  // From the relay.
+  /** Database, key, and how many hits it has had since its last such frame. */
+  CACHE_USE(36);
 
   /**
    * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
    * lacks the lease, the roll call and resuming without a gap.
    */
-  public static final long REVISION = 6;
+  public static final long REVISION = 7;
 
   /** From this revision on, a router stands in front of the relay. */
   public static final long SHARDS_REVISION = 2;
@@ -121,6 +125,9 @@ public enum Frame {
   /** From this revision on, a proxy has a {@link NearCache}. */
   public static final long CACHE_REVISION = 6;
 
+  /** From this revision on, the primary takes {@link #CACHE_USE}. */
+  public static final long CACHE_USE_REVISION = 7;
+
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;
 
@@ -136,7 +143,7 @@ public enum Frame {
   /** Channels wait while a link has this much to send. */
   public static final int BACKLOG_BYTES = 256 * 1024;
 
-  private static final Frame[] BY_CODE = new Frame[36];
+  private static final Frame[] BY_CODE = new Frame[37];
 
   static {
     for (Frame each : values()) {

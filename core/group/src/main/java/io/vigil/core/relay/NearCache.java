@@ -19,6 +19,8 @@ public final class NearCache {
   /** Replies beyond this stay on the primary until a slow reader takes them. */
   private static final int MAX_UNREAD_BYTES = 1 << 20;
 
+  private static final int ENTRIES_PER_REPORT = 4096;
+
   final Env env;
 
   private final LongSupplier limitBytes;
@@ -26,8 +28,9 @@ public final class NearCache {
   private volatile List<ByteString> prefixes = List.of();
   private volatile Object generation = new Object();
 
-  /** Null until the first prefixes, whose volatile write publishes it. */
+  // Null until the first prefixes, whose volatile write publishes them.
   private CacheTable table;
+  private CacheAdmission admission;
 
   private long formerHits;
   private long formerMisses;
@@ -85,10 +88,10 @@ public final class NearCache {
    */
   public byte[] find(ByteString scope, Arguments command) {
     CachedRead read = CachedRead.of(command, prefixes);
-    return read == null ? null : find(read, scope, command);
+    return read == null ? null : find(read, scope, command, true);
   }
 
-  private byte[] find(CachedRead read, ByteString scope, Arguments command) {
+  private byte[] find(CachedRead read, ByteString scope, Arguments command, boolean isUse) {
     CacheTable.Entry[] entries = new CacheTable.Entry[read.keyCount(command)];
     long bytes = 0;
     for (int i = 0; i < entries.length; i++) {
@@ -104,7 +107,9 @@ public final class NearCache {
       if (!entry.isValidAt(nowMs) || bytes > MAX_UNREAD_BYTES) {
         return null;
       }
-      entry.countHit();
+    }
+    for (CacheTable.Entry entry : entries) {
+      entry.countHit(admission, isUse);
     }
     entries[0].lease.hits.increment();
     if (read != CachedRead.MGET) {
@@ -132,7 +137,8 @@ public final class NearCache {
     Permit permit = ((Client) session.attachment()).permit();
     boolean permitted = permit.covers(state);
     boolean mayHit = permitted && !session.attachment().isBusy() && takesOutput(session);
-    byte[] reply = mayHit ? find(read, permit.scope, command) : null;
+    boolean isUse = !state.has(ConnectionState.NO_TOUCH);
+    byte[] reply = mayHit ? find(read, permit.scope, command, isUse) : null;
     if (reply != null) {
       session.pushWriter().output().write(reply);
       return true;
@@ -143,8 +149,7 @@ public final class NearCache {
       if (lease != null && !lease.prefixes.isEmpty()) {
         lease.misses += key == 1 ? 1 : 0;
         lease.use();
-        refill(
-            lease, table.get(read.id(permit.current, command, key)), permitted, command.copy(key));
+        refill(lease, read.id(permit.current, command, key), permitted, command.copy(key));
       }
     }
     return false;
@@ -155,14 +160,15 @@ public final class NearCache {
         <= Math.min(3L * MAX_UNREAD_BYTES, session.output().mostPendingBytes());
   }
 
-  private void refill(CacheLease lease, CacheTable.Entry entry, boolean permitted, byte[] key) {
+  private void refill(CacheLease lease, ByteString id, boolean permitted, byte[] key) {
     long nowMs = env.clock().monotonicMs();
     int bucket = CachedRead.bucket(key);
+    CacheTable.Entry entry = table.get(id);
     boolean wanted =
         entry == null
             ? table.bytes() + CachedRead.MAX_BYTES <= limitBytes.getAsLong()
             : !permitted || nowMs >= entry.endMs;
-    if (wanted && table.admits(bucket, nowMs)) {
+    if (wanted && admission.admits(id.hashCode(), bucket, entry != null, table.bytes(), nowMs)) {
       lease.want(bucket);
     }
   }
@@ -200,7 +206,10 @@ public final class NearCache {
   // ---- for the leases
 
   CacheLease open(Relay relay, Uplink link) {
-    table = table == null ? new CacheTable(env.host().newSharedMap()) : table;
+    if (table == null) {
+      table = new CacheTable(env.host()::newSharedMap);
+      admission = new CacheAdmission(env.host().newSharedCounter(), env.clock().monotonicMs());
+    }
     CacheLease lease = new CacheLease(this, relay, link);
     leases.add(lease);
     if (stopped) {
@@ -229,7 +238,21 @@ public final class NearCache {
   }
 
   void add(CacheTable.Entry entry) {
+    admission.filled(entry.reply.length);
     table.add(entry, limitBytes.getAsLong());
+  }
+
+  void invalidate(ByteString key) {
+    long hits = table.invalidate(key);
+    if (hits >= 0) {
+      admission.invalidated(CachedRead.bucket(key.array()), hits, env.clock().monotonicMs());
+    }
+  }
+
+  /** Reports the hits of the next part of the table. */
+  void reportHits() {
+    long nowMs = env.clock().monotonicMs();
+    table.visit(ENTRIES_PER_REPORT, entry -> entry.lease.reportHits(entry, nowMs));
   }
 
   void permit(Session session, CacheLease lease, ByteString scope) {

@@ -406,6 +406,7 @@ final class Dispatch {
     if (!isOverdue(request)) {
       return false;
     }
+    client.session.pushWriter().countError(unserved(request.slot));
     if (request.fanout != null) {
       request.fanout.fail(unserved(Request.NONE));
     } else {

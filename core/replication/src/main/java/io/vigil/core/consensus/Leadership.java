@@ -1,5 +1,6 @@
 package io.vigil.core.consensus;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Invariant;
 import java.util.Arrays;
 import java.util.Collection;
@@ -167,28 +168,26 @@ public final class Leadership {
     return !log.isBusy() && holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), MAX_LENT_MS) : 0;
   }
 
-  /**
-   * True if a follower's release shows writes before the caches do. One that is down may return.
-   */
-  public boolean hasUnguardedFollower() {
+  /** A follower whose release shows writes before the caches do, or null. It may be down. */
+  public Address unguardedFollower() {
     for (AttachedReplica each : followers.values()) {
       Status status = each.status();
       if (!status.has(Status.GUARDS_CACHES)
           && (each.link().isOpen() || node.view().contains(status.id()))) {
-        return true;
+        return each.link().address();
       }
     }
-    return false;
+    return null;
   }
 
-  /** True if a connected follower reports {@link Status#EXPOSES_WRITES}. */
-  public boolean hasExposingFollower() {
+  /** A connected follower that reports {@link Status#EXPOSES_WRITES}, or null. */
+  public Address exposingFollower() {
     for (AttachedReplica each : followers.values()) {
       if (each.link().isOpen() && node.peers.exposesWrites(each.status().id())) {
-        return true;
+        return each.link().address();
       }
     }
-    return false;
+    return null;
   }
 
   /** Withholds the commit of the current batch until {@link #lent}; returns where it begins. */

@@ -71,7 +71,7 @@ public final class UsageReports {
       return;
     }
     steppedMs = nowMs;
-    long counted = keyspace.stats().hits + keyspace.stats().misses;
+    long counted = keyspace.stats().hits + keyspace.stats().misses + keyspace.stats().cachedReads;
     long earned = Math.max(0, counted - lookups) * BUCKETS_PER_LOOKUP;
     lookups = counted;
     credit = Math.min(credit + earned, 2 * KEY_COST * keyspace.size() + BUCKETS_PER_STEP);

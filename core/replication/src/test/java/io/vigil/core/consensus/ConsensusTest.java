@@ -405,11 +405,11 @@ class ConsensusTest {
   void aFollowerOfAnOlderReleaseCountsAgainstNearCachesUntilItIsUpgraded() {
     serve();
     a.attach(status("b", 2, 2, 110, Status.GUARDS_CACHES));
-    assertThat(a.node.leadership().hasUnguardedFollower()).isFalse();
+    assertThat(a.node.leadership().unguardedFollower()).isNull();
     a.attach(status("c", 2, 2, 110, FITS_LEASE)).close("it restarts");
-    assertThat(a.node.leadership().hasUnguardedFollower()).isTrue();
+    assertThat(a.node.leadership().unguardedFollower()).isNotNull();
     a.attach(status("c", 2, 2, 110, Status.GUARDS_CACHES));
-    assertThat(a.node.leadership().hasUnguardedFollower()).isFalse();
+    assertThat(a.node.leadership().unguardedFollower()).isNull();
   }
 
   @Test

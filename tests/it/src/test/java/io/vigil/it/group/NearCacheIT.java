@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.it.Await;
 import io.vigil.it.Client;
+import io.vigil.it.Diagnosis;
 import io.vigil.it.GroupProcesses;
 import io.vigil.it.Ports;
 import io.vigil.it.ServerProcess;
@@ -57,6 +58,25 @@ class NearCacheIT {
             "MissesPerMinute",
             "Bytes",
             "DelayedPerMinute");
+      }
+    }
+  }
+
+  @Test
+  void theDoctorAndAMetricSayThatAClientHasTurnedItOff() throws IOException {
+    try (GroupProcesses group = new GroupProcesses(folder, 1).withoutPassword()) {
+      group.with("--vigil-group-near-cache", "products::").start();
+      int primary = group.awaitWhole();
+      assertThat(Diagnosis.of(primary, null).text()).doesNotContain("near-cache-off");
+      try (Client listener = new Client(primary)) {
+        listener.call("CLIENT", "SETNAME", "flags");
+        listener.call("CLIENT", "TRACKING", "ON", "BCAST", "PREFIX", "flags:");
+        assertThat(Diagnosis.of(primary, null).text())
+            .contains(
+                "WARNING near-cache-off",
+                "client " + listener.call("CLIENT", "ID") + " named flags");
+        assertThat(get(GroupProcesses.httpPort(primary), "/metrics").lines())
+            .contains("vigil_near_cache_off 1");
       }
     }
   }

@@ -142,6 +142,12 @@ enum Check {
           + " CONFIG SET or ACL SETUSER. If most files have it already, only such a command helps."
           + " To withdraw the change, correct this node's file and restart it."),
   NEEDLESS_SENTINEL("Give clients the data nodes as their Sentinel addresses, then stop it."),
+  NEAR_CACHE_OFF(
+      "End what it names, for example with CLIENT KILL ID, or remove vigil-group-near-cache. Until"
+          + " then, reads go to the primary."),
+  NEAR_CACHE_SUSPENDED(
+      "Raise the CPU limit of that proxy or application, shorten its pauses, or cache only keys"
+          + " that rarely change. Its cache returns by itself."),
   CROSS_SLOT_COMMANDS(
       "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"
           + " SPREAD. docs/shards.md has the remedies for Redisson and Django."),

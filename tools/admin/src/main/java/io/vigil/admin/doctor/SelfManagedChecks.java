@@ -76,6 +76,7 @@ record SelfManagedChecks(Discovery found, Report report) {
       }
       links(node);
       seeds(node);
+      nearCache(node);
     }
     SAME_EVERYWHERE.forEach(directive -> compare(directive, name, nodes));
     // The numbers may differ, but the readers of a node without one load the primary.
@@ -137,6 +138,23 @@ record SelfManagedChecks(Discovery found, Report report) {
                     .max(Comparator.comparingLong(Member::offset))
                     .map(each -> found.at(each.source())))
         .orElse(null);
+  }
+
+  /** A primary names the replica that turns the caches off, and that replica names its client. */
+  private void nearCache(Member node) {
+    String reason = node.info.text("vigil_near_cache_off_reason");
+    if (!reason.isEmpty()) {
+      report.warning(Check.NEAR_CACHE_OFF, node, "The near cache is off because " + reason + ".");
+    }
+    String proxies = node.info.text("vigil_near_cache_suspended_addresses");
+    if (!proxies.isEmpty()) {
+      report.warning(
+          Check.NEAR_CACHE_SUSPENDED,
+          node,
+          "The near cache is off in the proxies that have delayed writes: "
+              + proxies.replace(" ", ", ")
+              + ".");
+    }
   }
 
   /** Two replicas that cannot reach each other replicate well, but cannot elect a primary. */

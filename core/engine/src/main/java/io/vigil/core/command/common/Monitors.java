@@ -26,6 +26,11 @@ public final class Monitors {
     }
   }
 
+  /** Null if there is none. */
+  public Session first() {
+    return sessions.isEmpty() ? null : sessions.iterator().next();
+  }
+
   public boolean isEmpty() {
     return sessions.isEmpty();
   }
