@@ -141,6 +141,27 @@ class MavenTest(InstallTest):
         (test,) = blocks("docs/spring-boot.md#tests")
         self.assertIn(test.removesuffix("}\n"), next(EXAMPLE.rglob("CartsTest.java")).read_text())
 
+    def test_quarkus_reaches_a_group_through_the_proxy(self) -> None:
+        self.check_framework("quarkus", 0, "-jar", "target/quarkus-app/quarkus-run.jar")
+
+    def test_micronaut_reaches_a_group_through_the_proxy(self) -> None:
+        self.check_framework("micronaut", 1, "-cp", "target/classes:target/dependency/*", "app.Main")
+
+    def check_framework(self, name: str, block: int, *arguments: str) -> None:
+        """Adds the manual's main class to an application that increments a key and exits."""
+        copy = shutil.copytree(CLONE / "packaging/tests/frameworks" / name, self.scratch / name)
+        main = copy / "src/main/java/app/Main.java"
+        imports = ["io.vigil.embed.VigilProxy", "java.util.Map", f"io.{name}.runtime.*"]
+        imports += ["io.quarkus.runtime.annotations.QuarkusMain"] if name == "quarkus" else []
+        source = blocks("docs/embedding.md#quarkus-and-micronaut")[block]
+        main.write_text("package app;" + "".join(f"import {each};" for each in imports) + source)
+        run(CLONE / "vigil", "install")
+        run(*MAVEN, "package", f"{PLUGIN}:copy-dependencies", f"-Dvigil.version={jar('embed').parent.name}", cwd=copy)
+        with closing(RealGroup(self.scratch)) as group:
+            group.await_whole()
+            run(JAVA_17 / "bin/java", *arguments, cwd=copy, env=os.environ | {"VIGIL_NODES": ",".join(group.addresses)})
+            self.assertEqual(group.number("visits"), 1)
+
     def test_the_example_counts_exactly_on_boot_3(self) -> None:
         self.check_example("spring-boot3")
 

@@ -1,0 +1,22 @@
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.micronaut.platform</groupId>
+    <artifactId>micronaut-parent</artifactId>
+    <version>4.10.8</version>
+    <relativePath/>
+  </parent>
+  <groupId>app</groupId>
+  <artifactId>app</artifactId>
+  <version>1</version>
+  <properties>
+    <exec.mainClass>app.Main</exec.mainClass>
+    <jdk.version>17</jdk.version>
+    <release.version>17</release.version>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.micronaut</groupId><artifactId>micronaut-context</artifactId></dependency>
+    <dependency><groupId>io.micronaut.redis</groupId><artifactId>micronaut-redis-lettuce</artifactId></dependency>
+    <dependency><groupId>io.vigil</groupId><artifactId>embed</artifactId><version>${vigil.version}</version></dependency>
+  </dependencies>
+</project>
