@@ -98,7 +98,7 @@ final class AddressProperties extends PropertySource<ConfigurableApplicationCont
     if (warning.get() != null && ADDRESS.contains(property) && isApplicationReading()) {
       String text = warning.getAndSet(null);
       if (text != null) {
-        System.getLogger("io.vigil").log(System.Logger.Level.WARNING, text);
+        Log.warn(text);
       }
     }
     if (redirects && endpoint == null && source.isActive() && !isCreatingEndpoint()) {

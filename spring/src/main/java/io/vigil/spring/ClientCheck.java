@@ -2,7 +2,6 @@ package io.vigil.spring;
 
 import static java.util.function.Predicate.not;
 
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,10 +22,8 @@ import org.springframework.util.ClassUtils;
  * {@link AddressProperties}, and checks each client bean before the application gets it.
  */
 final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleton {
-  private static final System.Logger LOG = System.getLogger("io.vigil");
   private static final boolean HAS_REDISSON =
-      ClassUtils.isPresent(
-          "org.redisson.connection.ServiceManager", ClientCheck.class.getClassLoader());
+      ClassUtils.isPresent("org.redisson.Redisson", ClientCheck.class.getClassLoader());
   private static final String ADVICE =
       " To use Vigil, configure a standalone client with the host and port of Boot's"
           + " RedisConnectionDetails bean (DataRedisConnectionDetails in Boot 4), or remove the"
@@ -53,7 +50,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     nodes = VigilProperties.addresses(context.getEnvironment());
     clients.addAll(wiring.factories());
     if (HAS_REDISSON) {
-      clients.addAll(RedissonClients.names(context));
+      clients.addAll(RedissonAdapter.names(context));
     }
     installAddress();
   }
@@ -105,9 +102,8 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     admit(client, name, destination);
     if (client instanceof LettuceConnectionFactory factory
         && destination.isAt(context.getBean(Endpoint.class))
-        && !LettucePostProcessor.guards(factory)) {
-      LOG.log(
-          Level.WARNING,
+        && !LettuceAdapter.guards(factory)) {
+      Log.warn(
           "The bean '"
               + name
               + "' can send a write twice after a restart of the proxy. Return its"
@@ -124,7 +120,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
   private static Destination destination(Object client) {
     Destination destination = Destination.of(client);
     return destination == null && client != null && HAS_REDISSON
-        ? RedissonClients.destination(client)
+        ? RedissonAdapter.destination(client)
         : destination;
   }
 
@@ -135,9 +131,9 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     }
     try {
       check(name, destination);
-      RedissonClients.guard(bean, context.getBean(Endpoint.class));
+      RedissonAdapter.guard(bean, context.getBean(Endpoint.class));
     } catch (RuntimeException e) {
-      RedissonClients.close(bean);
+      RedissonAdapter.close(bean);
       throw e;
     }
   }
@@ -153,8 +149,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     if (destination.isAt(endpoint)) {
       reached = true;
       if (destination.mode() == Destination.Mode.DISCOVERY) {
-        LOG.log(
-            Level.WARNING,
+        Log.warn(
             "The "
                 + client
                 + "sets readFrom, so its reads can bypass the proxy. Remove that setting.");
@@ -167,8 +162,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
         throw refusal(client + "connects to the real vigil.nodes");
       }
       reached = true;
-      LOG.log(
-          Level.WARNING,
+      Log.warn(
           "The " + client + "bypasses the proxy, so a failover can fail or repeat its commands.");
     } else {
       elsewhere.put(name, destination);
@@ -178,7 +172,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
                 .map(each -> "bean '" + each.getKey() + "' connects to " + each.getValue())
                 .collect(Collectors.joining("; ", "no Redis client uses Vigil: ", "")));
       }
-      LOG.log(Level.WARNING, "The " + client + "connects to " + destination + ", not to Vigil.");
+      Log.warn("The " + client + "connects to " + destination + ", not to Vigil.");
     }
   }
 
@@ -210,8 +204,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     List<String> unknown =
         clients.stream().filter(wiring::isHandWritten).filter(not(checked::containsKey)).toList();
     if (!reached && !unknown.isEmpty()) {
-      LOG.log(
-          Level.WARNING,
+      Log.warn(
           "The starter cannot tell whether the beans " + unknown + " connect to Vigil." + ADVICE);
     }
   }

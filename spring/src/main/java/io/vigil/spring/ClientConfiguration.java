@@ -17,6 +17,7 @@ import org.springframework.core.type.AnnotationMetadata;
 @Configuration(proxyBeanMethods = false)
 @Import({
   ClientCheck.class,
+  ClientPatcher.class,
   Boot3Configuration.class,
   Boot4Configuration.class,
   ClientConfiguration.Libraries.class
@@ -38,10 +39,7 @@ final class ClientConfiguration {
     @Override
     public String[] selectImports(AnnotationMetadata metadata) {
       return new String[] {
-        "io.vigil.spring.LettucePostProcessor",
-        "io.vigil.spring.JedisPostProcessor",
-        "io.vigil.spring.NearCacheMetrics",
-        "io.vigil.spring.RedissonCustomizer"
+        "io.vigil.spring.NearCacheMetrics", "io.vigil.spring.RedissonCustomizer"
       };
     }
   }

@@ -2,7 +2,6 @@ package io.vigil.spring;
 
 import java.util.Collection;
 import java.util.List;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisNode;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
@@ -43,7 +42,7 @@ record Destination(Mode mode, List<String> addresses, boolean tls, long timeoutM
   private static Destination of(
       Object factory, RedisStandaloneConfiguration standalone, boolean tls, long timeoutMs) {
     // No getter returns a static list of replicas.
-    Object configuration = new DirectFieldAccessor(factory).getPropertyValue("configuration");
+    Object configuration = Internals.inspect(factory, "configuration");
     Mode mode = Mode.DIRECT;
     List<String> addresses;
     if (configuration instanceof RedisSentinelConfiguration sentinel) {

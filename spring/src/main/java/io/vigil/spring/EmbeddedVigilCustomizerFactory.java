@@ -9,6 +9,7 @@ import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
 import org.springframework.test.context.ContextConfigurationAttributes;
@@ -32,6 +33,7 @@ final class EmbeddedVigilCustomizerFactory implements ContextCustomizerFactory {
     @Override
     public void customizeContext(
         ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+      Internals.checkBoot(SpringBootVersion.getVersion());
       BeanDefinitionRegistry beans = (BeanDefinitionRegistry) context.getBeanFactory();
       register(
           beans,

@@ -64,13 +64,11 @@ record Endpoint(
   /** Warns if a client gives up before the proxy does. */
   void warnIfShort(String subject, long timeoutMs) {
     if (timeoutMs > 0 && timeoutMs <= proxyTimeout().toMillis()) {
-      System.getLogger("io.vigil")
-          .log(
-              System.Logger.Level.WARNING,
-              subject
-                  + " should exceed vigil.client-timeout ("
-                  + proxyTimeout().toMillis()
-                  + " ms), or a command can time out during a failover and still run.");
+      Log.warn(
+          subject
+              + " should exceed vigil.client-timeout ("
+              + proxyTimeout().toMillis()
+              + " ms), or a command can time out during a failover and still run.");
     }
   }
 

@@ -17,7 +17,6 @@ import io.netty.buffer.UnpooledHeapByteBuf;
 import io.vigil.embed.VigilNearCache;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import org.springframework.beans.DirectFieldAccessor;
 
 /** Completes a Lettuce connection's reads from the near cache, on the caller's thread. */
 final class LettuceNearCache {
@@ -34,7 +33,7 @@ final class LettuceNearCache {
     reader =
         cache.reader(
             login.hasPassword() && login.hasUsername() ? login.getUsername() : "default",
-            (int) new DirectFieldAccessor(state).getPropertyValue("db"),
+            (int) Internals.get(state, "db"),
             state.getNegotiatedProtocolVersion() == ProtocolVersion.RESP3);
   }
 

@@ -1,5 +1,7 @@
 package io.vigil.spring;
 
+import static io.netty.handler.flush.FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES;
+
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.protocol.CommandHandler;
 import io.lettuce.core.protocol.CommandType;
@@ -11,14 +13,19 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -33,7 +40,7 @@ import org.springframework.util.ReflectionUtils;
 record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
     implements NettyCustomizer {
   /** An endpoint outlives its channels. */
-  private static final Map<DefaultEndpoint, WatchedChannels> WATCHES =
+  private static final Map<DefaultEndpoint, Set<Channel>> WATCHES =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   @Override
@@ -43,51 +50,73 @@ record LettuceReplayGuard(NettyCustomizer application, boolean hasClientTimeout)
 
   @Override
   public void afterChannelInitialized(Channel channel) {
-    CommandHandler commands = channel.pipeline().get(CommandHandler.class);
+    ChannelPipeline pipeline = channel.pipeline();
+    CommandHandler commands = pipeline.get(CommandHandler.class);
     DefaultEndpoint endpoint = (DefaultEndpoint) commands.getEndpoint();
-    WatchedChannels watches = WATCHES.computeIfAbsent(endpoint, unused -> new WatchedChannels());
-    channel.pipeline().addLast(new LettuceTransactionGuard(watches));
+    var watches = WATCHES.computeIfAbsent(endpoint, unused -> ConcurrentHashMap.newKeySet());
+    pipeline.addLast(new LettuceTransactionGuard(watches));
     // Lettuce would make a system call for each command.
-    channel
-        .pipeline()
-        .addFirst(
-            new FlushConsolidationHandler(
-                FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
-    channel
-        .pipeline()
-        .addFirst(
-            new ChannelInboundHandlerAdapter() {
-              @Override
-              public void channelInactive(ChannelHandlerContext context) {
-                if (!endpoint.isClosed()) {
-                  failWrites(List.copyOf(commands.getStack()));
-                }
-                context.fireChannelInactive();
-              }
-
-              /**
-               * Treats a reset as a close. Lettuce would fail its oldest command, even a read, and
-               * after a reset in its handshake every new command until it has reconnected.
-               */
-              @Override
-              public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                if (cause instanceof IOException) {
-                  System.getLogger("io.vigil")
-                      .log(System.Logger.Level.DEBUG, "A connection of Lettuce failed.", cause);
-                  context.close();
-                } else {
-                  context.fireExceptionCaught(cause);
-                }
-              }
-            });
+    pipeline.addFirst(new FlushConsolidationHandler(DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
+    pipeline.addFirst(new LettuceBuffers.Output());
     if (hasClientTimeout) {
-      channel
-          .pipeline()
-          .get(RedisHandshakeHandler.class)
-          .channelInitialized()
-          .whenComplete((unused, failure) -> failWaiting(endpoint, failure));
+      var handshake = pipeline.get(RedisHandshakeHandler.class).channelInitialized();
+      handshake.whenComplete((unused, failure) -> failWaiting(endpoint, failure));
     }
     application.afterChannelInitialized(channel);
+    var buffers = new LettuceBuffers(channel.alloc());
+    channel.config().setAllocator(buffers);
+    ChannelHandlerContext next = pipeline.context(commands);
+    pipeline.addBefore(next.name(), null, new Input(commands, next, buffers));
+  }
+
+  /**
+   * Closes the connection after any failure to read. Lettuce would drop the bytes in hand, fail its
+   * oldest command and carry on, so that the next command would get the rest of that reply.
+   */
+  private static final class Input extends ChannelInboundHandlerAdapter {
+    private final CommandHandler commands;
+    private final ChannelHandlerContext next;
+    private final LettuceBuffers buffers;
+
+    Input(CommandHandler commands, ChannelHandlerContext next, LettuceBuffers buffers) {
+      this.commands = commands;
+      this.next = next;
+      this.buffers = buffers;
+    }
+
+    /** A direct call, because Netty reports an error only to the handler that it has called. */
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+      if (context.channel().isOpen()) {
+        commands.channelRead(next, bytes);
+        buffers.trim();
+      } else {
+        ReferenceCountUtil.release(bytes);
+      }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      RedisCommand<?, ?, ?> oldest = commands.getStack().peek();
+      boolean isReset = cause instanceof IOException;
+      try {
+        // A read whose reply does not fit would be resent for ever.
+        if (!isReset && oldest != null && Replay.isRead(name(oldest))) {
+          oldest.completeExceptionally(cause);
+        }
+      } finally {
+        context.close();
+      }
+      Log.LOGGER.log(isReset ? Level.DEBUG : Level.WARNING, "Lettuce lost a connection.", cause);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      if (!((DefaultEndpoint) commands.getEndpoint()).isClosed()) {
+        failWrites(List.copyOf(commands.getStack()));
+      }
+      context.fireChannelInactive();
+    }
   }
 
   private static void failWrites(List<RedisCommand<?, ?, ?>> unanswered) {

@@ -15,15 +15,19 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Set;
 
 /** Fails a transaction whose MULTI or WATCH went to a connection that has closed since. */
 final class LettuceTransactionGuard extends ChannelOutboundHandlerAdapter {
-  private final WatchedChannels watches;
+  private static final Set<String> CHANGES_WATCH = Set.of("WATCH", "UNWATCH", "EXEC", "DISCARD");
+
+  /** The channels of this connection that have a WATCH, or had one when they closed. */
+  private final Set<Channel> watches;
+
   private boolean sawMulti;
   private boolean lostWatch;
 
-  /** All successive channels of a connection share {@code watches}. */
-  LettuceTransactionGuard(WatchedChannels watches) {
+  LettuceTransactionGuard(Set<Channel> watches) {
     this.watches = watches;
   }
 
@@ -39,6 +43,9 @@ final class LettuceTransactionGuard extends ChannelOutboundHandlerAdapter {
             ? batch.stream().map(each -> check(each, channel)).toList()
             : check(message, channel),
         promise);
+    if (promise.cause() instanceof Error) {
+      context.close(); // Lettuce may still expect a reply to it, and would take the next command's.
+    }
   }
 
   /** Returns what to send in place of {@code message}. Lettuce skips a completed command. */
@@ -47,11 +54,11 @@ final class LettuceTransactionGuard extends ChannelOutboundHandlerAdapter {
       return message;
     }
     String name = command.getType().toString();
-    if (WatchedChannels.tracks(name) && command instanceof CompleteableCommand<?> reply) {
-      reply.onComplete((unused, failure) -> watches.ended(name, channel, failure == null));
+    if (CHANGES_WATCH.contains(name) && command instanceof CompleteableCommand<?> reply) {
+      reply.onComplete((unused, failure) -> ended(name, channel, failure == null));
     }
     if (name.equals("MULTI")) {
-      lostWatch = watches.takeLoss();
+      lostWatch = watches.removeIf(each -> !each.isActive());
       sawMulti = !lostWatch;
       if (lostWatch) {
         // If MULTI failed, Lettuce would send the commands that follow singly.
@@ -70,6 +77,15 @@ final class LettuceTransactionGuard extends ChannelOutboundHandlerAdapter {
       command.completeExceptionally(new RedisException(Replay.DISCARDED));
     }
     return command;
+  }
+
+  /** Not when it is written: after a failed write, Lettuce resends the whole transaction. */
+  private void ended(String command, Channel channel, boolean succeeded) {
+    if (!command.equals("WATCH")) {
+      watches.removeIf(each -> each == channel || !each.isActive());
+    } else if (succeeded && channel.isActive()) { // Otherwise it was resent on another channel.
+      watches.add(channel);
+    }
   }
 
   private static void skip(RedisCommand<?, ?, ?> command) {

@@ -106,13 +106,23 @@ final class NearCachedJedisConnection extends Connection {
     if (cache != null && cache.isActive()) {
       sentNanos = System.nanoTime();
     }
-    super.sendCommand(command);
+    try {
+      super.sendCommand(command);
+    } catch (Error e) {
+      setBroken();
+      throw e;
+    }
   }
 
   @Override
   protected Object readProtocolWithCheckingBroken() {
     unanswered--;
-    return super.readProtocolWithCheckingBroken();
+    try {
+      return super.readProtocolWithCheckingBroken();
+    } catch (Error e) {
+      setBroken(); // Otherwise the next caller would read the rest of this reply.
+      throw e;
+    }
   }
 
   /** Jedis would reconnect without a handshake. */

@@ -14,11 +14,11 @@ import java.util.function.Supplier;
  * replying, which batches system calls. It stalls when a read meets an uncommitted write.
  */
 final class ReadConnections {
-  static final int MAX_CONNECTIONS = 4;
   private static final long STALL_NANOS = 1_000_000;
   private static final long RETRY_NANOS = 5_000_000_000L;
 
   private final Supplier<RedisChannelHandler<?, ?>> connector;
+  private final int limit;
   private final List<Reader> readers = new CopyOnWriteArrayList<>();
   private final AtomicBoolean connecting = new AtomicBoolean();
   private volatile long nextAttemptNanos = System.nanoTime();
@@ -52,8 +52,9 @@ final class ReadConnections {
   }
 
   /** {@code connector} may block. */
-  ReadConnections(Supplier<RedisChannelHandler<?, ?>> connector) {
+  ReadConnections(Supplier<RedisChannelHandler<?, ?>> connector, int limit) {
     this.connector = connector;
+    this.limit = limit;
   }
 
   /** Null if none is open. The first is opened only once threads are {@code competing}. */
@@ -68,7 +69,7 @@ final class ReadConnections {
       }
     }
     if ((competing || stalled != null)
-        && readers.size() < MAX_CONNECTIONS
+        && readers.size() < limit
         && System.nanoTime() - nextAttemptNanos >= 0
         && connecting.compareAndSet(false, true)) {
       Thread thread = new Thread(this::connect, "vigil-read-connection");
@@ -83,15 +84,14 @@ final class ReadConnections {
       add(connector.get());
     } catch (RuntimeException e) {
       nextAttemptNanos = System.nanoTime() + RETRY_NANOS;
-      System.getLogger("io.vigil")
-          .log(System.Logger.Level.DEBUG, "Reads keep using the open connections.", e);
+      Log.LOGGER.log(System.Logger.Level.DEBUG, "Reads keep using the open connections.", e);
     } finally {
       connecting.set(false);
     }
   }
 
   private synchronized void add(RedisChannelHandler<?, ?> connection) {
-    if (closed || readers.size() == MAX_CONNECTIONS) {
+    if (closed || readers.size() == limit) {
       connection.closeAsync();
     } else {
       readers.add(new Reader(connection));

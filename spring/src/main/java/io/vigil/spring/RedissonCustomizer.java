@@ -15,6 +15,6 @@ final class RedissonCustomizer implements RedissonAutoConfigurationCustomizer {
 
   @Override
   public void customize(Config config) {
-    RedissonClients.guard(config, endpoint);
+    RedissonAdapter.guard(config, endpoint);
   }
 }

@@ -22,10 +22,12 @@ import org.redisson.client.RedisConnectionException;
 import org.redisson.client.RedisException;
 import org.redisson.client.RedisTryAgainException;
 import org.redisson.client.handler.CommandsQueue;
+import org.redisson.client.handler.ErrorsLoggingHandler;
 import org.redisson.client.handler.State;
 import org.redisson.client.protocol.CommandData;
 import org.redisson.client.protocol.CommandsData;
 import org.redisson.client.protocol.QueueCommand;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Keeps Redisson from sending a write again after a timeout or a close. Setting {@code
@@ -38,7 +40,6 @@ final class RedissonReplayGuard implements NettyHook {
   /** The error for a command's next attempt. All attempts share one array of arguments. */
   private final Map<Object, String> refusals = Collections.synchronizedMap(new WeakHashMap<>());
 
-  private final WatchedChannels watches = new WatchedChannels();
   private final AtomicBoolean hasWarnedOfWatch = new AtomicBoolean();
 
   /** With {@code hasClientTimeout}, MASTERDOWN is not retried either. */
@@ -55,7 +56,7 @@ final class RedissonReplayGuard implements NettyHook {
   @Override
   public void afterChannelInitialization(Channel channel) {
     if (channel.pipeline().get(CommandsQueue.class) != null) { // Not a subscriber's connection.
-      channel.pipeline().addLast(new Handler());
+      install(channel, new Handler());
     }
     channel.closeFuture().addListener(unused -> failHandshake(channel));
     application.afterChannelInitialization(channel);
@@ -85,8 +86,14 @@ final class RedissonReplayGuard implements NettyHook {
         && channel.pipeline().get(Handler.class) == null) {
       Handler handler = new Handler();
       handler.established = true;
-      channel.pipeline().addLast(handler);
+      install(channel, handler);
     }
+  }
+
+  /** Redisson's last handler only logs an error, and does not pass it on. */
+  private static void install(Channel channel, Handler handler) {
+    String last = channel.pipeline().context(ErrorsLoggingHandler.class).name();
+    channel.pipeline().addBefore(last, null, handler);
   }
 
   /** Redisson would send a blocking command again on its next connection. */
@@ -107,30 +114,19 @@ final class RedissonReplayGuard implements NettyHook {
 
   private static void warnOfLatePoll(String write) {
     if (write != null) {
-      System.getLogger("io.vigil")
-          .log(
-              System.Logger.Level.WARNING,
-              "Redisson has given up waiting for the reply to "
-                  + write
-                  + ", and returns nothing. The command may have taken an element.");
+      Log.warn(
+          "Redisson has given up waiting for the reply to "
+              + write
+              + ", and returns nothing. The command may have taken an element.");
     }
   }
 
-  private void trackWatch(Attempt attempt, Channel channel) {
-    for (CommandData<?, ?> command : attempt.commands()) {
-      String name = command.getCommand().getName();
-      if (WatchedChannels.tracks(name)) {
-        attempt
-            .reply()
-            .whenComplete((unused, failure) -> watches.ended(name, channel, failure == null));
-      }
-      if (name.equals("WATCH") && !hasWarnedOfWatch.getAndSet(true)) {
-        System.getLogger("io.vigil")
-            .log(
-                System.Logger.Level.WARNING,
-                "Redisson may send WATCH and EXEC on different connections of its pool, and the"
-                    + " transaction then runs unprotected. Use a script, or Lettuce or Jedis.");
-      }
+  /** Nothing links a WATCH to its MULTI here, so a lost one cannot be detected. */
+  private void warnOfWatch(String command) {
+    if (command.equals("WATCH") && !hasWarnedOfWatch.getAndSet(true)) {
+      Log.warn(
+          "Redisson may send WATCH and EXEC on different connections, and the transaction then"
+              + " runs unprotected. Use a script, or Lettuce or Jedis.");
     }
   }
 
@@ -212,7 +208,6 @@ final class RedissonReplayGuard implements NettyHook {
       // would hand the closed connection to the next transaction, which would fail in turn.
       if (attempt != null && established && context.channel().isActive()) {
         String refusal = takeRefusal(attempt);
-        trackWatch(attempt, context.channel());
         if (refusal != null) {
           attempt.reply().completeExceptionally(new RedisException(refusal));
           written.trySuccess();
@@ -232,17 +227,14 @@ final class RedissonReplayGuard implements NettyHook {
 
     private String takeRefusal(Attempt attempt) {
       String refusal = null;
-      boolean lostWatch = false;
       for (CommandData<?, ?> command : attempt.commands()) {
         String own = refusals.remove(command.getParams());
         refusal = own != null ? own : refusal;
-        if (command.getCommand().getName().equals("MULTI")) {
-          lostWatch = watches.takeLoss();
-          sawMulti = !lostWatch;
-        }
+        sawMulti |= command.getCommand().getName().equals("MULTI");
+        warnOfWatch(command.getCommand().getName());
       }
-      if (refusal == null && (lostWatch || (attempt.isInTransaction() && !sawMulti))) {
-        return Replay.DISCARDED; // It would run unprotected, or the rest of it singly.
+      if (refusal == null && attempt.isInTransaction() && !sawMulti) {
+        return Replay.DISCARDED; // The rest of it would run singly.
       }
       return refusal;
     }
@@ -283,6 +275,15 @@ final class RedissonReplayGuard implements NettyHook {
 
     private void refuse(Attempt attempt, String error) {
       attempt.commands().forEach(command -> refusals.put(command.getParams(), error));
+    }
+
+    /** Without memory, the decoder drops bytes and would give the rest to the wrong command. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      if (NestedExceptionUtils.getMostSpecificCause(cause) instanceof Error) {
+        context.close();
+      }
+      context.fireExceptionCaught(cause);
     }
 
     /** Redisson fires this after its handshake, which has retries of its own. */

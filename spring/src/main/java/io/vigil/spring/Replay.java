@@ -55,11 +55,9 @@ final class Replay {
   }
 
   static void warnOfEmptyPoll() {
-    System.getLogger("io.vigil")
-        .log(
-            System.Logger.Level.WARNING,
-            "The connection closed during XREADGROUP, which returns no entries. Any that it had"
-                + " just read are pending, or with NOACK have been skipped.");
+    Log.warn(
+        "The connection closed during XREADGROUP, which returns no entries. Any that it had"
+            + " just read are pending, or with NOACK have been skipped.");
   }
 
   /** The message for a write that is not sent again, with the server's code for that case. */

@@ -7,9 +7,6 @@ import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.core.env.Environment;
@@ -39,12 +36,7 @@ final class TestDeployment implements AutoCloseable {
     this.options = options;
     this.redis = RedisSettings.of(environment);
     this.clientTimeout =
-        Binder.get(environment)
-            .bind(
-                "vigil.client-timeout",
-                Bindable.of(Duration.class),
-                new BlankAsUnset(BindHandler.DEFAULT))
-            .orElse(Duration.ZERO);
+        VigilProperties.bind(environment, "vigil.client-timeout", Duration.class, Duration.ZERO);
     if (options.group()) {
       VigilGroup.Builder builder = VigilGroup.builder().selfManaged();
       if (!clientTimeout.isZero()) {

@@ -84,13 +84,11 @@ public final class VigilAutoConfiguration {
     try {
       builder.ownProcessOnly();
     } catch (UnsupportedOperationException e) {
-      System.getLogger("io.vigil")
-          .log(
-              System.Logger.Level.WARNING,
-              "Other processes on this machine can use the application's client certificate,"
-                  + " because "
-                  + e.getMessage()
-                  + ". Make the group require a password too.");
+      Log.warn(
+          "Other processes on this machine can use the application's client certificate,"
+              + " because "
+              + e.getMessage()
+              + ". Make the group require a password too.");
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -26,6 +27,7 @@ record VigilProperties(
     @DefaultValue("true") boolean enabled,
     Duration clientTimeout,
     DataSize maxMemory,
+    Integer readConnections,
     @DefaultValue("true") boolean verifyHostNames) {
 
   VigilProxy.Builder builder() {
@@ -47,6 +49,22 @@ record VigilProperties(
     } catch (IllegalArgumentException e) {
       throw new InvalidConfigurationPropertyValueException(name, value, e.getMessage());
     }
+  }
+
+  /** One property for a test too, which ignores most of the others. */
+  static <T> T bind(Environment environment, String name, Class<T> type, T otherwise) {
+    return Binder.get(environment)
+        .bind(name, Bindable.of(type), new BlankAsUnset(BindHandler.DEFAULT))
+        .orElse(otherwise);
+  }
+
+  static int readConnections(Environment environment) {
+    String name = "vigil.read-connections";
+    int count = bind(environment, name, Integer.class, 4);
+    if (count < 0) {
+      throw new InvalidConfigurationPropertyValueException(name, count, "must not be negative");
+    }
+    return count;
   }
 
   static boolean isOn(Environment environment) {

@@ -473,7 +473,7 @@ class HandWrittenTest {
             other -> {
               Object details = other.getBean("vigilConnectionDetails");
               production()
-                  .withInitializer(new UnusedNodesCheck())
+                  .withInitializer(new StartCheck())
                   .withInitializer(
                       context -> context.getBeanFactory().registerSingleton("own", details))
                   .run(HandWrittenTest::increment);
@@ -498,7 +498,7 @@ class HandWrittenTest {
             .withBean(
                 LettuceConnectionFactory.class,
                 () -> new LettuceConnectionFactory(old.host(), old.port()))
-            .withInitializer(new UnusedNodesCheck()),
+            .withInitializer(new StartCheck()),
         "AOT processing ran without it");
   }
 

@@ -125,6 +125,6 @@ class ReadSplitterTest {
           redis.opsForValue().set("own" + i, "v" + i);
           assertThat(redis.opsForValue().get("own" + i)).isEqualTo("v" + i);
         });
-    assertThat(connections()).isLessThanOrEqualTo(1 + ReadConnections.MAX_CONNECTIONS);
+    assertThat(connections()).isLessThanOrEqualTo(5);
   }
 }

@@ -1,31 +1,92 @@
 package io.vigil.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.DecoderException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.redisson.client.DefaultNettyHook;
+import org.redisson.client.RedisException;
+import org.redisson.client.RedisTryAgainException;
 import org.redisson.client.handler.CommandsQueue;
+import org.redisson.client.handler.ErrorsLoggingHandler;
 import org.redisson.client.protocol.CommandData;
 import org.redisson.client.protocol.CommandsData;
+import org.redisson.client.protocol.RedisCommand;
 import org.redisson.client.protocol.RedisCommands;
 
 class RedissonReplayGuardTest {
-  private final EmbeddedChannel channel = new EmbeddedChannel(new CommandsQueue());
+  @AutoClose private final Warnings warnings = new Warnings();
+  private final RedissonReplayGuard guard = new RedissonReplayGuard(new DefaultNettyHook(), true);
+  private EmbeddedChannel channel = connect();
   private final CompletableFuture<Void> reply = new CompletableFuture<>();
-  private final ChannelPromise written = channel.newPromise();
+  private ChannelPromise written;
 
-  RedissonReplayGuardTest() {
-    new RedissonReplayGuard(new DefaultNettyHook(), false).afterChannelInitialization(channel);
-    channel.pipeline().fireChannelActive();
+  private EmbeddedChannel connect() {
+    var next = new EmbeddedChannel(new CommandsQueue(), new ErrorsLoggingHandler());
+    guard.afterChannelInitialization(next);
+    next.pipeline().fireChannelActive();
+    return next;
+  }
+
+  /** Attempts with the same {@code arguments} are retries of one call. */
+  private CompletableFuture<Object> attempt(RedisCommand<?> command, Object[] arguments) {
+    var result = new CompletableFuture<Object>();
+    channel.writeAndFlush(new CommandData<>(result, null, command, arguments));
+    return result;
+  }
+
+  @Test
+  void onlyAReadIsRetriedAfterATimeout() {
+    Object[] read = {"a"};
+    Object[] write = {"a"};
+    attempt(RedisCommands.GET, read).cancel(false);
+    attempt(RedisCommands.INCR, write).cancel(false);
+    assertThat(attempt(RedisCommands.GET, read)).isNotDone();
+    assertThatThrownBy(() -> attempt(RedisCommands.INCR, write).getNow(null))
+        .hasMessageContaining("INDOUBT");
+  }
+
+  @Test
+  void aRefusalAfterTheClientTimeoutIsNotRetried() {
+    Object[] read = {"a"};
+    attempt(RedisCommands.GET, read).completeExceptionally(new RedisException("MASTERDOWN"));
+    assertThat(attempt(RedisCommands.GET, read)).isCompletedExceptionally();
+  }
+
+  @Test
+  void runningOutOfMemoryClosesTheConnectionAndFailsItsCommands() {
+    var read = attempt(RedisCommands.GET, new Object[0]);
+    var write = attempt(RedisCommands.INCR, new Object[0]);
+    channel.pipeline().fireExceptionCaught(new DecoderException("a codec has failed"));
+    assertThat(channel.isOpen()).isTrue();
+    channel.pipeline().fireExceptionCaught(new OutOfMemoryError());
+    channel.runPendingTasks();
+    assertThatThrownBy(() -> read.getNow(null)).hasCauseInstanceOf(RedisTryAgainException.class);
+    assertThatThrownBy(() -> write.getNow(null)).hasMessageContaining("INDOUBT");
+  }
+
+  @Test
+  void aWatchGetsOneWarningAndItsLossFailsNoOtherTransaction() {
+    attempt(RedisCommands.WATCH, new Object[0]).complete(null);
+    attempt(RedisCommands.WATCH, new Object[0]).complete(null);
+    assertThat(warnings.text()).containsOnlyOnce("runs unprotected");
+    channel.close();
+    channel = connect();
+    assertThat(attempt(RedisCommands.MULTI, new Object[0])).isNotDone();
+    discard();
+    assertThat(reply).isNotDone();
   }
 
   /** Ends a transaction whose MULTI went to an earlier channel. */
   private void discard() {
     var command = new CommandData<>(reply, null, RedisCommands.DISCARD, new Object[0]);
+    written = channel.newPromise();
     channel.writeAndFlush(
         new CommandsData(new CompletableFuture<>(), List.of(command), true, false), written);
   }

@@ -267,11 +267,9 @@ class ReplayTest {
 
   /** The connections close after WATCH, and a read waits until the client has reconnected. */
   @ParameterizedTest
-  @CsvSource({"lettuce, false", "lettuce, true", "redisson, false", "redisson, true"})
-  void aTransactionFailsOnceItsWatchIsLost(String client, boolean pipelined) {
-    var log = new CopyOnWriteArrayList<String>();
-    logger.setFilter(entry -> log.add(entry.getMessage()));
-    application(client, null)
+  @ValueSource(booleans = {false, true})
+  void aTransactionOfLettuceFailsOnceItsWatchIsLost(boolean pipelined) {
+    application("lettuce", null)
         .run(
             context -> {
               var redis = context.getBean(StringRedisTemplate.class);
@@ -282,9 +280,6 @@ class ReplayTest {
 
               checkAndSet(redis, pipelined, () -> {});
               assertThat(direct.get("n")).isEqualTo("other+");
-              assertThat(log)
-                  .filteredOn(line -> line.contains("WATCH and EXEC on different connections"))
-                  .hasSize(client.equals("redisson") ? 1 : 0);
             });
   }
 

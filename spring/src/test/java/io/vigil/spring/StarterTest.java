@@ -204,6 +204,7 @@ class StarterTest {
         "vigil.client-timeout=soon",
         "vigil.max-memory=1MB",
         "vigil.timeout=1s",
+        "vigil.read-connections=-1",
         "vigil.enabled=maybe",
         "spring.data.redis.ssl.bundle=missing",
         "spring.data.redis.url=redis://localhost:1",
@@ -278,7 +279,7 @@ class StarterTest {
                 .toList());
   }
 
-  private static Path inClone(String file) {
+  static Path inClone(String file) {
     return Path.of(Files.exists(Path.of("../spring")) ? ".." : "../..", file);
   }
 
@@ -341,7 +342,7 @@ class StarterTest {
     assertThat(context.getBean(StringRedisTemplate.class).opsForValue().increment(key)).isOne();
   }
 
-  private static Path certificate(Path folder, String name) throws Exception {
+  static Path certificate(Path folder, String name) throws Exception {
     String request =
         "openssl req -x509 -newkey rsa:2048 -nodes -keyout NAME.key -out NAME -subj /CN=NAME"
             + " -addext subjectAltName=IP:127.0.0.1";

@@ -12,14 +12,14 @@ import org.redisson.client.RedisClient;
 import org.redisson.config.BaseConfig;
 import org.redisson.config.Config;
 import org.redisson.config.MasterSlaveServersConfig;
+import org.redisson.config.SingleServerConfig;
 import org.redisson.connection.ConnectionManager;
 import org.redisson.connection.MasterSlaveEntry;
-import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** Inspects and guards Redisson's clients. Use it only if Redisson is on the class path. */
-final class RedissonClients {
+final class RedissonAdapter {
   /** By name, because it is in a jar of its own. */
   private static final String FACTORY =
       "org.redisson.spring.data.connection.RedissonConnectionFactory";
@@ -28,7 +28,20 @@ final class RedissonClients {
   private static final boolean HAS_DELAYS =
       ClassUtils.isPresent("org.redisson.config.DelayStrategy", Config.class.getClassLoader());
 
-  private RedissonClients() {}
+  private static final String SERVICES =
+      "org.redisson.connection.ConnectionManager#getServiceManager()";
+  private static final String GUARD =
+      """
+      org.redisson.connection.ConnectionManager getServiceManager() getEntrySet()
+      org.redisson.config.Config isLazyInitialization() setNettyHook()
+      org.redisson.client.RedisClient channels
+      org.redisson.client.RedisConnection getConnectionPromise() getCurrentCommand()
+      org.redisson.client.handler.CommandsQueue write()
+      org.redisson.client.handler.ErrorsLoggingHandler exceptionCaught()
+      org.redisson.client.protocol.CommandsData isQueued()
+      """;
+
+  private RedissonAdapter() {}
 
   static List<String> names(ListableBeanFactory beans) {
     return List.of(beans.getBeanNamesForType(RedissonClient.class, true, false));
@@ -39,8 +52,8 @@ final class RedissonClients {
     if (!bean.getClass().getName().equals(FACTORY)) {
       return bean;
     }
-    Object client = field(bean, "redisson");
-    return client != null ? client : field(bean, "config");
+    Object client = Internals.inspect(bean, "redisson");
+    return client != null ? client : Internals.inspect(bean, "config");
   }
 
   private static ConnectionManager manager(Object bean) {
@@ -48,20 +61,18 @@ final class RedissonClients {
     return client instanceof Redisson
             || client instanceof RedissonReactive
             || client instanceof RedissonRx
-        ? (ConnectionManager) field(client, "connectionManager")
+        ? (ConnectionManager) Internals.inspect(client, "connectionManager")
         : null;
   }
 
   private static Config config(Object bean) {
     ConnectionManager manager = manager(bean);
     if (manager != null) {
-      return manager.getServiceManager().getCfg();
+      return Internals.has(SERVICES)
+          ? manager.getServiceManager().getCfg()
+          : (Config) Internals.inspect(manager, "cfg");
     }
     return unwrap(bean) instanceof Config config ? config : null;
-  }
-
-  private static Object field(Object owner, String name) {
-    return new DirectFieldAccessor(owner).getPropertyValue(name);
   }
 
   /** Null unless {@code bean} is a client or connection factory of Redisson. */
@@ -71,8 +82,7 @@ final class RedissonClients {
   }
 
   private static Destination describe(Config config) {
-    if (config.isSingleConfig()) {
-      var server = config.useSingleServer();
+    if (Internals.inspect(config, "singleServerConfig") instanceof SingleServerConfig server) {
       return describe(Mode.DIRECT, List.of(String.valueOf(server.getAddress())), server);
     }
     if (config.isSentinelConfig()) {
@@ -83,7 +93,8 @@ final class RedissonClients {
       var servers = config.useClusterServers();
       return describe(Mode.CLUSTER, servers.getNodeAddresses(), servers);
     }
-    if (field(config, "masterSlaveServersConfig") instanceof MasterSlaveServersConfig servers) {
+    if (Internals.inspect(config, "masterSlaveServersConfig")
+        instanceof MasterSlaveServersConfig servers) {
       List<String> urls = new ArrayList<>(servers.getSlaveAddresses());
       urls.add(0, servers.getMasterAddress());
       return describe(Mode.DIRECT, urls, servers);
@@ -107,11 +118,12 @@ final class RedissonClients {
   static void guard(Object bean, Endpoint endpoint) {
     Config config = config(bean);
     if (config == null
-        || !config.isSingleConfig()
+        || Internals.inspect(config, "singleServerConfig") == null
         || !describe(config).isAt(endpoint)
         || config.getNettyHook() instanceof RedissonReplayGuard) {
       return;
     }
+    Internals.require("keep Redisson from sending a write twice", GUARD);
     var guard = new RedissonReplayGuard(config.getNettyHook(), endpoint.clientTimeout() != null);
     config.setNettyHook(guard);
     ConnectionManager manager = manager(bean);
@@ -123,7 +135,7 @@ final class RedissonClients {
       for (MasterSlaveEntry entry : manager.getEntrySet()) {
         RedisClient client = entry.getClient();
         client.getConfig().setNettyHook(guard);
-        ((ChannelGroup) field(client, "channels")).forEach(guard::adopt);
+        ((ChannelGroup) Internals.get(client, "channels")).forEach(guard::adopt);
       }
     }
   }

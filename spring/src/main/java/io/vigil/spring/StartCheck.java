@@ -5,16 +5,19 @@ import java.util.stream.Stream;
 import org.springframework.aot.AotDetector;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** Says why {@code vigil.nodes} has no effect when the auto-configuration has not run. */
-final class UnusedNodesCheck
-    implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+/** Refuses an unsupported Boot, and says why {@code vigil.nodes} has no effect if it has none. */
+final class StartCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
   @Override
   public void initialize(ConfigurableApplicationContext context) {
+    if (VigilProperties.isOn(context.getEnvironment())) {
+      Internals.checkBoot(SpringBootVersion.getVersion());
+    }
     context.addBeanFactoryPostProcessor(beans -> check(beans, context.getEnvironment()));
   }
 
@@ -36,12 +39,10 @@ final class UnusedNodesCheck
             .filter(wiring::isHandWritten)
             .toList();
     if (!details.isEmpty()) {
-      System.getLogger("io.vigil")
-          .log(
-              System.Logger.Level.WARNING,
-              "vigil.nodes is ignored, because the connection details "
-                  + details
-                  + " choose the server.");
+      Log.warn(
+          "vigil.nodes is ignored, because the connection details "
+              + details
+              + " choose the server.");
     } else if (AotDetector.useGeneratedArtifacts() && !wiring.factories().isEmpty()) {
       throw new IllegalStateException(
           "vigil.nodes is set, but Boot's AOT processing ran without it. Set it in the build too,"

@@ -1,0 +1,3 @@
+package io.vigil.spring;
+
+class Boot4InternalsTest extends InternalsTest {}
