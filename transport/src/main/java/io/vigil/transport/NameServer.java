@@ -32,10 +32,25 @@ record NameServer(InetSocketAddress address, int timeoutMs) {
 
   /** The addresses of the first of the names that has any. */
   List<InetAddress> firstKnown(List<String> names) throws IOException {
-    List<InetAddress> found = new ArrayList<>();
+    List<InetAddress> found = List.of();
     for (int i = 0; i < names.size() && found.isEmpty(); i++) {
-      found.addAll(ask(names.get(i), TYPE_A));
-      found.addAll(ask(names.get(i), TYPE_AAAA));
+      found = ofBothFamilies(names.get(i));
+    }
+    return found;
+  }
+
+  /**
+   * Some servers fail or ignore AAAA queries (RFC 4074), so an IPv4 address is enough. Without one,
+   * the name may still exist, and a later name must not stand in for it.
+   */
+  private List<InetAddress> ofBothFamilies(String name) throws IOException {
+    List<InetAddress> found = new ArrayList<>(ask(name, TYPE_A));
+    try {
+      found.addAll(ask(name, TYPE_AAAA));
+    } catch (IOException e) {
+      if (found.isEmpty()) {
+        throw e;
+      }
     }
     return found;
   }

@@ -109,6 +109,20 @@ class UncachedResolverTest {
   }
 
   @Test
+  void aFailedAaaaQueryCountsOnlyWithoutAnIpv4Address() throws IOException {
+    zone.putAll(Map.of("db1.a.test", "127.0.0.2", "db2.a.test", "::1", "db2.b.test", "127.0.0.3"));
+    damage =
+        reply -> {
+          int questionEnd = 13 + "db1.a.test".length() + 1;
+          if (reply.getShort(questionEnd) == 28) {
+            reply.putShort(2, (short) 0x8182);
+          }
+        };
+    assertThat(addresses("db1")).containsExactly("127.0.0.2");
+    assertThatThrownBy(() -> addresses("db2")).isInstanceOf(IOException.class);
+  }
+
+  @Test
   void aBadReplyLeavesTheNameToTheJvm() throws IOException {
     zone.put("localhost.a.test", "127.0.0.2");
     for (Consumer<ByteBuffer> each :
