@@ -25,6 +25,7 @@ final class AwsProfile {
   private final Map<String, String> merged;
   private final boolean namesLocation;
   private final ProfileFile config;
+  private final ProfileFile keys;
   private final Map<String, String> profile;
   private final boolean exists;
 
@@ -36,12 +37,28 @@ final class AwsProfile {
     namesLocation =
         given.first("AWS_REGION", "AWS_DEFAULT_REGION", ENDPOINT, S3_ENDPOINT).isPresent();
     config = read("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION);
-    ProfileFile keys =
-        read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS);
+    keys = read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS);
     exists =
         name.equals("default") || config.profile(name).or(() -> keys.profile(name)).isPresent();
-    profile = new HashMap<>(properties(config));
-    profile.putAll(properties(keys));
+    profile = settingsOf(name);
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Those of both files; empty if there is no such profile. */
+  Map<String, String> settingsOf(String profileName) {
+    Map<String, String> settings = new HashMap<>();
+    for (ProfileFile file : List.of(config, keys)) {
+      file.profile(profileName).map(Profile::properties).ifPresent(settings::putAll);
+    }
+    return settings;
+  }
+
+  /** True if the profile names an identity. */
+  boolean hasLogin() {
+    return profile.keySet().stream().anyMatch(key -> key.matches(LOGINS));
   }
 
   /** The settings that Vigil 0.6.0 used; empty if it refused to run. */
@@ -74,8 +91,7 @@ final class AwsProfile {
 
   /** False if the user has chosen a profile that is missing, or that names another identity. */
   boolean allowsRole() {
-    return given.first("AWS_PROFILE").isEmpty()
-        || (exists && profile.keySet().stream().noneMatch(key -> key.matches(LOGINS)));
+    return given.first("AWS_PROFILE").isEmpty() || (exists && !hasLogin());
   }
 
   private static Optional<String> endpoint(Variables variables) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -67,8 +68,10 @@ final class S3Settings {
         .build();
   }
 
-  StsClient sts() throws IOException {
-    return configure(StsClient.builder(), endpoint("AWS_ENDPOINT_URL_STS"), ATTEMPTS).build();
+  StsClient sts(AwsCredentialsProvider caller) throws IOException {
+    return configure(StsClient.builder(), endpoint("AWS_ENDPOINT_URL_STS"), ATTEMPTS)
+        .credentialsProvider(caller)
+        .build();
   }
 
   private <B extends AwsClientBuilder<B, ?> & AwsSyncClientBuilder<B, ?>> B configure(

@@ -101,7 +101,7 @@ final class S3Store implements Store {
             new Clients(route, settings.s3(route, S3Settings.ATTEMPTS), settings.s3(route, 1)));
       }
     }
-    credentials = new S3Credentials(variables, all.getFirst(), profile.allowsRole());
+    credentials = new S3Credentials(variables, all.getFirst(), profile, log);
     chosen = candidates.size() == 1 ? candidates.getFirst() : null;
   }
 

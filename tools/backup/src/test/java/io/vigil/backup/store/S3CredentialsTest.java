@@ -28,6 +28,7 @@ import software.amazon.awssdk.core.SdkSystemSetting;
 class S3CredentialsTest {
   @TempDir Path home;
   private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
   private final List<String> properties = new ArrayList<>();
   private volatile Duration lifetime = Duration.ofHours(6);
   private MockBucket bucket;
@@ -82,6 +83,18 @@ class S3CredentialsTest {
           </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>\
           """
               .formatted(token, end);
+    } else if (form.contains("Action=AssumeRole&")) {
+      body =
+          """
+          <AssumeRoleResponse><AssumeRoleResult><Credentials>
+          <AccessKeyId>%s-by-%s</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
+          <SessionToken>t</SessionToken><Expiration>%s</Expiration>
+          </Credentials></AssumeRoleResult></AssumeRoleResponse>\
+          """
+              .formatted(
+                  MockBucket.parameter(form, "RoleArn"),
+                  keyIn(exchange.getRequestHeaders().getFirst("Authorization")),
+                  end);
     } else if (path.endsWith("/role")) {
       body =
           """
@@ -96,11 +109,19 @@ class S3CredentialsTest {
 
   private String signer(Store store) throws IOException {
     store.list("");
-    return bucket.authorization.replaceFirst(".*Credential=([^/]*)/.*", "$1");
+    return keyIn(bucket.authorization);
+  }
+
+  private static String keyIn(String authorization) {
+    return authorization.replaceFirst(".*Credential=([^/]*)/.*", "$1");
+  }
+
+  private void write(String name, String content) throws IOException {
+    Files.writeString(Files.createDirectories(home.resolve(".aws")).resolve(name), content);
   }
 
   private String signer() throws IOException {
-    try (Store store = Stores.open("s3://b", environment)) {
+    try (Store store = Stores.open("s3://b", environment, warnings::add)) {
       return signer(store);
     }
   }
@@ -149,6 +170,72 @@ class S3CredentialsTest {
         Files.createDirectory(home.resolve(".aws")).resolve("credentials"),
         "[default]\naws_access_key_id = own\naws_secret_access_key = s\n");
     assertThat(signer()).isEqualTo("own");
+    assertThat(warnings).singleElement().asString().contains("web identity", "=/dev/null");
+    environment.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
+    assertThat(signer()).isEqualTo("for-first");
+    assertThat(warnings).hasSize(1);
+  }
+
+  @Test
+  void theRoleOfAProfileIsAssumedThroughItsSources() throws IOException {
+    write("credentials", "[base]\naws_access_key_id = own\naws_secret_access_key = s\n");
+    write(
+        "config",
+        """
+        [default]
+        role_arn = outer
+        source_profile = middle
+        [profile middle]
+        role_arn = inner
+        source_profile = base
+        [profile instance]
+        role_arn = outer
+        credential_source = Ec2InstanceMetadata
+        [profile web]
+        role_arn = outer
+        web_identity_token_file = %s
+        [profile process]
+        credential_process = echo '{"Version": 1, "AccessKeyId": "made", "SecretAccessKey": "s"}'
+        """
+            .formatted(Files.writeString(home.resolve("token"), "web")));
+    assertThat(signer()).isEqualTo("outer-by-inner-by-own");
+    for (String[] example :
+        new String[][] {
+          {"instance", "outer-by-for-role"}, {"web", "for-web"}, {"process", "made"}
+        }) {
+      environment.put("AWS_PROFILE", example[0]);
+      assertThat(signer()).isEqualTo(example[1]);
+    }
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void anIdentityThatWorkedStaysAndTheSkippedLoginIsNamed() throws IOException {
+    set(SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI, "/task/role");
+    write("config", "[default]\nrole_arn = outer\ncredential_source = EcsContainer\n");
+    assertThat(signer()).isEqualTo("for-role");
+    assertThat(warnings).singleElement().asString().contains("AWS_PROFILE=default");
+    environment.put("AWS_PROFILE", "default");
+    assertThat(signer()).isEqualTo("outer-by-for-role");
+    write("credentials", "[default]\naws_access_key_id = own\naws_secret_access_key = s\n");
+    assertThat(signer()).isEqualTo("own");
+    assertThat(warnings).hasSize(2).last().asString().contains("role_arn");
+  }
+
+  @Test
+  void aLoginThatCannotWorkIsExplained() throws IOException {
+    for (String[] example :
+        new String[][] {
+          {"sso_session = work", "aws configure export-credentials --profile default"},
+          {"role_arn = a\nsource_profile = default", "its own source_profile"},
+          {"role_arn = a\nsource_profile = gone", "gone has no access key"},
+          {"role_arn = a\nsource_profile = b\nmfa_serial = c", "MFA"},
+          {"credential_process = exit 3", "credential_process of the profile default"}
+        }) {
+      write("config", "[default]\n" + example[0] + "\n");
+      assertThatIOException().isThrownBy(this::signer).withMessageContaining(example[1]);
+    }
+    assertThat(asked).isEmpty();
   }
 
   @Test
