@@ -11,6 +11,7 @@ import io.vigil.admin.tool.ConnectionOptions;
 import io.vigil.admin.tool.Environment;
 import io.vigil.admin.tool.Options;
 import io.vigil.backup.importer.Importer;
+import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SerialHeap;
@@ -37,7 +38,7 @@ public final class ImportMain {
       Copies a live server, Sentinel deployment or cluster into an empty group or shards, follows its
       writes, verifies the copy, and cuts over when you type "cutover". URI is redis://HOST:PORT, or
       rediss://HOST:PORT for TLS, of any node or Sentinel, or of several: redis://db1:6379,db2:6379.
-      FILE is an RDB file, plain or gzipped; give one for each shard.
+      FILE is an RDB file, plain or compressed; give one for each shard.
 
         --check              only report what an import would do and what it lacks; reads the source once
         --with users         also copy the ACL users, except the default user
@@ -45,6 +46,8 @@ public final class ImportMain {
         --scan               copy by SCAN and DUMP, if the source refuses PSYNC; stop its writers first
         --writers-stopped    do not close the source: you stop its writers before the cut-over
         --abort              empty and reopen a target that was not cut over, and reopen the source
+        --rdb-version-check relaxed
+                             also read RDB versions newer than Vigil knows, if it knows all they hold
         --name NAME          the master name, if the Sentinel watches several
         --spool DIR          where to keep temporary files ($TMPDIR, or /var/tmp)
 
@@ -60,7 +63,7 @@ public final class ImportMain {
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
           "--(check|scan|writers-stopped|abort|(from|to)-insecure)",
-          "--(with|cutover-when|name|spool|(from|to)(-(user|cacert|cacertdir|cert|key|sni))?)",
+          "--(with|rdb-version-check|cutover-when|name|spool|(from|to)(-(user|cacert|cacertdir|cert|key|sni))?)",
           "--from",
           true,
           word -> "unknown option '" + word.replaceFirst("//.*@", "//") + "'");
@@ -137,6 +140,10 @@ public final class ImportMain {
           isServer || from.isEmpty(),
           "--with users needs --from URI: it asks the source for its ACL LIST");
     }
+    String versionCheck =
+        options.has("--rdb-version-check") ? options.text("--rdb-version-check") : "strict";
+    Options.require(
+        versionCheck.matches("strict|relaxed"), "--rdb-version-check takes strict or relaxed");
     List<Path> files = isServer ? List.of() : from.stream().map(Path::of).toList();
     for (Path file : files) {
       Options.require(
@@ -154,7 +161,8 @@ public final class ImportMain {
         options.has("--with"),
         options.has("--check"),
         options.has("--cutover-when") ? Path.of(options.text("--cutover-when")) : null,
-        context.spool(options));
+        context.spool(options),
+        VersionCheck.of(versionCheck));
   }
 
   /** Neither side is sent the other's password, or one that is meant for vigil-cli. */

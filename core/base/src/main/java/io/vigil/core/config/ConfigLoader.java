@@ -166,9 +166,9 @@ public final class ConfigLoader {
     return fileText;
   }
 
-  /** What is doubtful about a self-managed group's settings; for the log, once it is open. */
-  public List<String> groupWarnings() {
-    return groupWarnings;
+  /** What is doubtful about the settings, or has no effect; for the log, once it is open. */
+  public List<String> warnings() {
+    return Stream.concat(groupWarnings.stream(), WithoutEffect.warning(lastSet).stream()).toList();
   }
 
   public List<Renaming> renamings() {

@@ -6,11 +6,18 @@ import java.util.List;
 public final class FlagDirective extends Directive {
   private final boolean initial;
   private boolean value;
+  private List<String> wordsForYes = List.of();
 
   FlagDirective(String name, boolean initial) {
     super(name);
     this.initial = initial;
     this.value = initial;
+  }
+
+  /** Accepts values of Valkey that choose among several ways, of which Vigil has only its own. */
+  FlagDirective withWordsForYes(String... words) {
+    wordsForYes = List.of(words);
+    return this;
   }
 
   public boolean get() {
@@ -34,7 +41,9 @@ public final class FlagDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    boolean yes = words.get(0).equalsIgnoreCase("yes");
+    boolean yes =
+        words.get(0).equalsIgnoreCase("yes")
+            || wordsForYes.stream().anyMatch(words.get(0)::equalsIgnoreCase);
     if (!yes && !words.get(0).equalsIgnoreCase("no")) {
       return "argument must be 'yes' or 'no'";
     }

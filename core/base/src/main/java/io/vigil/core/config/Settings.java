@@ -46,7 +46,10 @@ public final class Settings {
   public final FlagDirective ioThreadsDoReads = with(flag("io-threads-do-reads", false), IMMUTABLE);
   public final FlagDirective alwaysShowLogo = with(flag("always-show-logo", false), IMMUTABLE);
   public final FlagDirective protectedMode = flag("protected-mode", true);
-  public final FlagDirective rdbCompression = flag("rdbcompression", true);
+  public final FlagDirective rdbCompression =
+      flag("rdbcompression", true).withWordsForYes("lzf", "lz4", "zstd");
+  public final ChoiceDirective rdbVersionCheck =
+      choice("rdb-version-check", "strict", "strict", "relaxed");
   public final FlagDirective rdbDelSyncFiles = flag("rdb-del-sync-files", false);
   public final FlagDirective activeRehashing = groupWide(flag("activerehashing", true));
   public final FlagDirective stopWritesOnBgsaveError = flag("stop-writes-on-bgsave-error", true);
@@ -721,6 +724,7 @@ public final class Settings {
     workingDirectory = declare(new WorkingDirectory(host));
     declareWithoutEffect();
     declareUnsupported();
+    declareOfLatestReleases();
     refuseWhatIsMissing();
   }
 
@@ -802,7 +806,6 @@ public final class Settings {
     choice("ts-libmr-protocol", "INTERNAL", "INTERNAL", "GEARS");
     flag("vset-force-single-threaded-execution", false);
     choice("cluster-config-save-behavior", "sync", "sync", "best-effort");
-    choice("rdb-version-check", "strict", "strict", "relaxed");
     number("active-defrag-cycle-us", 0, 100_000, 500);
     number("cluster-slot-migration-write-pause-timeout", 0, LONG_MAX, 10_000);
     number("lookahead", 1, INT_MAX, 16);
@@ -857,6 +860,47 @@ public final class Settings {
             count.get() > 1 && clusterEnabled.get()
                 ? needs(count, "multiple databases in cluster mode")
                 : null);
+  }
+
+  /**
+   * The directives of Redis 8.10 to 8.12 and Valkey 9.2, so that their files load. They have no
+   * effect, and those that would protect a connection or change data can only be off.
+   */
+  private void declareOfLatestReleases() {
+    int first = all.size();
+    for (String bound : List.of("min", "max", "rdb-load-min", "rdb-load-max")) {
+      number("hash-" + bound + "-template-entries", 0, LONG_MAX, 0);
+    }
+    number("hash-rdb-load-template-disassembly-threshold", 0, LONG_MAX, 0);
+    flag("bitmap-default-roaring", false);
+    flag("json-legacy-rdb-depth-limit", false);
+    flag("off-cpu-tracking", true);
+    flag("stream-stats", false);
+    text("repl-compression", "no"); // Redis takes a level, and Valkey a codec.
+    number("repl-compression-max-latency", 0, INT_MAX, 100);
+    flag("repl-throttling-enabled", false);
+    flag("forkless-infrastructure-enabled", false);
+    choice("forkless-policy", "require-fork", "require-fork", "prefer-forkless");
+    number("priority-preemptive-poll-interval-us", 0, INT_MAX, 2000);
+    text("priority-subnets", null);
+    number("maxclients-reserved", 0, LONG_MAX, 0);
+    bytesOrPercent("maxmemory-scripts", -100, LONG_MAX, 0);
+    number("cluster-replica-priority", 0, LONG_MAX, 0);
+    number("hotkeys-top-k", 0, INT_MAX, 0);
+    number("hotkeys-sampling-percentage", 1, 100, 1);
+    number("hotkeys-window-seconds", 1, INT_MAX, 1);
+    missing(flag("json-auto-create-deep-paths", false), "a JSON.SET that creates missing parents");
+    missing(text("tls-groups", null), "a choice of TLS groups");
+    missing(text("tls-expected-peer-name", null), "a check of the names of TLS peers");
+    missing(text("tls-alt-cert-file", null), "a second TLS certificate");
+    missing(text("tls-alt-key-file", null), "a second TLS certificate");
+    FlagDirective protectedBus = with(flag("cluster-bus-port-protected-mode", false), IMMUTABLE);
+    protectedBus.setUnavailable(
+        () ->
+            protectedBus.get() && clusterEnabled.get() && !tlsCluster.get()
+                ? "cluster-bus-port-protected-mode yes needs tls-cluster yes"
+                : null);
+    all.subList(first, all.size()).forEach(directive -> directive.add(HIDDEN));
   }
 
   private void refuseWhatIsMissing() {

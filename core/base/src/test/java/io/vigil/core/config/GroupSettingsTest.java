@@ -24,7 +24,7 @@ class GroupSettingsTest {
     world.files.put("/c.conf", file);
     ConfigLoader loader = new ConfigLoader(registry, world, world, world, false);
     loader.load("/c.conf", null, options);
-    return loader.groupWarnings();
+    return loader.warnings();
   }
 
   private String set(String... words) {

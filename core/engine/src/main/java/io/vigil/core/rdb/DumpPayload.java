@@ -10,7 +10,7 @@ import java.util.List;
  * The serialized value of DUMP, RESTORE and MIGRATE.
  *
  * <pre>
- *   type(1) | value as in an RDB | RDB version (2, little endian) | CRC64 of all before (8, little endian)
+ *   [NO_EVICTION] type(1) | value as in an RDB | RDB version (2, little endian) | CRC64 of all before (8, little endian)
  * </pre>
  *
  * <p>In a move between shards, two bytes with the value's encoding precede the version. Servers
@@ -45,7 +45,8 @@ public final class DumpPayload {
     }
   }
 
-  private static int version(byte[] array, int offset, int length) {
+  /** The RDB version of an intact payload. */
+  public static int version(byte[] array, int offset, int length) {
     int footer = offset + length - FOOTER_BYTES;
     return array[footer] & 0xFF | (array[footer + 1] & 0xFF) << 8;
   }
@@ -55,16 +56,19 @@ public final class DumpPayload {
     return version(array, offset, length) > RdbFormat.WRITTEN_VERSION;
   }
 
+  /** True if an intact payload begins with Redis 8.12's mark of a key that is never evicted. */
+  public static boolean isProtected(byte[] array, int offset, int length) {
+    return (array[offset] & 0xFF) == RdbFormat.NO_EVICTION
+        && RdbFormat.hasTemplates(version(array, offset, length));
+  }
+
   /**
-   * True when the footer's version is one we read and, unless {@code skipChecksum}, the checksum
+   * True when {@code check} accepts the version and, unless {@code skipChecksum}, the checksum
    * fits.
    */
-  public static boolean isIntact(byte[] array, int offset, int length, boolean skipChecksum) {
-    if (length < FOOTER_BYTES) {
-      return false;
-    }
-    int version = version(array, offset, length);
-    if (version > RdbFormat.NEWEST_VERSION && version != RdbFormat.VALKEY_VERSION) {
+  public static boolean isIntact(
+      byte[] array, int offset, int length, VersionCheck check, boolean skipChecksum) {
+    if (length < FOOTER_BYTES || !check.accepts(version(array, offset, length))) {
       return false;
     }
     int footer = offset + length - FOOTER_BYTES;
@@ -75,12 +79,23 @@ public final class DumpPayload {
     return skipChecksum || stored == Crc64.update(0, array, offset, length - CHECKSUM_BYTES);
   }
 
-  /** True if the checksum is zero, as in the payloads of a Redis 8 slot migration. */
+  /**
+   * True if the checksum is zero, as in the payloads that Redis 8 replicates for HIMPORT and slot
+   * migrations.
+   */
   public static boolean lacksChecksum(byte[] array, int offset, int length) {
     int end = offset + length;
     return length >= FOOTER_BYTES
         && Arrays.equals(
             array, end - CHECKSUM_BYTES, end, new byte[CHECKSUM_BYTES], 0, CHECKSUM_BYTES);
+  }
+
+  /** The same content with a checksum, and with a version that a strict check accepts. */
+  public static byte[] resealed(byte[] payload) {
+    int version = version(payload, 0, payload.length);
+    RdbEncoder encoder = new RdbEncoder(false);
+    encoder.raw(payload, 0, payload.length - FOOTER_BYTES);
+    return of(encoder, Math.min(version, RdbFormat.newestInFamilyOf(version)));
   }
 
   /** The payload of libraries of functions: what a data file has of them, and the footer. */
@@ -138,13 +153,22 @@ public final class DumpPayload {
       throws RdbException {
     RdbInput input = new RdbInput();
     input.wrap(array, offset, length - FOOTER_BYTES, longestStringBytes);
+    if (isProtected(array, offset, length)) {
+      input.octet();
+    }
     int type = input.octet();
     input.version = version(array, offset, length);
-    RdbValue value = start(types, type, input);
-    ValueVisitor elements = receiver.value(type, value);
-    value.read(elements);
-    requireFed(input);
-    elements.end();
+    try {
+      RdbValue value = start(types, type, input);
+      ValueVisitor elements = receiver.value(type, value);
+      value.read(elements);
+      requireFed(input);
+      elements.end();
+    } catch (RdbException e) {
+      boolean mayBeNewer =
+          e.kind() == RdbException.Kind.UNKNOWN_ENCODING && RdbFormat.isUntried(input.version);
+      throw mayBeNewer ? Unreadable.encodingInPayload(type, e) : e;
+    }
     int code = input.octet() == RdbFormat.AUX ? input.octet() : -1;
     return input.starved() ? -1 : code;
   }
@@ -160,12 +184,7 @@ public final class DumpPayload {
       return value;
     }
     if (!input.knows(types, type)) {
-      String missing = RdbFormat.missingEncoding(type, input.version);
-      if (missing != null) {
-        throw new RdbException(
-            RdbException.Kind.UNSUPPORTED, 0, "uses " + missing + ", which Vigil cannot read");
-      }
-      throw RdbInput.corrupt(0, "type " + type);
+      throw Unreadable.of(type, input.version).inPayload();
     }
     RdbValue value = input.value(types, type);
     requireFed(input);

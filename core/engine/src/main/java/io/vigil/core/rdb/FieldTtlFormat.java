@@ -17,7 +17,7 @@ public enum FieldTtlFormat {
 
   /** The format that an RDB version uses. */
   public static FieldTtlFormat of(int version) {
-    return version == VALKEY.version ? VALKEY : version >= REDIS.version ? REDIS : NONE;
+    return RdbFormat.isValkey(version) ? VALKEY : version >= REDIS.version ? REDIS : NONE;
   }
 
   /** The oldest RDB version with this format. */

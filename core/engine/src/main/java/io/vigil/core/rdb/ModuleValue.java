@@ -96,6 +96,18 @@ public final class ModuleValue extends RdbValue.Elements {
     }
   }
 
+  /** Reads one field's content, whose tag is not {@link #END}, and returns its number or 0. */
+  static long skipField(RdbInput input, long tag) throws RdbException {
+    if (tag == STRING) {
+      input.string();
+    } else if (tag <= INTEGER) {
+      return input.identifier();
+    } else {
+      input.littleEndian(tag == DOUBLE ? Double.BYTES : Float.BYTES);
+    }
+    return 0;
+  }
+
   private boolean piece(ValueVisitor visitor) throws RdbException {
     input.stringPart(left);
     if (!input.passString(visitor)) {
@@ -122,7 +134,7 @@ public final class ModuleValue extends RdbValue.Elements {
     }
     boolean integer = tag == INTEGER || tag == SIGNED_INTEGER;
     if (!integer && tag != DOUBLE && tag != FLOAT) {
-      throw RdbInput.corrupt(at, "Unknown field type " + tag + " in a module value");
+      throw RdbInput.unknownEncoding(at, "unknown field type " + tag + " in a module value");
     }
     long bits = integer ? input.identifier() : input.littleEndian(tag == FLOAT ? 4 : 8);
     if (input.starved()) {

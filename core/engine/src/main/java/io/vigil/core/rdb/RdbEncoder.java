@@ -225,7 +225,7 @@ public final class RdbEncoder {
 
   /** The start of a file. */
   public void signature(int version) {
-    String pattern = version == RdbFormat.VALKEY_VERSION ? "VALKEY%03d" : "REDIS%04d";
+    String pattern = RdbFormat.isValkey(version) ? "VALKEY%03d" : "REDIS%04d";
     byte[] signature =
         String.format(Locale.ROOT, pattern, version).getBytes(StandardCharsets.ISO_8859_1);
     raw(signature, 0, signature.length);

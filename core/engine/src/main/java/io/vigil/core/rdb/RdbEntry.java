@@ -10,6 +10,11 @@ public final class RdbEntry {
   /** Stands for "no deadline", "no idle time", "no frequency". */
   public static final long NONE = -1;
 
+  /** Follows the name of a key that {@link #isProtected}. */
+  public static final String LOSES_PROTECTION =
+      " loses its protection from eviction (BLESS), which Vigil does not have. So does any other"
+          + " such key. The policies noeviction and volatile-* spare keys without a TTL.";
+
   int database;
   byte[] keyArray;
   int keyOffset;
@@ -20,6 +25,7 @@ public final class RdbEntry {
   long deadlineMs = NONE;
   long idleSeconds = NONE;
   int frequency = (int) NONE;
+  boolean isProtected;
 
   /** Number of the database. */
   public int database() {
@@ -90,7 +96,13 @@ public final class RdbEntry {
     return frequency;
   }
 
+  /** True if Redis 8.12's BLESS has protected the key from eviction, which Vigil cannot do. */
+  public boolean isProtected() {
+    return isProtected;
+  }
+
   void forgetMetadata() {
+    isProtected = false;
     deadlineMs = NONE;
     idleSeconds = NONE;
     frequency = (int) NONE;

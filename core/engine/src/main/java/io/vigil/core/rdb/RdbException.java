@@ -13,7 +13,7 @@ public final class RdbException extends Exception {
   public enum Kind {
     /** It does not begin as an RDB does. */
     SIGNATURE,
-    /** A version this reader does not know. */
+    /** A version that only {@link VersionCheck#RELAXED} accepts. */
     VERSION,
     /** The checksum does not fit the bytes. */
     CHECKSUM,
@@ -21,6 +21,8 @@ public final class RdbException extends Exception {
     TRUNCATED,
     /** Something that exists in the format but not in this server. */
     UNSUPPORTED,
+    /** Within a value of a known type, an encoding that is unknown: damage, or a later format. */
+    UNKNOWN_ENCODING,
     /** The data need more memory than there is. */
     NO_ROOM,
     /** Anything else that cannot be. */

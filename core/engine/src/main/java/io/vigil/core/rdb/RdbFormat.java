@@ -6,8 +6,9 @@ package io.vigil.core.rdb;
  *
  * <pre>
  *   file    := "REDIS" version(4 digits) item* EOF [checksum(8, little endian, since version 5)]
- *   item    := AUX string string | SELECTDB length | RESIZEDB length length | FUNCTION2 string | entry
- *   entry   := [EXPIRETIME_MS int64] [IDLE length | FREQ byte] type string(key) value
+ *   item    := AUX string string | SELECTDB length | RESIZEDB length length | FUNCTION2 string
+ *              | HASH_TEMPLATE length(id) length string* | entry
+ *   entry   := [EXPIRETIME_MS int64] [IDLE length | FREQ byte] [NO_EVICTION] type string(key) value
  *   length  := 00bbbbbb | 01bbbbbb byte | 0x80 int32 (big endian) | 0x81 int64 (big endian)
  *   string  := length bytes | 11000000 int8 | 11000001 int16 | 11000010 int32 | 11000011 length(packed) length LZF
  * </pre>
@@ -16,8 +17,14 @@ public final class RdbFormat {
   /** What {@link RdbReader} takes. */
   public static final int OLDEST_VERSION = 1;
 
-  /** The newest version {@link RdbReader} takes: that of Redis 8.10. */
-  public static final int NEWEST_VERSION = 15;
+  /** The newest of Redis's versions whose format has been checked: that of Redis 8.12. */
+  public static final int NEWEST_VERSION = 17;
+
+  /** The same for Valkey: that of Valkey 9.2. */
+  static final int NEWEST_VALKEY_VERSION = 81;
+
+  /** That of Redis 8.10, which introduced hash templates. */
+  static final int TEMPLATES_VERSION = 15;
 
   /**
    * That of Redis 8.8. It holds every type that Vigil has, and release 0.5.0 reads no later one.
@@ -31,14 +38,15 @@ public final class RdbFormat {
   public static final int FIELD_DEADLINES_VERSION = 12;
 
   /**
-   * Valkey 9's version, with the signature {@code VALKEY080}. It shares types 0 to 21 with Redis.
+   * Valkey 9.0's version, with the signature {@code VALKEY080}. It and all higher versions are
+   * Valkey's, and share only the types 0 to 21 with Redis.
    */
   public static final int VALKEY_VERSION = 80;
 
   /** The last version that Redis and Valkey share: that of Redis 7.2 and of Valkey 7.2 to 8.1. */
   public static final int SHARED_VERSION = 11;
 
-  /** Higher types are unknown in that version. */
+  /** Vigil reads no higher type in Valkey's versions. */
   static final int LAST_VALKEY_TYPE = 22;
 
   /** The length of the signature, including the version. */
@@ -49,6 +57,11 @@ public final class RdbFormat {
 
   static final int TYPE_MODULE = 6;
   public static final int TYPE_MODULE_2 = 7;
+  public static final int FIRST_TEMPLATE_TYPE = 29;
+  private static final int LAST_TEMPLATE_TYPE = 32;
+  static final int NO_EVICTION = 241;
+  static final int HASH_TEMPLATE = 242;
+  static final int KEY_METADATA = 243;
   static final int VALKEY_SLOT_IMPORT = 243;
   static final int SLOT_INFO = 244;
   static final int FUNCTION2 = 245;
@@ -88,20 +101,28 @@ public final class RdbFormat {
 
   private RdbFormat() {}
 
-  /** Names a type or opcode that Redis writes and Vigil cannot read; null for any other code. */
-  static String missingEncoding(int code, int version) {
-    if (version == VALKEY_VERSION || version < FIELD_DEADLINES_VERSION) {
-      return null;
-    }
-    String templates = "hash templates (Redis 8.10)";
-    String gcra = "the GCRA rate limiter type";
-    return switch (code) {
-      case 29 -> version > ALL_TYPES_VERSION ? templates : gcra;
-      case 30, 31, 32, 242 -> templates;
-      case 33 -> gcra;
-      case 243 -> "the key metadata of a module";
-      default -> null;
-    };
+  public static boolean isValkey(int version) {
+    return version >= VALKEY_VERSION;
+  }
+
+  /** The newest checked version that numbers its types as {@code version} does. */
+  public static int newestInFamilyOf(int version) {
+    return isValkey(version) ? NEWEST_VALKEY_VERSION : NEWEST_VERSION;
+  }
+
+  /** True for the versions that are known only from documentation, or not at all. */
+  static boolean isUntried(int version) {
+    return version > TEMPLATES_VERSION && version != VALKEY_VERSION;
+  }
+
+  /** True if the types 29 to 32 and the opcodes 241 and 242 mean what they do in Redis 8.12. */
+  static boolean hasTemplates(int version) {
+    return version >= TEMPLATES_VERSION && !isValkey(version);
+  }
+
+  /** True for the types of a hash with a template, in the versions that have them. */
+  public static boolean isTemplateHash(int type) {
+    return type >= FIRST_TEMPLATE_TYPE && type <= LAST_TEMPLATE_TYPE;
   }
 
   /** The newest version that both a reader of {@code one} and a reader of {@code other} read. */
@@ -123,6 +144,8 @@ public final class RdbFormat {
 
   /** True if a file that begins with {@code head} is an RDB of Redis or Valkey. */
   public static boolean hasSignature(String head) {
-    return head.startsWith("REDIS") || head.startsWith("VALKEY");
+    return head.startsWith("REDIS")
+        || head.startsWith("VALKEY")
+        || head.startsWith(CompressedFile.SIGNATURE);
   }
 }

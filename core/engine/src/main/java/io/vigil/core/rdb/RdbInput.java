@@ -4,7 +4,11 @@ import io.vigil.core.base.Crc64;
 import io.vigil.core.base.Lzf;
 import io.vigil.core.base.Numbers;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,6 +64,9 @@ public final class RdbInput {
 
   /** The RDB version, which decides what the types above 21 mean. */
   int version;
+
+  /** The field names of the hash templates that the file has defined, by id. */
+  private final Map<Long, List<byte[]>> templates = new HashMap<>();
 
   /** Reads the whole of {@code source} in place. */
   public static RdbInput of(byte[] source, long longestString) {
@@ -182,6 +189,14 @@ public final class RdbInput {
     return Arrays.copyOfRange(buffer, mark, position);
   }
 
+  /** Removes and returns all bytes that are not committed. */
+  byte[] takeBack() {
+    byte[] pending = Arrays.copyOfRange(buffer, mark, limit);
+    position = mark;
+    limit = mark;
+    return pending;
+  }
+
   /** Makes what has been read final. */
   public void commit() {
     if (checksums) {
@@ -278,7 +293,7 @@ public final class RdbInput {
       }
       return value;
     }
-    throw corrupt(at, "unknown length encoding " + first);
+    throw unknownEncoding(at, "unknown length encoding " + first);
   }
 
   /** An unsigned number that may need all 64 bits. */
@@ -316,6 +331,16 @@ public final class RdbInput {
     }
   }
 
+  /** Reads bytes without a length, which then lie where a string would. */
+  void bytes(int length) {
+    if (has(length)) {
+      stringArray = buffer;
+      stringOffset = position;
+      stringLength = length;
+      position += length;
+    }
+  }
+
   private void useString(byte[] bytes) {
     stringArray = bytes;
     stringOffset = 0;
@@ -328,7 +353,7 @@ public final class RdbInput {
       case RdbFormat.INT16 -> useInteger((short) littleEndian(2));
       case RdbFormat.INT32 -> useInteger((int) littleEndian(4));
       case RdbFormat.LZF -> packedString(at);
-      default -> throw corrupt(at, "unknown string encoding " + encoding);
+      default -> throw unknownEncoding(at, "unknown string encoding " + encoding);
     }
   }
 
@@ -400,13 +425,51 @@ public final class RdbInput {
     return new RdbValue.Packed(format, stringArray, stringOffset, stringLength);
   }
 
+  /** Reads the definition of a hash template, which later values of the file refer to. */
+  void defineTemplate() throws RdbException {
+    long at = offset();
+    long id = length();
+    List<byte[]> fields = templateFields();
+    if (!starved && templates.put(id, fields) != null) {
+      throw corrupt(at, "the hash template " + id + " is defined twice");
+    }
+  }
+
+  /** Reads a count and that many field names. */
+  public List<byte[]> templateFields() throws RdbException {
+    long at = offset();
+    List<byte[]> fields = new ArrayList<>();
+    for (long left = length(); left > 0 && !starved; left--) {
+      string();
+      fields.add(copyString());
+    }
+    if (fields.isEmpty() && !starved) {
+      throw corrupt(at, "a hash template without fields");
+    }
+    return fields;
+  }
+
+  /** The field names of a template that the file has defined; none if starved. */
+  public List<byte[]> template(long id) throws RdbException {
+    List<byte[]> fields = starved ? List.of() : templates.get(id);
+    if (fields == null) {
+      throw corrupt(offset(), "the hash template " + id + " is not defined");
+    }
+    return fields;
+  }
+
   public boolean isValkey() {
-    return version == RdbFormat.VALKEY_VERSION;
+    return RdbFormat.isValkey(version);
   }
 
   boolean knows(ValueDecoder types, int type) {
-    return type == RdbFormat.TYPE_STRING
-        || types.knows(type) && (!isValkey() || type <= RdbFormat.LAST_VALKEY_TYPE);
+    if (type == RdbFormat.TYPE_STRING) {
+      return true;
+    }
+    return types.knows(type)
+        && (isValkey()
+            ? type <= RdbFormat.LAST_VALKEY_TYPE
+            : RdbFormat.hasTemplates(version) || !RdbFormat.isTemplateHash(type));
   }
 
   /** Reads the start of a value of a known type. */
@@ -422,6 +485,10 @@ public final class RdbInput {
   /** The string just read as text, one character per byte. */
   String text() {
     return new String(stringArray, stringOffset, stringLength, StandardCharsets.ISO_8859_1);
+  }
+
+  public static RdbException unknownEncoding(long offset, String reason) {
+    return new RdbException(RdbException.Kind.UNKNOWN_ENCODING, offset, reason);
   }
 
   public static RdbException corrupt(long offset, String reason) {

@@ -1,14 +1,15 @@
 package io.vigil.core.rdb;
 
 import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.Quote;
 import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.rdb.RdbException.Kind;
 import java.util.Arrays;
 
 /**
- * Reads an RDB of version 1 to 15, or Valkey's 80, as its bytes arrive, from a file or a socket:
- * {@link #feed} takes any piece and hands what became whole to the visitor. It never waits, and
- * never takes memory on the word of a length.
+ * Reads an RDB of Redis or Valkey, plain or as a {@link CompressedFile}, as its bytes arrive from a
+ * file or a socket: {@link #feed} takes any piece and hands what became whole to the visitor. It
+ * never waits, and never takes memory on the word of a length.
  *
  * <pre>
  *   SIGNATURE --> ITEMS --(EOF)--> CHECKSUM --> DONE
@@ -16,8 +17,8 @@ import java.util.Arrays;
  *                 ELEMENTS of a big value
  * </pre>
  *
- * <p>Limits: unknown value types and the data of unknown modules are refused by name, with their
- * offset. After an exception the reader is of no more use.
+ * <p>What it cannot read is refused with its key, its type and a remedy. It is never skipped, since
+ * its length is unknown. After an exception the reader is of no more use.
  */
 public final class RdbReader {
   private static final int MOST_EMPTY_FIELDS = 16;
@@ -33,6 +34,18 @@ public final class RdbReader {
   private State state = State.SIGNATURE;
   private ValueVisitor elements;
   private boolean summed;
+  private VersionCheck versionCheck = VersionCheck.STRICT;
+
+  /** Null for a plain file. */
+  private CompressedFile compressed;
+
+  /** From a key's name to the end of its value. */
+  private boolean inValue;
+
+  /** What is refused as soon as the name of its key has arrived. */
+  private Unreadable unreadable;
+
+  private long unreadableOffset;
 
   private enum State {
     /** Waits for "REDIS" and the version. */
@@ -60,13 +73,35 @@ public final class RdbReader {
     this.stringsInParts = visitor.takesStringParts();
   }
 
-  /** Takes bytes that have arrived; bytes after the end are kept for {@link #surplus}. */
+  /** Replaces the default, which is strict. Call it before the first {@link #feed}. */
+  public RdbReader with(VersionCheck check) {
+    versionCheck = check;
+    return this;
+  }
+
+  /** Takes bytes that have arrived; bytes after the end count as {@link #surplusBytes}. */
   public void feed(byte[] source, int offset, int length) throws RdbException {
+    if (compressed != null) {
+      compressed.feed(source, offset, length);
+      return;
+    }
+    parse(source, offset, length);
+    if (compressed != null) {
+      byte[] head = input.takeBack();
+      compressed.feed(head, 0, head.length);
+    }
+  }
+
+  private void parse(byte[] source, int offset, int length) throws RdbException {
     input.append(source, offset, length);
     while (state != State.DONE && input.worthTrying()) {
       input.checksums = verifies && state != State.CHECKSUM;
-      step();
-      if (input.starved()) {
+      try {
+        step();
+      } catch (RdbException e) {
+        throw explained(e);
+      }
+      if (input.starved() || state == State.SIGNATURE) {
         input.rollback();
         return;
       }
@@ -74,10 +109,38 @@ public final class RdbReader {
     }
   }
 
+  private void parseUnpacked(byte[] source, int offset, int length) throws RdbException {
+    parse(source, offset, length);
+    if (state == State.DONE && input.pendingBytes() > 0) {
+      throw RdbInput.corrupt(offset(), "The compressed data go on after the end of the RDB");
+    }
+  }
+
+  private RdbException explained(RdbException e) {
+    if (unreadable != null) {
+      return unreadable.inFile(unreadableOffset, inValue ? owner() : "the file");
+    }
+    if (e.kind() != Kind.UNKNOWN_ENCODING || !inValue) {
+      return e;
+    }
+    return new RdbException(
+        e.kind(),
+        e.offset(),
+        "%s in %s, which has RDB type %d. %s"
+            .formatted(e.getMessage(), owner(), entry.type, Unreadable.SCAN_OR_DELETE));
+  }
+
+  private String owner() {
+    String key = Quote.of(entry.key());
+    return "the key '" + key.substring(1, key.length() - 1) + "' in database " + entry.database;
+  }
+
   /** Says that no more bytes will come. */
   public void end() throws RdbException {
-    if (state != State.DONE) {
-      throw new RdbException(Kind.TRUNCATED, offset(), "Unexpected EOF reading RDB file");
+    if (!isDone()) {
+      throw unreadable != null
+          ? unreadable.inFile(unreadableOffset, "the file")
+          : new RdbException(Kind.TRUNCATED, offset(), "Unexpected EOF reading RDB file");
     }
   }
 
@@ -86,24 +149,27 @@ public final class RdbReader {
   }
 
   public boolean isDone() {
-    return state == State.DONE;
+    return state == State.DONE && (compressed == null || compressed.isDone());
   }
 
   /**
    * True when it was whole with a checksum that fitted: old files, and some new ones, have none.
    */
   public boolean isSummed() {
-    return summed;
+    return summed || (compressed != null && compressed.hasChecksums());
   }
 
-  /** Offset of the first byte that is not part of what was read. */
+  /** Offset in the file, compressed or not, of the first byte that is not part of what was read. */
   public long offset() {
-    return input.offset();
+    return compressed == null ? input.offset() : compressed.offset();
   }
 
   /** Number of bytes that came after the end of the RDB; they are the last ones of what was fed. */
   public int surplusBytes() {
-    return isDone() ? input.pendingBytes() : 0;
+    if (!isDone()) {
+      return 0;
+    }
+    return compressed == null ? input.pendingBytes() : compressed.pendingBytes();
   }
 
   private void step() throws RdbException {
@@ -124,15 +190,20 @@ public final class RdbReader {
     if (input.starved()) {
       return;
     }
+    if (compressed == null && head.indexOf(CompressedFile.SIGNATURE) == 0) {
+      compressed = new CompressedFile(this::parseUnpacked, verifies);
+      return;
+    }
     if (!head.toString().matches("REDIS[0-9]{4}|VALKEY[0-9]{3}")) {
       throw new RdbException(Kind.SIGNATURE, 0, "Wrong signature trying to load DB from file");
     }
     boolean valkey = head.charAt(0) == 'V';
     int digits = Integer.parseInt(head.substring(valkey ? 6 : 5));
-    if (valkey
-        ? digits != RdbFormat.VALKEY_VERSION
-        : digits < RdbFormat.OLDEST_VERSION || digits > RdbFormat.NEWEST_VERSION) {
-      throw new RdbException(Kind.VERSION, 5, "Can't handle RDB format version " + digits);
+    if (valkey != RdbFormat.isValkey(digits) || digits < RdbFormat.OLDEST_VERSION) {
+      throw new RdbException(Kind.UNSUPPORTED, 5, "Can't handle RDB format version " + digits);
+    }
+    if (!versionCheck.accepts(digits)) {
+      throw VersionCheck.refusal(digits);
     }
     input.version = digits;
     state = State.ITEMS;
@@ -140,6 +211,7 @@ public final class RdbReader {
 
   private void item() throws RdbException {
     long at = input.offset();
+    inValue = false;
     int code = input.octet();
     if (input.starved()) {
       return;
@@ -160,12 +232,26 @@ public final class RdbReader {
       case RdbFormat.FUNCTION2 -> library();
       case RdbFormat.FUNCTION_PRE_RELEASE ->
           throw unsupported(at, "Pre-release function format not supported.");
-      case RdbFormat.VALKEY_SLOT_IMPORT -> skipSlotImport(at);
+      case RdbFormat.NO_EVICTION, RdbFormat.HASH_TEMPLATE, RdbFormat.KEY_METADATA ->
+          familyOpcode(at, code);
       case RdbFormat.TYPE_MODULE, RdbFormat.TYPE_MODULE_2 -> moduleValue(at, code);
       case RdbFormat.MODULE_AUX -> moduleAux(at);
       case RdbFormat.EOF ->
           state = input.version >= RdbFormat.CHECKSUM_SINCE ? State.CHECKSUM : State.DONE;
       default -> keyAndValue(at, code);
+    }
+  }
+
+  /** The opcodes whose meaning depends on the server that wrote the file. */
+  private void familyOpcode(long at, int code) throws RdbException {
+    if (code == RdbFormat.VALKEY_SLOT_IMPORT && input.isValkey()) {
+      skipSlotImport();
+    } else if (code == RdbFormat.HASH_TEMPLATE && RdbFormat.hasTemplates(input.version)) {
+      input.defineTemplate();
+    } else if (code == RdbFormat.NO_EVICTION && RdbFormat.hasTemplates(input.version)) {
+      entry.isProtected = true;
+    } else {
+      refuse(at, code);
     }
   }
 
@@ -265,13 +351,7 @@ public final class RdbReader {
     for (long tag = input.length();
         tag != ModuleValue.END && !input.starved();
         tag = input.length()) {
-      if (tag == ModuleValue.STRING) {
-        input.string();
-      } else if (tag <= ModuleValue.INTEGER) {
-        fields += input.identifier() == 0 ? 0 : 1;
-      } else {
-        input.littleEndian(tag == ModuleValue.DOUBLE ? Double.BYTES : Float.BYTES);
-      }
+      fields += ModuleValue.skipField(input, tag) == 0 ? 0 : 1;
       if (tag > ModuleValue.STRING || input.offset() - at > MOST_DEFINITION_BYTES) {
         throw RdbInput.corrupt(at, "Invalid search index definitions");
       }
@@ -282,26 +362,20 @@ public final class RdbReader {
   }
 
   private void moduleValue(long at, int type) throws RdbException {
-    input.string();
-    entry.key(input.stringArray, input.stringOffset, input.stringLength);
-    entry.valueOffset = input.offset();
-    String key = input.text();
+    key(type);
     ModuleValue value = new ModuleValue(input);
     if (input.starved()) {
       return;
     }
     String missing = value.missing(types, type);
     if (missing != null) {
-      throw unsupported(at, "The key '" + key + "' in database " + entry.database + " " + missing);
+      throw unsupported(at, "T" + owner().substring(1) + " " + missing + ". " + Unreadable.DELETE);
     }
-    begin(type, value);
+    begin(value);
   }
 
   /** The name and slot ranges of an unfinished import. Its keys are ordinary entries. */
-  private void skipSlotImport(long at) throws RdbException {
-    if (!input.isValkey()) {
-      throw unknownType(at, RdbFormat.VALKEY_SLOT_IMPORT);
-    }
+  private void skipSlotImport() throws RdbException {
     input.string();
     for (long ranges = input.length(); ranges > 0 && !input.starved(); ranges--) {
       input.length();
@@ -311,27 +385,33 @@ public final class RdbReader {
 
   private void keyAndValue(long at, int type) throws RdbException {
     if (!input.knows(types, type)) {
-      throw unknownType(at, type);
+      refuse(at, type);
+      return;
     }
-    input.string();
-    entry.key(input.stringArray, input.stringOffset, input.stringLength);
-    entry.valueOffset = input.offset();
+    key(type);
     long longBytes = stringsInParts && type == RdbFormat.TYPE_STRING ? input.longStringLength() : 0;
     RdbValue value =
         longBytes > 0 ? new RdbValue.LongText(input, longBytes) : input.value(types, type);
     if (!input.starved()) {
-      begin(type, value);
+      begin(value);
     }
   }
 
-  private void begin(int type, RdbValue value) throws RdbException {
+  private void key(int type) throws RdbException {
+    input.string();
+    entry.key(input.stringArray, input.stringOffset, input.stringLength);
+    entry.type = type;
+    entry.valueOffset = input.offset();
+    inValue = !input.starved();
+  }
+
+  private void begin(RdbValue value) throws RdbException {
     if (value instanceof RdbValue.Elements) {
       entry.keepKey();
     }
     if (entry.value != value) {
       entry.value = value;
     }
-    entry.type = type;
     ValueVisitor receiver = visitor.entry(entry);
     if (value instanceof RdbValue.Text) {
       entry.forgetMetadata();
@@ -354,12 +434,29 @@ public final class RdbReader {
     }
   }
 
-  private RdbException unknownType(long at, int type) {
-    String missing = RdbFormat.missingEncoding(type, input.version);
-    if (missing != null) {
-      return unsupported(at, "The RDB file uses " + missing + ", which Vigil cannot read");
+  /** Throws, unless the input starves before the name of the key to which the code belongs. */
+  private void refuse(long at, int code) throws RdbException {
+    unreadable = Unreadable.of(code, input.version);
+    unreadableOffset = at;
+    if (unreadable.isType()) {
+      key(code);
+    } else if (code == RdbFormat.KEY_METADATA && unreadable.name() != null) {
+      skipKeyMetadata();
+      key(input.octet());
     }
-    return RdbInput.corrupt(at, "Unknown RDB encoding type " + type);
+    if (!input.starved()) {
+      throw unreadable.inFile(at, inValue ? owner() : "the file");
+    }
+  }
+
+  /** A count, and for each module four bytes that name it and fields as in its values. */
+  private void skipKeyMetadata() throws RdbException {
+    for (long left = input.length(); left > 0 && !input.starved(); left--) {
+      input.bytes(Integer.BYTES);
+      for (long tag = input.length(); tag != ModuleValue.END; tag = input.length()) {
+        ModuleValue.skipField(input, tag);
+      }
+    }
   }
 
   private static RdbException unsupported(long at, String what) {

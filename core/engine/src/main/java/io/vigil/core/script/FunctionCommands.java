@@ -30,6 +30,7 @@ import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.Routing;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** FUNCTION and FCALL. */
@@ -221,7 +222,8 @@ final class FunctionCommands {
     }
     LibrarySet restored = functions.newSet();
     boolean limited = !in.origin().mustObey();
-    for (byte[] source : payload.read(in.arguments().copy(2))) {
+    List<byte[]> sources = payload.read(in.arguments().copy(2));
+    for (byte[] source : sources) {
       scripting.requireRoomForLibrary(in, source);
       functions.load(restored, source, false, limited);
     }
@@ -230,6 +232,10 @@ final class FunctionCommands {
     } else {
       functions.current().join(restored, replace);
     }
+    // A replica, or this node with another rdb-version-check, may refuse the payload's version.
+    byte[][] words = new byte[in.count()][];
+    Arrays.setAll(words, i -> i == 2 ? payload.of(sources) : in.arguments().copy(i));
+    in.rewrite(words);
     in.dirty(1);
     in.reply().ok();
   }

@@ -4,6 +4,7 @@ import io.vigil.core.base.Numbers;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.List;
 
 /**
  * Redis's listpack, byte for byte: a row of short strings and integers without gaps, walked in both
@@ -57,6 +58,23 @@ public final class Listpack {
   public static void writeEmpty(byte[] array, int at) {
     setHeader(array, at, EMPTY_BYTES, 0);
     array[at + HEADER_BYTES] = (byte) END;
+  }
+
+  /** A listpack of these elements, in an array of its own. */
+  public static byte[] of(List<byte[]> elements) {
+    int bytes = EMPTY_BYTES;
+    for (byte[] element : elements) {
+      bytes = Math.addExact(bytes, entryBytes(element, 0, element.length));
+    }
+    byte[] array = new byte[bytes];
+    writeEmpty(array, 0);
+    array[bytes - 1] = array[HEADER_BYTES];
+    int entry = HEADER_BYTES;
+    for (byte[] element : elements) {
+      entry = writeEntry(array, entry, element, 0, element.length);
+    }
+    setBytes(array, 0, bytes, elements.size());
+    return array;
   }
 
   /** Bytes of the whole listpack, its end included. */

@@ -184,7 +184,7 @@ public final class Node {
     invocation.longCommands(new LongCommands(invocation, sessions.exclusive(), env.timers(), core));
     DataInvocation scriptCalls = new DataInvocation(services, dispatcher, keyspace, effects);
     scripting = new Scripting(services, settings, scriptCalls, conditions);
-    functions = new FunctionFiles(scripting.functions());
+    functions = new FunctionFiles(scripting.functions(), persistence);
 
     data = new DataSet(keyspace, types, functions, env.log());
     loader = new DataLoader(env, settings, persistence, aof, loading, data, sessions, core);

@@ -42,7 +42,7 @@ public final class ServedNode implements Served {
   public ServedNode(Env env, StartedFrom from) throws ConfigError {
     this.from = from;
     this.env = env;
-    from.loader().groupWarnings().forEach(env.log()::warning);
+    from.loader().warnings().forEach(env.log()::warning);
     long tableBytes =
         Math.max(0, from.registry().settings().databases.get() - FREE_DATABASES) * DATABASE_BYTES;
     if (tableBytes > env.host().dataLimitBytes() / 4 * 3) {

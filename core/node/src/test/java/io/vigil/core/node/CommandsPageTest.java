@@ -59,6 +59,13 @@ class CommandsPageTest {
       | | Redis 7.2 | Redis 8 | Valkey 9 |
       |---|---|---|---|
       %s
+      ## Missing from newer releases
+
+      Vigil reads [the files](persistence.md#file-compatibility) of Redis 8.12 and Valkey 9.2, but lacks these commands of theirs:
+
+      - Redis 8.12: BLESS, BITRANGEINTARRAY, ZMOVE, BZMOVE, ZMOVEMEMBER, the commands for the TTLs of set members, such as SEXPIRE and STTL, and the new options of the `CMS` commands.
+      - Valkey 9.2: the `PH` commands of path hashes, ACL SETROLE, GETROLE, DELROLE, ROLES and DIGEST, CONFIG INFO, Valkey's form of HOTKEYS, and the new options of EXEC, MOVE, SISMEMBER and ZRANGE.
+
       ## What is different
 
       %s\

@@ -159,9 +159,7 @@ class RdbRoundTripTest {
   @Test
   void saysWhatItRefusesAndWhere() {
     assertRefused(
-        "524544495330303136ff", RdbException.Kind.VERSION, 5, "Can't handle RDB format version 16");
-    assertRefused("524544495330303135f2", RdbException.Kind.UNSUPPORTED, 9, "hash templates");
-    assertRefused("5245444953303031351d", RdbException.Kind.UNSUPPORTED, 9, "hash templates");
+        "524544495330303138ff", RdbException.Kind.VERSION, 5, "Can't handle RDB format version 18");
     assertRefused("524544495330303133f3", RdbException.Kind.UNSUPPORTED, 9, "key metadata");
     assertRefused("474554202f20485454", RdbException.Kind.SIGNATURE, 0, "Wrong signature");
     assertRefused(
@@ -177,9 +175,9 @@ class RdbRoundTripTest {
         "524544495330303130" + "fe10", RdbException.Kind.CORRUPT, 11, "more than 16 databases");
     assertRefused(
         "524544495330303130" + "0001" + "61" + "c4",
-        RdbException.Kind.CORRUPT,
+        RdbException.Kind.UNKNOWN_ENCODING,
         12,
-        "unknown string encoding 4");
+        "unknown string encoding 4 in the key 'a'");
     // A packed string that claims to unpack to 2 GB out of 4 bytes.
     assertRefused(
         "524544495330303130" + "000161" + "c304807fffff00" + "00000000",
@@ -231,7 +229,8 @@ class RdbRoundTripTest {
     encoder.string(bytes("a".repeat(100)), 0, 100);
     byte[] payload = DumpPayload.of(encoder, RdbFormat.WRITTEN_VERSION);
     assertThat(HexFormat.of().formatHex(payload)).isEqualTo(runOfA);
-    assertThat(DumpPayload.isIntact(payload, 0, payload.length, false)).isTrue();
+    assertThat(DumpPayload.isIntact(payload, 0, payload.length, VersionCheck.STRICT, false))
+        .isTrue();
     RdbValue[] value = new RdbValue[1];
     DumpPayload.read(
         BuiltinTypes.ALL,
@@ -247,7 +246,9 @@ class RdbRoundTripTest {
     assertThat(Arrays.copyOfRange(text.array(), text.offset(), text.offset() + text.length()))
         .isEqualTo(bytes("a".repeat(100)));
     payload[3] ^= 1;
-    assertThat(DumpPayload.isIntact(payload, 0, payload.length, false)).isFalse();
-    assertThat(DumpPayload.isIntact(payload, 0, payload.length, true)).isTrue();
+    assertThat(DumpPayload.isIntact(payload, 0, payload.length, VersionCheck.STRICT, false))
+        .isFalse();
+    assertThat(DumpPayload.isIntact(payload, 0, payload.length, VersionCheck.STRICT, true))
+        .isTrue();
   }
 }

@@ -383,6 +383,30 @@ class ImportIT {
   }
 
   @Test
+  void filesOfTheLatestReleasesAreImported() throws IOException {
+    String end = "\377" + "\0".repeat(8);
+    String longValue = "\200\0\5\0\0" + "x".repeat(5 << 16);
+    Path templates =
+        Files.writeString(
+            folder.resolve("templates.rdb"),
+            "REDIS0018\362\7\2\1a\1b" + "\361\40\1h\7\1x\1y" + "\40\4long\7\1x" + longValue + end,
+            StandardCharsets.ISO_8859_1);
+    String plain = "VALKEY081\0\1k\1v" + end;
+    String frame =
+        "\4\42\115\30\140\100\202" + (char) plain.length() + "\0\0\200" + plain + "\0\0\0\0";
+    Path packed =
+        Files.writeString(
+            folder.resolve("lz4.rdb"), "VCS\1\1\0\1" + frame, StandardCharsets.ISO_8859_1);
+    assertThat(tool.expect(1, templates, packed))
+        .contains("version 18", "--rdb-version-check relaxed");
+    assertThat(tool.expect(0, templates, packed, "--rdb-version-check", "relaxed"))
+        .contains("\"h\" loses its protection");
+    assertThat(target("HGETALL h")).isEqualTo("[a, x, b, y]");
+    assertThat(target("HSTRLEN long b")).isEqualTo(Integer.toString(5 << 16));
+    assertThat(target("GET k")).isEqualTo("v");
+  }
+
+  @Test
   @Tag("slow")
   void withoutAFenceTheWritersMustHaveStopped() throws IOException {
     target("CONFIG SET timeout 1");

@@ -13,6 +13,8 @@ import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.type.ValueConverter;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -41,9 +43,18 @@ final class Copier implements RdbVisitor, ValueVisitor {
   /** For all other small values; null if the target lacks the command. */
   private final Batch values;
 
+  /** A hash without its template, which is elsewhere in the file; null for any other value. */
+  private ValueConverter plainHash;
+
+  private final RdbEncoder fields = new RdbEncoder(false);
   private int database;
   private RdbEntry current;
   private byte[] key;
+
+  /** Where the bytes of a serialized value come from. */
+  private interface Bytes {
+    byte[] read(long from, int length) throws IOException;
+  }
 
   /** Keys and values for one command. */
   private final class Batch {
@@ -103,6 +114,15 @@ final class Copier implements RdbVisitor, ValueVisitor {
   public ValueVisitor entry(RdbEntry entry) {
     current = entry;
     key = entry.key();
+    plainHash = null;
+    if (RdbFormat.isTemplateHash(entry.type())) {
+      fields.clear();
+      plainHash =
+          BuiltinTypes.ALL
+              .of(entry.type(), entry.value())
+              .converter(fields, entry.type(), RdbFormat.WRITTEN_VERSION);
+      return plainHash;
+    }
     if (!(entry.value() instanceof RdbValue.Text text)) {
       return entry.type() == RdbFormat.TYPE_STRING ? this : SKIP;
     }
@@ -155,57 +175,57 @@ final class Copier implements RdbVisitor, ValueVisitor {
 
   @Override
   public void elementsEnd() {
-    long length = image.position() - current.valueOffset();
-    // The target would encode a payload of a newer version again, and without links to other keys.
-    int version =
-        current.type() <= LAST_TYPE_OF_REDIS_7_0
-            ? RdbFormat.WRITTEN_VERSION
-            : image.version() == RdbFormat.VALKEY_VERSION
-                ? image.version()
-                : Math.min(image.version(), RdbFormat.ALL_TYPES_VERSION);
-    payload.clear();
     if (current.type() == RdbFormat.TYPE_STRING) {
       sendExpiry();
-    } else if (length <= PART_BYTES) {
-      payload.octet(current.type());
-      addToPayload(current.valueOffset(), (int) length);
-      restore(version);
+    } else if (plainHash == null) {
+      sendValue(current.type(), image::bytes, current.valueOffset(), image.position());
     } else {
-      sendParts(version, current.valueOffset(), image.position());
-      sendExpiry();
+      RdbEncoder hash = new RdbEncoder(false);
+      plainHash.header(hash);
+      hash.raw(fields.array(), 0, fields.size());
+      Bytes bytes =
+          (from, length) -> Arrays.copyOfRange(hash.array(), (int) from, (int) from + length);
+      sendValue(plainHash.rdbType, bytes, 0, hash.size());
+    }
+  }
+
+  private void sendValue(int type, Bytes bytes, long from, long end) {
+    // The target would encode a payload of a newer version again, and without links to other keys.
+    int version =
+        type <= LAST_TYPE_OF_REDIS_7_0
+            ? RdbFormat.WRITTEN_VERSION
+            : RdbFormat.isValkey(image.version())
+                ? RdbFormat.VALKEY_VERSION
+                : Math.min(image.version(), RdbFormat.ALL_TYPES_VERSION);
+    try {
+      if (end - from <= PART_BYTES) {
+        payload.clear();
+        payload.octet(type);
+        payload.raw(bytes.read(from, (int) (end - from)), 0, (int) (end - from));
+        restore(version);
+      } else {
+        sendParts(version, type, bytes, from, end);
+        sendExpiry();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
   /** Stores an RDB file with this one value in temporary keys, and joins them. */
-  private void sendParts(int version, long from, long end) {
+  private void sendParts(int version, int type, Bytes bytes, long from, long end)
+      throws IOException {
     int slot = KeySlot.of(key, 0, key.length);
     String tag = "{" + Transfer.unusedKey(each -> each == slot) + "}";
     PartsWriter parts =
         new PartsWriter(
-            version,
-            current.type(),
-            PART_BYTES,
-            index -> Ascii.bytes(tag + index),
-            List.of(),
-            this::send);
+            version, type, PART_BYTES, index -> Ascii.bytes(tag + index), List.of(), this::send);
     send(List.of(Ascii.bytes("DEL"), key));
-    try {
-      for (long at = from; at < end; at += PART_BYTES) {
-        int length = (int) Math.min(PART_BYTES, end - at);
-        parts.write(image.bytes(at, length), 0, length);
-      }
-      parts.finish(key);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    for (long at = from; at < end; at += PART_BYTES) {
+      int length = (int) Math.min(PART_BYTES, end - at);
+      parts.write(bytes.read(at, length), 0, length);
     }
-  }
-
-  private void addToPayload(long from, int length) {
-    try {
-      payload.raw(image.bytes(from, length), 0, length);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    parts.finish(key);
   }
 
   private byte[] expiry() {

@@ -9,11 +9,15 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.RdbEncoder;
 import io.vigil.core.rdb.RdbEntry;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -46,6 +51,7 @@ final class Dumper {
   private final RedisConnection connection;
   private final String node;
   private final OutputStream out;
+  private final Report report;
   private final RdbEncoder head = new RdbEncoder(false);
   private int version = RdbFormat.WRITTEN_VERSION;
 
@@ -55,8 +61,10 @@ final class Dumper {
   private boolean tellsUsage = true;
   private boolean runsScripts = true;
 
-  private Dumper(RedisConnection connection, Primary primary, String node, OutputStream out)
+  private Dumper(
+      RedisConnection connection, Primary primary, String node, OutputStream out, Report report)
       throws IOException {
+    this.report = report;
     this.connection = connection;
     this.primary = primary;
     this.node = node;
@@ -71,7 +79,7 @@ final class Dumper {
     RdbEncoder signature = new RdbEncoder(false);
     try (RedisConnection connection = side.openForData(address);
         OutputStream out = image.output(report)) {
-      Dumper dumper = new Dumper(connection, image.primary, side.describe(address), out);
+      Dumper dumper = new Dumper(connection, image.primary, side.describe(address), out, report);
       dumper.write(image.selection);
       signature.signature(dumper.version);
     }
@@ -274,29 +282,85 @@ final class Dumper {
 
   /** The name of the module type in a DUMP payload; empty for another value. */
   static String moduleOf(byte[] payload) {
-    return payload[0] == RdbFormat.TYPE_MODULE_2
-        ? ModuleId.name(ByteBuffer.wrap(payload).getLong(2))
+    int typeOffset = DumpPayload.isProtected(payload, 0, payload.length) ? 1 : 0;
+    return payload[typeOffset] == RdbFormat.TYPE_MODULE_2
+        ? ModuleId.name(ByteBuffer.wrap(payload).getLong(typeOffset + 2))
         : "";
   }
+
+  /** A key whose DUMP payload Vigil cannot read. */
+  private record Undecoded(byte[] key, long expiryMs, int version, RdbException reason) {}
 
   private void batch(List<byte[]> keys, long[] expiries) throws IOException {
     connection.sendAll(keys.stream().map(key -> List.of(Ascii.bytes("DUMP"), key)).toList());
     List<byte[]> series = new ArrayList<>();
+    List<Undecoded> undecoded = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
       byte[] key = keys.get(i);
       if (read(key) instanceof Reply.Bulk(byte[] payload) && expiries[i] >= RdbEntry.NONE) {
         if (moduleOf(payload).equals("TSDB-TYPE")) {
           series.add(key);
         }
-        version = Math.max(version, payload[payload.length - FOOTER_BYTES]);
-        beginEntry(key, payload[0], expiries[i]);
-        writeHead();
-        out.write(payload, 1, payload.length - 1 - FOOTER_BYTES);
+        try {
+          DumpPayload.read(
+              BuiltinTypes.ALL,
+              payload,
+              0,
+              payload.length,
+              Long.MAX_VALUE,
+              (type, value) -> ValueVisitor.SKIP);
+          writeEntry(key, payload, expiries[i]);
+        } catch (RdbException e) {
+          undecoded.add(
+              new Undecoded(key, expiries[i], DumpPayload.version(payload, 0, payload.length), e));
+        }
       }
+    }
+    for (Undecoded each : undecoded) {
+      byCommands(each);
     }
     for (byte[] key : series) {
       requireNoRules(key);
     }
+  }
+
+  private void writeEntry(byte[] key, byte[] payload, long expiryMs) throws IOException {
+    version = Math.max(version, DumpPayload.version(payload, 0, payload.length));
+    int typeOffset = DumpPayload.isProtected(payload, 0, payload.length) ? 1 : 0;
+    head.raw(payload, 0, typeOffset);
+    beginEntry(key, payload[typeOffset], expiryMs);
+    writeHead();
+    out.write(payload, typeOffset + 1, payload.length - typeOffset - 1 - FOOTER_BYTES);
+  }
+
+  private void byCommands(Undecoded value) throws IOException {
+    connection.send(List.of(Ascii.bytes("TYPE"), value.key));
+    String type = read(value.key).asText();
+    if (type.equals("none")) {
+      return; // It has expired since.
+    }
+    KeyByCommands.Server server =
+        command -> {
+          Reply reply = connection.call(command);
+          headroom();
+          return reply;
+        };
+    Optional<byte[]> payload = new KeyByCommands(server, value.key, value.version).payload(type);
+    if (payload.isEmpty()) {
+      // The remedy that follows the first sentence may be this very scan.
+      String reason = value.reason.getMessage().split("\\. ", 2)[0];
+      throw new Refused(
+          "the key %s on %s %s. Ordinary commands cannot copy a value of the type '%s' either. Delete the key on the source"
+              .formatted(Report.key(value.key), node, reason, type));
+    }
+    report.sayOnce(
+        "Warning: Vigil does not know the encoding of some keys of the type '"
+            + type
+            + "', and reads them by ordinary commands. "
+            + (type.equals("bitmap")
+                ? "They become strings, which may take far more memory."
+                : "State that only newer commands show is not copied."));
+    writeEntry(value.key, payload.get(), value.expiryMs);
   }
 
   private void requireNoRules(byte[] key) throws IOException {

@@ -10,6 +10,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbVisitor;
+import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.type.builtin.BuiltinTypes;
 import io.vigil.transport.SystemErrors;
 import java.io.BufferedOutputStream;
@@ -33,6 +34,7 @@ final class Image implements Closeable {
   final Primary primary;
 
   private final FileChannel file;
+  private final VersionCheck versionCheck;
 
   /** Its place in the replication stream, if it came by PSYNC. */
   SyncLink.Start start;
@@ -46,7 +48,8 @@ final class Image implements Closeable {
   private byte[] chunk = {};
   private long chunkOffset;
 
-  Image(Path path, Path spool) throws IOException {
+  Image(Path path, Path spool, VersionCheck versionCheck) throws IOException {
+    this.versionCheck = versionCheck;
     name = path.toString();
     primary = null;
     try {
@@ -57,7 +60,8 @@ final class Image implements Closeable {
   }
 
   /** An empty one. Its file has no name, so a crash leaves nothing behind. */
-  Image(Primary primary, Path spool) throws IOException {
+  Image(Primary primary, Path spool, VersionCheck versionCheck) throws IOException {
+    this.versionCheck = versionCheck;
     name = "the snapshot of " + primary.address();
     this.primary = primary;
     file = Spool.newFile(spool);
@@ -87,6 +91,9 @@ final class Image implements Closeable {
           node + " refuses PSYNC", e.getMessage().strip() + side.withoutPsync());
     } catch (IOException e) {
       throw side.at(primary.address(), e);
+    }
+    if (ExportedFile.isCompressed(file)) {
+      throw new Refused(node + " has sent a compressed snapshot unasked. Set rdbcompression yes");
     }
     if (start.offset() < primary.sample().offset()) {
       throw new IOException(node + " has sent an older snapshot");
@@ -131,10 +138,11 @@ final class Image implements Closeable {
   void read(RdbVisitor visitor, boolean checksum, Report report) throws IOException {
     reader =
         new RdbReader(
-            BuiltinTypes.ALL,
-            selection == null ? visitor : new Selection(selection, visitor),
-            Integer.MAX_VALUE,
-            checksum);
+                BuiltinTypes.ALL,
+                selection == null ? visitor : new Selection(selection, visitor),
+                Integer.MAX_VALUE,
+                checksum)
+            .with(versionCheck);
     try {
       long size = size();
       for (long at = 0; at < size && !reader.isDone(); at += chunk.length) {
@@ -151,7 +159,13 @@ final class Image implements Closeable {
                 + " import that server");
       }
     } catch (RdbException e) {
-      throw new Refused("cannot import " + name + ": " + e.getMessage());
+      boolean isNewer = e.kind() == RdbException.Kind.VERSION;
+      throw new Refused(
+          "cannot import "
+              + name
+              + ": "
+              + e.getMessage()
+              + (isNewer ? ". To try, pass --rdb-version-check relaxed" : ""));
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } finally {

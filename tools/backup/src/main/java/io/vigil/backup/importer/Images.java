@@ -1,6 +1,7 @@
 package io.vigil.backup.importer;
 
 import io.vigil.admin.discovery.Primary;
+import io.vigil.core.rdb.VersionCheck;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,11 +14,20 @@ final class Images implements Closeable {
   private static final int AT_ONCE = 4;
 
   final List<Image> all = new ArrayList<>();
+  private final VersionCheck versionCheck;
+
+  Images(VersionCheck versionCheck) {
+    this.versionCheck = versionCheck;
+  }
+
+  void addFile(Path file, Path spool) throws IOException {
+    all.add(new Image(file, spool, versionCheck));
+  }
 
   /** Adds an image of each primary, which {@code fill} writes. */
   void take(List<Primary> primaries, Path spool, Parallel.Task<Image> fill) throws IOException {
     for (Primary primary : primaries) {
-      all.add(new Image(primary, spool));
+      all.add(new Image(primary, spool, versionCheck));
     }
     Parallel.forEach(all, AT_ONCE, fill);
   }

@@ -5,6 +5,7 @@ import io.vigil.admin.client.Pause;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Units;
+import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.shared.ImportState.Phase;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +53,8 @@ public final class Importer implements AutoCloseable {
       boolean withUsers,
       boolean checksOnly,
       Path cutoverFile,
-      Path spool) {
+      Path spool,
+      VersionCheck versionCheck) {
     boolean isLive() {
       return from != null && !scans;
     }
@@ -101,7 +103,7 @@ public final class Importer implements AutoCloseable {
     preflight.findings.check(
         () -> {
           try (Source source = openSource(preflight.primaries);
-              Images images = new Images()) {
+              Images images = new Images(request.versionCheck)) {
             preflight.checkData(source, images);
           }
         });
@@ -265,12 +267,12 @@ public final class Importer implements AutoCloseable {
     return request.scans
         ? new ScannedSource(
             side, primaries, checks, new WriteWatch(side, primaries, target), request.spool, report)
-        : new LiveSource(side, primaries, target, request.spool, report);
+        : new LiveSource(side, primaries, target, request, report);
   }
 
   private void copy(Source source, Preflight preflight) throws IOException {
     long startMs = Report.nowMs();
-    try (Images images = new Images()) {
+    try (Images images = new Images(request.versionCheck)) {
       Inventory inventory = preflight.checkData(source, images);
       preflight.findings.requireNone();
       target.claim();
@@ -293,8 +295,8 @@ public final class Importer implements AutoCloseable {
   }
 
   private void verify(Source source) throws IOException {
-    try (Images theirs = new Images();
-        Images ours = new Images()) {
+    try (Images theirs = new Images(request.versionCheck);
+        Images ours = new Images(request.versionCheck)) {
       report.begin("Reading both sides to verify", 0);
       source.read(theirs);
       Comparison comparison = source.advanceTo(theirs);

@@ -38,6 +38,7 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   private int slot;
   private RdbEntry current;
   private long elementBytes;
+  private boolean warnedOfProtection;
 
   Inventory(Source source, Images images, Report report) throws IOException {
     this.source = source;
@@ -87,6 +88,10 @@ final class Inventory implements RdbVisitor, ValueVisitor {
     }
     if (entry.value() instanceof ModuleValue module) {
       source.foundModuleValue(ModuleId.name(module.id()), entry.key(), entry.database());
+    }
+    if (entry.isProtected() && !warnedOfProtection) {
+      warnedOfProtection = true;
+      report.sayOnce("Warning: the key " + Report.key(entry.key()) + RdbEntry.LOSES_PROTECTION);
     }
     keys++;
     usedSlots.set(slot);

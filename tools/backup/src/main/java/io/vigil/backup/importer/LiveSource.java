@@ -14,9 +14,12 @@ import io.vigil.core.base.IndexRecord;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.ScriptWrapper;
 import io.vigil.core.observe.InfoFields;
+import io.vigil.core.rdb.DumpPayload;
+import io.vigil.core.rdb.VersionCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -43,6 +46,7 @@ final class LiveSource implements Source {
   private final Target target;
   private final List<Primary> layout;
   private final Path spool;
+  private final VersionCheck versionCheck;
   private final Report report;
   private final Map<BitSet, Feed> feeds = new LinkedHashMap<>();
   private final InexactKeys inexact;
@@ -55,11 +59,13 @@ final class LiveSource implements Source {
   private Definitions definitions;
   private long currentMs = Report.nowMs();
 
-  LiveSource(Side side, List<Primary> layout, Target target, Path spool, Report report) {
+  LiveSource(
+      Side side, List<Primary> layout, Target target, Importer.Request request, Report report) {
     this.side = side;
     this.layout = layout;
     this.target = target;
-    this.spool = spool;
+    this.spool = request.spool();
+    this.versionCheck = request.versionCheck();
     this.report = report;
     Set<InexactKeys.Dialect> dialects = EnumSet.noneOf(InexactKeys.Dialect.class);
     for (Primary primary : layout) {
@@ -216,11 +222,13 @@ final class LiveSource implements Source {
       case "FUNCTION" -> {
         // Each shard of a cluster has its own, and applications load them again when they start.
         if (feeds.size() == 1) {
-          target.writer.send(feed.database, command);
+          boolean restores = text(command.get(1)).equalsIgnoreCase("RESTORE");
+          target.writer.send(feed.database, restores ? resealed(command, 2) : command);
         } else {
           startOverIf(!definitions.hasLibrary(text(command.getLast())), name);
         }
       }
+      case "RESTORE" -> target.writer.send(feed.database, resealed(command, 3));
       case "EVAL", "EVALSHA" -> {
         // Vigil's wrapper for a newer command would hide that command's error.
         int inner = ScriptWrapper.unwrap(Arguments.of(command.toArray(byte[][]::new))).count();
@@ -237,6 +245,21 @@ final class LiveSource implements Source {
         target.writer.send(feed.database, command);
       }
     }
+  }
+
+  /**
+   * The source has accepted the payload, but the target would refuse one without a checksum, as
+   * HIMPORT replicates it, or of a version that only {@code --rdb-version-check} has let through.
+   */
+  private List<byte[]> resealed(List<byte[]> command, int index) {
+    byte[] payload = command.get(index);
+    boolean unsummed = DumpPayload.lacksChecksum(payload, 0, payload.length);
+    if (!DumpPayload.isIntact(payload, 0, payload.length, versionCheck, unsummed)) {
+      return command;
+    }
+    List<byte[]> words = new ArrayList<>(command);
+    words.set(index, DumpPayload.resealed(payload));
+    return words;
   }
 
   private static void startOverIf(boolean needed, String command) throws IOException {
@@ -290,8 +313,8 @@ final class LiveSource implements Source {
         target.writer.send(database, List.of(Ascii.bytes("DEL"), key.array()));
       }
     }
-    try (Images theirs = new Images();
-        Images ours = new Images()) {
+    try (Images theirs = new Images(versionCheck);
+        Images ours = new Images(versionCheck)) {
       theirs.take(primaries, spool, image -> image.fetch(side, names, report));
       for (Image image : theirs.all) {
         Copier.copy(image, target, report);

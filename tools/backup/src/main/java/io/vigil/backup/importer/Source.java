@@ -47,7 +47,7 @@ interface Source extends Closeable {
     @Override
     public void read(Images into) throws IOException {
       for (Path file : files) {
-        into.all.add(new Image(file, spool));
+        into.addFile(file, spool);
       }
     }
 

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.vigil.backup.capture.Spool;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SharedRecord;
+import io.vigil.core.rdb.CompressedFile;
+import io.vigil.core.rdb.RdbException;
 import io.vigil.core.shared.ImportState;
 import io.vigil.transport.SystemErrors;
 import java.io.BufferedInputStream;
@@ -12,6 +14,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -37,14 +42,59 @@ public final class ExportedFile {
 
   private ExportedFile() {}
 
-  /** Opens the file, or an unpacked copy in the spool if it is gzipped. */
+  /** Opens the file, or an unpacked copy in the spool if gzip or Valkey has compressed it. */
   public static FileChannel open(Path path, Path spool) throws IOException {
     requireNoLaterWrites(path);
     try (InputStream head = Files.newInputStream(path)) {
       boolean gzipped = (head.read() | head.read() << 8) == GZIPInputStream.GZIP_MAGIC;
-      return gzipped ? unpack(path, spool) : FileChannel.open(path);
+      FileChannel file = gzipped ? unpack(path, spool) : FileChannel.open(path);
+      if (!isCompressed(file)) {
+        return file;
+      }
+      try (file) {
+        return unpackValkey(file, spool);
+      }
     } catch (IOException e) {
       throw new IOException(path + ": " + SystemErrors.reason(e), e);
+    }
+  }
+
+  /** True for a {@link CompressedFile}. */
+  public static boolean isCompressed(FileChannel file) throws IOException {
+    ByteBuffer head = ByteBuffer.allocate(CompressedFile.SIGNATURE.length());
+    file.read(head, 0);
+    return new String(head.array(), ISO_8859_1).equals(CompressedFile.SIGNATURE);
+  }
+
+  private static FileChannel unpackValkey(FileChannel file, Path spool) throws IOException {
+    FileChannel copy = Spool.newFile(spool);
+    OutputStream out = Channels.newOutputStream(copy);
+    CompressedFile packed =
+        new CompressedFile(
+            (array, offset, length) -> {
+              try {
+                out.write(array, offset, length);
+              } catch (IOException e) {
+                throw new UncheckedIOException(
+                    "cannot unpack it into " + spool + ": " + SystemErrors.reason(e), e);
+              }
+            },
+            true);
+    try {
+      ByteBuffer chunk = ByteBuffer.allocate(BUFFER_BYTES);
+      for (long at = 0; !packed.isDone(); at += chunk.position()) {
+        if (file.read(chunk.clear(), at) < 0) {
+          throw new IOException("it ends within its compressed data");
+        }
+        packed.feed(chunk.array(), 0, chunk.position());
+      }
+      if (!endsAt(file, packed.offset())) {
+        throw new IOException("it goes on after its compressed data");
+      }
+      return copy;
+    } catch (IOException | RdbException | UncheckedIOException e) {
+      copy.close();
+      throw new IOException(e.getMessage(), e);
     }
   }
 

@@ -54,7 +54,14 @@ final class SourceFile implements RdbVisitor {
                 + " use the file that its SAVE writes");
       }
     } catch (RdbException e) {
-      throw new IOException("cannot restore " + path + ": " + e.getMessage(), e);
+      boolean isNewer = e.kind() == RdbException.Kind.VERSION;
+      throw new IOException(
+          "cannot restore "
+              + path
+              + ": "
+              + e.getMessage()
+              + (isNewer ? ". To try, use vigil import --rdb-version-check relaxed" : ""),
+          e);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.core.rdb.VersionCheck;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +31,7 @@ class ExportedFileTest {
       out.write(content.getBytes(ISO_8859_1));
     }
     try (Source source = new Source.Exports(List.of(file), folder);
-        Images images = new Images()) {
+        Images images = new Images(VersionCheck.STRICT)) {
       source.read(images);
       return new Inventory(source, images, new Report(new PrintStream(output, false, UTF_8), false))
           .keys;

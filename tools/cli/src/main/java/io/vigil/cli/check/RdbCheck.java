@@ -7,6 +7,7 @@ import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbValue;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.shared.ImportState;
 import io.vigil.core.type.builtin.BuiltinTypes;
@@ -25,7 +26,8 @@ final class RdbCheck implements RdbVisitor {
 
   private final PrintStream out;
   private final long nowMs;
-  private final RdbReader reader = new RdbReader(BuiltinTypes.ALL, this, Integer.MAX_VALUE, true);
+  private final RdbReader reader =
+      new RdbReader(BuiltinTypes.ALL, this, Integer.MAX_VALUE, true).with(VersionCheck.RELAXED);
   private long keys;
   private long expires;
   private long expired;
@@ -67,6 +69,11 @@ final class RdbCheck implements RdbVisitor {
     } catch (IOException e) {
       out.println("Cannot read file " + name + ": " + SystemErrors.reason(e));
       return -1;
+    }
+    if (!VersionCheck.STRICT.accepts(reader.version())) {
+      say(
+          reader.offset(),
+          "A server needs rdb-version-check relaxed for RDB version " + reader.version());
     }
     say(
         reader.offset(),

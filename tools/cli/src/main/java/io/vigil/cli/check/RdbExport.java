@@ -6,6 +6,7 @@ import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.search.index.RecordReader;
 import io.vigil.core.shared.ImportState;
 import io.vigil.core.type.builtin.BuiltinTypes;
@@ -89,12 +90,13 @@ final class RdbExport {
       writer.begin(Map.of());
       RdbReader reader =
           new RdbReader(
-              BuiltinTypes.ALL,
-              new RdbConverter(
-                      BuiltinTypes.ALL, RecordReader::describe, writer, target, this::report)
-                  .onAux(RdbExport::requireWhole),
-              Integer.MAX_VALUE,
-              true);
+                  BuiltinTypes.ALL,
+                  new RdbConverter(
+                          BuiltinTypes.ALL, RecordReader::describe, writer, target, this::report)
+                      .onAux(RdbExport::requireWhole),
+                  Integer.MAX_VALUE,
+                  true)
+              .with(VersionCheck.RELAXED);
       byte[] piece = new byte[64 * 1024];
       for (int got = source.read(piece); got > 0; got = source.read(piece)) {
         reader.feed(piece, 0, got);
@@ -103,6 +105,10 @@ final class RdbExport {
         }
       }
       reader.end();
+      if (!VersionCheck.STRICT.accepts(reader.version())) {
+        err.println(
+            "Warning: RDB version " + reader.version() + " is newer than those that Vigil knows");
+      }
       writer.finish();
       sink.getFD().sync();
     }

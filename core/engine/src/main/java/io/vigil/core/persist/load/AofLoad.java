@@ -454,12 +454,7 @@ public final class AofLoad {
   /** A data file at the head of the file. */
   private final class Base extends DataFileVisitor {
     private final DataSet.Loading loading;
-    private final RdbReader reader =
-        new RdbReader(
-            persistence.types(),
-            this,
-            persistence.settings().databases.getInt(),
-            !persistence.skipsChecksums);
+    private final RdbReader reader = persistence.reader(this, true);
 
     Base() {
       this(data.loadBeside());

@@ -82,12 +82,7 @@ final class DataFileLoad extends DataFileVisitor {
       env.host().exit(1);
       return;
     }
-    reader =
-        new RdbReader(
-            persistence.types(),
-            this,
-            persistence.settings().databases.getInt(),
-            !persistence.skipsChecksums);
+    reader = persistence.reader(this, true);
     state.begin(fileBytes, false);
     step();
   }

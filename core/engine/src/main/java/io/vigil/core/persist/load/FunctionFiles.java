@@ -1,6 +1,7 @@
 package io.vigil.core.persist.load;
 
 import io.vigil.core.persist.store.LibraryStore;
+import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.script.Functions;
@@ -12,8 +13,10 @@ import java.util.List;
 /** Libraries of functions in data files and payloads. */
 public final class FunctionFiles implements LibraryStore, LibraryPayload {
   private final Functions functions;
+  private final Persistence persistence;
 
-  public FunctionFiles(Functions functions) {
+  public FunctionFiles(Functions functions, Persistence persistence) {
+    this.persistence = persistence;
     this.functions = functions;
   }
 
@@ -45,7 +48,7 @@ public final class FunctionFiles implements LibraryStore, LibraryPayload {
 
   @Override
   public List<byte[]> read(byte[] payload) {
-    if (!DumpPayload.isIntact(payload, 0, payload.length, false)) {
+    if (!DumpPayload.isIntact(payload, 0, payload.length, persistence.versionCheck(), false)) {
       throw new CommandError("ERR DUMP payload version or checksum are wrong");
     }
     try {

@@ -1,8 +1,11 @@
 package io.vigil.core.persist.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.vigil.core.base.Crc64;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
+import io.vigil.core.rdb.CompressedFile;
 import io.vigil.core.rdb.RdbException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,6 +25,11 @@ final class RdbDamage {
         return true;
       }
       byte[] block = new byte[BLOCK_BYTES];
+      int signatureBytes = file.readFully(block, 0, CompressedFile.SIGNATURE.length());
+      if (new String(block, 0, signatureBytes, ISO_8859_1).equals(CompressedFile.SIGNATURE)) {
+        return isMalformed(failure); // A block's checksum is compared before its content is read.
+      }
+      file.seek(0);
       long crc = 0;
       int length;
       while ((length = file.readFully(block, 0, (int) Math.min(left, block.length))) > 0) {
@@ -39,7 +47,7 @@ final class RdbDamage {
 
   private static boolean isMalformed(RdbException failure) {
     return switch (failure.kind()) {
-      case SIGNATURE, CHECKSUM, TRUNCATED, CORRUPT -> true;
+      case SIGNATURE, CHECKSUM, TRUNCATED, CORRUPT, UNKNOWN_ENCODING -> true;
       case VERSION, UNSUPPORTED, NO_ROOM -> false;
     };
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.store;
 
+import io.vigil.core.base.Quote;
 import io.vigil.core.env.Log;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
@@ -13,6 +14,7 @@ public abstract class DataFileVisitor implements RdbVisitor {
   private final Log log;
   private final FileFacts facts;
   private boolean wanted;
+  private boolean warnedOfProtection;
 
   protected DataFileVisitor(DataSet.Loading data, Log log, long nowMs) {
     this.data = data;
@@ -66,6 +68,10 @@ public abstract class DataFileVisitor implements RdbVisitor {
   @Override
   public final ValueVisitor entry(RdbEntry entry) throws RdbException {
     wanted = wants(entry);
+    if (entry.isProtected() && wanted && !warnedOfProtection) {
+      warnedOfProtection = true;
+      log.warning("The key " + log.userData(Quote.of(entry.key())) + RdbEntry.LOSES_PROTECTION);
+    }
     return wanted ? data.entry(entry) : ValueVisitor.SKIP;
   }
 

@@ -16,8 +16,10 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Latin1;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.base.Quote;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.NewerCommand;
+import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.Encoding;
 import io.vigil.core.keyspace.ImageBuffer;
@@ -25,6 +27,7 @@ import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbEncoder;
+import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.resp.Phrase;
@@ -61,6 +64,7 @@ public final class DumpCommands {
   private static final byte[] REPLACE = Latin1.bytes("REPLACE");
 
   private final Persistence persistence;
+  private boolean warnedOfProtection;
 
   public DumpCommands(Persistence persistence) {
     this.persistence = persistence;
@@ -326,7 +330,12 @@ public final class DumpCommands {
     int offset = words.offset(3);
     int length = words.length(3);
     boolean unchecked = in.origin().mustObey() && DumpPayload.lacksChecksum(array, offset, length);
-    if (!DumpPayload.isIntact(array, offset, length, persistence.skipsChecksums || unchecked)) {
+    if (!DumpPayload.isIntact(
+        array,
+        offset,
+        length,
+        persistence.versionCheck(),
+        persistence.skipsChecksums || unchecked)) {
       throw WRONG_PAYLOAD;
     }
     ValueLoader loader =
@@ -357,6 +366,12 @@ public final class DumpCommands {
     if (loader.isEmpty()) {
       loader.abandon();
       throw BAD_FORMAT;
+    }
+    if (DumpPayload.isProtected(array, offset, length) && !warnedOfProtection) {
+      warnedOfProtection = true;
+      Log log = in.services().log();
+      log.warning(
+          "The restored key " + log.userData(Quote.of(in.text(1))) + RdbEntry.LOSES_PROTECTION);
     }
     return loader;
   }

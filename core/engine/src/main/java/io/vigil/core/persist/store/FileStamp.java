@@ -1,15 +1,19 @@
 package io.vigil.core.persist.store;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.Sha1;
 import io.vigil.core.env.Disk;
 import io.vigil.core.propagation.Position;
+import io.vigil.core.rdb.CompressedFile;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueDecoder;
 import io.vigil.core.rdb.ValueVisitor;
+import io.vigil.core.rdb.VersionCheck;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -35,15 +39,34 @@ public record FileStamp(String digest, long seconds, Position position) {
     }
     String digest = HexFormat.of().formatHex(Sha1.of(bytes, 0, length + 2 * Long.BYTES));
     Head head = new Head();
-    RdbReader reader = new RdbReader(types, head, Integer.MAX_VALUE, false);
+    RdbReader reader =
+        new RdbReader(types, head, Integer.MAX_VALUE, false).with(VersionCheck.RELAXED);
     try {
       for (int i = 0; i < length && !head.complete; i++) {
         reader.feed(bytes, i, 1);
       }
+      if (new String(bytes, 0, length, ISO_8859_1).startsWith(CompressedFile.SIGNATURE)) {
+        readFirstBlock(disk, path, length, reader);
+      }
     } catch (RdbException reportedByTheLoad) {
-      return new FileStamp(digest, 0, null);
+      if (!head.complete) {
+        return new FileStamp(digest, 0, null);
+      }
     }
     return new FileStamp(digest, head.seconds, head.position);
+  }
+
+  /** The head of a compressed file shows only once its first block is complete. */
+  private static void readFirstBlock(Disk disk, String path, long offset, RdbReader reader)
+      throws IOException, RdbException {
+    byte[] bytes = new byte[HEAD_BYTES];
+    try (Disk.DiskFile file = disk.open(path)) {
+      file.seek(offset);
+      for (int length = 1; length > 0 && reader.version() == 0; ) {
+        length = file.readFully(bytes, 0, bytes.length);
+        reader.feed(bytes, 0, length);
+      }
+    }
   }
 
   public boolean has(char flag) {

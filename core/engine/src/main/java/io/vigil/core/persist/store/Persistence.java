@@ -8,7 +8,10 @@ import io.vigil.core.keyspace.ImageBuffer;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.rdb.RdbReader;
+import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.RdbWriter;
+import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import java.io.ByteArrayOutputStream;
@@ -142,6 +145,16 @@ public final class Persistence {
 
   public Settings settings() {
     return settings;
+  }
+
+  public VersionCheck versionCheck() {
+    return VersionCheck.of(settings.rdbVersionCheck.get());
+  }
+
+  /** A reader for a file or a full sync that this node loads. */
+  public RdbReader reader(RdbVisitor visitor, boolean verifies) {
+    return new RdbReader(types, visitor, settings.databases.getInt(), verifies && !skipsChecksums)
+        .with(versionCheck());
   }
 
   /** The data types that files and payloads may hold. */

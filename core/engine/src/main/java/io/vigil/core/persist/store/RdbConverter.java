@@ -86,6 +86,9 @@ public final class RdbConverter implements RdbVisitor {
   @Override
   public ValueVisitor entry(RdbEntry next) {
     entry = next;
+    if (entry.isProtected()) {
+      report("the protection from eviction of");
+    }
     if (entry.value() instanceof RdbValue.Text text) {
       key(RdbFormat.TYPE_STRING).string(text.array(), text.offset(), text.length());
       write(writer::entryDone);

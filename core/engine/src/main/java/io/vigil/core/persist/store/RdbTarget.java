@@ -51,6 +51,9 @@ public record RdbTarget(String name, int version, int redisRelease) {
 
   /** True if the modules bundled with the target read a module value in this encoding. */
   boolean readsModule(long id) {
+    if (ModuleId.name(id).equals("CMSk-TYPE") && ModuleId.version(id) > 0) {
+      return redisRelease >= 812;
+    }
     // JSON is converted to the encoding that the target reads.
     int newestBefore88 = ModuleId.name(id).equals("TSDB-TYPE") ? 8 : Integer.MAX_VALUE;
     return redisRelease >= (ModuleId.version(id) > newestBefore88 ? 808 : 800);

@@ -18,6 +18,7 @@ import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.NotifyClass;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandFlag;
@@ -104,7 +105,7 @@ public final class RestoreBatchCommand {
     byte[] array = words.array(key + 1);
     int offset = words.offset(key + 1);
     int length = words.length(key + 1) - Long.BYTES;
-    if (!DumpPayload.isIntact(array, offset, length, in.origin().mustObey())) {
+    if (!DumpPayload.isIntact(array, offset, length, VersionCheck.STRICT, in.origin().mustObey())) {
       throw RdbException.corrupt("its version or checksum is wrong");
     }
     DumpPayload.read(

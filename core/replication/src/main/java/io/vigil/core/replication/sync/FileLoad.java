@@ -128,12 +128,7 @@ final class FileLoad {
   private void read(String path, RdbVisitor target, Next next) {
     readBytes = 0;
     RdbReader reader =
-        new RdbReader(
-            store.persistence().types(),
-            target,
-            store.persistence().settings().databases.getInt(),
-            store.persistence().settings().rdbChecksum.get()
-                && !store.persistence().skipsChecksums);
+        store.persistence().reader(target, store.persistence().settings().rdbChecksum.get());
     pass =
         new FilePass(
             store.env(),

@@ -33,13 +33,7 @@ final class ParsedPayload extends PayloadReceiver {
     store.loading().begin(totalBytes(), sameHistory);
     loading = store.data().loadBeside();
     visitor = new PayloadVisitor(loading, store.log(), store.env().clock().wallMs());
-    reader =
-        new RdbReader(
-            store.persistence().types(),
-            visitor,
-            store.persistence().settings().databases.getInt(),
-            store.persistence().settings().rdbChecksum.get()
-                && !store.persistence().skipsChecksums);
+    reader = store.persistence().reader(visitor, store.persistence().settings().rdbChecksum.get());
     if (length == 0) {
       failed(
           "Failed trying to load the MASTER synchronization DB from socket",

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Reads the index definitions that Redis Stack 7.2 to Redis 8.10 save in an RDB file.
+ * Reads the index definitions that Redis Stack 7.2 to Redis 8.12 save in an RDB file.
  *
  * <pre>
  *   record := id phase count index* 0
@@ -37,7 +37,11 @@ public final class RedisDefinitions {
   private static final int INDEX_ALL_SINCE = 24;
   private static final int EPSILON_SINCE = 25;
   private static final int RERANK_SINCE = 27;
-  private static final int NEWEST_VERSION = 27;
+  private static final int COMPRESSION_SINCE = 28;
+
+  /** Version 29 adds a field only for indexes on disk, which open-source Redis does not have. */
+  private static final int NEWEST_VERSION = 29;
+
   private static final int SIGNED_INTEGER = 1;
   private static final int LONGEST_STRING = 1 << 16;
 
@@ -215,6 +219,10 @@ public final class RedisDefinitions {
       integer(); // The coordinate system.
     }
     Field.Vector vector = type == Type.VECTOR ? vector() : null;
+    if (vector != null && vector.isHnsw() && version >= COMPRESSION_SINCE) {
+      refuseIf(integer() != 0, "COMPRESSION SQ8");
+      integer(); // TRAINING_THRESHOLD
+    }
     if (vector != null && vector.isHnsw() && version >= RERANK_SINCE) {
       integer(); // RERANK, which concerns only indexes on disk.
     }

@@ -23,7 +23,9 @@ class RedisDefinitionsTest {
     "24, 1024 1024, 1024 8 100 20, 0, 0.01",
     "25, '', 8 100 20 0.5, 0, 0.5",
     "26, '', 8 100 20 0.5, 0, 0.5",
-    "27, '', 8 100 20 0.5 1, 0, 0.5"
+    "27, '', 8 100 20 0.5 1, 0, 0.5",
+    "28, '', 8 100 20 0.5 0 0 1, 0, 0.5",
+    "29, '', 8 100 20 0.5 0 0 1, 0, 0.5"
   })
   void readsEveryEncodingAndRefusesItsTruncations(
       int version, String flat, String hnsw, String indexAll, String epsilon) {
@@ -79,7 +81,7 @@ class RedisDefinitionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {22, 28})
+  @ValueSource(ints = {22, 30})
   void refusesUnknownEncodings(int version) {
     assertThatThrownBy(() -> parse(record(version, "1 idx! 83")))
         .hasMessageContaining("encoding version " + version + " is not supported");

@@ -81,7 +81,11 @@ public final class HashType implements DataType {
         TYPE_HASH_DEADLINES_EARLY,
         TYPE_HASH_LISTPACK_DEADLINES_EARLY,
         TYPE_HASH_DEADLINES,
-        TYPE_HASH_LISTPACK_DEADLINES);
+        TYPE_HASH_LISTPACK_DEADLINES,
+        TemplateReader.TYPE_LISTPACK,
+        TemplateReader.TYPE_LISTPACK_REFERENCE,
+        TemplateReader.TYPE_ARRAY,
+        TemplateReader.TYPE_ARRAY_REFERENCE);
   }
 
   @Override
@@ -122,6 +126,9 @@ public final class HashType implements DataType {
 
   @Override
   public RdbValue read(int rdbType, RdbInput input) throws RdbException {
+    if (RdbFormat.isTemplateHash(rdbType)) {
+      return TemplateReader.begin(rdbType, input);
+    }
     boolean hasBase = rdbType == TYPE_HASH_DEADLINES || rdbType == TYPE_HASH_LISTPACK_DEADLINES;
     long baseMs = hasBase ? input.littleEndian(8) - 1 : 0;
     return switch (rdbType) {
@@ -157,7 +164,9 @@ public final class HashType implements DataType {
   @Override
   public ValueConverter converter(RdbEncoder out, int sourceType, int version) {
     int withTtls = FieldWriter.rdbType(FieldTtlFormat.of(version));
-    return new HashConverter(out, sourceType >= TYPE_HASH_DEADLINES_EARLY ? withTtls : TYPE_HASH);
+    boolean mayHaveTtls =
+        sourceType >= TYPE_HASH_DEADLINES_EARLY && sourceType <= TYPE_HASH_LISTPACK_DEADLINES;
+    return new HashConverter(out, mayHaveTtls ? withTtls : TYPE_HASH);
   }
 
   @Override

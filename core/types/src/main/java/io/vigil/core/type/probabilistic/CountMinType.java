@@ -2,19 +2,30 @@ package io.vigil.core.type.probabilistic;
 
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ValueType;
+import io.vigil.core.rdb.ModuleId;
+import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbException;
+import io.vigil.core.rdb.RdbInput;
+import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.spec.CommandSpec;
+import io.vigil.core.type.Fingerprint;
 import io.vigil.core.type.ModuleBuilder;
 import io.vigil.core.type.ModuleWriter;
 import java.util.List;
 
-/** Count-min sketches. The RDB fields are width, depth, total and the counters. */
+/**
+ * Count-min sketches. The RDB fields are width, depth, total and the counters. Since Redis 8.12,
+ * the size of a counter precedes the counters.
+ */
 public final class CountMinType extends SketchType {
   static final ValueType TYPE =
       SketchValues.type(11, "CMSk-TYPE", () -> CountMinType.TYPE, Encoder::new);
 
+  private static final int CELL_SIZE_SINCE = 1;
+  private static final int CELL_SIZE_FIELD = 3;
+
   public CountMinType() {
-    super(TYPE, 0, Encoder::new);
+    super(TYPE, 0, CELL_SIZE_SINCE, Encoder::new);
   }
 
   @Override
@@ -25,6 +36,34 @@ public final class CountMinType extends SketchType {
   @Override
   public ModuleBuilder builder(Database database) {
     return new Builder(database);
+  }
+
+  /** Gives a sketch the same fingerprint in both versions. */
+  @Override
+  public ValueVisitor fingerprinter(Fingerprint out) {
+    ValueVisitor fields = super.fingerprinter(out);
+    return new ValueVisitor() {
+      private int integers;
+
+      @Override
+      public void part(Part part) throws RdbException {
+        boolean isHeader = part instanceof ModuleValue.Header;
+        integers = isHeader ? 0 : integers;
+        fields.part(isHeader ? new ModuleValue.Header(ModuleId.of(TYPE.redisName(), 0)) : part);
+      }
+
+      @Override
+      public void integer(long value) throws RdbException {
+        if (integers++ != CELL_SIZE_FIELD) {
+          fields.integer(value);
+        }
+      }
+
+      @Override
+      public void element(byte[] array, int offset, int length) throws RdbException {
+        fields.element(array, offset, length);
+      }
+    };
   }
 
   private static final class Encoder extends SketchEncoder {
@@ -59,6 +98,18 @@ public final class CountMinType extends SketchType {
       CountMinSketch counters = new CountMinSketch(bytes);
       counters.initialize(dimensions);
       counters.setTotal(fields[2]);
+      if (version() < CELL_SIZE_SINCE) {
+        expectString(dimensions.counterBytes(), length -> {});
+      } else {
+        expect("i", size -> cells(dimensions, size[0]));
+      }
+    }
+
+    private void cells(CountMinSketch.Dimensions dimensions, long size) throws RdbException {
+      if (size != Integer.BYTES) {
+        throw RdbInput.unknownEncoding(
+            0, "unsupported CELL_SIZE " + size + " of a count-min sketch");
+      }
       expectString(dimensions.counterBytes(), length -> {});
     }
   }
