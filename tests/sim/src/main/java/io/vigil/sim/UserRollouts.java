@@ -182,7 +182,9 @@ public final class UserRollouts {
     try (SimClient client = node.connect()) {
       client.call("AUTH", "admin", "admin");
       String reply = client.call("ACL", "LOAD");
-      Violation.check(reply.equals("OK"), "ACL LOAD replies " + reply);
+      // The other nodes get the file later, and some edits need a majority of them.
+      boolean waits = reply.startsWith("ERR The ACL file is loaded, except");
+      Violation.check(reply.equals("OK") || waits, "ACL LOAD replies " + reply);
     }
   }
 

@@ -248,11 +248,79 @@ class FileAgreementTest {
     writeAclFile(group.primary(), "user app on nopass %R~a +get");
     SimClient client = group.primary().connect();
     client.call("AUTH", "first-word");
-    assertThat(client.call("ACL", "LOAD")).isEqualTo("OK");
-    scenario.run(1_000);
+    assertThat(client.call("ACL", "LOAD")).startsWith("ERR").contains("'default'", "majority");
 
     assertPasswords("default", "first-word");
     assertThat(nodes).noneMatch(node -> node.node().services().access().user("app").mayRun("set"));
+  }
+
+  private static final String CLOSED =
+      "user default on >first-word ~* &* +@all\nuser admin on >first-word ~* &* +@all";
+  private static final String PROBE = CLOSED + "\nuser probe on nopass +ping";
+
+  private OneLineGroup startClosed() {
+    OneLineGroup group = start("# users");
+    nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
+    rollOutAclFile(Way.EDIT, CLOSED);
+    return group;
+  }
+
+  /** ACL LOAD closes this user's clients, so the reply must come first. */
+  private static String asAdmin(SimMachine node, String... command) {
+    SimClient client = node.connect();
+    client.call("AUTH", "admin", "first-word");
+    return client.call(command);
+  }
+
+  private SimMachine node(OneLineGroup group, boolean primary) {
+    return nodes.stream().filter(node -> node.equals(group.primary()) == primary).findAny().get();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,probe", "false,probe", "true,default", "false,default"})
+  void oneAclLoadOpensAUserThatAllFilesOpen(boolean onPrimary, String user) {
+    SimMachine loader = node(startClosed(), onPrimary);
+    String text = user.equals("probe") ? PROBE : CLOSED.replaceFirst(">first-word", "nopass");
+    nodes.forEach(node -> writeAclFile(node, text));
+
+    assertThat(asAdmin(loader, "ACL", "LOAD")).isEqualTo("OK");
+    assertThat(loader.node().services().access().user(user).hasNoPassword()).isTrue();
+    scenario.run(500);
+    for (SimMachine node : nodes) {
+      assertThat(asAdmin(node, "ACL", "SAVE")).isEqualTo("OK");
+      assertThat(new String(node.disk().contentOf("users.acl"), StandardCharsets.ISO_8859_1))
+          .contains("user " + user + " on nopass");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aclLoadFailsUntilAMajorityOfTheFilesOpensTheUser(boolean onPrimary) {
+    OneLineGroup group = startClosed();
+    writeAclFile(node(group, onPrimary), PROBE);
+    assertThat(asAdmin(node(group, onPrimary), "ACL", "LOAD")).startsWith("ERR").contains("probe");
+    assertPasswords("probe");
+
+    writeAclFile(node(group, !onPrimary), PROBE);
+    assertThat(asAdmin(node(group, !onPrimary), "ACL", "LOAD")).isEqualTo("OK");
+    scenario.run(500);
+    assertPasswords("probe", "first-word", "second-word", "third-word");
+  }
+
+  @Test
+  void aclLoadBringsBackAnOpenUserButKeepsTheDefaultPasswordOfACommand() {
+    SimMachine primary = startClosed().primary();
+    nodes.forEach(node -> writeAclFile(node, PROBE));
+    assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
+    asAdmin(primary, "ACL", "DELUSER", "probe");
+    assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
+    assertThat(primary.node().services().access().user("probe")).isNotNull();
+
+    nodes.forEach(node -> writeAclFile(node, "user admin on >first-word ~* &* +@all"));
+    assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
+    asAdmin(primary, "CONFIG", "SET", "requirepass", "second-word");
+    assertThat(asAdmin(primary, "ACL", "LOAD")).startsWith("ERR");
+    assertPasswords("default", "second-word");
   }
 
   @ParameterizedTest

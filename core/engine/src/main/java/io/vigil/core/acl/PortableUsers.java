@@ -29,7 +29,11 @@ public final class PortableUsers {
 
   /** The rules of a user, with hashes for passwords; null if there is no such user. */
   public String rulesOf(String name) {
-    User user = users.named(name);
+    return rulesOf(users.named(name));
+  }
+
+  /** The same for a user that need not be in effect. */
+  public String rulesOf(User user) {
     return user == null ? null : text.portable(user);
   }
 

@@ -237,10 +237,19 @@ public final class ClientInput {
     if (session.lastCommand() != null && session.lastCommand().spec().has(CommandFlag.BARRIER)) {
       readLimits();
     }
+    if (session.blockedReason() != BlockedReason.WORK) {
+      commandAnswered();
+    }
+    session.output().checkOutputLimits(true);
+  }
+
+  /**
+   * Carries out {@link #closeAfterCommand}. A command that has waited for work calls this itself.
+   */
+  public void commandAnswered() {
     if (endAfterCommand != null) {
       session.closeAfterReply(endAfterCommand);
     }
-    session.output().checkOutputLimits(true);
   }
 
   private void endUnkeptRequest() {

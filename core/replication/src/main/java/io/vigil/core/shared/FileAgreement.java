@@ -86,6 +86,19 @@ final class FileAgreement {
   void receive(String member, FileValues report) {
     reports.put(member, report);
     hasNewReport = true;
+    state.loads.askMembers(report);
+  }
+
+  /** True if a majority of the members' files have the same entry as this node's. */
+  boolean backsOwn(String entry) {
+    List<String> members = members();
+    String own = state.edits.inFiles.digestOf(entry);
+    long alike =
+        members.stream()
+            .map(reports::get)
+            .filter(report -> report != null && report.digestOf(entry).equals(own))
+            .count();
+    return 2 * alike > members.size();
   }
 
   void forgetReports() {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,9 @@ final class FileEdits {
   final FileValues inFiles = new FileValues();
 
   final HeldEdits held;
+
+  /** Is told each edit that begins to wait for a majority, and why. */
+  BiConsumer<SharedRecord, String> onRefusal = (edit, why) -> {};
 
   /** Grows when the files or the pending edits change. */
   long version;
@@ -156,6 +160,15 @@ final class FileEdits {
       file.digests.put(user, List.of(read, digest(rules)));
       file.saveLater();
     }
+  }
+
+  /** The ACL file has been edited to this line, which another node's ACL LOAD waits for. */
+  void confirm(SharedRecord user) {
+    inFiles.put(user.name(), user.value());
+    held.add(user.name());
+    remember(user.name(), user.value());
+    version++;
+    file.saveLater();
   }
 
   boolean isFirstStart() {
@@ -308,6 +321,7 @@ final class FileEdits {
   }
 
   void refuse(SharedRecord edit, String why) {
+    onRefusal.accept(edit, why);
     log.warning("This node's edit of " + FileDifferences.describe(edit.name()) + " waits. " + why);
     hold(List.of(edit));
   }

@@ -22,12 +22,16 @@ final class FileValues {
   static final String NO_USER = "-";
 
   private static final String HELD = "held";
+  private static final String ASKS = "asks";
   private static final int DIGEST_DIGITS = 16;
 
   private final Map<String, String> values = new TreeMap<>();
 
   /** In a node's report: its edits that only a majority of the files may make. */
   final Set<String> held = new TreeSet<>();
+
+  /** In a node's report: the users that its ACL LOAD waits for; see {@link UserLoads}. */
+  final Set<String> asked = new TreeSet<>();
 
   /** What the group runs. */
   static FileValues of(Entries entries) {
@@ -107,15 +111,22 @@ final class FileValues {
     return new SharedRecord(name, Kind.USER.includes(name) && value.equals(NO_USER) ? null : value);
   }
 
+  /** Identifies all values of an entry. */
+  String digestOf(String entry) {
+    return digest(join(namesIn(entry).stream().map(this::get).map(String::valueOf)));
+  }
+
   static String digest(String value) {
     return value.equals(NO_USER) ? NO_USER : PortableUsers.hash(value).substring(0, DIGEST_DIGITS);
   }
 
-  /** A line of the form "name value" for each value, and "held name" for each held edit. */
-  String encode(List<String> heldNames) {
-    return Stream.concat(
+  /** Lines of the form "name value", "held name" and "asks name". */
+  String encode(List<String> heldNames, List<String> askedNames) {
+    return Stream.of(
             values.entrySet().stream().map(each -> each.getKey() + " " + each.getValue()),
-            heldNames.stream().map(name -> HELD + " " + name))
+            heldNames.stream().map(name -> HELD + " " + name),
+            askedNames.stream().map(name -> ASKS + " " + name))
+        .flatMap(lines -> lines)
         .collect(Collectors.joining("\n"));
   }
 
@@ -128,6 +139,8 @@ final class FileValues {
         return null;
       } else if (fields[0].equals(HELD)) {
         report.held.add(fields[1]);
+      } else if (fields[0].equals(ASKS)) {
+        report.asked.add(fields[1]);
       } else {
         report.values.put(fields[0], fields[1]);
       }

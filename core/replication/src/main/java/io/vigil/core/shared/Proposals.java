@@ -123,7 +123,8 @@ final class Proposals implements RespLink.Events {
     HeldEdits held = state.edits.held;
     held.upgrade(state.edits.inFiles, running);
     return state.edits.inFiles.encode(
-        held.names().stream().filter(name -> held.isRequested(name, running.get(name))).toList());
+        held.names().stream().filter(name -> held.isRequested(name, running.get(name))).toList(),
+        state.loads.heldUsers());
   }
 
   private List<SharedRecord> open() {

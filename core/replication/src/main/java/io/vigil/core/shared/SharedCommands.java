@@ -255,27 +255,31 @@ final class SharedCommands {
     state.changed(difference(named, new TreeMap<>()));
   }
 
-  /** The primary publishes the file's users before it replies, and a replica proposes them. */
+  /** The primary publishes the file's users, and a replica proposes them. */
   private void loadUsers(Invocation in, Runnable plain) {
     if (node.role.isReplica() && !state.isInEffect()) {
       onReplica(in, plain);
       return;
     }
-    if (services.access().hasFile()) {
-      for (String name : guardedUsers()) {
-        refuseIf(
-            lockout(name, services.access().previewFile(name), name.equals(state.keys.ownUser())));
-      }
+    if (!services.access().hasFile()) {
+      plain.run(); // It replies with Redis's error.
+      return;
+    }
+    for (String name : guardedUsers()) {
+      refuseIf(
+          lockout(name, services.access().previewFile(name), name.equals(state.keys.ownUser())));
     }
     if (!state.entries.isComplete()) {
       state.publish(List.of());
     }
-    plain.run();
+    refuseIf(services.access().loadFile(in.session()));
     state.edits.afterUsersRead(state.entries);
     state.proposals.startOver();
     if (state.followsFirstGroup.getAsBoolean()) {
       state.edits.hold(state.edits.all());
-    } else if (!node.role.isReplica()) {
+    }
+    UserLoads.Load load = state.loads.begin(in.session());
+    if (!state.followsFirstGroup.getAsBoolean() && !node.role.isReplica()) {
       state.edits.review(state.rules, Source.LOAD);
       List<SharedRecord> users =
           state.edits.all().stream().filter(edit -> Kind.USER.includes(edit.name())).toList();
@@ -284,6 +288,7 @@ final class SharedCommands {
       node.gate.wrote();
     }
     state.match();
+    load.replyOrWait(in.mayBlock());
   }
 
   private void saveUsers(Invocation in, Runnable plain) {
@@ -291,6 +296,7 @@ final class SharedCommands {
         name -> Kind.USER.includes(name) && in.services().access().hasFile();
     state.edits.beforeWrite(written);
     plain.run();
+    state.loads.warnOfOverwritten();
     state.edits.afterWrite(written);
   }
 

@@ -57,6 +57,7 @@ public final class SharedState implements SharedStore {
   final FileAgreement agreement;
   final Proposals proposals;
   final SharedCommands commands;
+  final UserLoads loads;
 
   /** True on a shard whose users and settings are copies of the first group's. */
   BooleanSupplier followsFirstGroup = () -> false;
@@ -137,6 +138,8 @@ public final class SharedState implements SharedStore {
     proposals = new Proposals(this, services.env(), node, data.stream);
     agreement = new FileAgreement(this, node, services.log());
     differences = new FileDifferences(this, services.log());
+    loads = new UserLoads(this, services, node);
+    edits.onRefusal = loads::refused;
     commands = new SharedCommands(this, services, config, node);
     rules = new EditRules(entries::get, services.access().portable(), commands::lockoutByFile);
     services.sessions().onDeparture(keys::forget);
@@ -258,7 +261,9 @@ public final class SharedState implements SharedStore {
       if (!pinned && entries.isComplete() && (mayPublish() || node.replica.isConnected())) {
         differences.review();
       }
+      loads.confirmAsked();
       proposals.step();
+      loads.review();
       notices.review();
     }
   }
@@ -435,6 +440,8 @@ public final class SharedState implements SharedStore {
       live.flushScripts();
     } else if (Kind.NODE_KEY.includes(record.name()) || Kind.VOTER_KEY.includes(record.name())) {
       keys.refresh();
+    } else if (record.name().equals(UserLoads.QUESTION)) {
+      loads.asked(record.value());
     } else if (LastChange.loadedUser(record) instanceof String user) {
       edits.afterPrimaryLoaded(user, entries.get(user));
     } else if (!edits.holds(record.name())) {
