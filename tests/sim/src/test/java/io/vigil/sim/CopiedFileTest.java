@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CopiedFileTest {
   static final String KEY = "{b}key";
   static final String COMMAND = "vigil backup restore --from";
+  private static final long LONGER_THAN_A_STOP_MS = 610_000;
   private static final String STRONG =
       "appendonly yes\nappendfsync always\nvigil-consistency strong";
 
@@ -153,16 +154,30 @@ final class CopiedFileTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,false", "true,false", "false,true", "true,true"})
-  void aHandOverDuringTheStopDoesNotUndoIt(boolean clustered, boolean everywhere) {
+  @CsvSource({
+    "false,false,prm",
+    "true,false,prm",
+    "false,true,prm",
+    "true,true,prm",
+    "false,false,mrp",
+    "true,false,rmp"
+  })
+  void aHandOverDuringTheStopDoesNotUndoIt(boolean clustered, boolean everywhere, String order) {
     form(clustered, "vigil", "vigil-hand-over-at-shutdown yes");
     stop(List.of(first));
     scenario.run(30_000);
-    assertThat(replicas).anyMatch(SimMachine::isPrimary);
+    SimMachine successor = replicas.stream().filter(SimMachine::isPrimary).findAny().orElseThrow();
+    successor.require("SET", KEY, "while stopping");
     stop(replicas);
     stop(managers);
     (everywhere ? nodes : List.of(first)).forEach(node -> node.disk().install("dump.rdb", backup));
-    start("prm", 5_000);
+    start(order.substring(0, 2), 5_000);
+    if (order.endsWith("p")) {
+      replicas.stream()
+          .filter(SimMachine::isPrimary)
+          .forEach(node -> node.call("SET", KEY, "while starting"));
+    }
+    start(order.substring(2), 5_000);
     assertAllHold("backup");
   }
 
@@ -184,6 +199,8 @@ final class CopiedFileTest {
     "false,moved,after,rmp",
     "false,crashed,never,prm",
     "true,crashed,never,rmp",
+    "false,seeded,before,prm",
+    "false,seeded,after,rmp",
     "false,copied,before,prm",
     "true,copied,before,rmp",
     "false,copied,after,rmp",
@@ -191,7 +208,7 @@ final class CopiedFileTest {
   })
   void aFormerPrimaryGivesWayToItsSuccessor(
       boolean clustered, String how, String writes, String order) {
-    form(clustered, "own", how.equals("copied") ? "vigil-hand-over-at-shutdown yes" : "");
+    form(clustered, "own", how.matches("copied|seeded") ? "vigil-hand-over-at-shutdown yes" : "");
     if (how.equals("crashed")) {
       first.kill();
     } else {
@@ -199,7 +216,10 @@ final class CopiedFileTest {
     }
     scenario.run(30_000);
     SimMachine successor = replicas.stream().filter(SimMachine::isPrimary).findAny().orElseThrow();
+    successor.require("SAVE");
+    byte[] seed = successor.disk().contentOf("dump.rdb");
     if (writes.equals("before")) {
+      scenario.run(how.equals("copied") ? LONGER_THAN_A_STOP_MS : 0);
       successor.require("SET", KEY, "later");
     }
     stop(managers);
@@ -209,9 +229,11 @@ final class CopiedFileTest {
       byte[] own = first.disk().contentOf("dump.rdb");
       first.wipe().disk().install("dump.rdb", own);
     } else {
-      first.disk().install("dump.rdb", backup(scenario, "vigil", null));
+      first
+          .disk()
+          .install("dump.rdb", how.equals("seeded") ? seed : backup(scenario, "vigil", null));
     }
-    start(order.substring(0, 2), 12_000);
+    start(order.substring(0, 2), how.equals("copied") ? 32_000 : 12_000);
     if (writes.equals("after")) {
       successor.require("SET", KEY, "later");
     }
@@ -222,7 +244,7 @@ final class CopiedFileTest {
 
   @ParameterizedTest
   @CsvSource({"false,later", "true,later", "false,backup", "true,backup"})
-  void itUndoesTwoHandOversUnlessAWriteCameBetween(boolean clustered, String expected) {
+  void itUndoesTwoHandOversUnlessOneSuccessorWentIntoService(boolean clustered, String expected) {
     form(clustered, "vigil", "vigil-hand-over-at-shutdown yes");
     // The node that gets the copy has itself been promoted, and has taken a write since.
     stop(List.of(first));
@@ -233,9 +255,8 @@ final class CopiedFileTest {
     stop(List.of(first));
     scenario.run(30_000);
     SimMachine middle = replicas.stream().filter(SimMachine::isPrimary).findAny().orElseThrow();
-    if (expected.equals("later")) {
-      middle.require("SET", KEY, "later");
-    }
+    middle.require("SET", KEY, "later");
+    scenario.run(expected.equals("later") ? LONGER_THAN_A_STOP_MS : 1_000);
     stop(List.of(middle));
     scenario.run(30_000);
     stop(managers);

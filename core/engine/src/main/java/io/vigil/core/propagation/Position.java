@@ -13,7 +13,8 @@ import io.vigil.core.base.Numbers;
  * @param flags one letter for each of the constants that applies; unknown letters are ignored
  * @param view in strong mode, the voters at this position; stored beside the token, never in it
  * @param restore the last restore in this history
- * @param writtenEpoch the latest epoch in which the data are known to have changed
+ * @param writtenEpoch the latest epoch in which a primary is known to have gone into service and
+ *     taken writes
  */
 public record Position(
     String group,

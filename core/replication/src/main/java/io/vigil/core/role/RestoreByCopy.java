@@ -10,7 +10,7 @@ import io.vigil.core.session.ClientPause;
  * Data from an RDB file that somebody has copied into place. They replace the other nodes' data
  * only after a full stop. Beside a running deployment, the copy is more likely a seed or a mistake.
  * As on Redis, it loses to a primary that a failover has chosen. It only undoes this node's
- * hand-over at shutdown, if no successor has taken a write.
+ * hand-over at shutdown, if that was the first step of the full stop.
  */
 final class RestoreByCopy {
   enum Verdict {

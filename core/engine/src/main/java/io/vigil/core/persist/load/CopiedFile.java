@@ -34,6 +34,9 @@ public final class CopiedFile {
   private FileStamp stamp;
   private Entry known;
 
+  /** The deployment to which this node's own saves belong, if the record names one. */
+  private List<String> groups = List.of();
+
   /** {@code managed} is true in a cluster, and if Sentinels watched the node in its last run. */
   CopiedFile(Env env, SaveRecord record, boolean managed) {
     this.env = env;
@@ -54,6 +57,9 @@ public final class CopiedFile {
       if (recorded != null && recorded.isEmpty()) {
         // No file from before the record began can be this node's first save.
         recorded = List.of(new Entry("", record.modifiedMs(record.path()) / 1000, "", null, 0));
+      }
+      if (recorded != null) {
+        groups = recorded.stream().map(Entry::group).filter(id -> !id.isEmpty()).toList();
       }
       source = FileSource.of(stamp, recorded, usedDirectory);
       known = FileSource.find(stamp, recorded);
@@ -122,10 +128,9 @@ public final class CopiedFile {
       Position stored, boolean isReplica, long successorEpoch, BiConsumer<Position, Origin> done) {
     long nowMs = env.clock().wallMs();
     // Redis makes no hand-over at shutdown, so there this node would still be the primary.
+    long undoneEpoch = unrecorded || isSavedSince(stored, successorEpoch) ? 0 : successorEpoch;
     RestoreId id =
-        successorEpoch > 0 || !isReplica
-            ? new RestoreId(nowMs, successorEpoch, true)
-            : RestoreId.NONE;
+        undoneEpoch > 0 || !isReplica ? new RestoreId(nowMs, undoneEpoch, true) : RestoreId.NONE;
     if (known == null) {
       note(id);
     } else {
@@ -153,6 +158,11 @@ public final class CopiedFile {
     done.accept(
         position.with(Position.SYNCED, !seeds).with(Position.MANAGED, guarded).withRestore(id),
         restores || seeds ? Origin.COPY : Origin.OWN_FILES);
+  }
+
+  /** A file that a successor has saved only seeds this node, so it must not undo later writes. */
+  private boolean isSavedSince(Position stored, long epoch) {
+    return stored != null && stored.epoch() >= epoch && groups.contains(stored.group());
   }
 
   private void note(RestoreId copy) {

@@ -19,6 +19,15 @@ public final class Lineage {
   /** A node stays managed for this long after its last Sentinel left. */
   private static final long MANAGED_MS = 30_000;
 
+  /**
+   * After a promotion, the rest of a full stop may take this long. Redis makes no hand-over, so a
+   * restore replaces the writes of that time there too.
+   */
+  private static final long STOPPING_MS = 600_000;
+
+  /** The same for the start after a full stop: Redis's default {@code down-after-milliseconds}. */
+  private static final long STARTING_MS = 30_000;
+
   private final ReplicaSide side;
   private BooleanSupplier watched = () -> false;
   private Consumer<Boolean> watchedRecorder = watched -> {};
@@ -44,6 +53,9 @@ public final class Lineage {
 
   /** The value of {@link #changes} when this node took its role; -1 if that is unknown. */
   private long changesAtRole;
+
+  /** Until then, this role may be a mere step of a full stop or start. */
+  private long transientUntilMs;
 
   private long writtenEpochAtRole;
   private long ownEpoch;
@@ -105,6 +117,7 @@ public final class Lineage {
 
   /** Takes over what the loaded files say; {@code stored} is null if they name no position. */
   public void loaded(Position stored) {
+    transientUntilMs = side.nowMs() + STARTING_MS;
     if (stored == null) {
       synced = !side.dataSet.isEmpty();
     } else {
@@ -189,12 +202,13 @@ public final class Lineage {
     return replicated;
   }
 
-  /** True if the data may have changed since this node took its role, in this run or the last. */
+  /** True if this node's role has lasted and the data have changed, in this run or the last. */
   private boolean isWritten() {
-    return changes.getAsLong() != changesAtRole;
+    return changesAtRole < 0
+        || (changes.getAsLong() != changesAtRole && side.nowMs() >= transientUntilMs);
   }
 
-  /** The latest epoch in which the data are known to have changed, under whichever primary. */
+  /** The latest epoch in which any primary is known to have gone into service and taken writes. */
   public long writtenEpoch() {
     return isWritten() ? epoch : writtenEpochAtRole;
   }
@@ -204,7 +218,7 @@ public final class Lineage {
     return ownEpoch;
   }
 
-  /** True if the present primary has started from its files, and has never taken a write. */
+  /** True if the present primary has started from its files, and has not gone into service. */
   public boolean isAfterFullStop() {
     return !isWritten() && (side.role.isReplica() ? followsColdPrimary : !replicated);
   }
@@ -226,6 +240,7 @@ public final class Lineage {
     writtenEpochAtRole = writtenEpoch();
     enter(Math.max(epoch + 1, leastEpoch));
     changesAtRole = replicated ? changes.getAsLong() : -1;
+    transientUntilMs = side.nowMs() + STOPPING_MS;
     synced = true;
     drawGroup();
   }
@@ -245,6 +260,7 @@ public final class Lineage {
   void follows(Position primary, boolean replaced) {
     replicated = true;
     changesAtRole = changes.getAsLong();
+    transientUntilMs = side.nowMs() + STOPPING_MS;
     writtenEpochAtRole = primary == null ? 0 : primary.writtenEpoch();
     followsColdPrimary = primary != null && primary.has(Position.COLD);
     synced = true;
