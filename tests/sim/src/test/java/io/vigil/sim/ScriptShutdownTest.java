@@ -57,6 +57,20 @@ class ScriptShutdownTest {
   }
 
   @Test
+  void aLimitDuringTheWaitKeepsNoHalfEither() {
+    SimMachine server = scenario.server("10.0.0.1", "shutdown-timeout 2", "appendonly yes");
+    server.require("MSET", "from", "100", "to", "0");
+    server.slowCpu(100);
+    String failsLater =
+        "redis.call('DECR', 'from') for i = 1, 10000000 do end error('not enough memory')";
+    server.connect().send("EVAL", failsLater, "0");
+    scenario.await("the script", 1_000, server.node().scripting()::isRunning);
+    server.terminate();
+    awaitDiscard(server);
+    awaitUntouchedAccounts(server.start());
+  }
+
+  @Test
   void aServerWithOnlySnapshotsWaitsForNosave() {
     SimMachine server = scenario.server("10.0.0.1", TIMEOUT, "save 3600 1");
     terminateInScript(server, server, false);

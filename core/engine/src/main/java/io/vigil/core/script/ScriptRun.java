@@ -78,6 +78,9 @@ final class ScriptRun implements LongCommands.Work {
   /** The error with which it ends at its next turn; null while nobody wants that. */
   private String killedWith;
 
+  /** True while a shutdown would rather discard this run than keep a part of it. */
+  boolean awaitsDiscard;
+
   ScriptRun(
       Scripting scripting,
       ScriptMachine machine,
@@ -257,6 +260,9 @@ final class ScriptRun implements LongCommands.Work {
         return false;
       }
       whole = state != LuaRun.State.INTERRUPTED;
+      if (whole && awaitsDiscard && hasFailedHalfway()) {
+        return false;
+      }
       if (whole && reply(in.reply())) {
         end();
         return true;
@@ -355,18 +361,28 @@ final class ScriptRun implements LongCommands.Work {
     return ended;
   }
 
-  private void failure(ReplyWriter reply, LuaError error) {
-    String text;
-    boolean counted = false;
-    if (error.value() instanceof LuaTable table) {
-      Object message = table.get(machine.lua().name("err"));
-      boolean isText = message instanceof LuaString || message instanceof Double;
-      text = isText ? plain(new LuaError(message)) : "ERR unknown error";
-      counted = table.get(machine.lua().name(ErrorTexts.COUNTED)) == Boolean.TRUE;
-    } else {
-      text = "ERR " + plain(error);
+  private boolean hasFailedHalfway() {
+    return run.state() != LuaRun.State.FINISHED && endsHalfway(textOf(run.error()));
+  }
+
+  private boolean endsHalfway(String error) {
+    return changed && LIMIT_ERRORS.stream().anyMatch(error::contains);
+  }
+
+  private String textOf(LuaError error) {
+    if (!(error.value() instanceof LuaTable table)) {
+      return "ERR " + plain(error);
     }
-    String line = reportKeptWrites(text + suffix(run.errorPosition()));
+    Object message = table.get(machine.lua().name("err"));
+    boolean isText = message instanceof LuaString || message instanceof Double;
+    return isText ? plain(new LuaError(message)) : "ERR unknown error";
+  }
+
+  private void failure(ReplyWriter reply, LuaError error) {
+    boolean counted =
+        error.value() instanceof LuaTable table
+            && table.get(machine.lua().name(ErrorTexts.COUNTED)) == Boolean.TRUE;
+    String line = reportKeptWrites(textOf(error) + suffix(run.errorPosition()));
     if (counted) {
       reply.errorCountedBefore(line);
     } else {
@@ -376,7 +392,7 @@ final class ScriptRun implements LongCommands.Work {
 
   /** Extends the error of a limit, after which a client would expect that nothing has changed. */
   private String reportKeptWrites(String error) {
-    if (!changed || LIMIT_ERRORS.stream().noneMatch(error::contains)) {
+    if (!endsHalfway(error)) {
       return error;
     }
     scripting.warnOfPartialRun(this);

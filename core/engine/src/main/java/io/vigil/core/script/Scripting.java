@@ -592,6 +592,13 @@ public final class Scripting {
     return stops;
   }
 
+  /** While {@code wanted}, a script that has written and fails at a limit does not end. */
+  public void awaitDiscard(boolean wanted) {
+    if (running != null) {
+      running.awaitsDiscard = wanted;
+    }
+  }
+
   /** Logs that one of this node's limits has ended a script after it had written. */
   void warnOfPartialRun(ScriptRun run) {
     long nowMs = services.clock().monotonicMs();

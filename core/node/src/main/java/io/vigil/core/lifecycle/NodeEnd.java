@@ -54,6 +54,11 @@ public record NodeEnd(
   }
 
   @Override
+  public void mayDiscardScript(boolean may) {
+    scripting.awaitDiscard(may);
+  }
+
+  @Override
   public boolean hasCompleteAof() {
     appendOnlyFile.watch.beforeShutdown();
     return appendOnlyFile.isComplete() && appendOnlyFile.failure() == null;

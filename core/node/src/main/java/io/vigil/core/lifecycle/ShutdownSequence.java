@@ -104,6 +104,9 @@ public final class ShutdownSequence {
       return false;
     }
 
+    /** While {@code may}, a limit must not end that script, since its writes would then remain. */
+    default void mayDiscardScript(boolean may) {}
+
     /** True if a restart finds all acknowledged writes in the AOF. */
     default boolean hasCompleteAof() {
       return false;
@@ -306,6 +309,7 @@ public final class ShutdownSequence {
   }
 
   private void awaitScript() {
+    owner.mayDiscardScript(owner.runsScript() && postponedFor == null && !needsSave());
     if (!owner.runsScript()) {
       if (postponedFor != null) { // The replicas still need time for the script's writes.
         postponedFor = null;
@@ -323,11 +327,7 @@ public final class ShutdownSequence {
 
   /** Exits in the middle of a script, without a save, if all earlier writes outlast that. */
   private void discardScript() {
-    boolean needsSave = options.save() || (owner.hasSavePoints() && !owner.hasCompleteAof());
-    String reason =
-        needsSave && !options.force()
-            ? "the data cannot be saved until a script ends"
-            : objection();
+    String reason = needsSave() ? "the data cannot be saved until a script ends" : objection();
     if (reason == null) {
       exit();
     } else if (signalled != null) {
@@ -336,6 +336,11 @@ public final class ShutdownSequence {
       log().warning("Can't exit: " + reason + ".");
       fail();
     }
+  }
+
+  private boolean needsSave() {
+    return !options.force()
+        && (options.save() || (owner.hasSavePoints() && !owner.hasCompleteAof()));
   }
 
   private void lookForSuccessor() {
@@ -529,6 +534,7 @@ public final class ShutdownSequence {
     options = null;
     postponedFor = null;
     attempts++;
+    owner.mayDiscardScript(false);
     owner.departure().admitClients();
     if (timer != null) {
       timer.cancel();
