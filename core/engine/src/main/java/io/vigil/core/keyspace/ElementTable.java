@@ -157,8 +157,12 @@ public class ElementTable extends Structure {
             visitor.item(value(element, second));
           }
         };
+    ReadAhead ahead = count() >= ReadAhead.FROM_ELEMENTS ? new ReadAhead(table, records()) : null;
     long cursor = 0;
     do {
+      if (ahead != null) {
+        ahead.before(cursor);
+      }
       cursor = table.step(cursor, show);
     } while (cursor != 0 && goesOn.getAsBoolean());
   }
