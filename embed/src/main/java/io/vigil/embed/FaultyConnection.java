@@ -221,6 +221,11 @@ final class FaultyConnection implements Connection, ConnectionEvents {
   }
 
   @Override
+  public void serveBetweenSlowCommands() {
+    socket.serveBetweenSlowCommands();
+  }
+
+  @Override
   public void whileBusy(BusyMessage message) {
     socket.whileBusy(message);
   }

@@ -16,6 +16,8 @@ import java.nio.channels.Selector;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -63,6 +65,9 @@ final class EventLoop implements Runnable {
           64,
           BlockPool.DEFAULT_BLOCKS);
 
+  /** How long an iteration may keep the {@link #monitors} waiting, plus one command. */
+  private static final long MONITOR_WAIT_NANOS = 20_000_000;
+
   private static final long WAITING = Long.MIN_VALUE;
 
   /** What a selection key is for. Called outside the core. */
@@ -100,6 +105,12 @@ final class EventLoop implements Runnable {
 
   /** Connections whose handshake goes on with what was read before. */
   private final ConcurrentLinkedQueue<StreamConnection> again = new ConcurrentLinkedQueue<>();
+
+  /** The connections on which Sentinels and cluster nodes check that this node is alive. */
+  final Set<StreamConnection> monitors = ConcurrentHashMap.newKeySet();
+
+  private long monitorsReadNanos;
+  private final Runnable afterTimer = this::afterTimer;
 
   /** Shared by all loops; set before the start. */
   HandshakePool handshakes;
@@ -212,6 +223,7 @@ final class EventLoop implements Runnable {
     }
     long startNanos = System.nanoTime();
     iterationStartNanos.setRelease(startNanos);
+    monitorsReadNanos = startNanos;
     serveReady();
     readAgain();
     if (timers != null) {
@@ -220,7 +232,7 @@ final class EventLoop implements Runnable {
       core.counters.cycleNanos += lastCycleNanos;
       runTasks();
       if (!stopped) {
-        timers.runDue();
+        timers.runDue(afterTimer);
         gate.run();
       }
       exitCore();
@@ -259,6 +271,34 @@ final class EventLoop implements Runnable {
       if ((hasLargeReply || (i + 1) % SERVED_AT_A_TIME == 0) && side.hasMarked()) {
         writeOutputs();
       }
+      if (areMonitorsDue()) {
+        serveMonitors();
+      }
+    }
+  }
+
+  private boolean areMonitorsDue() {
+    return !monitors.isEmpty() && System.nanoTime() - monitorsReadNanos > MONITOR_WAIT_NANOS;
+  }
+
+  private void serveMonitors() throws IOException {
+    monitors.forEach(StreamConnection::poll);
+    if (side.hasMarked()) {
+      writeOutputs();
+    }
+    monitorsReadNanos = System.nanoTime();
+  }
+
+  /** Timers run the rest of pipelines and postponed commands, which can be slow too. */
+  private void afterTimer() {
+    if (areMonitorsDue()) {
+      exitCore();
+      try {
+        serveMonitors();
+      } catch (IOException e) {
+        throw new UncheckedIOException("the event loop cannot write: " + e.getMessage(), e);
+      }
+      enterCore();
     }
   }
 

@@ -508,6 +508,7 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       return;
     }
     state = State.CLOSED;
+    loop.monitors.remove(this);
     output.clear();
     if (outlet != null) {
       outlet.close();
@@ -763,6 +764,20 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   @Override
   public void writeFirst() {
     urgent = true;
+  }
+
+  @Override
+  public void serveBetweenSlowCommands() {
+    if (state == State.OPEN) {
+      loop.monitors.add(this);
+    }
+  }
+
+  /** Outside the core: reads without a sign from the selector. */
+  void poll() {
+    if (mayRead()) {
+      loop.read(this);
+    }
   }
 
   @Override

@@ -125,6 +125,11 @@ final class TimerHeap implements Timers {
    * is due at once.
    */
   void runDue() {
+    runDue(() -> {});
+  }
+
+  /** The same, with {@code afterEach} following each action. */
+  void runDue(Runnable afterEach) {
     if (size == 0) {
       return;
     }
@@ -136,6 +141,7 @@ final class TimerHeap implements Timers {
       entry.action = null;
       removeAt(0);
       action.run();
+      afterEach.run();
     }
   }
 

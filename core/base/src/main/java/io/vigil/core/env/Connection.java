@@ -42,6 +42,12 @@ public interface Connection {
   default void writeFirst() {}
 
   /**
+   * The peer uses this connection to detect failures. From now on it is also served between other
+   * connections' slow commands, so that it waits for at most one of them.
+   */
+  default void serveBetweenSlowCommands() {}
+
+  /**
    * From the next write on, {@code message} is sent several times a second while the core computes
    * without a break, as in a slow command. It may overtake output, but never splits a message.
    */

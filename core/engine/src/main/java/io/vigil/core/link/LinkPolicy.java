@@ -67,7 +67,9 @@ public record LinkPolicy(
   }
 
   public static LinkPolicy sentinelCommands(long downAfterMs, long graceMs, long pingPeriodMs) {
-    return new LinkPolicy(SENTINEL_CONNECT_TIMEOUT_MS, downAfterMs / 2, graceMs, pingPeriodMs);
+    // A busy node serves a known connection sooner than a new one, so the redial comes late.
+    long silenceMs = downAfterMs - downAfterMs / 4;
+    return new LinkPolicy(SENTINEL_CONNECT_TIMEOUT_MS, silenceMs, graceMs, pingPeriodMs);
   }
 
   /** It is redialed together with the command link. */

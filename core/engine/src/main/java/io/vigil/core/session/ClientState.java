@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.env.Connection;
 import io.vigil.core.spec.Identity;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -89,6 +90,7 @@ public abstract class ClientState extends ClientMemory.Share {
                 .matches();
     if (isSentinel()) {
       sessions.reserve().sentinelSeen();
+      connection().serveBetweenSlowCommands();
     }
   }
 
@@ -96,6 +98,8 @@ public abstract class ClientState extends ClientMemory.Share {
   public final boolean isSentinel() {
     return sentinel && identity.mayActAsSentinel();
   }
+
+  public abstract Connection connection();
 
   public final void markSentinel() {
     sentinel = true;

@@ -398,6 +398,7 @@ public final class Session extends ClientState implements ConnectionEvents {
 
   // ---- who it is
 
+  @Override
   public Connection connection() {
     return connection;
   }

@@ -88,6 +88,7 @@ public final class Bus implements BusLink.Events {
   public ConnectionEvents accept(Connection connection) {
     connection.keepAlive((int) Math.max(1, settings.clusterNodeTimeoutMs.get() / 1000 * 2));
     BusLink link = new BusLink(this, null, env.clock());
+    connection.serveBetweenSlowCommands();
     link.accept(connection);
     strangers.add(link);
     return link;

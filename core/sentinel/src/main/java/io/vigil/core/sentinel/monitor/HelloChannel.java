@@ -56,13 +56,12 @@ final class HelloChannel {
   private void receivedUnguarded(String message) {
     HelloMessage hello = HelloMessage.parse(message);
     MonitoredPrimary group = node.primary();
-    if (hello == null
-        || hello.speakerId().equals(sentinel.myId())
-        || !hello.primaryName().equals(group.name)) {
+    if (hello == null || !hello.primaryName().equals(group.name)) {
       return;
     }
     OtherSentinel known = group.findSentinel(hello.speakerId());
-    if (known != null && sentinel.names().areSame(known.address, hello.speaker())) {
+    if (hello.speakerId().equals(sentinel.myId())
+        || (known != null && sentinel.names().areSame(known.address, hello.speaker()))) {
       sentinel.receivedHello(message, false);
     } else {
       challenge(hello.speakerId());

@@ -122,7 +122,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     }
     long nowMs = sentinel.observeTime();
     Deadline deadline = new Deadline(nowMs + LONGEST_SLEEP_MS);
-    link.closeStale(this, nowMs);
+    link.closeStale(this, nowMs, deadline);
     link.connect(this, nowMs, deadline);
     if (link.isConnected()) {
       sendPeriodic(nowMs, deadline);
@@ -188,6 +188,7 @@ public abstract sealed class Instance implements SentinelEvents.Subject
       }
       link.lastAvailableMs = nowMs;
       link.hasAnswered = true;
+      link.wasLost = false;
       link.activePingMs = 0;
       cancelScriptKill();
       if (text.startsWith("PONG")) {
@@ -247,13 +248,14 @@ public abstract sealed class Instance implements SentinelEvents.Subject
   }
 
   /**
-   * Silence of {@code downAfterMs} since the last valid answer, with a question open, means
-   * subjectively down. The question must have been open for half of that: where the limit has just
-   * been made shorter, the last answer may be older than all of it, for nobody asked in time.
+   * As in Redis, an instance is down once a PING has had no valid reply for {@code downAfterMs}.
+   * After a lost connection, that time counts from the last valid reply instead. Half of it must
+   * still follow the PING, since the last reply can be older than a limit that was just lowered.
    */
   private void checkSubjectivelyDown(long nowMs, Deadline deadline) {
     boolean asked = link.activePingMs != 0 || !link.isConnected();
-    long silentSinceMs = Math.max(link.lastAvailableMs, silenceStartsMs());
+    long owedSinceMs = Math.max(link.lastAvailableMs, link.wasLost ? 0 : link.activePingMs);
+    long silentSinceMs = Math.max(owedSinceMs, silenceStartsMs());
     long dueMs = Math.max(silentSinceMs + downAfterMs(), link.activePingMs + downAfterMs() / 2) + 1;
     boolean silent = asked && nowMs >= dueMs;
     if (asked && !silent) {

@@ -6,6 +6,7 @@ import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.net.LeavingMessage;
+import io.vigil.core.sentinel.net.Replies;
 import io.vigil.core.sentinel.net.UnfitMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class InstanceLink {
   private int pendingOrders;
   private long lastConnectMs = Long.MIN_VALUE / 2;
   private long subscriptionActivityMs;
+  private boolean isSubscriptionDenied;
 
   /**
    * When the oldest unanswered PING was sent; 0 when none is owed. Starts now: a node never reached
@@ -48,6 +50,9 @@ public final class InstanceLink {
 
   /** It has given a valid answer. */
   boolean hasAnswered;
+
+  /** Since its last valid answer, the command connection has broken or was refused. */
+  boolean wasLost;
 
   long lastPongMs;
 
@@ -160,11 +165,15 @@ public final class InstanceLink {
   }
 
   /** Closes a connection that is up but brings nothing, so that it is made anew. */
-  void closeStale(Instance user, long nowMs) {
-    if (commands != null
-        && activePingMs != 0
-        && commands.isStale(commandPolicy(user), nowMs - Math.max(activePingMs, lastPongMs))) {
-      closeCommands();
+  void closeStale(Instance user, long nowMs, Deadline deadline) {
+    if (commands != null && activePingMs != 0) {
+      LinkPolicy policy = commandPolicy(user);
+      long silentMs = nowMs - Math.max(activePingMs, lastPongMs);
+      if (commands.isStale(policy, silentMs)) {
+        closeCommands();
+      } else if (silentMs <= policy.silenceMs()) {
+        deadline.at(nowMs + policy.silenceMs() - silentMs + 1);
+      }
     }
     if (subscription != null
         && subscription.isStale(subscriptionPolicy(), nowMs - subscriptionActivityMs)) {
@@ -277,6 +286,10 @@ public final class InstanceLink {
     public void closed(String reason) {
       boolean afterOutage = commands != null && commands.endedAfterOutage();
       forgetCommands();
+      if (!hasAnswered && !wasLost) {
+        sentinel.log().warning("Cannot reach " + opener.describe() + ": " + reason);
+      }
+      wasLost = true;
       if (afterOutage) {
         drop(); // The subscription is owed nothing, so it cannot notice the outage itself.
       }
@@ -304,6 +317,19 @@ public final class InstanceLink {
 
     /** A link that may not listen, for want of the right password, is none: it is tried anew. */
     private void subscribed(Reply reply) {
+      boolean denied = reply.isError("NOPERM");
+      if (denied && !isSubscriptionDenied) {
+        sentinel
+            .log()
+            .warning(
+                opener.describe()
+                    + " refuses this Sentinel: "
+                    + Replies.statusOrError(reply)
+                    + ". Its user needs +subscribe and &"
+                    + HelloMessage.CHANNEL
+                    + ".");
+      }
+      isSubscriptionDenied = denied;
       if (reply instanceof Reply.Failure failure) {
         closeSubscription();
         closed(failure.text());

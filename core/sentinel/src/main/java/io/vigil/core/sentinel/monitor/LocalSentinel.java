@@ -19,7 +19,9 @@ import io.vigil.core.sentinel.events.ScriptRunner;
 import io.vigil.core.sentinel.events.SentinelEvents;
 import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.net.HostNames;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -60,7 +62,9 @@ public final class LocalSentinel {
   /** The address in this Sentinel's last hello, or null. */
   private Address announced;
 
+  private final Set<Address> everAnnounced = new LinkedHashSet<>();
   private boolean tilted;
+  private long tiltCount;
   private long tiltedSinceMs;
   private long lastTimeMs;
   private int simulatedFailures;
@@ -198,6 +202,7 @@ public final class LocalSentinel {
       tiltedSinceMs = nowMs;
       if (!tilted) {
         tilted = true;
+        tiltCount++;
         events.plain(Level.WARNING, "+tilt", null, "#tilt mode entered");
       }
     } else if (tilted && nowMs >= tiltEndsMs()) {
@@ -209,6 +214,10 @@ public final class LocalSentinel {
 
   public boolean isTilted() {
     return tilted;
+  }
+
+  public long tiltCount() {
+    return tiltCount;
   }
 
   public long tiltEndsMs() {
@@ -267,6 +276,7 @@ public final class LocalSentinel {
   HelloMessage helloFor(MonitoredPrimary primary, String localHost) {
     String host = settings.announceIp() != null ? settings.announceIp() : localHost;
     announced = new Address(host, settings.announcedPort());
+    everAnnounced.add(announced);
     return new HelloMessage(
         announced, myId, currentEpoch, primary.name, primary.currentAddress(), primary.configEpoch);
   }
@@ -279,6 +289,11 @@ public final class LocalSentinel {
   /** True for the address in this Sentinel's last hello. */
   public boolean isOwnAddress(Address address) {
     return address.equals(announced);
+  }
+
+  /** True for the address in any hello of this run, which can differ between links. */
+  public boolean hasAnnounced(Address address) {
+    return everAnnounced.contains(address);
   }
 
   /** False for an address that cannot be one, and for a name that may not or could not be read. */
