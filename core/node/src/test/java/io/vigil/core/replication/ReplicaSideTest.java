@@ -575,13 +575,11 @@ class ReplicaSideTest extends PlayedPrimary {
     lastLink().accept();
     String refused = "-NOAUTH Authentication required.\r\n";
     lastLink().sendRaw(refused);
-    lastLink().sendRaw(refused + refused);
-    lastLink().sendRaw(refused);
     assertThat(lastLink().isClosed()).isTrue();
     assertThat(tester.world().logged())
         .contains(
-            "Unexpected reply to PSYNC from master: -NOAUTH Authentication required. Set masterauth"
-                + " to its password.");
+            "The master refuses this replica: -NOAUTH Authentication required. Set masterauth to"
+                + " its password.");
     assertThat(get("old")).isEqualTo(bulk("data"));
     assertThat(tester.text("INFO", "replication")).contains("master_link_status:down\r\n");
     tester.world().advanceMs(1100);

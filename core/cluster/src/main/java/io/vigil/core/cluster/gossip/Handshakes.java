@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.gossip;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusLink;
 import io.vigil.core.cluster.bus.BusMessage.Header;
@@ -80,6 +81,12 @@ public final class Handshakes {
     map.add(node);
   }
 
+  /** Tools also introduce a node to itself. */
+  private boolean isOtherNode(BusLink link, NodeAddress dialed) {
+    return dialed.busPort() != map.myself().address().busPort()
+        || !link.remoteHost().equals(link.localHost());
+  }
+
   /** The first reply gives the id of a node known only by address; false if it is not admitted. */
   boolean complete(BusLink link, Header header, ClusterNode sender) {
     ClusterNode called = link.node();
@@ -89,6 +96,14 @@ public final class Handshakes {
     if (sender != null || banned || !expected || !ClusterNode.isId(header.sender())) {
       if (sender != null && sender != map.myself()) {
         alreadyKnown(link, header, sender, initiated);
+      } else if (sender != null && isOtherNode(link, called.address())) {
+        context
+            .log()
+            .warning(
+                "The node at "
+                    + new Address(called.address().host(), called.address().busPort())
+                    + " has this node's ID, so it cannot join. If its cluster-config-file is a"
+                    + " copy, stop it and delete that file.");
       }
       forgotten.remove(called);
       return false;

@@ -155,7 +155,11 @@ final class AppendOnlyStart {
       }
       file.start(unseal(loaded.manifest()), loaded.baseBytes(), loaded.totalBytes(), loaded.last());
     } catch (IOException e) {
-      stop("Can't open or create the append-only file: " + e.getMessage());
+      stop(
+          "Can't open or create the append-only file in "
+              + settings.appendDirname.get()
+              + ": "
+              + e.getMessage());
       return;
     }
     then.run();

@@ -78,7 +78,8 @@ final class DataFileLoad extends DataFileVisitor {
     try {
       fileBytes = steps.open(path);
     } catch (IOException e) {
-      env.log().warning("Fatal error loading the DB: " + e.getMessage() + ". Exiting.");
+      env.log()
+          .warning("Fatal error loading the DB: " + e.getMessage() + " (" + path + "). Exiting.");
       env.host().exit(1);
       return;
     }

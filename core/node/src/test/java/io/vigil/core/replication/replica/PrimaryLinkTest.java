@@ -91,7 +91,7 @@ class PrimaryLinkTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"-NOAUTH", "-NOPERM", "-ERR operation not permitted"})
+  @ValueSource(strings = {"-NOPERM", "-ERR operation not permitted"})
   void aPrimaryMayRefusePingAndOptions(String toPing) {
     node.configure("replica-announce-ip db1");
     node.link().hangUp();

@@ -6,6 +6,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.env.IoError;
 import io.vigil.core.env.Log;
+import io.vigil.core.link.Credentials;
 import io.vigil.core.link.Link;
 import io.vigil.core.observe.FailoverTimeline;
 import io.vigil.core.persist.store.FileFacts;
@@ -270,7 +271,13 @@ final class PrimaryLink extends Link implements SyncSource {
           fail(false);
         }
       }
-      case LISTENING_PORT -> optional(error, "listening-port", text);
+      case LISTENING_PORT -> {
+        if (text.startsWith("-NOAUTH")) {
+          lacksLogin(text);
+        } else {
+          optional(error, "listening-port", text);
+        }
+      }
       case IP_ADDRESS -> optional(error, "ip-address", text);
       case INFO -> {} // Its length or an error. The lines of its text follow.
       case CAPABILITIES -> {
@@ -297,8 +304,19 @@ final class PrimaryLink extends Link implements SyncSource {
       fail(false);
       return;
     }
+    Credentials login = side.links.credentials();
+    if (text.startsWith("-NOAUTH") && login.password() == null && login.nodeKey() == null) {
+      lacksLogin(text);
+      return;
+    }
     log().notice("Master replied to PING, replication can continue...");
     introduce();
+  }
+
+  /** The handshake must end here, since a server closes a long command that precedes AUTH. */
+  private void lacksLogin(String reply) {
+    log().warning("The master refuses this replica: " + reply + " Set masterauth to its password.");
+    fail(false);
   }
 
   private void introduce() {
@@ -435,6 +453,8 @@ final class PrimaryLink extends Link implements SyncSource {
       needsOthers = text.startsWith("-NOMASTERLINK");
       side.syncRefused(text.substring(1));
       fail(false);
+    } else if (text.startsWith("-NOAUTH")) {
+      lacksLogin(text);
     } else if (text.startsWith("-ERR")) {
       log().notice("Master does not support PSYNC or is in error state (reply: " + text + ")");
       log().notice("Retrying with SYNC...");
@@ -443,7 +463,8 @@ final class PrimaryLink extends Link implements SyncSource {
       connection().flush();
       awaitPayload();
     } else {
-      String remedy = text.startsWith("-NOAUTH") ? " Set masterauth to its password." : "";
+      String remedy =
+          text.startsWith("-NOPERM") ? ". The masteruser needs +ping +psync +replconf." : "";
       log().warning("Unexpected reply to PSYNC from master: " + text + remedy);
       fail(false);
     }
@@ -490,7 +511,7 @@ final class PrimaryLink extends Link implements SyncSource {
   private void payloadHeader(String text) {
     if (text.startsWith("-")) {
       log().warning("MASTER aborted replication with an error: " + text.substring(1));
-      fail(true);
+      fail(!isOldPrimary); // A server that refuses both PSYNC and SYNC will do so again.
       return;
     }
     if (!text.startsWith("$")) {

@@ -11,8 +11,11 @@ import java.util.Locale;
 
 /** Learns of other Sentinels, their epochs and their configurations from hello messages. */
 public final class Discovery {
+  private static final long WARNING_PERIOD_MS = 60_000;
+
   private final LocalSentinel sentinel;
   private final Groups groups;
+  private long nextWarningMs = Long.MIN_VALUE;
 
   public Discovery(LocalSentinel sentinel, Groups groups) {
     this.sentinel = sentinel;
@@ -26,7 +29,11 @@ public final class Discovery {
    */
   public void receivedHello(String text, boolean authorized) {
     HelloMessage hello = HelloMessage.parse(text);
-    if (hello == null || hello.speakerId().equals(sentinel.myId())) {
+    if (hello == null) {
+      return;
+    }
+    if (hello.speakerId().equals(sentinel.myId())) {
+      warnOfCopy(hello.speaker());
       return;
     }
     if (!sentinel.canBeReached(hello.speaker()) || !sentinel.canBeReached(hello.primary())) {
@@ -50,6 +57,20 @@ public final class Discovery {
       speaker.heardHello();
     } else if (hello.configEpoch() == group.primary().configEpoch()) {
       speaker.heardHello();
+    }
+  }
+
+  private void warnOfCopy(Address speaker) {
+    if (!sentinel.hasAnnounced(speaker) && sentinel.nowMs() >= nextWarningMs) {
+      nextWarningMs = sentinel.nowMs() + WARNING_PERIOD_MS;
+      sentinel
+          .log()
+          .warning(
+              "The Sentinel at "
+                  + speaker
+                  + " has the same ID as this one, so neither counts the other. Stop the one whose"
+                  + " configuration file was copied, remove its 'sentinel myid' line, and start"
+                  + " it.");
     }
   }
 
