@@ -85,9 +85,13 @@ public final class DataNode implements AutoCloseable {
     Path folder = Files.createDirectories(parent.resolve("node-" + port));
     Path log = folder.resolve("output.txt");
     List<String> command = new ArrayList<>();
-    command.addAll(List.of(program, "--port", Integer.toString(port), "--dir", folder.toString()));
+    // A configuration file must be the first argument.
+    int files = options.length > 0 && options[0].endsWith(".conf") ? 1 : 0;
+    command.add(program);
+    command.addAll(List.of(options).subList(0, files));
+    command.addAll(List.of("--port", Integer.toString(port), "--dir", folder.toString()));
     command.addAll(List.of("--enable-debug-command", "yes", "--repl-diskless-sync-delay", "0"));
-    command.addAll(List.of(options));
+    command.addAll(List.of(options).subList(files, options.length));
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

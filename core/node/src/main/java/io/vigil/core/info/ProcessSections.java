@@ -110,5 +110,8 @@ public final class ProcessSections {
     out.field("pubsub_patterns", services.pubSub().names(PubSub.Kind.PATTERN));
     out.field("total_reads_processed", clients.reads);
     out.field("total_writes_processed", clients.writes);
+    out.field("client_query_buffer_limit_disconnections", clients.queryLimitDisconnections);
+    out.field("client_output_buffer_limit_disconnections", clients.outputLimitDisconnections);
+    StatsSection.denied(out, services.access().log());
   }
 }

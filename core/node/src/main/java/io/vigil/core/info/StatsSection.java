@@ -151,7 +151,7 @@ public record StatsSection(
     out.field("pubsubshard_channels", pubSub.names(PubSub.Kind.SHARD_CHANNEL));
   }
 
-  private static void denied(InfoText out, AclLog log) {
+  static void denied(InfoText out, AclLog log) {
     out.field("acl_access_denied_auth", log.denied("auth"));
     out.field("acl_access_denied_cmd", log.denied("command"));
     out.field("acl_access_denied_key", log.denied("key"));

@@ -180,6 +180,7 @@ public final class SentinelService {
     out.field("sentinel_masters", Integer.toString(groups.all().size()));
     out.field("sentinel_tilt", sentinel.isTilted() ? "1" : "0");
     out.field("sentinel_tilt_since_seconds", Long.toString(sentinel.tiltSeconds()));
+    out.field("sentinel_total_tilt", Long.toString(sentinel.tiltCount()));
     out.field("sentinel_running_scripts", Integer.toString(sentinel.scripts().runningCount()));
     out.field("sentinel_scripts_queue_length", Integer.toString(sentinel.scripts().jobs().size()));
     out.field("sentinel_simulate_failure_flags", Integer.toString(sentinel.simulatedFailures()));

@@ -8,6 +8,8 @@ import io.vigil.core.cluster.local.ClusterContext;
 import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeFlag;
+import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** The text of CLUSTER INFO. */
@@ -35,7 +37,15 @@ record ClusterInfo(ClusterContext context, Bus bus, Health health) {
     messages(text, "sent", bus::sent);
     messages(text, "received", bus::received);
     line(text, "total_cluster_links_buffer_limit_exceeded", bus.overflown());
+    nodes(text, "cluster_nodes_", node -> true);
+    nodes(text, "cluster_voting_nodes_", node -> node.isPrimary() && node.slotCount() > 0);
     return text.toString();
+  }
+
+  private void nodes(StringBuilder text, String prefix, Predicate<ClusterNode> counted) {
+    List<ClusterNode> nodes = context.map().nodes().stream().filter(counted).toList();
+    line(text, prefix + "pfail", nodes.stream().filter(n -> n.is(NodeFlag.SUSPECTED)).count());
+    line(text, prefix + "fail", nodes.stream().filter(n -> n.is(NodeFlag.FAILED)).count());
   }
 
   private static void messages(StringBuilder text, String way, ToLongFunction<Type> count) {
