@@ -9,7 +9,7 @@ public final class Xxh32 {
   private static final int PRIME_5 = 0x165667B1;
   private static final int STRIPE_BYTES = 16;
 
-  private final int[] lanes = {PRIME_1 + PRIME_2, PRIME_2, 0, -PRIME_1};
+  private final int[] lanes = {(int) ((long) PRIME_1 + PRIME_2), PRIME_2, 0, -PRIME_1};
 
   /** The bytes of the last, incomplete stripe. */
   private final byte[] rest = new byte[STRIPE_BYTES];
