@@ -255,6 +255,15 @@ class LettuceChannelTest {
   }
 
   @Test
+  void aRefusedWatchIsNotLost() {
+    send(WATCH);
+    receive("-NOPERM\r\n");
+    connect();
+    send(MULTI);
+    assertThat(sent()).isEqualTo("MULTI");
+  }
+
+  @Test
   void aWatchThatHasEndedIsNotLost() {
     send(WATCH);
     send(UNWATCH);

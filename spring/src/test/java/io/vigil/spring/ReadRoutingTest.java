@@ -37,6 +37,7 @@ class ReadRoutingTest {
   private final List<Object> separate = new CopyOnWriteArrayList<>();
   private final ReadConnections readers = new ReadConnections(this::connect, 1);
   private final ReadSplitter splitter = new ReadSplitter(recording(shared), readers, null);
+  private volatile RedisChannelHandler<?, ?> reader;
 
   @BeforeEach
   @Timeout(60)
@@ -47,7 +48,8 @@ class ReadRoutingTest {
   }
 
   private RedisChannelHandler<?, ?> connect() {
-    return new RedisChannelHandler<String, String>(recording(separate), Duration.ZERO) {};
+    reader = new RedisChannelHandler<String, String>(recording(separate), Duration.ZERO) {};
+    return reader;
   }
 
   private static RedisChannelWriter recording(List<Object> commands) {
@@ -127,6 +129,13 @@ class ReadRoutingTest {
     send(type, argument).complete();
     var read = sendFromOtherThread(GET, "b");
     assertThat(keeps ? shared : separate).contains(read);
+  }
+
+  @Test
+  void aReadAvoidsAConnectionThatIsReconnecting() {
+    reader.deactivated();
+    var read = send(GET, "a");
+    assertThat(shared).containsExactly(read);
   }
 
   @Test

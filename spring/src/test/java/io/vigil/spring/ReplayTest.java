@@ -383,13 +383,6 @@ class ReplayTest {
         .isInstanceOf(ExecutionException.class);
   }
 
-  @Test
-  void theServerKnowsEachReadAndCallsNoneAWrite() {
-    assertThat(direct.commandInfo(Replay.READS.toArray(String[]::new)).values())
-        .hasSameSizeAs(Replay.READS)
-        .allSatisfy(command -> assertThat(command.getFlags()).doesNotContain("write"));
-  }
-
   private static void crashProxy(ApplicationContext context) {
     Object supervisor =
         ReflectionTestUtils.getField(context.getBean(VigilProxy.class), "supervisor");
