@@ -42,8 +42,8 @@ public interface Attachment {
     return false;
   }
 
-  /** Gives each unanswered command an error before the client is closed; false if it cannot. */
-  default boolean refuseUnanswered(String reason) {
+  /** Lists the forwarded commands that have no reply; false if it cannot. */
+  default boolean listUnanswered(Refusal refusal) {
     return false;
   }
 

@@ -34,6 +34,9 @@ public final class ClientOutput implements OutputBuffer.Bound {
   /** Where a hold begins that may split a reply, or -1. */
   long unalignedHold = -1;
 
+  /** Where the reply to the last MULTI starts; beyond all output once its EXEC has begun. */
+  long multiStart;
+
   /** Its last errors are sent after the session has closed. */
   boolean outlivesSession;
 
@@ -108,6 +111,11 @@ public final class ClientOutput implements OutputBuffer.Bound {
   /** The last command is {@link InDoubt} if the client is closed before its reply has left. */
   public void noteWrite() {
     writesEnd = connection.written().writtenBytes();
+  }
+
+  /** The client begins or, with EXEC, ends queueing. */
+  public void noteQueueing(boolean begins) {
+    multiStart = begins ? connection.written().writtenBytes() : Long.MAX_VALUE;
   }
 
   /** All unsent output is held, whatever has produced it. */

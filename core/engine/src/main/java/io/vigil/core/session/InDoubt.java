@@ -10,8 +10,8 @@ import io.vigil.core.resp.RequestParser;
 import io.vigil.core.spec.CommandFlag;
 
 /**
- * Sends an error for each command that may have been applied, before its client is closed. Many
- * libraries resend what a closed connection has left unanswered, but none retries this error.
+ * Gives a client a {@link Refusal} before it is closed with a command that may have been applied.
+ * Many libraries resend what a closed connection has left unanswered, but none retries this error.
  */
 public final class InDoubt {
   public static final String CODE = "INDOUBT";
@@ -24,7 +24,6 @@ public final class InDoubt {
 
   private static final long LINGER_MS = 1_000;
   private static final int LINGER_CHECKS = 10;
-  private static final int OK_BYTES = "+OK\r\n".length();
 
   private final Sessions sessions;
   private final Log log;
@@ -38,11 +37,6 @@ public final class InDoubt {
     return CODE + " The client's command may have been applied: " + reason;
   }
 
-  /** The error for a command that has not run, in a pipeline behind one that is in doubt. */
-  public static String notApplied(String reason) {
-    return "MASTERDOWN The client's command was not applied: " + reason;
-  }
-
   /** For a client that the server closes now: true if it has replies to receive first. */
   boolean answer(Session session, String reason) {
     Attachment attachment = session.attachment();
@@ -52,15 +46,16 @@ public final class InDoubt {
     }
     OutputBuffer output = session.connection().output();
     boolean waits = !forwarded && output.isHeld() && isUnfinished(session);
+    Refusal refusal = new Refusal(session, reason);
     boolean answered =
         !output.isOverflown()
             && output.sendableBytes()
                 <= Arithmetic.clamp(sessions.budget().slackBytes(), 0, MAX_UNREAD_BYTES)
-            && (forwarded ? attachment.refuseUnanswered(reason) : replaceHeld(session, reason))
+            && (forwarded ? attachment.listUnanswered(refusal) : listHeld(session, refusal))
             && !output.isOverflown();
     boolean complete = session.client() != null || !session.input().hasMore();
     if (answered) {
-      complete = complete || (waits && refusePending(session, reason));
+      complete = complete || (waits && listPending(session, refusal));
       output.seal(); // A command that is still running must not add its reply.
       linger(session);
     }
@@ -102,11 +97,8 @@ public final class InDoubt {
         || (session.attachment() != null && session.attachment().isWaiting());
   }
 
-  /**
-   * Refuses the commands that have been read behind an unfinished one; false if any are left. A
-   * transaction is refused only as a whole.
-   */
-  private static boolean refusePending(Session session, String reason) {
+  /** Lists the commands that have been read behind an unfinished one; false if any are left. */
+  private static boolean listPending(Session session, Refusal refusal) {
     if (session.parser().isSkipping()
         || session.parser().pendingBytes() > MAX_REFUSED_BYTES
         || session.input().postponed() != null) {
@@ -114,16 +106,10 @@ public final class InDoubt {
     }
     RequestParser pending = session.parser().lookAhead();
     Arguments command = new Arguments();
-    boolean queueing = false;
-    int unanswered = 0;
     while (pending.next(command) == RequestParser.Outcome.COMMAND) {
-      queueing |= command.is(0, "MULTI");
-      queueing &= !command.is(0, "EXEC") && !command.is(0, "DISCARD");
-      for (unanswered++; !queueing && unanswered > 0; unanswered--) {
-        session.pushWriter().error(notApplied(reason));
-      }
+      refusal.add(Refusal.Kind.of(command), false);
     }
-    return !queueing
+    return !refusal.isInTransaction()
         && pending.pendingBytes() == 0
         && !session.connection().written().isOverflown();
   }
@@ -137,16 +123,17 @@ public final class InDoubt {
     if (!output.isHeld()) {
       output.holdFrom(replyStart);
     }
-    if (replaceHeld(session, reason)) {
+    Refusal refusal = new Refusal(session, reason);
+    if (listHeld(session, refusal)) {
       if (session.client() == null && !session.inTransaction()) {
-        refusePending(session, reason);
+        listPending(session, refusal);
       }
       session.connection().signalEnd();
     }
   }
 
-  /** Replaces each held reply with the error; false if they cannot be counted. */
-  public static boolean replaceHeld(Session session, String reason) {
+  /** Drops the held replies, and lists their commands; false if they cannot be counted. */
+  public static boolean listHeld(Session session, Refusal refusal) {
     OutputBuffer output = session.connection().output();
     if (!output.isHeld()) {
       return true;
@@ -157,47 +144,32 @@ public final class InDoubt {
     int count = heldReplies(session, output);
     output.releaseUpTo(releasedEnd(output));
     for (int i = 0; i < count; i++) {
-      session.pushWriter().error(error(reason));
+      refusal.add(Refusal.Kind.OTHER, true);
     }
     return true;
   }
 
   /**
    * Counts the commands whose replies are held. An unfinished transaction is left out, so that a
-   * library resends it with its MULTI. Its last {@code +OK} is the reply to that MULTI.
+   * library resends it with its MULTI.
    */
   private static int heldReplies(Session session, OutputBuffer output) {
-    ReplyScanner scanner = new ReplyScanner();
-    byte[] chunk = new byte[OutputBuffer.BLOCK_BYTES];
-    int count = 0;
-    int beforeMulti = 0;
-    byte type = 0;
-    long start = 0;
-    for (long from = output.sendableBytes(); from < output.pendingBytes(); from += chunk.length) {
-      int length = (int) Math.min(chunk.length, output.pendingBytes() - from);
-      output.peek(from, chunk, 0, length);
-      for (int at = 0; at < length; ) {
-        if (scanner.isBetweenValues()) {
-          type = chunk[at];
-          start = from + at;
-          count += type == '>' ? 0 : 1;
-        }
-        at = scanner.scan(chunk, at, length);
-        if (scanner.isBetweenValues() && type == '+' && from + at - start == OK_BYTES) {
-          beforeMulti = count - 1;
-        }
-      }
-    }
-    if (!scanner.isBetweenValues()) {
-      return count;
-    }
-    if (isUnfinished(session)) {
-      return count + 1;
-    }
     boolean queueing =
         session.inTransaction()
             || (session.attachment() != null && session.attachment().isQueueing());
-    return queueing && type != '*' ? beforeMulti : count;
+    long end = queueing ? session.output().multiStart - output.consumedBytes() : Long.MAX_VALUE;
+    end = Math.min(end, output.pendingBytes());
+    ReplyScanner scanner = new ReplyScanner();
+    byte[] chunk = new byte[OutputBuffer.BLOCK_BYTES];
+    int count = 0;
+    for (long from = output.sendableBytes(); from < end; from += chunk.length) {
+      int length = (int) Math.min(chunk.length, end - from);
+      output.peek(from, chunk, 0, length);
+      for (int at = 0; at < length; at = scanner.scan(chunk, at, length)) {
+        count += scanner.isBetweenValues() && chunk[at] != '>' ? 1 : 0;
+      }
+    }
+    return count + (scanner.isBetweenValues() && isUnfinished(session) ? 1 : 0);
   }
 
   /** Logs and counts a client that is closed in doubt without all of its errors. */
@@ -215,17 +187,6 @@ public final class InDoubt {
             + " such clients so far): "
             + reason
             + ".");
-  }
-
-  /** The same if its errors do not arrive, so that the rest of its pipeline may be held up too. */
-  public void reportIfCutOff(Session session, String reason) {
-    Runnable check =
-        () -> {
-          if (session.connection().hasUnacknowledgedOutput()) {
-            reportUnanswered(session, reason);
-          }
-        };
-    sessions.timers().schedule(LINGER_MS / 2, check);
   }
 
   /** The fields of CLIENT LIST that identify a client. */

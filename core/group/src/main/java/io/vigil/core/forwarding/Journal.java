@@ -9,7 +9,6 @@ import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.NotRun;
-import io.vigil.core.relay.PipelineGrace;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Suspicion;
@@ -17,6 +16,8 @@ import io.vigil.core.relay.Wait;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.router.Bypass;
 import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.InDoubt;
+import io.vigil.core.session.Refusal;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Command;
 import io.vigil.core.spec.CommandGroup;
@@ -478,19 +479,19 @@ final class Journal implements Bypass {
     return null;
   }
 
-  /** True if further commands wait outside a transaction, and none is still at work. */
-  boolean isFrozenInPipeline() {
-    return !deferred && !isQueueing() && session.input().hasMore();
-  }
-
-  PipelineGrace.Batch unanswered() {
-    long bytes = gapEnd > done ? Long.MAX_VALUE : input.end() - done;
-    return new PipelineGrace.Batch(answered.size(), bytes, session.input().hasMore());
+  /** Lists the commands whose replies are held; false if the client must be closed at once. */
+  boolean list(Refusal refusal) {
+    refusal.describe(gapEnd > done ? Long.MAX_VALUE : input.end() - done, true);
+    return session.client() == null
+        && session.connection().written().isHeld()
+        && !deferred
+        && !isQueueing()
+        && InDoubt.listHeld(session, refusal);
   }
 
   /** The connection's state if it is plain, and the same whatever has survived; otherwise null. */
   ConnectionState certainState() {
-    return !deferred && state.isPlain() && state.equals(doneState) ? state : null;
+    return state.isPlain() && state.equals(doneState) ? state : null;
   }
 
   /** True if a command that has stopped this node is unanswered. */

@@ -14,6 +14,8 @@ import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.InDoubt;
+import io.vigil.core.session.PipelineGrace;
+import io.vigil.core.session.Refusal;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -175,7 +177,7 @@ final class OwnClients {
         frozen.remove(journal);
       } else if (journal.frozenEpoch < lossEpoch) {
         frozen.remove(journal);
-        giveUp(journal, Relay.DATA_LOST);
+        refuse(journal, Relay.DATA_LOST, null);
       } else if (!(journal.hasUncommittedEffect() || journal.hasStoppingCommand())) {
         forward(journal, journal.frozenCommitted);
       } else if (epoch == journal.frozenEpoch) {
@@ -185,7 +187,7 @@ final class OwnClients {
       } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
         frozen.remove(journal);
         NotRun.REFUSED.declareFor(journal.session); // A lane's router then keeps its client.
-        refuse(journal, "the outcome of its command is unknown");
+        refuse(journal, "the outcome of its command is unknown", journal.certainState());
       }
     }
   }
@@ -198,9 +200,9 @@ final class OwnClients {
     session.flush();
     if (journal.hasStoppingCommand() && survivingOffset != SAME_EPOCH) {
       node.relay.warnOfStop(session);
-      giveUp(journal, Suspicion.OBJECTION);
+      refuse(journal, Suspicion.OBJECTION, null);
     } else if (session.connection().written().isHeld()) {
-      refuse(journal, "its commands cannot be read again");
+      refuse(journal, "its commands cannot be read again", journal.certainState());
     } else if (from == null || !Channel.readAgain(session, journal.input(), from.done())) {
       session.attach(null);
       node.relay.close(session, "its commands cannot be read again");
@@ -220,43 +222,27 @@ final class OwnClients {
     }
   }
 
-  /** Sends errors for the held replies, and keeps a client whose pipeline may go on. */
-  private void refuse(Journal journal, String reason) {
+  /** With a {@code state}, a client whose pipeline may continue is kept after its errors. */
+  private void refuse(Journal journal, String reason, ConnectionState state) {
     Session session = journal.session;
-    ConnectionState state = journal.certainState();
-    if (session.client() != null || !journal.unanswered().mayBePart()) {
-      giveUp(journal, reason);
-    } else if (state == null || !InDoubt.replaceHeld(session, reason)) {
-      if (!session.input().hasMore()) {
-        node.sessions.inDoubt().reportIfCutOff(session, reason);
-      }
-      giveUp(journal, reason);
-    } else {
-      if (journal.routed != null) {
-        session.attach(journal.routed);
-      } else {
-        node.relay
-            .takeOver(
-                session, journal.frozenEpoch, state, new byte[0], Wait.NONE, 0, new Attempts())
-            .awaitPipeline(journal.unanswered());
-      }
-      session.input().resume();
-      session.pushed();
-    }
-  }
-
-  private void giveUp(Journal journal, String reason) {
-    Session session = journal.session;
-    if (session.client() == null
-        && session.connection().written().isHeld()
-        && journal.isFrozenInPipeline()
-        && InDoubt.replaceHeld(session, reason)) {
-      session.attach(null);
-      node.relay.closeAfterPipeline(session, reason);
-      session.pushed();
-    } else {
+    Refusal refusal = new Refusal(session, reason);
+    if (!journal.list(refusal)) {
       close(session, reason);
+      return;
     }
+    PipelineGrace grace = state == null ? null : refusal.keep(null);
+    session.attach(grace == null ? null : journal.routed);
+    if (grace == null) {
+      refusal.closeAfterRest();
+      return;
+    }
+    if (journal.routed == null) {
+      long epoch = journal.frozenEpoch;
+      node.relay.takeOver(session, epoch, state, new byte[0], Wait.NONE, 0, new Attempts()).grace =
+          grace;
+    }
+    session.input().resume();
+    session.pushed();
   }
 
   private void close(Session session, String reason) {

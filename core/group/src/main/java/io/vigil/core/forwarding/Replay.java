@@ -74,7 +74,7 @@ final class Replay {
     }
     session.output().replyMode(ReplyMode.OFF);
     runOrRefuse(core, session, command);
-    session.output().replyMode(end == mutedUntil ? Restorer.replyMode(state) : ReplyMode.ON);
+    session.output().replyMode(end == mutedUntil ? state.replyMode() : ReplyMode.ON);
     if (!session.inTransaction() && !session.isBlocked()) {
       session.close("its transaction cannot be opened again"); // The rest must not run alone.
     } else if (state.has(ConnectionState.TRANSACTION_FAILED)) {

@@ -78,15 +78,9 @@ final class Restorer {
       session.markDirty(); // The keys may have changed while nobody watched them.
     }
     if (state.has(REPLY_OFF | REPLY_SKIP) && !state.has(ConnectionState.IN_TRANSACTION)) {
-      session.output().replyMode(replyMode(state));
+      session.output().replyMode(state.replyMode());
     }
     return null;
-  }
-
-  static ReplyMode replyMode(ConnectionState state) {
-    return state.has(REPLY_OFF)
-        ? ReplyMode.OFF
-        : state.has(REPLY_SKIP) ? ReplyMode.SKIP_NEXT : ReplyMode.ON;
   }
 
   private static boolean mayRun(Session session, String command) {

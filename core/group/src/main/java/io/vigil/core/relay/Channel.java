@@ -13,7 +13,8 @@ import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.session.Attachment;
-import io.vigil.core.session.InDoubt;
+import io.vigil.core.session.PipelineGrace;
+import io.vigil.core.session.Refusal;
 import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
@@ -133,10 +134,10 @@ public final class Channel implements Attachment, NearCache.Client {
   private Outline outline;
 
   /** Once it is set, a request that is being streamed is dropped, and refused there. */
-  RefusedClient refusedClient;
+  Refusal refusal;
 
   /** Null unless a node has kept the client after a refusal in this outage. */
-  PipelineGrace grace;
+  public PipelineGrace grace;
 
   /** Once the client's input has ended: a primary that is reached later gets none of it. */
   private long startDeadlineMs = NO_DEADLINE;
@@ -368,25 +369,25 @@ public final class Channel implements Attachment, NearCache.Client {
     return new RequestStream() {
       @Override
       public void write(byte[] bytes, int offset, int length) {
-        if (refusedClient == null) {
+        if (refusal == null) {
           append(bytes, offset, length, route == Route.WRITE ? length : 0);
         }
       }
 
       @Override
       public void pace() {
-        if (refusedClient == null && isWindowFull()) {
+        if (refusal == null && isWindowFull()) {
           hold(Hold.WINDOW, null);
         }
       }
 
       @Override
       public void end() {
-        if (refusedClient != null) {
-          refusedClient.refuse();
+        if (refusal != null) {
+          refusal.refuseNext(Refusal.Kind.OTHER);
           return;
         }
-        outline().add(Outline.Kind.OTHER, input.end());
+        outline().add(Refusal.Kind.OTHER, input.end());
         streamedEnd = input.end();
       }
     };
@@ -454,10 +455,11 @@ public final class Channel implements Attachment, NearCache.Client {
     return outline;
   }
 
-  /** Null if the unanswered commands cannot be given errors. */
-  Refusal refusal() {
-    List<Outline.Entry> commands = isTorn() ? null : outline().after(done);
-    return commands == null ? null : Refusal.of(commands, state.flags(), doubtEnd());
+  /** Lists the unanswered commands; false if they cannot be given errors. */
+  boolean list(Refusal to) {
+    to.startFrom(state.has(ConnectionState.IN_TRANSACTION), state.replyMode());
+    to.describe(input.end() - done, servedEpoch > 0);
+    return !isTorn() && outline().list(to, done, doubtEnd());
   }
 
   /** As in Redis, a client that is killed while it blocks is only closed. */
@@ -468,13 +470,10 @@ public final class Channel implements Attachment, NearCache.Client {
   }
 
   @Override
-  public boolean refuseUnanswered(String reason) {
-    Refusal refusal = refusal();
-    if (refusal != null) {
-      refusal.write(session, reason, InDoubt.notApplied(reason));
-    }
+  public boolean listUnanswered(Refusal to) {
+    boolean listed = list(to);
     discard();
-    return refusal != null;
+    return listed;
   }
 
   /**
@@ -489,15 +488,6 @@ public final class Channel implements Attachment, NearCache.Client {
     incomplete.restartAt(received);
     forgetUnanswered();
     wake();
-  }
-
-  long unansweredBytes() {
-    return input.end() - done;
-  }
-
-  /** This node has just refused a part of the client's pipeline. */
-  public void awaitPipeline(PipelineGrace.Batch part) {
-    grace = new PipelineGrace(part, relay.nowMs());
   }
 
   /** This node has given the client the recorded replies, and no later command has run. */

@@ -75,6 +75,10 @@ public record ConnectionState(
     return !has(ON_PRIMARY) && subscriptions == null;
   }
 
+  public ReplyMode replyMode() {
+    return has(REPLY_OFF) ? ReplyMode.OFF : has(REPLY_SKIP) ? ReplyMode.SKIP_NEXT : ReplyMode.ON;
+  }
+
   public long heapBytes() {
     return (subscriptions == null ? 0 : subscriptions.heapBytes())
         + (long) PREFIX_BYTES * prefixes.size();

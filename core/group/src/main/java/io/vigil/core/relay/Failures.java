@@ -7,10 +7,9 @@ import static io.vigil.core.relay.ConnectionState.SILENT;
 import static io.vigil.core.relay.ConnectionState.TRACKING;
 import static io.vigil.core.relay.ConnectionState.WATCHING;
 
-import io.vigil.core.env.Timers;
 import io.vigil.core.relay.OutageVerdict.Policy;
 import io.vigil.core.relay.OutageVerdict.Work;
-import io.vigil.core.session.InDoubt;
+import io.vigil.core.session.Refusal;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.EnumSet;
@@ -18,18 +17,16 @@ import java.util.Set;
 
 /**
  * Handles the clients whose commands a relay cannot finish: they wait, or get errors. A node then
- * closes them, after any {@link PipelineGrace}, so that they try another. A proxy keeps them if
+ * closes them, after the rest of their pipeline, so that they try another. A proxy keeps them if
  * their connection's state is certain.
  */
 final class Failures {
   private final Relay relay;
   private final Relay.Site site;
-  private final Timers timers;
 
-  Failures(Relay relay, Relay.Site site, Timers timers) {
+  Failures(Relay relay, Relay.Site site) {
     this.relay = relay;
     this.site = site;
-    this.timers = timers;
   }
 
   /** Call while the relay {@linkplain Relay#hasTimedOut has timed out}. */
@@ -45,7 +42,9 @@ final class Failures {
     }
     // Libraries subscribe again after a close, but an error ends their listeners for good.
     if (channel.isBusy() && !kinds(channel).equals(EnumSet.of(Kind.SUBSCRIPTION))) {
-      refuse(channel, NotRun.REFUSED.text, "MASTERDOWN No primary: " + relay.problem(), true);
+      String error = "MASTERDOWN No primary: " + relay.problem();
+      String reason = NotRun.REFUSED.text;
+      refuse(channel, reason, new Refusal(channel.session, reason, error), true);
     } else {
       NotRun.REFUSED.declareFor(channel.session);
       detachAndClose(channel, NotRun.REFUSED.text);
@@ -103,127 +102,47 @@ final class Failures {
     // At a shutdown, as with Redis, a blocked worker is only closed, so that it goes on elsewhere.
     if (channel.hasUnknownOutcome()
         || (mayStay && channel.followsWrite() && !channel.isFinishing())) {
-      return refuse(channel, reason, InDoubt.notApplied(reason), mayStay);
+      return refuse(channel, reason, new Refusal(channel.session, reason), mayStay);
     }
     detachAndClose(channel, reason);
     return false;
   }
 
-  private boolean refuse(Channel channel, String reason, String error, boolean mayStay) {
+  private boolean refuse(Channel channel, String reason, Refusal refusal, boolean mayStay) {
     Session session = channel.session;
     if (channel.hasStoppedPrimary()) {
       relay.warnOfStop(session);
     }
-    if (session.isClosing()) {
-      detachAndClose(channel, reason);
-      return false;
-    }
-    Refusal refusal = channel.refusal();
-    if (refusal != null) {
-      refusal.write(session, reason, error);
-    }
-    if (refusal == null || session.connection().written().isOverflown()) {
-      if (channel.hasUnknownOutcome() || channel.followsWrite()) {
+    if (session.isClosing()
+        || !channel.list(refusal)
+        || session.connection().written().isOverflown()) {
+      if (!session.isClosing() && (channel.hasUnknownOutcome() || channel.followsWrite())) {
         relay.sessions.inDoubt().reportUnanswered(session, reason);
       }
       detachAndClose(channel, reason);
       return false;
     }
-    boolean stays =
-        mayStay
-            && !refusal.unfinished()
-            && keepsState(channel)
-            && (!site.isNode() || awaitsPipeline(refusal, channel, reason));
-    if (stays) {
-      channel.skipUnanswered();
-    } else {
-      closeAfter(refusal, channel, reason, error, mayStay);
-    }
-    session.pushed();
-    return stays && !session.isClosing();
-  }
-
-  private boolean awaitsPipeline(Refusal refusal, Channel channel, String reason) {
-    PipelineGrace.Batch batch = batch(refusal, channel);
-    if (channel.grace == null) {
-      if (!isInPipeline(refusal, channel)) {
-        return false;
+    if (mayStay && !refusal.isInTransaction() && keepsState(channel)) {
+      channel.grace = site.isNode() ? refusal.keep(channel.grace) : null;
+      if (!site.isNode() || channel.grace != null) {
+        channel.skipUnanswered();
+        session.pushed();
+        return !session.isClosing();
       }
-      channel.awaitPipeline(batch);
     }
-    PipelineGrace.Verdict verdict = channel.grace.after(batch, relay.nowMs());
-    if (verdict == PipelineGrace.Verdict.CUT) {
-      relay.sessions.inDoubt().reportUnanswered(channel.session, reason);
-    }
-    return verdict == PipelineGrace.Verdict.KEEP;
-  }
-
-  private static PipelineGrace.Batch batch(Refusal refusal, Channel channel) {
-    return new PipelineGrace.Batch(
-        refusal.inDoubt() + refusal.notApplied(),
-        channel.unansweredBytes(),
-        channel.session.input().hasMore());
-  }
-
-  /** True if more may follow of a pipeline with a write that may have been applied. */
-  private static boolean isInPipeline(Refusal refusal, Channel channel) {
-    PipelineGrace.Batch batch = batch(refusal, channel);
-    return batch.mayBePart()
-        && (refusal.inDoubt() > 0 || (channel.servedEpoch > 0 && batch.isPipelined()))
-        && !channel.state.has(SILENT);
-  }
-
-  private void closeAfter(
-      Refusal refusal, Channel channel, String reason, String error, boolean mayStay) {
-    Session session = channel.session;
     if (mayStay) {
       NotRun.REFUSED.declareFor(session);
     }
     relay.remove(channel);
     session.attach(null);
-    boolean isLane = session.client() != null; // Its router keeps the client.
-    if (channel.isFinishing() || (isLane && channel.isStreaming())) {
-      lingerAndClose(session, reason);
-      return;
+    if (channel.isFinishing() || (session.client() != null && channel.isStreaming())) {
+      refusal.close();
+      session.pushed();
+    } else {
+      channel.refusal = refusal;
+      refusal.closeAfterRest();
     }
-    refusal.writeUnfinished(session, error);
-    boolean inPipeline =
-        session.input().hasMore()
-            && isInPipeline(refusal, channel)
-            && (channel.grace == null || !keepsState(channel));
-    if (isLane || !(inPipeline || refusal.unfinished())) {
-      if (!isLane && channel.grace == null && isInPipeline(refusal, channel)) {
-        relay.sessions.inDoubt().reportIfCutOff(session, reason);
-      }
-      lingerAndClose(session, reason);
-      return;
-    }
-    channel.refusedClient = refuseRest(session, reason, error, refusal.unfinished());
-    if (inPipeline) {
-      awaitPipeline(channel.refusedClient, session, reason);
-    }
-  }
-
-  void closeAfterPipeline(Session session, String reason) {
-    awaitPipeline(refuseRest(session, reason, InDoubt.notApplied(reason), false), session, reason);
-  }
-
-  private void awaitPipeline(RefusedClient rest, Session session, String reason) {
-    rest.awaitPipeline(timers, () -> relay.sessions.inDoubt().reportUnanswered(session, reason));
-  }
-
-  private RefusedClient refuseRest(
-      Session session, String reason, String error, boolean inTransaction) {
-    var rest =
-        new RefusedClient(session, error, inTransaction, () -> lingerAndClose(session, reason));
-    session.input().dialog(rest);
-    session.input().resume();
-    return rest;
-  }
-
-  private void lingerAndClose(Session session, String reason) {
-    relay.sessions.inDoubt().linger(session);
-    relay.close(session, reason);
+    return false;
   }
 
   /** True for a client whose next commands mean the same without the refused ones. */

@@ -3,8 +3,9 @@ package io.vigil.core.relay;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.RequestParser;
+import io.vigil.core.session.Refusal;
+import io.vigil.core.session.Refusal.Kind;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -17,27 +18,7 @@ final class Outline {
 
   private static final int ENTRY_BYTES = 32;
 
-  /** How a command affects the errors of the next ones. */
-  enum Kind {
-    MULTI,
-    END_OF_TRANSACTION,
-    CLIENT_REPLY,
-    OTHER;
-
-    static Kind of(Arguments command) {
-      if (command.is(0, "MULTI")) {
-        return MULTI;
-      }
-      if (command.is(0, "EXEC") || command.is(0, "DISCARD") || command.is(0, "RESET")) {
-        return END_OF_TRANSACTION;
-      }
-      boolean setsReplies =
-          command.count() == 3 && command.is(0, "CLIENT") && command.is(1, "REPLY");
-      return setsReplies ? CLIENT_REPLY : OTHER;
-    }
-  }
-
-  record Entry(Kind kind, long end) {}
+  private record Entry(Kind kind, long end) {}
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>();
   private long end;
@@ -87,9 +68,12 @@ final class Outline {
     return end <= done;
   }
 
-  /** Null if some of the commands after {@code done} are unknown. */
-  List<Entry> after(long done) {
-    return gapEnd > done ? null : List.copyOf(entries);
+  /** False if some commands after {@code done} are unknown. Those up to doubtEnd may have run. */
+  boolean list(Refusal refusal, long done, long doubtEnd) {
+    if (gapEnd <= done) {
+      entries.forEach(entry -> refusal.add(entry.kind, entry.end <= doubtEnd));
+    }
+    return gapEnd <= done;
   }
 
   long heapBytes() {

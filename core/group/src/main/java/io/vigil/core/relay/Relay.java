@@ -215,7 +215,7 @@ public final class Relay implements CommandRunner {
     this.site = site;
     this.secret = secret;
     this.roster = new Roster(sessions, site);
-    this.failures = new Failures(this, site, env.timers());
+    this.failures = new Failures(this, site);
     this.unavailableSinceMs = nowMs();
     this.lastTickMs = nowMs();
   }
@@ -570,11 +570,6 @@ public final class Relay implements CommandRunner {
       env.log().verbose("Closing the relayed client " + address + ": " + reason);
       session.dismiss(reason);
     }
-  }
-
-  /** Refuses the rest of a pipeline whose earlier commands have their replies, and then closes. */
-  public void closeAfterPipeline(Session session, String reason) {
-    failures.closeAfterPipeline(session, reason);
   }
 
   void closeForLackOfMemory(Collection<Channel> subscribers) {

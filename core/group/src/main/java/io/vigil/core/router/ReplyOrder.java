@@ -3,7 +3,7 @@ package io.vigil.core.router;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.resp.ByteQueue;
-import io.vigil.core.session.InDoubt;
+import io.vigil.core.session.Refusal;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import java.util.function.Consumer;
@@ -161,10 +161,10 @@ final class ReplyOrder {
   }
 
   /**
-   * Writes the kept replies, and an error for each missing one; false if a reply is cut short. It
+   * Writes the kept replies, and lists the missing ones; false if a reply is cut short. It
    * leaves out the {@code unfinished} transaction, which a library then resends with its MULTI.
    */
-  boolean refuseRest(Transaction unfinished, String reason) {
+  boolean listRest(Transaction unfinished, Refusal refusal) {
     for (Request request = queue.head; request != null; request = request.next) {
       if (request.torn || spool != null) {
         return false;
@@ -178,7 +178,7 @@ final class ReplyOrder {
       boolean inDoubt = request.mayHaveWritten() || request.transaction != null;
       int missing = request.done || request.muted ? 0 : request.commands - request.replies;
       for (int i = 0; i < missing; i++) {
-        session.pushWriter().error(inDoubt ? InDoubt.error(reason) : InDoubt.notApplied(reason));
+        refusal.add(Refusal.Kind.OTHER, inDoubt);
       }
     }
     return spool == null;

@@ -13,6 +13,7 @@ import io.vigil.core.relay.FlowControl;
 import io.vigil.core.relay.NearCache;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.session.BlockedReason;
+import io.vigil.core.session.Refusal;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
 import java.util.List;
@@ -186,8 +187,8 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
   }
 
   private void end() {
-    if (isInPipeline()) {
-      refusePipeline();
+    if (session.input().hasMore() && (replies.hasAnsweredWrite || isInDoubt()) && mayRefuseMore()) {
+      refuseAndClose();
       return;
     }
     if (isInDoubt()) {
@@ -201,13 +202,9 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
     router.home.relay().close(session, endReason);
   }
 
-  /**
-   * True if a close would leave a pipeline half answered, which a library may resend as a whole.
-   */
-  private boolean isInPipeline() {
+  /** True if its further commands can be given one error each. */
+  private boolean mayRefuseMore() {
     return !endReason.equals(QUIT)
-        && session.input().hasMore()
-        && (replies.hasAnsweredWrite || isInDoubt())
         && intake.transaction == null
         && streamed == null
         && !session.isSubscribed()
@@ -221,13 +218,14 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
     return session.input().hasEnded() || session.input().isDiverted();
   }
 
-  private void refusePipeline() {
-    boolean answered = refuseUnanswered(endReason);
+  private void refuseAndClose() {
+    Refusal refusal = new Refusal(session, endReason);
+    refusal.describe(0, true);
+    boolean listed = listUnanswered(refusal);
     left();
     session.attach(null);
-    if (answered) {
-      router.home.relay().closeAfterPipeline(session, endReason);
-      session.pushed();
+    if (listed) {
+      refusal.closeAfterRest();
     } else {
       router.sessions.inDoubt().reportUnanswered(session, endReason);
       session.close(endReason);
@@ -569,9 +567,9 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
   }
 
   @Override
-  public boolean refuseUnanswered(String reason) {
+  public boolean listUnanswered(Refusal refusal) {
     lanes.all.forEach(Lane::noteTornReply);
-    return replies.refuseRest(intake.transaction, reason);
+    return replies.listRest(intake.transaction, refusal);
   }
 
   @Override

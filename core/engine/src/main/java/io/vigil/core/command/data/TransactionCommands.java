@@ -60,6 +60,7 @@ public final class TransactionCommands {
       throw new CommandError("ERR MULTI calls can not be nested");
     }
     in.session().beginTransaction();
+    in.session().output().noteQueueing(true);
     in.reply().ok();
   }
 
@@ -76,6 +77,7 @@ public final class TransactionCommands {
     if (!session.inTransaction()) {
       throw new CommandError("ERR EXEC without MULTI");
     }
+    session.output().noteQueueing(false);
     Watches watches = in.services().sessions().watches();
     if (watches.hasExpired(session, in.watchedKeys())) {
       session.markDirty();

@@ -1,9 +1,9 @@
-package io.vigil.core.relay;
+package io.vigil.core.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.relay.PipelineGrace.Batch;
-import io.vigil.core.relay.PipelineGrace.Verdict;
+import io.vigil.core.session.PipelineGrace.Batch;
+import io.vigil.core.session.PipelineGrace.Verdict;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

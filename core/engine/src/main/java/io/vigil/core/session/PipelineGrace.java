@@ -1,4 +1,4 @@
-package io.vigil.core.relay;
+package io.vigil.core.session;
 
 /**
  * Decides for how long a node keeps a refused client that may be in the middle of a pipeline, which
@@ -9,9 +9,9 @@ public final class PipelineGrace {
   /** Neither libraries nor networks split a pipeline into smaller parts. */
   private static final int PART_BYTES = 1024;
 
-  private static final long PAUSE_MS = 500;
+  static final long PAUSE_MS = 500;
   private static final int MAX_PAUSES = 2;
-  private static final long MAX_FLOW_MS = 10_000;
+  static final long MAX_FLOW_MS = 10_000;
 
   private boolean pipelines;
   private int pauses;
@@ -29,8 +29,8 @@ public final class PipelineGrace {
    *
    * @param hasMore some of a further command has been read
    */
-  public record Batch(int commands, long bytes, boolean hasMore) {
-    public boolean mayBePart() {
+  record Batch(int commands, long bytes, boolean hasMore) {
+    boolean mayBePart() {
       return hasMore || bytes >= PART_BYTES;
     }
 
