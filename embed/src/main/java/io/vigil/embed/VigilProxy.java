@@ -174,8 +174,9 @@ public final class VigilProxy implements AutoCloseable {
     }
 
     /**
-     * Sets how long any command waits without a primary. By default, new commands get MASTERDOWN
-     * after 5 s, while sent commands, blocked workers and subscribers wait for five minutes.
+     * Sets how long any command waits without a primary. By default, commands fail after 5 s.
+     * Subscribers and stream listeners wait for five minutes, as do sent and blocking commands
+     * while the network is silent.
      */
     public Builder clientTimeout(Duration timeout) {
       if (timeout.compareTo(Duration.ofMillis(100)) < 0

@@ -34,7 +34,7 @@ record ProxyOptions(List<Address> nodes, List<String> directives, boolean hasBin
         --vigil-http-port PORT     Serve /health, /live and /metrics. Without --bind, on all addresses
         --vigil-group-client-timeout MS
                                    How long commands wait without a primary. If it is not
-                                   set: 5000, or five minutes once they have been sent
+                                   set: 5000, or five minutes in a silent network
 
       These directives of the server also apply: tls-*, unixsocketperm, unixsocketgroup,
       bind-source-addr, maxclients, tcp-backlog, tcp-keepalive, shutdown-timeout, loglevel, logfile,

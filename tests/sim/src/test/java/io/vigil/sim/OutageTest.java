@@ -2,7 +2,6 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.Address;
 import io.vigil.core.relay.Relay;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,26 +20,12 @@ class OutageTest implements GroupFixture {
   private final SimMachine primary = group.primary();
   private final List<SimMachine> replicas = group.others(primary);
 
-  enum Entry {
-    PRIMARY,
-    REPLICA,
-    PROXY
-  }
-
   private SimMachine proxy(String... config) {
-    List<Address> addresses =
-        group.nodes().stream().map(node -> new Address(node.address(), node.port())).toList();
-    SimMachine proxy = scenario.proxy("10.0.1.1", addresses, config);
-    scenario.run(500);
-    return proxy;
+    return Entry.PROXY.of(scenario, group, config);
   }
 
   private SimMachine machine(Entry entry) {
-    return switch (entry) {
-      case PRIMARY -> primary;
-      case REPLICA -> replicas.getFirst();
-      case PROXY -> proxy(DEADLINE);
-    };
+    return entry.of(scenario, group, DEADLINE);
   }
 
   private RawClient connect(SimMachine machine) {
@@ -133,7 +118,7 @@ class OutageTest implements GroupFixture {
     client.call("INCR n");
 
     group.nodes().forEach(SimMachine::kill);
-    scenario.run(10_000);
+    scenario.run(1_000);
     group.nodes().forEach(SimMachine::start);
     group.awaitWhole();
 
@@ -145,12 +130,79 @@ class OutageTest implements GroupFixture {
   void aProxyWaitsNoLongerThanThePrimaryKeepsTheReply() {
     SimMachine proxy = proxy();
     RawClient client = connect(proxy);
-    dropPacketsTo(proxy, 500);
+    dropPacketsTo(proxy, 2 * Relay.RETENTION_MS);
     client.call("INCR n");
-    group.nodes().forEach(SimMachine::kill);
 
     assertThat(client.read(Relay.RETENTION_MS - 5_000)).isEmpty();
     assertThat(codes(client, 10_000)).isEqualTo("-INDOUBT");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nobodyWaitsForAGroupThatIsKnownToBeDown(boolean primaryLives) {
+    SimMachine proxy = proxy();
+    List<RawClient> clients = List.of(connect(proxy), connect(proxy), connect(proxy));
+    (primaryLives ? replicas : group.nodes()).forEach(SimMachine::kill);
+
+    clients.get(0).send("GET n");
+    clients.get(1).send("INCR n");
+    clients.get(2).send("BLPOP jobs 0");
+    scenario.run(8_000);
+
+    assertThat(clients).allSatisfy(client -> assertThat(client.read(0)).isNotEmpty());
+    assertThat(clients).noneMatch(RawClient::isClosed);
+  }
+
+  @Test
+  void anElectionAfterASilentOutageFailsNobody() {
+    SimMachine proxy = proxy();
+    RawClient client = connect(proxy);
+    dropPacketsTo(proxy, 20_000);
+    client.call("INCR n");
+    group.nodes().forEach(node -> dropPacketsTo(node, 22_000));
+
+    assertThat(client.read(27_000)).isEqualTo(":1");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PRIMARY", "PROXY"})
+  void aPopIsInDoubtOnlyIfItMayHaveTakenSomething(Entry entry) {
+    SimMachine machine = machine(entry);
+    RawClient idle = connect(machine);
+    RawClient served = connect(machine);
+    idle.call("BLPOP none 0");
+    served.call("BLPOP jobs 0");
+    RawClient producer = connect(primary);
+    replicas.forEach(node -> node.pause(1_000));
+
+    producer.send("RPUSH jobs j").read(100);
+    replicas.forEach(SimMachine::kill);
+
+    assertThat(codes(served, 15_000)).isEqualTo("-INDOUBT");
+    assertThat(codes(idle, 0)).isEqualTo("-MASTERDOWN");
+  }
+
+  @Test
+  void aPopIsNotStartedAfterItsOwnTimeout() {
+    SimMachine proxy = proxy();
+    RawClient blocked = connect(proxy);
+    RawClient late = connect(proxy);
+    RawClient idle = connect(proxy);
+    RawClient patient = connect(proxy);
+    blocked.call("BRPOP {q}a 2");
+    scenario.partition(List.of(proxy), group.nodes(), 26_000);
+    late.send("BRPOP {q}a 2");
+    idle.send("BLMOVE {q}none {q}a LEFT LEFT 2");
+    patient.send("BRPOP {q}b 60");
+    scenario.run(20_000);
+    primary.call("RPUSH", "{q}a", "job");
+    primary.call("RPUSH", "{q}b", "job");
+
+    assertThat(codes(late, 10_000)).isEqualTo("-MASTERDOWN");
+    assertThat(blocked.read(0)).isEqualTo("*-1");
+    assertThat(idle.read(0)).isEqualTo("*-1");
+    assertThat(patient.read(0)).endsWith("job");
+    assertThat(late.call("LLEN {q}a")).isEqualTo(":1");
   }
 
   @Test
@@ -234,7 +286,7 @@ class OutageTest implements GroupFixture {
     group.others(machine).forEach(SimMachine::kill);
     scenario.run(8_000);
 
-    assertThat(client.call("SUBSCRIBE news")).isEmpty();
+    assertThat(client.send("SUBSCRIBE news").read(600)).isEmpty();
     assertThat(client.isClosed()).isTrue();
   }
 

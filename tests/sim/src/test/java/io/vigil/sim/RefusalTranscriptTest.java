@@ -2,7 +2,7 @@ package io.vigil.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.base.Address;
+import io.vigil.sim.GroupFixture.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,23 +54,14 @@ class RefusalTranscriptTest {
     DELETED_USER
   }
 
-  enum Entry {
-    PRIMARY,
-    REPLICA,
-    PROXY,
-    PROXY_WITH_TIMEOUT
-  }
-
   @ParameterizedTest
   @EnumSource
   void clientsReceiveTheRecordedReplies(Cause cause) throws IOException {
     List<String> lines = new ArrayList<>();
     for (Entry entry : Entry.values()) {
-      lines.add("# " + entry);
-      lines.addAll(play(new GroupFixture() {}, cause, entry));
-      lines.add("# " + entry + " with shards");
-      lines.addAll(play(new GroupFixture.Routed() {}, cause, entry));
+      record(lines, entry.name(), cause, entry, "");
     }
+    record(lines, "PROXY_WITH_TIMEOUT", cause, Entry.PROXY, "vigil-group-client-timeout 5000");
     Path recording = Path.of("src/test/resources/refusals", cause + ".txt");
     if ("yes".equals(System.getenv("VIGIL_WRITE_PAGES"))) {
       Files.write(recording, lines);
@@ -78,13 +69,21 @@ class RefusalTranscriptTest {
     assertThat(lines).containsExactlyElementsOf(Files.readAllLines(recording));
   }
 
-  private static List<String> play(GroupFixture fixture, Cause cause, Entry entry) {
+  private static void record(
+      List<String> lines, String title, Cause cause, Entry entry, String config) {
+    lines.add("# " + title);
+    lines.addAll(play(new GroupFixture() {}, cause, entry, config));
+    lines.add("# " + title + " with shards");
+    lines.addAll(play(new GroupFixture.Routed() {}, cause, entry, config));
+  }
+
+  private static List<String> play(GroupFixture fixture, Cause cause, Entry entry, String config) {
     Scenario scenario = new Scenario(1);
     scenario.network.splitsMessages = false;
     OneLineGroup group = fixture.startGroup(scenario);
     SimMachine primary = group.primary();
     primary.require("ACL", "SETUSER", "app", "on", ">p", "~*", "&*", "+@all");
-    SimMachine machine = machine(scenario, group, entry);
+    SimMachine machine = entry.of(scenario, group, config);
     RawClient operator = new RawClient(scenario, primary);
     List<Transcript> clients =
         SEQUENCES.stream().map(each -> new Transcript(scenario, machine, each)).toList();
@@ -109,18 +108,6 @@ class RefusalTranscriptTest {
     scenario.run(2_000);
     clients.forEach(Transcript::listen);
     return clients.stream().map(Transcript::line).toList();
-  }
-
-  private static SimMachine machine(Scenario scenario, OneLineGroup group, Entry entry) {
-    if (entry == Entry.PRIMARY || entry == Entry.REPLICA) {
-      return entry == Entry.PRIMARY ? group.primary() : group.others(group.primary()).getFirst();
-    }
-    List<Address> nodes =
-        group.nodes().stream().map(node -> new Address(node.address(), node.port())).toList();
-    String config = entry == Entry.PROXY ? "" : "vigil-group-client-timeout 5000";
-    SimMachine proxy = scenario.proxy("10.0.1.1", nodes, config);
-    scenario.run(500);
-    return proxy;
   }
 
   private static void dropPackets(

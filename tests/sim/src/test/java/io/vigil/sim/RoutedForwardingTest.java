@@ -16,6 +16,14 @@ class RoutedForwardingTest {
   class Outage extends OutageTest implements GroupFixture.Routed {}
 
   @Nested
+  @Tag("slow")
+  class WorkerOutage extends WorkerOutageTest implements GroupFixture.Routed {}
+
+  @Nested
+  @Tag("slow")
+  class AbandonedWrite extends AbandonedWriteTest implements GroupFixture.Routed {}
+
+  @Nested
   class NearCache extends NearCacheTest implements GroupFixture.Routed {}
 
   @Nested

@@ -118,6 +118,7 @@ public final class Exposition {
           "vigil_near_cache_misses",
           "vigil_near_cache_delayed_writes",
           "vigil_near_cache_late_proxies",
+          "vigil_abandoned_writes",
           "vigil_unanswered_closes" ->
           out.counter(name + "_total", help(name), number(value));
       case "vigil_shards_used_memory" -> out.gauge(name + "_bytes", help(name), number(value));

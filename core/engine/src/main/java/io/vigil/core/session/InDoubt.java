@@ -2,6 +2,7 @@ package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Log;
@@ -187,6 +188,28 @@ public final class InDoubt {
             + " such clients so far): "
             + reason
             + ".");
+  }
+
+  /** The client has given up waiting, and closed its connection. */
+  void gaveUp(Session session) {
+    if (session.connection().written().isHeld() && holdsWrite(session)) {
+      reportAbandoned(session.libraryName());
+    }
+  }
+
+  /** Counts a write that was applied although its client had left. Logs the 1st, 2nd, 4th, ... */
+  public void reportAbandoned(ByteString library) {
+    String name = AbandonedWrites.shortName(library);
+    long count = sessions.counters().abandonedWrites.add(name);
+    if (Long.bitCount(count) == 1) {
+      log.warning(
+          "A write was applied although its client had left (library "
+              + name
+              + ", "
+              + count
+              + " so far). The library may have repeated it, or lost a popped job. See vigil-cli"
+              + " --doctor.");
+    }
   }
 
   /** The fields of CLIENT LIST that identify a client. */

@@ -17,6 +17,8 @@ import io.vigil.core.spec.Origin;
  * commands have set.
  */
 public final class Session extends ClientState implements ConnectionEvents {
+  /** No library has a shorter timeout, and a client that wants no reply leaves sooner. */
+  private static final long GIVE_UP_MS = 100;
 
   Session previous;
   Session next;
@@ -42,6 +44,7 @@ public final class Session extends ClientState implements ConnectionEvents {
   private Attachment attachment;
   private long effectOffset;
   private long alreadyWaitedMs;
+  private boolean gaveUp;
 
   /** Where the commands come from. */
   private Origin origin = Origin.CLIENT;
@@ -98,7 +101,23 @@ public final class Session extends ClientState implements ConnectionEvents {
 
   @Override
   public boolean inputEnded() {
+    noteDeparture();
     return input.end();
+  }
+
+  private void noteDeparture() {
+    if (!gaveUp
+        && (client == null
+            ? sessions.nowMs() - lastInteractionMs() >= GIVE_UP_MS
+            : client.gaveUp)) {
+      gaveUp = true;
+      sessions.inDoubt().gaveUp(this);
+    }
+  }
+
+  /** True if it has closed after waiting, unlike a client that sends its commands and leaves. */
+  public boolean hasGivenUp() {
+    return gaveUp;
   }
 
   @Override
@@ -351,6 +370,7 @@ public final class Session extends ClientState implements ConnectionEvents {
   @Override
   public void closed(String reason) {
     if (!closing) {
+      noteDeparture();
       closing = true;
       sessions.leave(this, reason);
     }

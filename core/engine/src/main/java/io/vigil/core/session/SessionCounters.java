@@ -23,6 +23,7 @@ public final class SessionCounters {
   /** Clients that were closed with a write in doubt, and could get no error. */
   public long unansweredCloses;
 
+  public final AbandonedWrites abandonedWrites = new AbandonedWrites();
   public long queryLimitDisconnections;
 
   /** Closed since clients held more memory than they may. */
@@ -58,6 +59,7 @@ public final class SessionCounters {
     writes = 0;
     outputLimitDisconnections = 0;
     unansweredCloses = 0;
+    abandonedWrites.reset();
     queryLimitDisconnections = 0;
     evictedClients = 0;
     memoryWaits = 0;

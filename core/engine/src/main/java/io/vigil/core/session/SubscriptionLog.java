@@ -15,6 +15,7 @@ public final class SubscriptionLog {
   /** Channels, patterns and shard channels, as {@link ClientState#subscriptionCount} has them. */
   public static final int KINDS = 3;
 
+  public static final int CHANNEL = 0;
   public static final int PATTERN = 1;
 
   private static final int CHANGE_BYTES = 96;

@@ -170,7 +170,20 @@ public final class Routing {
   public record Databases(DatabaseFinder one, DatabaseFinder other) {}
 
   /** A blocking command's timeout; {@code index} is negative if the arguments have none. */
-  public record Timeout(ToIntFunction<Arguments> index, boolean inMs) {}
+  public record Timeout(ToIntFunction<Arguments> index, boolean inMs) {
+    /** 0 if the command waits forever, or has no valid timeout. */
+    public long millis(Arguments arguments) {
+      int at = index.applyAsInt(arguments);
+      double value =
+          at < 0
+              ? 0
+              : Numbers.parseDouble(
+                  arguments.array(at), arguments.offset(at), arguments.length(at));
+      return value > 0 && value < Integer.MAX_VALUE
+          ? (long) Math.ceil(inMs ? value : 1000 * value)
+          : 0;
+    }
+  }
 
   private final Kind kind;
   private Node node = Node.PRIMARY;

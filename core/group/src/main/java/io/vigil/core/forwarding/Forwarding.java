@@ -89,6 +89,7 @@ public final class Forwarding
   final Subscribers subscribers;
   final RelayedClients relayed = new RelayedClients(this);
   final RollCall rollCall = new RollCall(this);
+  final LatePops latePops = new LatePops();
   private final ConfigRegistry config;
   final OwnClients own;
   final Watchers watchers;
@@ -188,7 +189,7 @@ public final class Forwarding
       case "config" ->
           spec.withSubcommands(
               each -> each.name().equals("set") ? MixedConfigSet.adapt(this, config, each) : each);
-      default -> spec;
+      default -> latePops.adapt(spec);
     };
   }
 

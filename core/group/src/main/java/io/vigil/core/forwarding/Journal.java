@@ -13,6 +13,7 @@ import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.relay.Wait;
+import io.vigil.core.relay.Worker;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.router.Bypass;
 import io.vigil.core.session.BlockedReason;
@@ -180,7 +181,7 @@ final class Journal implements Bypass {
       } else {
         replayed = replay.isMuted(end);
         waitedMs = replay.blocked().waitedMs();
-        replay = replay.run(owner.core, session, command);
+        replay = replay.run(owner.node, session, command);
       }
     } catch (RuntimeException | Error fatal) {
       owner.crashed(session, outputBefore);
@@ -492,6 +493,10 @@ final class Journal implements Bypass {
   /** The connection's state if it is plain, and the same whatever has survived; otherwise null. */
   ConnectionState certainState() {
     return state.isPlain() && state.equals(doneState) ? state : null;
+  }
+
+  Worker worker() {
+    return gapEnd > done ? Worker.NONE : Worker.of(state, input, done);
   }
 
   /** True if a command that has stopped this node is unanswered. */

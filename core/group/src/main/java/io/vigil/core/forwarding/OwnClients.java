@@ -10,6 +10,7 @@ import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.relay.Wait;
+import io.vigil.core.relay.Worker;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
@@ -37,7 +38,7 @@ final class OwnClients {
   static final long SAME_EPOCH = Long.MAX_VALUE;
 
   final CommandRunner core;
-  private final Forwarding node;
+  final Forwarding node;
   private final List<Journal> listed = new ArrayList<>();
   private final Set<Journal> frozen = new LinkedHashSet<>();
 
@@ -155,6 +156,7 @@ final class OwnClients {
           }
         });
     listed.clear();
+    node.relay.awaitSwitch(node.group.health().hasSentinelClients());
     node.replication.gate.forget(
         session -> session.attachment() instanceof Journal && !session.isClosing());
   }
@@ -184,12 +186,17 @@ final class OwnClients {
         forward(journal, SAME_EPOCH);
       } else if (epoch > journal.frozenEpoch && end != null && journal.isDecidedBy(end)) {
         forward(journal, end.offset());
-      } else if (epoch > journal.frozenEpoch || node.relay.hasTimedOut()) {
+      } else if (epoch > journal.frozenEpoch || hasWaitedEnough(journal)) {
         frozen.remove(journal);
         NotRun.REFUSED.declareFor(journal.session); // A lane's router then keeps its client.
         refuse(journal, "the outcome of its command is unknown", journal.certainState());
       }
     }
+  }
+
+  private boolean hasWaitedEnough(Journal journal) {
+    return node.relay.hasTimedOut()
+        && (node.relay.hasOutlastedRetention() || journal.worker() == Worker.NONE);
   }
 
   private void forward(Journal journal, long survivingOffset) {
@@ -226,6 +233,12 @@ final class OwnClients {
   private void refuse(Journal journal, String reason, ConnectionState state) {
     Session session = journal.session;
     Refusal refusal = new Refusal(session, reason);
+    if (journal.worker() == Worker.WAITS) {
+      node.sessions.inDoubt().reportUnanswered(session, reason);
+      session.connection().close(reason);
+      session.closed(reason);
+      return;
+    }
     if (!journal.list(refusal)) {
       close(session, reason);
       return;
@@ -254,6 +267,7 @@ final class OwnClients {
 
   /** Serves the clients that this node has forwarded, as another primary would resume them. */
   void adopt() {
+    node.relay.awaitSwitch(false);
     node.relay.closeOutdated(node.lossEpoch());
     boolean known =
         node.relay.repliesAreKnown(node.table.has(node.relayId), node.table.generation());
@@ -265,6 +279,7 @@ final class OwnClients {
         });
     node.subscribers.catchUp();
     node.relay.channels().forEach(node.relay::remove);
+    node.relay.takeDepartures(each -> node.relayed.countIfApplied(node.relayId, each));
     for (long channel : node.table.channelsOf(node.relayId)) {
       node.relayed.forgetLater(node.relayId, channel);
     }

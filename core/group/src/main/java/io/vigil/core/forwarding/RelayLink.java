@@ -6,6 +6,7 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.relay.Departure;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Framing;
 import io.vigil.core.relay.Greeting;
@@ -77,6 +78,8 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   private boolean welcomed;
   private boolean hasResumed;
   private boolean wasFull;
+  private boolean hasLastFrames;
+  private boolean hasEnded;
   private long heardMs;
 
   /** A node of the group is trusted to name its clients' users. */
@@ -232,6 +235,10 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   private void received(Frame frame, long number, Fields in) throws Malformed {
     RelayedConnection channel = channels.get(number);
+    Departure departure = frame == Frame.CLOSE ? Departure.decode(number, in) : null;
+    if (departure != null) {
+      node.relayed.countIfApplied(relayId, departure);
+    }
     if (channel == null) {
       if (frame == Frame.CLOSE) {
         forget(number);
@@ -438,12 +445,34 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     }
   }
 
+  /** Tells the relay which blocking commands have taken nothing, so that they are not in doubt. */
+  void settlePops() {
+    for (RelayedConnection channel : channels.values()) {
+      if (revision >= Frame.SETTLED_REVISION && channel.isSettledPop()) {
+        ReplyTable.Entry entry = node.table.entry(relayId, channel.number);
+        begin().number(channel.number).number(entry == null ? 0 : entry.done);
+        send(Frame.SETTLED, 0);
+        hasLastFrames = true;
+      }
+    }
+  }
+
   void close(String reason) {
-    session.close(reason);
+    if (hasLastFrames) {
+      closed(reason);
+      connection().writeFirst(); // A relay drops the link once it hears of the primary's end.
+      session.closeAfterReply(reason);
+    } else {
+      session.close(reason);
+    }
   }
 
   @Override
   public void closed(String reason) {
+    if (hasEnded) {
+      return;
+    }
+    hasEnded = true;
     retainMessages();
     node.relayed.remove(this);
     if (cache != null) {

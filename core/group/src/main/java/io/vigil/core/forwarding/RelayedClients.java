@@ -7,6 +7,7 @@ import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.group.Member;
+import io.vigil.core.relay.Departure;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Relay;
@@ -156,6 +157,7 @@ final class RelayedClients {
 
   /** This node no longer serves. The relays resume their clients wherever the primary is next. */
   void closeAll() {
+    links.forEach(RelayLink::settlePops);
     node.recorder.discard();
     List.copyOf(links).forEach(link -> link.close("this node no longer serves"));
     closed.clear();
@@ -322,6 +324,14 @@ final class RelayedClients {
   /** Replies stay within the table's share, so this takes entries that relays do not close. */
   boolean isTableOverfull() {
     return node.table.heapBytes() > 2 * (node.sessions.budget().capacityBytes() / TABLE_SHARE);
+  }
+
+  /** Call before the channel's record is forgotten. */
+  void countIfApplied(String relayId, Departure departure) {
+    ReplyTable.Entry entry = node.table.entry(relayId, departure.channel());
+    if (entry != null && entry.done > departure.done()) {
+      node.sessions.inDoubt().reportAbandoned(departure.library());
+    }
   }
 
   void forgetLater(String relayId, long channel) {

@@ -19,6 +19,7 @@ import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
+import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Identity;
 
 /**
@@ -283,7 +284,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
           node.fills.offer(link.cache, this, command, replyStart);
         }
       } else {
-        replay = replay.run(node.core, session, replay.resolve(command));
+        replay = replay.run(node, session, replay.resolve(command));
       }
     }
     link.running.end(session.blockedReason() == BlockedReason.RUNNING);
@@ -729,6 +730,15 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     relayHasClosed = true;
     endPacing();
     flush();
+  }
+
+  /** True if its last command is a blocking one, and the table has all of its effects. */
+  boolean isSettledPop() {
+    BlockedReason reason = session.blockedReason();
+    return !awaitsRecord
+        && (reason == null || reason == BlockedReason.KEYS)
+        && session.lastCommand() != null
+        && session.lastCommand().spec().has(CommandFlag.BLOCKING);
   }
 
   @Override

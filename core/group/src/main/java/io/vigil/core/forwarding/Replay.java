@@ -34,7 +34,7 @@ final class Replay {
 
   /** Null if the commands need no care. They begin at {@code inputStart} of the session's input. */
   static Replay of(Resumption from, long inputStart) {
-    return from.done() > from.keepFrom() || from.blocked().waitedMs() > 0
+    return from.done() > from.keepFrom() || from.blocked().totalMs() > 0
         ? new Replay(from, inputStart)
         : null;
   }
@@ -59,11 +59,13 @@ final class Replay {
   }
 
   /** Runs a command; returns this object, or null once it is no longer needed. */
-  Replay run(CommandRunner core, Session session, Arguments command) {
+  Replay run(Forwarding node, Session session, Arguments command) {
     long end = session.input().finishedBytes();
     if (!isMuted(end)) {
-      session.alreadyWaitedMs(blocked.waitedMs());
-      runOrRefuse(core, session, command);
+      session.alreadyWaitedMs(blocked.totalMs());
+      node.latePops.resumed = blocked;
+      runOrRefuse(node.core, session, command);
+      node.latePops.resumed = Wait.NONE;
       session.alreadyWaitedMs(0);
       if (blocked.waitedMs() > 0
           && session.waiter() != null
@@ -73,7 +75,7 @@ final class Replay {
       return session.blockedReason() == BlockedReason.POSTPONED ? this : null;
     }
     session.output().replyMode(ReplyMode.OFF);
-    runOrRefuse(core, session, command);
+    runOrRefuse(node.core, session, command);
     session.output().replyMode(end == mutedUntil ? state.replyMode() : ReplyMode.ON);
     if (!session.inTransaction() && !session.isBlocked()) {
       session.close("its transaction cannot be opened again"); // The rest must not run alone.

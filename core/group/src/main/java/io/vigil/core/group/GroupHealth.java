@@ -15,6 +15,7 @@ import io.vigil.core.replication.InfoLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Takes the snapshot for the {@link SpareVerdict}, and reports what that says of this node. */
@@ -47,6 +48,19 @@ public final class GroupHealth {
   /** Supplies for how long the primary has owed this node's relay a reply. */
   public void bindForwarding(LongSupplier delayMs) {
     own.forwardingDelayMs = delayMs;
+  }
+
+  /** Supplies whether a client subscribes to this node's Sentinel events. */
+  public void bindSentinelClients(BooleanSupplier present) {
+    own.hasSentinelClients = present;
+  }
+
+  /** True if a client subscribes to the Sentinel events of any node. */
+  public boolean hasSentinelClients() {
+    return own.hasSentinelClients.getAsBoolean()
+        || group.roster.peers().stream()
+            .anyMatch(
+                peer -> peer.isMember() && peer.heartbeat().vitals().has(Vitals.SENTINEL_CLIENTS));
   }
 
   /** Whether the group can lose a node, by all that this node knows now. */

@@ -11,6 +11,7 @@ import io.vigil.core.role.Fitness;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Runs this node's probes, and collects their results for its heartbeats. */
@@ -25,6 +26,7 @@ final class OwnVitals {
 
   final SpeedMonitor speed;
   LongSupplier forwardingDelayMs = () -> 0;
+  BooleanSupplier hasSentinelClients = () -> false;
   private final Group group;
   private final Fitness fitness;
   private final DiskProbe disk;
@@ -67,6 +69,7 @@ final class OwnVitals {
             + flag(Vitals.OCCUPIED, occupied)
             + flag(Vitals.PAUSED, fitness.isPaused())
             + flag(Vitals.QUARANTINED, group.sickPrimary.isQuarantined())
+            + flag(Vitals.SENTINEL_CLIENTS, hasSentinelClients.getAsBoolean())
             + flag(Vitals.STUCK, isStuck(leadership != null, commitDelayMs));
     Map<String, Path> paths = paths();
     return new Vitals(

@@ -38,6 +38,9 @@ public final class Channel implements Attachment, NearCache.Client {
   private static final long NOT_WAITING = Long.MIN_VALUE;
   private static final int OWN_BYTES = 380;
 
+  /** An ordinary failover is shorter, and so fails no pop whose timeout it outlasts. */
+  private static final long LATE_MS = 2_000;
+
   /** More of one reply is passed on as it comes, and then cannot survive a failover. */
   private static final int MAX_INCOMPLETE_BYTES = 16 << 20;
 
@@ -101,6 +104,9 @@ public final class Channel implements Attachment, NearCache.Client {
 
   /** Since when the first unanswered command has waited. */
   private long waitingSinceMs = NOT_WAITING;
+
+  /** Null unless the client has left, or been closed, without the reply to a write. */
+  Departure departure;
 
   private ByteString resolvedCommand;
   private long messagesFrom;
@@ -447,6 +453,17 @@ public final class Channel implements Attachment, NearCache.Client {
     Outline.parse(input, done, (command, end) -> visitor.accept(command));
   }
 
+  Worker worker() {
+    return isWhole() ? Worker.of(state, input, done) : Worker.NONE;
+  }
+
+  /** The client will not get the replies that are missing now. */
+  void abandon() {
+    if (departure == null && hasSentWrite()) {
+      departure = new Departure(number, done, state.libraryName());
+    }
+  }
+
   private Outline outline() {
     outline = outline == null ? new Outline() : outline;
     if (!isStreaming()) {
@@ -570,11 +587,19 @@ public final class Channel implements Attachment, NearCache.Client {
         input.start(),
         done,
         received,
-        waitingSinceMs == NOT_WAITING
-            ? Wait.NONE
-            : new Wait(Math.max(1, relay.nowMs() - waitingSinceMs), resolvedCommand),
+        waited(),
         messagesFrom,
         messagesApart);
+  }
+
+  private Wait waited() {
+    if (waitingSinceMs != NOT_WAITING) {
+      return new Wait(Math.max(1, relay.nowMs() - waitingSinceMs), resolvedCommand);
+    }
+    // A worker that is still connected still wants its job, and could not take the error.
+    long ageMs = relay.nowMs() - session.lastInteractionMs();
+    boolean isLate = isBusy() && ageMs >= LATE_MS && worker() == Worker.NONE;
+    return isLate ? new Wait(0, null, ageMs) : Wait.NONE;
   }
 
   void open(Uplink on) {
@@ -706,6 +731,9 @@ public final class Channel implements Attachment, NearCache.Client {
   /** Its commands still run if they reach a primary promptly, as they would on one server. */
   @Override
   public void inputEnded() {
+    if (session.hasGivenUp()) {
+      abandon();
+    }
     if (startDeadlineMs == NO_DEADLINE) {
       startDeadlineMs =
           waitingSinceMs == NOT_WAITING ? relay.startDeadlineMs(session) : waitingSinceMs - 1;
@@ -784,6 +812,8 @@ public final class Channel implements Attachment, NearCache.Client {
         ByteString resolved = Wait.decodeResolved(in);
         resolvedCommand = resolved == null ? resolvedCommand : resolved;
       }
+      case SETTLED ->
+          everSent = in.number() <= done && relay.failures.onlyBlocks(this) ? done : everSent;
       case CLOSED -> closed(in.text(), in.numberOr(finishing ? done : everSent));
       default -> throw new Malformed("unexpected " + frame);
     }

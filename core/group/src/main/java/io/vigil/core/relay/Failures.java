@@ -16,13 +16,19 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Handles the clients whose commands a relay cannot finish: they wait, or get errors. A node then
- * closes them, after the rest of their pipeline, so that they try another. A proxy keeps them if
- * their connection's state is certain.
+ * Handles the clients whose commands a relay cannot finish: they wait, get errors, or are closed.
+ * After errors, a node closes them so that they try another, and a proxy keeps them if their
+ * connection's state is certain.
  */
 final class Failures {
+  /** After an instant close, some libraries reconnect in a busy loop, and phpredis hangs. */
+  private static final long MIN_WAIT_MS = 250;
+
   private final Relay relay;
   private final Relay.Site site;
+
+  /** Its next connection logs in before it names its library, and must get no error either. */
+  boolean hasClosedWorker;
 
   Failures(Relay relay, Relay.Site site) {
     this.relay = relay;
@@ -30,57 +36,84 @@ final class Failures {
   }
 
   /** Call while the relay {@linkplain Relay#hasTimedOut has timed out}. */
-  void timeOut(Channel channel, boolean leased, long outageMs) {
+  void timeOut(Channel channel, boolean leased, boolean silent) {
     if (channel.session.connection() instanceof Channel.Routed lane && lane.outlastsOutage()) {
       return;
     }
-    var client =
-        new OutageVerdict.Snapshot(
-            policy(channel, outageMs), work(channel), leased, site.primary() != null);
+    Set<Kind> kinds = kinds(channel);
+    Worker worker = worker(channel, kinds);
+    boolean onProxy = !site.isNode() && !relay.hasOutlastedRetention();
+    Policy policy = policy(channel);
+    Work work = work(channel, kinds, policy);
+    var client = new OutageVerdict.Snapshot(policy, work, worker, onProxy, silent, leased);
     if (OutageVerdict.of(client) == OutageVerdict.WAIT) {
       return;
     }
+    String reason = NotRun.REFUSED.text;
+    boolean closesWorker = isClosedInstead(channel, worker, kinds);
     // Libraries subscribe again after a close, but an error ends their listeners for good.
-    if (channel.isBusy() && !kinds(channel).equals(EnumSet.of(Kind.SUBSCRIPTION))) {
+    if (channel.isBusy() && !closesWorker && !kinds.equals(EnumSet.of(Kind.SUBSCRIPTION))) {
       String error = "MASTERDOWN No primary: " + relay.problem();
-      String reason = NotRun.REFUSED.text;
       refuse(channel, reason, new Refusal(channel.session, reason, error), true);
-    } else {
-      NotRun.REFUSED.declareFor(channel.session);
-      detachAndClose(channel, NotRun.REFUSED.text);
+    } else if (relay.nowMs() - channel.session.lastInteractionMs() >= MIN_WAIT_MS) {
+      hasClosedWorker |= closesWorker;
+      if (!closesWorker) {
+        NotRun.REFUSED.declareFor(channel.session); // A router would keep a worker, and fail it.
+      }
+      channel.abandon();
+      detachAndClose(channel, reason);
     }
   }
 
-  private Policy policy(Channel channel, long outageMs) {
+  private Policy policy(Channel channel) {
     if (channel.isFinishing() || channel.state.has(TRACKING | MONITOR | INCOMPLETE)) {
       return Policy.DISMISS;
     }
-    if (site.isNode() || outageMs >= Relay.RETENTION_MS) {
-      return Policy.MOVE_ON;
-    }
     boolean hasDeadline =
-        relay.sessions.settings().vigilGroupClientTimeoutMs.isAssigned()
+        relay.hasOutlastedRetention()
+            || (!site.isNode() && relay.sessions.settings().vigilGroupClientTimeoutMs.isAssigned())
             || !channel.isWhole()
             || (channel.session.connection() instanceof Channel.Routed lane
                 && lane.delaysOtherShards());
-    return hasDeadline ? Policy.STAY : Policy.OUTLAST;
+    return hasDeadline ? Policy.EXPIRE : Policy.OUTLAST;
   }
 
-  private Work work(Channel channel) {
-    if (!channel.isBusy()) {
-      if (channel.state.isPlain()) {
-        return Work.NOTHING;
-      }
-      return channel.state.has(IN_TRANSACTION) ? Work.IDLE_IN_TRANSACTION : Work.IDLE_WITH_STATE;
+  private static Work work(Channel channel, Set<Kind> kinds, Policy policy) {
+    // A subscriber's PING must not cost it the messages that the next primary replays.
+    boolean pings = channel.subscribes() && kinds.equals(EnumSet.of(Kind.ANY));
+    if (!channel.isBusy() || (pings && policy == Policy.OUTLAST)) {
+      boolean isFree = channel.state.isPlain() || channel.state.has(IN_TRANSACTION);
+      return isFree ? Work.NOTHING : Work.IDLE_WITH_STATE;
     }
     if (channel.hasSentWrite()) {
       return Work.SENT_WRITE;
     }
-    if (channel.subscribes()
-        || (channel.servedEpoch > 0 && kinds(channel).contains(Kind.BLOCKING))) {
-      return Work.LISTENING;
-    }
-    return channel.hasSentCommand() ? Work.SENT_READ : Work.UNSENT;
+    boolean listens =
+        channel.subscribes() || (channel.servedEpoch > 0 && kinds.contains(Kind.BLOCKING));
+    return listens || channel.hasSentCommand() ? Work.READING : Work.UNSENT;
+  }
+
+  private Worker worker(Channel channel, Set<Kind> kinds) {
+    boolean isHandshake =
+        channel.servedEpoch == 0
+            && channel.state.libraryName() == null
+            && EnumSet.of(Kind.LOGIN, Kind.STATE, Kind.ANY).containsAll(kinds);
+    return hasClosedWorker && isHandshake && channel.isBusy() && channel.isWhole()
+        ? Worker.RECONNECTS
+        : channel.worker();
+  }
+
+  /** True for a worker that gets a close where other clients get errors. */
+  private static boolean isClosedInstead(Channel channel, Worker worker, Set<Kind> kinds) {
+    boolean mayResend =
+        !(channel.hasUnknownOutcome() || channel.followsWrite())
+            || kinds.equals(EnumSet.of(Kind.BLOCKING));
+    return worker == Worker.WAITS || (worker == Worker.RECONNECTS && mayResend);
+  }
+
+  /** True if all of its unanswered commands are blocking ones. */
+  boolean onlyBlocks(Channel channel) {
+    return kinds(channel).equals(EnumSet.of(Kind.BLOCKING));
   }
 
   private Set<Kind> kinds(Channel channel) {
@@ -102,7 +135,10 @@ final class Failures {
     // At a shutdown, as with Redis, a blocked worker is only closed, so that it goes on elsewhere.
     if (channel.hasUnknownOutcome()
         || (mayStay && channel.followsWrite() && !channel.isFinishing())) {
-      return refuse(channel, reason, new Refusal(channel.session, reason), mayStay);
+      if (!isClosedInstead(channel, channel.worker(), kinds(channel))) {
+        return refuse(channel, reason, new Refusal(channel.session, reason), mayStay);
+      }
+      channel.abandon();
     }
     detachAndClose(channel, reason);
     return false;

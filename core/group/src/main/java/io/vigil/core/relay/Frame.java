@@ -20,7 +20,10 @@ public enum Frame {
    * may still start.
    */
   FINISH(4),
-  /** Channel. It closes once its input has been run, and is never opened again. */
+  /**
+   * Channel, and a {@link Departure} if there is one. It closes once its input has been run, and is
+   * never opened again.
+   */
   CLOSE(5),
   /** The link's age in the last PONG or WELCOME, and the length of the lease from then on. */
   PING(6),
@@ -83,6 +86,8 @@ public enum Frame {
   BATCH_END(26),
   /** Channel, the end of its command that occupies the primary, whether that has stopped it. */
   RUNNING(27),
+  /** Channel, the end of its last input that has had an effect. It precedes the link's end. */
+  SETTLED(28),
   /** Asks for every {@link #CLIENT} and {@link #DENIAL}. Needs {@link Greeting#revision} 1. */
   ROLL_CALL(29),
   /** The id of a client that was reported without a channel. */
@@ -127,6 +132,9 @@ public enum Frame {
 
   /** From this revision on, the primary takes {@link #CACHE_USE}. */
   public static final long CACHE_USE_REVISION = 7;
+
+  /** From this revision on, the relay takes {@link #SETTLED}. */
+  public static final long SETTLED_REVISION = 7;
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

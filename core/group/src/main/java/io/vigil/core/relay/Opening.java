@@ -1,5 +1,6 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.base.ByteString;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
@@ -45,7 +46,7 @@ public record Opening(
     out.bytes(state.encode(null)).number(presumed ? 1 : 0).text(password);
     out.number(keepFrom).number(done - keepFrom).number(received).number(blocked.waitedMs());
     Wait.encodeResolved(out, blocked.resolved());
-    out.number(messagesFrom).number(messagesApart ? 1 : 0);
+    out.number(messagesFrom).number(messagesApart ? 1 : 0).number(blocked.delayedMs());
   }
 
   /** A state that would take more than {@code maxStateBytes} of heap is incomplete. */
@@ -57,6 +58,12 @@ public record Opening(
     boolean presumed = in.flag();
     String password = in.textOrNull();
     long keepFrom = position(in);
+    long done = keepFrom + position(in);
+    long received = position(in);
+    long waitedMs = in.number();
+    ByteString resolved = Wait.decodeResolved(in);
+    long messagesFrom = in.numberOr(0);
+    boolean messagesApart = in.numberOr(0) != 0;
     return new Opening(
         clientId,
         remote,
@@ -65,11 +72,11 @@ public record Opening(
         presumed,
         password,
         keepFrom,
-        keepFrom + position(in),
-        position(in),
-        new Wait(in.number(), Wait.decodeResolved(in)),
-        in.numberOr(0),
-        in.numberOr(0) != 0);
+        done,
+        received,
+        new Wait(waitedMs, resolved, in.numberOr(0)),
+        messagesFrom,
+        messagesApart);
   }
 
   private static long position(Fields in) throws Malformed {

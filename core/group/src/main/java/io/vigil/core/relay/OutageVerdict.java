@@ -4,7 +4,7 @@ package io.vigil.core.relay;
 enum OutageVerdict {
   WAIT,
 
-  /** Its unanswered commands get errors. It is closed if it has none. */
+  /** Its unanswered commands get errors, or it is closed. */
   GIVE_UP;
 
   /** How far the relay goes to keep a client. */
@@ -12,13 +12,10 @@ enum OutageVerdict {
     /** The client has left, or its cache or MONITOR output would be wrong. */
     DISMISS,
 
-    /** A node's client, which may be better off at another node. */
-    MOVE_ON,
+    /** Its commands have a deadline, which may have been set, or be the longest wait. */
+    EXPIRE,
 
-    /** A proxy's client whose commands have a deadline. */
-    STAY,
-
-    /** A proxy's client that waits as it would on its own connection to the primary. */
+    /** It may wait as it would on its own connection to Redis. */
     OUTLAST
   }
 
@@ -29,33 +26,37 @@ enum OutageVerdict {
     /** Nothing, but a primary has to keep its WATCH, subscriptions or the like. */
     IDLE_WITH_STATE,
 
-    IDLE_IN_TRANSACTION,
     UNSENT,
-    SENT_READ,
 
-    /** A worker's blocking command, or any command of a subscriber. */
-    LISTENING,
+    /** A read that has been sent, a blocking command, or a subscriber's command. */
+    READING,
 
     SENT_WRITE
   }
 
   /**
+   * @param onProxy unlike a node's client, it has no other node to try
+   * @param silent the primary is out of reach, but is not known to be gone
    * @param leased a primary may still start the commands that it has been sent
-   * @param primaryIsKnown the last primary is out of reach, but is not known to have stepped down
    */
-  record Snapshot(Policy policy, Work work, boolean leased, boolean primaryIsKnown) {}
+  record Snapshot(
+      Policy policy, Work work, Worker worker, boolean onProxy, boolean silent, boolean leased) {}
 
   static OutageVerdict of(Snapshot client) {
     boolean outlasts = client.policy == Policy.OUTLAST;
     boolean waits =
         switch (client.work) {
-          case NOTHING, IDLE_IN_TRANSACTION -> client.policy != Policy.DISMISS;
-          case IDLE_WITH_STATE -> outlasts || client.policy == Policy.STAY;
+          case NOTHING -> client.policy != Policy.DISMISS;
+          case IDLE_WITH_STATE -> client.policy != Policy.DISMISS && client.onProxy;
           case UNSENT -> false;
-          case SENT_READ -> outlasts && client.primaryIsKnown;
-          case LISTENING -> outlasts;
-          case SENT_WRITE -> outlasts || client.leased;
+          case READING -> outlasts && client.silent && client.onProxy;
+          case SENT_WRITE ->
+              client.leased
+                  || (outlasts
+                      && client.silent
+                      && (client.onProxy || client.worker != Worker.NONE));
         };
-    return waits ? WAIT : GIVE_UP;
+    boolean isPatient = client.worker == Worker.WAITS || client.worker == Worker.LISTENS;
+    return waits || (outlasts && isPatient) ? WAIT : GIVE_UP;
   }
 }

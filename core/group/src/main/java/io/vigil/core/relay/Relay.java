@@ -9,18 +9,16 @@ import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
-import io.vigil.core.session.ClientOutput.ReplyMode;
 import io.vigil.core.session.CommandRunner;
 import io.vigil.core.session.InDoubt;
 import io.vigil.core.session.MemoryDemand;
 import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
-import io.vigil.core.spec.Command;
-import io.vigil.core.spec.CommandGroup;
 import io.vigil.core.spec.Identity;
 import io.vigil.core.spec.Routing;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,9 +64,12 @@ public final class Relay implements CommandRunner {
   /** For how long after it was read a command may still start, once its client may have gone. */
   private static final long PROMPT_MS = 1_000;
 
+  /** For how long Sentinel clients may take to leave a former primary; see {@link #awaitSwitch}. */
+  private static final long SWITCH_MS = 500;
+
   final Sessions sessions;
   final Roster roster;
-  private final Failures failures;
+  final Failures failures;
   private final Env env;
   private final Site site;
   private final String secret;
@@ -77,6 +78,10 @@ public final class Relay implements CommandRunner {
   private final Map<Long, Channel> channels = new LinkedHashMap<>();
 
   private final ArrayDeque<Channel> backlog = new ArrayDeque<>();
+
+  /** The clients that have left since the last link, for the next primary to count. */
+  private final List<Departure> departures = new ArrayList<>();
+
   private long lastNumber;
   private Uplink link;
   private Address primary;
@@ -93,6 +98,12 @@ public final class Relay implements CommandRunner {
   /** Why the last link to {@link #primary} has failed, or null. */
   private String failure;
 
+  /** That link was refused, or closed by the primary, and did not just fall silent. */
+  private boolean primaryIsGone;
+
+  /** When the primary was last either in reach or silent. */
+  private long notGoneMs = Long.MIN_VALUE / 2;
+
   private long unavailableSinceMs;
 
   /** Until then a primary may rely on this relay to keep the clients whose commands it has. */
@@ -108,6 +119,7 @@ public final class Relay implements CommandRunner {
   private int outputWindow = MAX_OUTPUT_WINDOW;
   private Timer redial;
   private Timer tick;
+  private boolean awaitsSwitch;
   private boolean stopped;
   private boolean isSibling;
   private final ReadFloor readFloor = new ReadFloor();
@@ -248,9 +260,9 @@ public final class Relay implements CommandRunner {
         channel.hold(Channel.Hold.ANSWERS, command);
         return;
       }
-      if (mayRunLocally(channel.state, route)) {
+      if (LocalCommands.mayRun(channel.state, route)) {
         if (route != Route.LOCAL_READ || !site.postponesRead(session, command)) {
-          runLocally(channel, command);
+          LocalCommands.run(this, site, channel, command);
         }
         return;
       }
@@ -348,66 +360,6 @@ public final class Relay implements CommandRunner {
     };
   }
 
-  private static boolean mayRunLocally(ConnectionState state, Route route) {
-    if (route != Route.LOCAL) {
-      return state.isPlain();
-    }
-    return !state.has(ConnectionState.IN_TRANSACTION)
-        && (state.subscriptions() == null || state.has(ConnectionState.RESP3));
-  }
-
-  private void runLocally(Channel channel, Arguments command) {
-    Session session = channel.session;
-    channel.ranLocally = true;
-    if (!channel.presumed && channel.password == null) {
-      mirror(channel); // This process may have learned of the user since.
-    }
-    if (channel.state.has(ConnectionState.SILENT)) {
-      session.output().replyMode(ReplyMode.OFF);
-      site.runLocally(session, command);
-      session.output().replyMode(ReplyMode.ON);
-      channel.append(Arguments.of(REFUSED, "ERR skipped", ""), null, Route.READ);
-      return;
-    }
-    long errors = session.reply().errors();
-    site.runLocally(session, command);
-    boolean ran = !session.isBlocked() && !session.isClosing();
-    if (ran && channel.state.isPlain() && session.reply().errors() == errors) {
-      noteLogin(channel, command);
-      ConnectionState next = channel.state.updatedFrom(session);
-      if (next != channel.state && next.isPlain() && changesState(session)) {
-        channel.state = next;
-        if (channel.link != null) {
-          remove(channel); // The next command opens it anew.
-        }
-      }
-    }
-  }
-
-  private static boolean changesState(Session session) {
-    return session.lastCommand() != null
-        && session.lastCommand().spec().group() == CommandGroup.CONNECTION;
-  }
-
-  /** This process's users may be outdated, so the primary checks the password again. */
-  private static void noteLogin(Channel channel, Arguments command) {
-    Command ran = channel.session.lastCommand();
-    switch (ran == null ? "" : ran.fullName()) {
-      case "auth" -> channel.password = command.text(command.count() - 1);
-      case "hello" -> {
-        for (int i = 2; i < command.count(); i += command.is(i, "AUTH") ? 3 : 2) {
-          channel.password = command.is(i, "AUTH") ? command.text(i + 2) : channel.password;
-        }
-      }
-      case "reset" -> {
-        channel.password = null;
-        channel.presumed = true;
-      }
-      default -> {}
-    }
-    channel.presumed &= channel.password == null;
-  }
-
   /** False if the command waits for memory to be copied, or has been refused. */
   private boolean admits(Channel channel, Arguments command) {
     long bytes = command.totalBytes();
@@ -466,7 +418,7 @@ public final class Relay implements CommandRunner {
       channel.number = ++lastNumber;
       channels.put(channel.number, channel);
     }
-    if (channel.link == null && welcome() != null && !open(channel, true)) {
+    if (channel.link == null && welcome() != null && !awaitsSwitch && !open(channel, true)) {
       return;
     }
     if (channel.link != null) {
@@ -549,14 +501,21 @@ public final class Relay implements CommandRunner {
   /** Forgets a channel, whose client has left or is served otherwise from now on. */
   public void remove(Channel channel) {
     if (channel.link != null) {
-      channel.link.begin().number(channel.number);
-      channel.link.send(Frame.CLOSE);
+      channel.link.sendClose(channel.number, channel.departure);
       channel.link.feed.audiences.remove(channel);
       channel.useWindow(0);
       channel.link = null;
+    } else if (channel.departure != null) {
+      departures.add(channel.departure);
     }
+    channel.departure = null;
     channels.remove(channel.number);
     channel.number = 0;
+  }
+
+  public void takeDepartures(Consumer<Departure> taker) {
+    departures.forEach(taker);
+    departures.clear();
   }
 
   /** Closes a client after its replies, and after errors if a command is in doubt. */
@@ -659,6 +618,7 @@ public final class Relay implements CommandRunner {
       if (now == null) {
         becomeUnavailable();
       } else {
+        primaryIsGone = false;
         // Clients that come now wait for this primary, however long there has been none.
         unavailableSinceMs = isNeeded() && !hasTimedOut() ? unavailableSinceMs : AVAILABLE;
       }
@@ -701,6 +661,11 @@ public final class Relay implements CommandRunner {
   /** True once clients have waited for a primary for as long as they should. */
   public boolean hasTimedOut() {
     return unavailableSinceMs != AVAILABLE && nowMs() - unavailableSinceMs >= site.timeoutMs();
+  }
+
+  /** True once even a client that outlasts outages has waited long enough. */
+  public boolean hasOutlastedRetention() {
+    return hasTimedOut() && nowMs() - unavailableSinceMs >= RETENTION_MS;
   }
 
   /** The listener runs when the group reports a new loss of writes, before any command is sent. */
@@ -749,11 +714,36 @@ public final class Relay implements CommandRunner {
     generation = welcome.generation();
     epoch = welcome.epoch();
     failure = null;
+    primaryIsGone = false;
+    failures.hasClosedWorker = false;
     redialMs = FIRST_REDIAL_MS;
     unavailableSinceMs = AVAILABLE;
     updateWindow();
+    Uplink welcomed = link;
+    if (awaitsSwitch) {
+      env.timers().schedule(SWITCH_MS, () -> resumeChannels(welcomed, known));
+    } else {
+      resumeChannels(welcomed, known);
+    }
+  }
+
+  /**
+   * Holds the commands of a former primary's clients back until shortly after it has a successor.
+   * At {@code +switch-master}, some libraries close their connections and resend what is
+   * unanswered.
+   */
+  public void awaitSwitch(boolean expected) {
+    awaitsSwitch = expected;
+  }
+
+  private void resumeChannels(Uplink welcomed, boolean repliesAreKnown) {
+    if (link != welcomed) {
+      return;
+    }
+    awaitsSwitch = false;
     channels().stream().filter(Channel::hasStrandedDiagnostics).forEach(Channel::takeBack);
-    channels().forEach(channel -> open(channel, known));
+    channels().forEach(channel -> open(channel, repliesAreKnown));
+    takeDepartures(each -> link.sendClose(each.channel(), each));
     link.begin();
     link.send(Frame.RESUMED);
     channels().forEach(Channel::send);
@@ -773,12 +763,14 @@ public final class Relay implements CommandRunner {
 
   /**
    * Until when the commands of a client whose input has ended may start. What was read after a
-   * stall is of unknown age, and the client may have repeated it elsewhere.
+   * stall is of unknown age, and the client may have repeated it elsewhere. So may one that has
+   * given up waiting, or that leaves at a switch.
    */
   public long startDeadlineMs(Session session) {
     long readMs = session.lastInteractionMs();
     boolean afterStall = readMs - lastTickMs > PROMPT_MS || readMs <= stallEndedMs + TICK_MS;
-    return afterStall ? readMs - PROMPT_MS : readMs + PROMPT_MS;
+    boolean mayResend = afterStall || session.hasGivenUp() || awaitsSwitch;
+    return mayResend ? readMs - PROMPT_MS : readMs + PROMPT_MS;
   }
 
   void generation(long value) {
@@ -792,7 +784,8 @@ public final class Relay implements CommandRunner {
     }
   }
 
-  void linkFailed(String reason) {
+  void linkFailed(String reason, boolean isGone) {
+    primaryIsGone = isGone;
     if (!reason.equals(failure)) {
       env.log().verbose("Cannot forward to " + primary + ": " + reason);
     }
@@ -839,6 +832,8 @@ public final class Relay implements CommandRunner {
     if (link != null) {
       checkLink();
     }
+    // A node also loses its primary through silence, but a proxy only if the primary says so.
+    notGoneMs = primaryIsGone || (primary == null && !site.isNode()) ? notGoneMs : nowMs();
     updateWindow();
     boolean timedOut = hasTimedOut();
     for (Channel channel : channels()) {
@@ -868,14 +863,14 @@ public final class Relay implements CommandRunner {
       link.ping();
       return;
     }
-    linkFailed("no reply");
+    linkFailed("no reply", false);
     // The silence counts towards the client timeout, unless this process has stalled itself.
     long waitedMs = Math.min(nowMs() - Math.max(heardMs, stallEndedMs), latestMs);
     unavailableSinceMs = Math.min(unavailableSinceMs, nowMs() - waitedMs);
   }
 
   private void timeOut(Channel channel) {
-    failures.timeOut(channel, nowMs() < promisedUntilMs, nowMs() - unavailableSinceMs);
+    failures.timeOut(channel, nowMs() < promisedUntilMs, nowMs() - notGoneMs < site.timeoutMs());
   }
 
   /** Why there is no link. */

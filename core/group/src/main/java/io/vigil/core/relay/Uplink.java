@@ -2,6 +2,7 @@ package io.vigil.core.relay;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
+import io.vigil.core.env.IoError;
 import io.vigil.core.link.Link;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
@@ -67,6 +68,15 @@ final class Uplink extends Link implements Framing.Receiver {
   void send(Frame frame, byte[] payload, int offset, int length) {
     framing.send(connection(), frame, length);
     connection().output().write(payload, offset, length);
+  }
+
+  /** {@code departure} is null unless the client has missed the reply to a write. */
+  void sendClose(long channel, Departure departure) {
+    ByteQueue fields = begin().number(channel);
+    if (departure != null) {
+      departure.encode(fields);
+    }
+    send(Frame.CLOSE);
   }
 
   void ping() {
@@ -185,6 +195,7 @@ final class Uplink extends Link implements Framing.Receiver {
 
   @Override
   protected void onClosed(String reason) {
-    relay.linkFailed(reason);
+    boolean isSilence = endedAfterOutage() || error() == IoError.TIMED_OUT;
+    relay.linkFailed(reason, error() == IoError.REFUSED || (wasOpened() && !isSilence));
   }
 }

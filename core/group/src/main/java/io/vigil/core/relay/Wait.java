@@ -13,11 +13,21 @@ import io.vigil.core.session.Session;
  * @param waitedMs for how long it has blocked already
  * @param resolved the command in RESP, with an ID in place of each {@code $} of XREAD, which would
  *     otherwise skip the entries added meanwhile; null if it has none or is too long
+ * @param delayedMs its age, if a long outage has kept it from starting; otherwise 0
  */
-public record Wait(long waitedMs, ByteString resolved) {
+public record Wait(long waitedMs, ByteString resolved, long delayedMs) {
   public static final Wait NONE = new Wait(0, null);
 
   private static final int MAX_RESOLVED_BYTES = 1 << 20;
+
+  public Wait(long waitedMs, ByteString resolved) {
+    this(waitedMs, resolved, 0);
+  }
+
+  /** How much of the command's timeout has passed. */
+  public long totalMs() {
+    return Math.max(waitedMs, delayedMs);
+  }
 
   /** The {@link #resolved} command for which {@code session} is blocked. */
   public static ByteString resolvedCommandOf(Session session) {

@@ -161,8 +161,8 @@ final class ReplyOrder {
   }
 
   /**
-   * Writes the kept replies, and lists the missing ones; false if a reply is cut short. It
-   * leaves out the {@code unfinished} transaction, which a library then resends with its MULTI.
+   * Writes the kept replies, and lists the missing ones; false if a reply is cut short. It leaves
+   * out the {@code unfinished} transaction, which a library then resends with its MULTI.
    */
   boolean listRest(Transaction unfinished, Refusal refusal) {
     for (Request request = queue.head; request != null; request = request.next) {

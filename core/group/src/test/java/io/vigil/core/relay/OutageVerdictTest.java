@@ -13,27 +13,42 @@ class OutageVerdictTest {
   @CsvSource(
       textBlock =
           """
-          # policy, work,               leased, primary is known
-          DISMISS, NOTHING,             false, false, GIVE_UP
-          DISMISS, SENT_WRITE,          true,  false, WAIT
-          MOVE_ON, NOTHING,             false, false, WAIT
-          MOVE_ON, IDLE_IN_TRANSACTION, false, false, WAIT
-          MOVE_ON, IDLE_WITH_STATE,     false, true,  GIVE_UP
-          MOVE_ON, SENT_WRITE,          false, true,  GIVE_UP
-          STAY,    IDLE_WITH_STATE,     false, false, WAIT
-          STAY,    LISTENING,           false, true,  GIVE_UP
-          STAY,    SENT_READ,           true,  true,  GIVE_UP
-          STAY,    SENT_WRITE,          false, true,  GIVE_UP
-          OUTLAST, IDLE_WITH_STATE,     false, false, WAIT
-          OUTLAST, UNSENT,              true,  true,  GIVE_UP
-          OUTLAST, SENT_READ,           false, true,  WAIT
-          OUTLAST, SENT_READ,           false, false, GIVE_UP
-          OUTLAST, LISTENING,           false, false, WAIT
-          OUTLAST, SENT_WRITE,          false, false, WAIT
+          # policy, work,           worker,     circumstances
+          DISMISS, NOTHING,         NONE,       proxy silent,        GIVE_UP
+          DISMISS, SENT_WRITE,      NONE,       leased,              WAIT
+          DISMISS, SENT_WRITE,      WAITS,      silent,              GIVE_UP
+          EXPIRE,  NOTHING,         NONE,       node,                WAIT
+          EXPIRE,  IDLE_WITH_STATE, NONE,       proxy,               WAIT
+          EXPIRE,  READING,         NONE,       proxy silent leased, GIVE_UP
+          EXPIRE,  SENT_WRITE,      NONE,       proxy silent,        GIVE_UP
+          EXPIRE,  READING,         LISTENS,    proxy silent,        GIVE_UP
+          EXPIRE,  UNSENT,          WAITS,      proxy,               GIVE_UP
+          OUTLAST, IDLE_WITH_STATE, NONE,       node silent,         GIVE_UP
+          OUTLAST, IDLE_WITH_STATE, NONE,       proxy,               WAIT
+          OUTLAST, IDLE_WITH_STATE, WAITS,      node,                WAIT
+          OUTLAST, UNSENT,          NONE,       proxy silent leased, GIVE_UP
+          OUTLAST, UNSENT,          RECONNECTS, proxy silent,        GIVE_UP
+          OUTLAST, UNSENT,          WAITS,      node,                WAIT
+          OUTLAST, READING,         NONE,       proxy silent,        WAIT
+          OUTLAST, READING,         NONE,       proxy,               GIVE_UP
+          OUTLAST, READING,         NONE,       node silent,         GIVE_UP
+          OUTLAST, READING,         LISTENS,    proxy,               WAIT
+          OUTLAST, SENT_WRITE,      NONE,       proxy silent,        WAIT
+          OUTLAST, SENT_WRITE,      NONE,       proxy,               GIVE_UP
+          OUTLAST, SENT_WRITE,      NONE,       node silent,         GIVE_UP
+          OUTLAST, SENT_WRITE,      RECONNECTS, node silent,         WAIT
+          OUTLAST, SENT_WRITE,      RECONNECTS, node,                GIVE_UP
           """)
   void afterTheClientTimeout(
-      Policy policy, Work work, boolean leased, boolean primaryIsKnown, OutageVerdict verdict) {
-    assertThat(OutageVerdict.of(new Snapshot(policy, work, leased, primaryIsKnown)))
-        .isEqualTo(verdict);
+      Policy policy, Work work, Worker worker, String circumstances, OutageVerdict verdict) {
+    Snapshot client =
+        new Snapshot(
+            policy,
+            work,
+            worker,
+            circumstances.contains("proxy"),
+            circumstances.contains("silent"),
+            circumstances.contains("leased"));
+    assertThat(OutageVerdict.of(client)).isEqualTo(verdict);
   }
 }

@@ -96,7 +96,7 @@ class WireFormatTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0", "-1, 0", "36, 0", "1, -1", "1, 1"})
+  @CsvSource({"0, 0", "-1, 0", "37, 0", "1, -1", "1, 1"})
   void anUnknownTypeOrAnAbsurdLengthIsRefusedAtTheHeader(byte type, byte highestLengthByte) {
     assertThatThrownBy(
             () ->

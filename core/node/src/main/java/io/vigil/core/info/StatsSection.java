@@ -75,6 +75,8 @@ public record StatsSection(
     out.field("client_query_buffer_limit_disconnections", clients.queryLimitDisconnections);
     out.field("client_output_buffer_limit_disconnections", clients.outputLimitDisconnections);
     out.field("vigil_unanswered_closes", clients.unansweredCloses);
+    out.field("vigil_abandoned_writes", clients.abandonedWrites.total());
+    out.field("vigil_abandoned_writes_by_library", clients.abandonedWrites.byLibrary());
     denied(out, services.access().log());
     eventLoop(out, stats);
     out.field("slowlog_commands_count", stats.slowCommands);

@@ -89,6 +89,7 @@ class OwnClientsTest extends FailoverFixture {
     TestSocket idle = group.connect(successor).send("INCR n");
     Channel channel = (Channel) idle.session().attachment();
     failOver();
+    group.advanceMs(500); // The former primary lets Sentinel clients leave first.
     assertThat(closed).extracting(TestSocket::closeReason).doesNotContainNull();
     assertThat(localMonitor.closeReason()).isNull();
     assertThat(sentinelClients)

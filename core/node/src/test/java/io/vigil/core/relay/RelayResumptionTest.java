@@ -337,8 +337,7 @@ class RelayResumptionTest extends RelayFixture {
   void aWaitingWriteIsNotSentToAGroupThatWasFormedAnew() {
     failOver();
     TestSocket writer = connect().send(INCR);
-    losePrimary();
-    advanceMs(2 * timeoutMs);
+    advanceMs(3 * timeoutMs);
     assertThat(writer.read()).isEmpty();
     epoch = 0;
     failOver();

@@ -41,8 +41,10 @@ public final class Doctor {
     }
   }
 
-  /** One primary lists the clients of all nodes and shards, but would wait for one that is down. */
   private void noteClients(List<Group> groups) {
+    ClientChecks.abandonedWrites(found.members().stream().map(Member::info).toList())
+        .forEach(report::note);
+    // One primary lists the clients of all nodes and shards, but would wait for one that is down.
     if (report.exitCode() < 2 && !groups.isEmpty() && groups.getFirst().primary().isSelfManaged()) {
       ClientChecks.notes(groups.getFirst().primary().askText("CLIENT", "LIST"))
           .forEach(report::note);

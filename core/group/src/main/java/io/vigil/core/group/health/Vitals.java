@@ -42,6 +42,9 @@ public record Vitals(
   /** Its commits are overdue or, on a replica, the primary's replies to what it forwards. */
   public static final char STUCK = 's';
 
+  /** It has clients that subscribe to its Sentinel events. */
+  public static final char SENTINEL_CLIENTS = 'c';
+
   /** Before the first measurement. */
   public static final Vitals NONE =
       new Vitals(

@@ -7,6 +7,7 @@ import io.vigil.core.group.GroupEvent;
 import io.vigil.core.group.Member;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.session.Session;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -21,6 +22,8 @@ final class SentinelEvents {
 
   private static final ByteString DOWN = ByteString.of("+sdown");
   private static final ByteString UP = ByteString.of("-sdown");
+
+  private static final List<ByteString> TRIGGERS = List.of(SWITCH, REPLICA);
 
   private final Group group;
   private final Descriptions descriptions;
@@ -42,6 +45,17 @@ final class SentinelEvents {
 
   static boolean isSubscriber(Session session) {
     return session.isSubscribed() && session.subscriptions().channels().contains(SWITCH);
+  }
+
+  /** True if a client of this node acts on a change of the primary. */
+  boolean hasSubscribers() {
+    for (ByteString name : TRIGGERS) {
+      if (pubSub.subscribers(PubSub.Kind.CHANNEL, name) > 0
+          || pubSub.subscribers(PubSub.Kind.PATTERN, name) > 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void primaryChanged(Address before, Address now) {
