@@ -2,10 +2,12 @@
 """What the near cache costs where it cannot help: the median of a GET, and the proxy's resident memory.
 
 Two proxies of one group read the same values, one under a cached prefix and one under another. They take turns in short rounds.
+Everything runs on one core, because the scheduler's choice of cores changes a median by more than the cache does.
 The memory is the largest during the reads, and then that after every entry has expired.
 """
 import argparse
 import itertools
+import os
 import random
 import statistics
 import time
@@ -33,7 +35,7 @@ class Workload(NamedTuple):
 
 WORKLOADS = [
     Workload("Random reads of 400,000 keys of 100 bytes", 400_000, 100),
-    Workload("Random reads of 3,000 keys of 64 KB", 3_000, 64_000),
+    Workload("Random reads of 10,000 keys of 64 KB, more than fit", 10_000, 64_000),
     Workload("Random reads of 100 keys of 500 KB, too large to cache", 100, 500_000),
     Workload("Keys of 500 bytes that are read once", 200_000, 500, once=True),
     Workload("Keys of 64 KB that are read once", 3_000, 64_000, once=True),
@@ -86,8 +88,9 @@ def compare(nodes: list[Server], workload: Workload, seconds: float) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--seconds", type=float, default=15, help="the longest time for one workload's reads")
+    parser.add_argument("--seconds", type=float, default=12, help="the longest time for one workload's reads")
     options = parser.parse_args()
+    os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
     print("| Workload | Hits | On, µs | Off, µs | Ratio | On, MB | Off, MB |\n|---|--:|--:|--:|--:|--:|--:|")
     with ExitStack() as cleanup:
         nodes = start_group(cleanup, Build("vigil", SERVER, ""), PORT, "memory", "--vigil-group-near-cache", CACHED)

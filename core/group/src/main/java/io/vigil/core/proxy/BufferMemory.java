@@ -24,6 +24,7 @@ final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
   private final long maxBytes;
   private long limitBytes;
   private long peakCacheBytes;
+  private boolean isHeapGrown;
   private int quietTicks = TICKS_BEFORE_SHRINKING;
 
   BufferMemory(MemoryBudget budget, Env env) {
@@ -59,10 +60,19 @@ final class BufferMemory implements MemoryBudget.Usage, MemorySupply {
       limitBytes = usualBytes;
       host.returnMemory();
     }
-    // A proxy that allocates little collects no garbage, so it would keep an emptied cache's heap.
+    returnCacheMemory();
+  }
+
+  /**
+   * A proxy that allocates little collects no garbage, so it would keep the heap of a cache that
+   * has emptied. Entries expire over several seconds, so this can take more than one step.
+   */
+  private void returnCacheMemory() {
     peakCacheBytes = Math.max(peakCacheBytes, cache.bytes());
-    if (peakCacheBytes > usualBytes / 2 && cache.bytes() < peakCacheBytes / 16) {
+    isHeapGrown |= peakCacheBytes > usualBytes / 2;
+    if (isHeapGrown && cache.bytes() < peakCacheBytes / 16) {
       peakCacheBytes = cache.bytes();
+      isHeapGrown = peakCacheBytes > usualBytes / 32;
       host.returnMemory();
     }
   }

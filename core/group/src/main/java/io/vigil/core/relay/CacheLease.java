@@ -92,7 +92,9 @@ final class CacheLease extends CacheTable.Lease {
     if (entry.unreportedHits > 0
         && nowMs >= entry.nextReportMs
         && link.welcome().revision() >= Frame.CACHE_USE_REVISION) {
-      link.begin().number(entry.database).bytes(entry.key.array()).number(entry.unreportedHits);
+      // Threads that race may have counted past the limit.
+      int hitCount = Math.min(entry.unreportedHits, CachedRead.MAX_REPORTED_HITS);
+      link.begin().number(entry.database).bytes(entry.key.array()).number(hitCount);
       link.send(Frame.CACHE_USE);
       entry.unreportedHits = 0;
       entry.nextReportMs = nowMs + HIT_REPORT_MS;
