@@ -45,7 +45,7 @@ def parse_options() -> argparse.Namespace:
     add("--cores", type=float, default=len(scheduler.own_cores()), metavar="N", help="cores to keep busy (default: all)")
     add("--missing", action="append", default=[], help=argparse.SUPPRESS)  # groups of dev/packages, from dev/test
     options = parser.parse_intermixed_args()
-    if options.record_costs and (options.chosen or options.release):
+    if options.record_costs and options.chosen:
         parser.error("--record-costs needs a whole tier")
     if options.status and (options.restart or not options.release):
         parser.error("--status needs --release, and does not go with --restart")
@@ -180,8 +180,8 @@ def report_release(options: argparse.Namespace, chosen: Chosen) -> bool:
     """Lists the release's jobs that have not passed on this commit. Returns whether the chosen ones all have."""
 
     def left_of(tiers: Chosen) -> list[str]:
-        progress = {tests: Progress(tests, options.no_build) for tests in tiers}
-        return [f"{job.name} ({tests.tier})" for tests, jobs in tiers.items() for job in jobs if not progress[tests].has_passed(job)]
+        progress = Progress(tiers, options.no_build)
+        return [f"{job.name} ({tests.tier})" for tests, jobs in tiers.items() for job in jobs if not progress.has_passed(job)]
 
     whole = choose_jobs(argparse.Namespace(**vars(options) | {"chosen": []}))
     left, total = left_of(whole), sum(map(len, whole.values()))
@@ -203,7 +203,7 @@ def run_tier(options: argparse.Namespace, tests: plan.Plan, progress: Progress) 
         scheduler.run(left, options.cores, progress.record)
         notes += retry_alone(left, progress.record)
     notes += costs.compare(costs.read(costs.RECORDS / tests.costs_name), costs.measured(jobs))
-    costs.write((costs.RECORDS if options.record_costs else LOGS) / tests.costs_name, costs.measured(jobs))
+    costs.write(LOGS / tests.costs_name, costs.measured(jobs))
     if not tests.isolated and tests.tier != "fast":
         notes.append("dev/isolate cannot make a network namespace here, so tests that use ports ran one at a time")
     if options.missing:
@@ -212,14 +212,20 @@ def run_tier(options: argparse.Namespace, tests: plan.Plan, progress: Progress) 
     return jobs, notes
 
 
+def record_costs(tests: plan.Plan) -> None:
+    """Accepts the last run's costs. A job that it left out, such as a long soak, keeps its recorded cost."""
+    known = costs.read(costs.RECORDS / tests.costs_name) | costs.read(LOGS / tests.costs_name)
+    costs.write(costs.RECORDS / tests.costs_name, {job.name: known[job.name] for job in tests.jobs() if job.name in known})
+
+
 def build_and_run(options: argparse.Namespace, chosen: Chosen) -> int:
     started = time.monotonic()
-    progress = {tests: Progress(tests, options.no_build) for tests in chosen}  # notes the commit before the build reads it
+    progress = Progress(chosen, options.no_build)  # notes the commit before the build reads it
     if not build(options, [job for jobs in chosen.values() for job in jobs]):
         print("the build failed", Count(failed=1), sep="\n")
         return 1
     built = time.monotonic()
-    tiers = [run_tier(options, tests, progress[tests]) for tests in chosen]
+    tiers = [run_tier(options, tests, progress) for tests in chosen]
     notes = [note for _, own in tiers for note in own]
     notes.append(f"{minutes(time.monotonic() - started)} in all, {minutes(built - started)} of it for the build")
     return 1 if report([job for jobs, _ in tiers for job in jobs], notes).failed else 0
@@ -238,6 +244,9 @@ def main() -> int:
         status = 0 if options.status else build_and_run(options, chosen)
     finally:
         is_complete = not options.release or report_release(options, chosen)
+    if options.record_costs and not options.status:  # last, because no pass counts once a file has changed
+        for tests in chosen:
+            record_costs(tests)
     return status if is_complete else 1
 
 

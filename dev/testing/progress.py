@@ -7,6 +7,7 @@ import json
 import os
 import shutil
 import subprocess
+from collections.abc import Iterable
 from pathlib import Path
 
 from jobs import LOGS, Count, Job
@@ -27,38 +28,45 @@ def clean_commit() -> str:
 
 
 class Progress:
-    """One tier's passes. A pass counts only for the same commit, user, JDK, peers and VIGIL_ variables. Any later failure withdraws it."""
+    """The passes of this commit. Each counts only for the same tier, user, JDK, peers and VIGIL_ variables. Any later failure withdraws it."""
 
-    def __init__(self, tests: Plan, no_build: bool) -> None:
+    def __init__(self, tiers: Iterable[Plan], no_build: bool) -> None:
         settings = sorted(item for item in os.environ.items() if item[0].startswith("VIGIL_") and not item[0].startswith(NEUTRAL))
         jdk = Path(os.environ["JAVA_HOME"], "release").read_text()
-        conditions = f"{sorted(tests.missing)} {tests.isolated} {os.getuid()} {no_build} {settings} {jdk}"
-        self._conditions = hashlib.sha256(conditions.encode()).hexdigest()[:16]
+        self._conditions: dict[Path, str] = {}  # by the folder of logs, which tells a job's tier
+        for tests in tiers:
+            conditions = f"{tests.tier} {sorted(tests.missing)} {tests.isolated} {os.getuid()} {no_build} {settings} {jdk}"
+            self._conditions[tests.logs] = hashlib.sha256(conditions.encode()).hexdigest()[:16]
         self._commit = clean_commit()
-        self._file = LOGS / "passed" / f"{self._commit}-{tests.tier}.json"
+        self._file = LOGS / "passed" / f"{self._commit}.json"
         self._passes: dict[str, dict[str, list[int]]] = json.loads(self._file.read_text()) if self._file.exists() else {}
 
     def has_passed(self, job: Job) -> bool:
-        return self._conditions in self._passes.get(job.name, {})
+        return self._conditions[job.logs] in self._passes.get(job.name, {})
 
     def restore(self, job: Job) -> bool:
         """Gives the job its earlier result, if that was a pass."""
         if not self.has_passed(job):
             return False
-        passed, skipped, job.seconds, job.cpu_seconds = self._passes[job.name][self._conditions]
+        passed, skipped, job.seconds, job.cpu_seconds = self._passes[job.name][self._conditions[job.logs]]
         job.count = Count(passed, 0, skipped)
         return True
 
     def record(self, job: Job) -> None:
         if not self._commit:
             return
+        conditions = self._conditions[job.logs]
         if job.count.failed:
-            self._passes.pop(job.name, None)
+            # The tiers share tests, so all lose their pass. --all divides the others' job "sim" into parts such as "sim/A-G".
+            for name in job.name, job.name.partition("/")[0]:
+                self._passes.pop(name, None)
         elif not job.count.passed or any(line.startswith("left out:") for line in job.output().splitlines()):
-            self._passes.get(job.name, {}).pop(self._conditions, None)
-        elif clean_commit() == self._commit:  # an edit during the run makes bin/ rebuild
+            self._passes.get(job.name, {}).pop(conditions, None)
+        elif clean_commit() == self._commit:
             result = [job.count.passed, job.count.skipped, round(job.seconds), round(job.cpu_seconds)]
-            self._passes.setdefault(job.name, {})[self._conditions] = result
+            self._passes.setdefault(job.name, {})[conditions] = result
+        else:  # an edit during the run makes bin/ rebuild
+            print(f"{job.name} does not count for {self._commit[:9]}, because the files have changed; see git status", flush=True)
         self._file.parent.mkdir(parents=True, exist_ok=True)
         new = self._file.with_suffix(".new")
         new.write_text(json.dumps(self._passes))

@@ -10,6 +10,7 @@ from contextlib import redirect_stderr, redirect_stdout
 from pathlib import Path
 from unittest.mock import patch
 
+import costs
 import main
 import plan
 from jobs import Job
@@ -78,6 +79,28 @@ class ReleaseCheckTest(unittest.TestCase):
         self.check("--no-build", 1, ran="unit")
         self.check("--release --status", 1, left="unit")
 
+    def test_a_failure_in_one_tier_withdraws_the_passes_of_the_others(self) -> None:
+        for in_ci, in_all in ("unit/A", "unit/A"), ("unit", "unit/part"):
+            with patch.dict(TIERS, fast=[in_ci], all=[in_all]):
+                self.scripts = {}
+                self.check("--release --restart", 0, ran=f"{in_ci} static")
+                self.scripts[in_all] = "false"
+                self.check("--all", 1, ran=in_all)
+                self.check("--release --status", 1, left=in_ci)
+
+    def test_a_pass_in_one_tier_does_not_count_for_another(self) -> None:
+        with patch.dict(TIERS, extended=["install"]):
+            self.check("--extended", 0, ran="install")
+            self.check("--release", 0, ran="unit install soak/short")
+
+    def test_recording_costs_keeps_those_of_the_jobs_that_did_not_run(self) -> None:
+        file = costs.RECORDS / "all.costs"
+        file.parent.mkdir(parents=True)
+        costs.write(file, dict.fromkeys(["hosts", "removed"], costs.Cost(7, 9)))
+        self.commit()
+        self.check("--release --record-costs", 0, ran=RELEASE)
+        self.assertEqual(sorted(costs.read(file)), ["hosts", "install", "soak/short"])
+
     def test_a_job_that_is_skipped_partial_or_failed_is_left(self) -> None:
         self.check("--release", 0, ran=RELEASE)
         for script in "echo 0 passed, 0 failed, 1 skipped", f"echo left out: a part; {PASS}", f"{PASS}; false":
@@ -86,7 +109,7 @@ class ReleaseCheckTest(unittest.TestCase):
 
     def test_changed_files_count_for_no_commit(self) -> None:
         self.scripts["install"] = f"touch edit; {PASS}"
-        self.check("--release", 1, ran=RELEASE, left=RELEASE)
+        self.assertIn("install does not count", self.check("--release", 1, ran=RELEASE, left=RELEASE))
         self.check("--release", 2)
         for _ in range(2):
             self.check("--all", 0, ran="install simulator")
