@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +49,9 @@ final class PatchesTest {
         tests.append(Files.readString(file));
       }
     }
-    assertThat(bugs()).filteredOn(bug -> tests.indexOf(bug.name()) < 0).isEmpty();
+    // Whole words only, because some names contain others.
+    Set<String> words = new HashSet<>(List.of(tests.toString().split("\\W+")));
+    assertThat(bugs()).filteredOn(bug -> !words.contains(bug.name())).isEmpty();
   }
 
   @Test
