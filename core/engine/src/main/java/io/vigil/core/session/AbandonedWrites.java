@@ -1,6 +1,7 @@
 package io.vigil.core.session;
 
 import io.vigil.core.base.ByteString;
+import io.vigil.core.env.Log;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -18,15 +19,25 @@ public final class AbandonedWrites {
   private final Map<String, Long> counts = new TreeMap<>();
 
   /** The name without the details that libraries append, such as {@code go-redis(,go1.22)}. */
-  static String shortName(ByteString library) {
+  private static String shortName(ByteString library) {
     String name = library == null ? "" : library.toString().replaceFirst("(?s)[^\\w.-].*", "");
     return name.isEmpty() ? "unnamed" : name.substring(0, Math.min(name.length(), MAX_NAME_LENGTH));
   }
 
-  /** Returns the library's new count. */
-  long add(String name) {
+  /** Counts one, and logs a library's 1st, 2nd, 4th and so on. {@code library} may be null. */
+  public void report(ByteString library, Log log) {
+    String name = shortName(library);
     boolean fits = counts.size() < MAX_LIBRARIES || counts.containsKey(name);
-    return counts.merge(fits ? name : "other", 1L, Long::sum);
+    long count = counts.merge(fits ? name : "other", 1L, Long::sum);
+    if (Long.bitCount(count) == 1) {
+      log.warning(
+          "A write was applied although its client had left (library "
+              + name
+              + ", "
+              + count
+              + " so far). The library may have repeated it, or lost a popped job. See vigil-cli"
+              + " --doctor.");
+    }
   }
 
   public long total() {

@@ -2,7 +2,6 @@ package io.vigil.core.session;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
-import io.vigil.core.base.ByteString;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Log;
@@ -68,7 +67,7 @@ public final class InDoubt {
   }
 
   /** Relays and other nodes learn an outcome through their own protocols. */
-  private static boolean holdsWrite(Session session) {
+  static boolean holdsWrite(Session session) {
     OutputBuffer output = session.connection().written();
     // A close also drops released replies that have not left yet. A router still reads a lane's.
     long safeEnd = session.client() == null ? output.consumedBytes() : releasedEnd(output);
@@ -188,28 +187,6 @@ public final class InDoubt {
             + " such clients so far): "
             + reason
             + ".");
-  }
-
-  /** The client has given up waiting, and closed its connection. */
-  void gaveUp(Session session) {
-    if (session.connection().written().isHeld() && holdsWrite(session)) {
-      reportAbandoned(session.libraryName());
-    }
-  }
-
-  /** Counts a write that was applied although its client had left. Logs the 1st, 2nd, 4th, ... */
-  public void reportAbandoned(ByteString library) {
-    String name = AbandonedWrites.shortName(library);
-    long count = sessions.counters().abandonedWrites.add(name);
-    if (Long.bitCount(count) == 1) {
-      log.warning(
-          "A write was applied although its client had left (library "
-              + name
-              + ", "
-              + count
-              + " so far). The library may have repeated it, or lost a popped job. See vigil-cli"
-              + " --doctor.");
-    }
   }
 
   /** The fields of CLIENT LIST that identify a client. */

@@ -111,7 +111,9 @@ public final class Session extends ClientState implements ConnectionEvents {
             ? sessions.nowMs() - lastInteractionMs() >= GIVE_UP_MS
             : client.gaveUp)) {
       gaveUp = true;
-      sessions.inDoubt().gaveUp(this);
+      if (connection.written().isHeld() && InDoubt.holdsWrite(this)) {
+        sessions.counters().abandonedWrites.report(libraryName(), sessions.log);
+      }
     }
   }
 

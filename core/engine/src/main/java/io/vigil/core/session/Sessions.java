@@ -43,7 +43,7 @@ public final class Sessions {
 
   private final Clock clock;
   private final Timers timers;
-  private final Log log;
+  final Log log;
   private final InDoubt inDoubt;
   private final Settings settings;
   private final SessionCounters counters = new SessionCounters();

@@ -330,7 +330,7 @@ final class RelayedClients {
   void countIfApplied(String relayId, Departure departure) {
     ReplyTable.Entry entry = node.table.entry(relayId, departure.channel());
     if (entry != null && entry.done > departure.done()) {
-      node.sessions.inDoubt().reportAbandoned(departure.library());
+      node.sessions.counters().abandonedWrites.report(departure.library(), node.env.log());
     }
   }
 
