@@ -89,6 +89,7 @@ class AbandonedWriteTest implements GroupFixture {
     new RawClient(scenario, primary).send("SENTINEL FAILOVER mymaster");
     scenario.await("the switch", 5_000, () -> !primary.isPrimary());
     assertThat(events.read(100)).contains("+switch-master");
+    assertThat(new RawClient(scenario, primary).call("GET n")).isEqualTo("$1 0");
     staying.send("INCR other");
     assertThat(leaving.send("INCR n").read(20)).isEmpty();
     leaving.connection.close("+switch-master");

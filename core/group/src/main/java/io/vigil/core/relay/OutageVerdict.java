@@ -48,7 +48,8 @@ enum OutageVerdict {
         switch (client.work) {
           case NOTHING -> client.policy != Policy.DISMISS;
           case IDLE_WITH_STATE -> client.policy != Policy.DISMISS && client.onProxy;
-          case UNSENT -> false;
+          case UNSENT ->
+              outlasts && client.silent && client.onProxy && client.worker != Worker.NONE;
           case READING -> outlasts && client.silent && client.onProxy;
           case SENT_WRITE ->
               client.leased

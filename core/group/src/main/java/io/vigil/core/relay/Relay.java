@@ -54,6 +54,7 @@ public final class Relay implements CommandRunner {
   static final int MIN_OUTPUT_WINDOW = 4 * 1024;
   private static final int MAX_OUTPUT_WINDOW = 512 * 1024;
   private static final long AVAILABLE = Long.MAX_VALUE;
+  private static final long NOT_HELD = Long.MIN_VALUE;
 
   /** What a silent link leaves of the client timeout for another dial. */
   private static final long LAST_DIAL_MS = 1_000;
@@ -109,6 +110,9 @@ public final class Relay implements CommandRunner {
   /** Until then a primary may rely on this relay to keep the clients whose commands it has. */
   private long promisedUntilMs = Long.MIN_VALUE;
 
+  /** The clients that had connected by then are held back; see {@link #awaitSwitch}. */
+  private long heldSinceMs = NOT_HELD;
+
   private long lastTickMs;
 
   /** When this process last went on after a stall. */
@@ -119,7 +123,6 @@ public final class Relay implements CommandRunner {
   private int outputWindow = MAX_OUTPUT_WINDOW;
   private Timer redial;
   private Timer tick;
-  private boolean awaitsSwitch;
   private boolean stopped;
   private boolean isSibling;
   private final ReadFloor readFloor = new ReadFloor();
@@ -418,7 +421,7 @@ public final class Relay implements CommandRunner {
       channel.number = ++lastNumber;
       channels.put(channel.number, channel);
     }
-    if (channel.link == null && welcome() != null && !awaitsSwitch && !open(channel, true)) {
+    if (channel.link == null && welcome() != null && !open(channel, true)) {
       return;
     }
     if (channel.link != null) {
@@ -431,8 +434,11 @@ public final class Relay implements CommandRunner {
     }
   }
 
-  /** Opens the channel on the current link; false if its client has been closed instead. */
+  /** Opens the channel on the current link; false if its client is held back or closed instead. */
   private boolean open(Channel channel, boolean repliesAreKnown) {
+    if (isHeld(channel.session)) {
+      return false;
+    }
     String objection = channel.objectionToResuming(epoch, repliesAreKnown);
     if (objection == null
         && ((welcome().revision() == 0 && channel.listens())
@@ -719,35 +725,34 @@ public final class Relay implements CommandRunner {
     redialMs = FIRST_REDIAL_MS;
     unavailableSinceMs = AVAILABLE;
     updateWindow();
-    Uplink welcomed = link;
-    if (awaitsSwitch) {
-      env.timers().schedule(SWITCH_MS, () -> resumeChannels(welcomed, known));
-    } else {
-      resumeChannels(welcomed, known);
-    }
-  }
-
-  /**
-   * Holds the commands of a former primary's clients back until shortly after it has a successor.
-   * At {@code +switch-master}, some libraries close their connections and resend what is
-   * unanswered.
-   */
-  public void awaitSwitch(boolean expected) {
-    awaitsSwitch = expected;
-  }
-
-  private void resumeChannels(Uplink welcomed, boolean repliesAreKnown) {
-    if (link != welcomed) {
-      return;
-    }
-    awaitsSwitch = false;
     channels().stream().filter(Channel::hasStrandedDiagnostics).forEach(Channel::takeBack);
-    channels().forEach(channel -> open(channel, repliesAreKnown));
+    channels().forEach(channel -> open(channel, known));
     takeDepartures(each -> link.sendClose(each.channel(), each));
     link.begin();
     link.send(Frame.RESUMED);
     channels().forEach(Channel::send);
+    if (heldSinceMs != NOT_HELD) {
+      env.timers().schedule(SWITCH_MS, this::endHold);
+    }
     onWelcome.run();
+  }
+
+  /**
+   * Holds back the commands of a former primary's clients until shortly after it has a successor.
+   * At {@code +switch-master}, some libraries close their connections and resend what is
+   * unanswered. Later connections are served, because those libraries look the successor up first.
+   */
+  public void awaitSwitch(boolean expected) {
+    heldSinceMs = expected ? nowMs() : NOT_HELD;
+  }
+
+  private boolean isHeld(Session session) {
+    return (session.client() == null ? session : session.client()).createdMs() <= heldSinceMs;
+  }
+
+  private void endHold() {
+    heldSinceMs = NOT_HELD;
+    channels().stream().filter(channel -> channel.link == null).forEach(this::submit);
   }
 
   public void onWelcome(Runnable listener) {
@@ -769,7 +774,7 @@ public final class Relay implements CommandRunner {
   public long startDeadlineMs(Session session) {
     long readMs = session.lastInteractionMs();
     boolean afterStall = readMs - lastTickMs > PROMPT_MS || readMs <= stallEndedMs + TICK_MS;
-    boolean mayResend = afterStall || session.hasGivenUp() || awaitsSwitch;
+    boolean mayResend = afterStall || session.hasGivenUp() || isHeld(session);
     return mayResend ? readMs - PROMPT_MS : readMs + PROMPT_MS;
   }
 

@@ -59,13 +59,18 @@ public enum Worker {
           new Row(WAITS, ANY_PYTHON, "BRPOP " + PRIORITY + ", *SUBSCRIBE *celery.pidbox"),
           new Row(WAITS, ANY_PYTHON, "Z* *unacked_index, * *unacked_mutex, WATCH unacked"),
           new Row(WAITS, ANY_PYTHON, "SETEX *celery-task-meta-*, PUBLISH *celeryev/worker*"),
-          // RQ's worker, and the process that runs its job
+          // RQ's worker, its scheduler, and the process that runs its job
           new Row(WAITS, ANY_PYTHON, "B* rq:queue:*, HSET rq:worker:*, EXPIRE rq:worker:*"),
+          new Row(WAITS, ANY_PYTHON, "* rq:scheduler-lock:*, ZRANGEBYSCORE rq:scheduled:*"),
           new Row(NONE, ANY_PYTHON, "SADD rq:queues"), // An application enqueues a job.
-          new Row(WAITS, ANY_PYTHON, "ZADD rq:wip:*, HSET last_heartbeat, * rq:job:*:dependents"),
+          new Row(
+              WAITS, ANY_PYTHON, "ZADD rq:wip:*, HSET last_heartbeat, WATCH rq:job:*:dependents"),
           // What both a worker and an application may send
           new Row(RECONNECTS, ANY_PYTHON, "* rq:*, S* *_kombu.binding.*, LLEN " + PRIORITY),
-          new Row(RECONNECTS, ANY_PYTHON, "* *celery.pidbox*, PUBLISH *celeryev/*"),
+          new Row(
+              RECONNECTS,
+              ANY_PYTHON,
+              "* *celery.pidbox*, PUBLISH *celeryev/*, GET *celery-task-meta-*"),
           new Row(RECONNECTS, PYTHON, "B*POP* *, BLMOVE* *, XREAD* BLOCK"),
           // Spring's stream listener
           new Row(LISTENS, "Lettuce*", "XREAD* BLOCK"));

@@ -27,7 +27,9 @@ class OutageVerdictTest {
           OUTLAST, IDLE_WITH_STATE, NONE,       proxy,               WAIT
           OUTLAST, IDLE_WITH_STATE, WAITS,      node,                WAIT
           OUTLAST, UNSENT,          NONE,       proxy silent leased, GIVE_UP
-          OUTLAST, UNSENT,          RECONNECTS, proxy silent,        GIVE_UP
+          OUTLAST, UNSENT,          RECONNECTS, proxy silent,        WAIT
+          OUTLAST, UNSENT,          RECONNECTS, proxy,               GIVE_UP
+          OUTLAST, UNSENT,          RECONNECTS, node silent,         GIVE_UP
           OUTLAST, UNSENT,          WAITS,      node,                WAIT
           OUTLAST, READING,         NONE,       proxy silent,        WAIT
           OUTLAST, READING,         NONE,       proxy,               GIVE_UP

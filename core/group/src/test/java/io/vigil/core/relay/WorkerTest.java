@@ -26,6 +26,10 @@ class WorkerTest {
           redis-py,     MULTI;EXPIRE rq:worker:w 480;HSET rq:worker:w a b;EXEC,    WAITS
           redis-py,     MULTI;SADD rq:queues q;HSET rq:job:1 a b;EXEC,             NONE
           redis-py,     HGETALL rq:job:1,                                          RECONNECTS
+          redis-py,     WATCH rq:job:1:dependents,                                 WAITS
+          redis-py,     SMEMBERS rq:job:1:dependents,                              RECONNECTS
+          redis-py,     ZRANGEBYSCORE rq:scheduled:default 0 9,                    WAITS
+          redis-py,     GET celery-task-meta-1,                                    RECONNECTS
           redis-py(x),  blpop jobs 0,                                              RECONNECTS
           redis-py,     XREADGROUP GROUP g c COUNT 1 BLOCK 0 STREAMS s >,          RECONNECTS
           redis-py,     XREAD STREAMS s 0,                                         NONE
