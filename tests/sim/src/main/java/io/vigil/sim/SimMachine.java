@@ -159,6 +159,12 @@ final class SimMachine {
     process.stall(durationMs);
   }
 
+  /** Pauses a virtual machine together with its clocks. */
+  void freeze(long durationMs) {
+    scenario.print(id, "-- freeze");
+    process.freeze(durationMs);
+  }
+
   /** Runs a command that takes so long. */
   void compute(long durationMs) {
     scenario.print(id, "-- a command takes " + durationMs + " ms");

@@ -48,6 +48,7 @@ final class SimProcess {
   private long snapshotDelayNanos;
   private long jobDelayNanos;
   private long wallSkewMicros;
+  private long frozenNanos;
   private long computedMicros;
   private long stalledUntilNanos;
   private long busyPeriods;
@@ -208,6 +209,12 @@ final class SimProcess {
     clockPercent = percent;
   }
 
+  /** A stall during which both clocks stand still. */
+  void freeze(long durationMs) {
+    stall(durationMs);
+    frozenNanos += durationMs * 1_000_000;
+  }
+
   /** Leaves its wall clock up to 50 ms off. */
   void synchronizeClock() {
     wallSkewMicros /= 20;
@@ -265,7 +272,7 @@ final class SimProcess {
   }
 
   private long localNanos() {
-    long now = loop.nowNanos();
+    long now = loop.nowNanos() - frozenNanos;
     return (now + now / 1_000_000 * driftPerMillion) * clockPercent / 100;
   }
 

@@ -127,6 +127,63 @@ final class NearCacheCostsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"1000, 2000", "3000, 4000", "100000, 15000"})
+  void aProxyThatWasFrozenWithItsClockIsStaleForOneLeaseAtMost(long ttlMs, long freezeMs) {
+    start(1);
+    primary.require("SET", "c:k", "old", "PX", Long.toString(ttlMs));
+    reader.call("GET c:k", "GET c:hot", "GET c:k");
+    proxy.freeze(freezeMs);
+    scenario.run(freezeMs - 500);
+    primary.require("SET", "c:k", "new");
+    scenario.run(700);
+    reader.call("GET c:hot");
+    assertThat(reader.call("GET c:k")).isEqualTo("$3 new");
+  }
+
+  @Test
+  void thePrimaryForgetsTheCopiesOfASilentProxy() {
+    start(1);
+    reader.call("GET c:k", "GET c:k");
+    proxy.pause(60_000);
+    scenario.run(14_000);
+    assertThat(primary.info("tracking_total_keys")).isEqualTo("0");
+  }
+
+  /** Each proxy alone keeps to its budget. */
+  @Test
+  @Tag("extended")
+  void manySlightlySlowProxiesShareOneBudget() {
+    start(1);
+    int undisturbed = otherWrites(1_000) * 24;
+    RawClient writer = new RawClient(scenario, primary);
+    for (int i = 0; i < 20; i++) {
+      SimMachine slow =
+          scenario.proxy(
+              "10.0.2." + (i + 1), List.of(new Address(primary.address(), primary.port())));
+      scenario.run(50);
+      RawClient client = new RawClient(scenario, slow);
+      String key = "c:slow" + i;
+      every(100, () -> client.send("GET " + key));
+      every(
+          1_000,
+          () -> {
+            slow.pause(40);
+            writer.send("SET " + key + " x");
+          });
+    }
+    every(100, () -> reader.send("GET c:prompt"));
+    every(700, () -> writer.send("SET c:prompt x"));
+    int writes = 0;
+    StringBuilder suspended = new StringBuilder();
+    for (int second = 0; second < 24; second++) {
+      writes += otherWrites(1_000);
+      suspended.append(primary.info("vigil_near_cache_suspended_addresses"));
+    }
+    assertThat(writes).isGreaterThan(undisturbed * 7 / 10);
+    assertThat(suspended).contains("10.0.2.").doesNotContain(proxy.address());
+  }
+
   @Test
   void aScanFillsNeitherTheCacheNorTheTrackingTable() {
     start(1);

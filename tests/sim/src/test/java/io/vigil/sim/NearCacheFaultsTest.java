@@ -285,6 +285,21 @@ final class NearCacheFaultsTest {
   }
 
   @Test
+  void hitsCountAsUsesOnTheKeysOwnShard() {
+    ShardedGroups shards =
+        ShardedGroups.start(
+            scenario, 2, CACHE + "\nmaxmemory-policy allkeys-lfu\nlfu-log-factor 0");
+    String key = cacheKeyOfSecondShard(shards);
+    primary.require("SET", key, "x");
+    cache("GET " + key);
+    for (int i = 0; i < 50; i++) {
+      assertThat(hits("GET " + key)).isTrue();
+    }
+    scenario.run(1_500);
+    assertThat(Long.parseLong(primary.call("OBJECT", "FREQ", key))).isBetween(55L, 60L);
+  }
+
+  @Test
   void aSlotMovesOnlyOnceItsEntriesAreGone() {
     ShardedGroups shards = ShardedGroups.start(scenario, 2, CACHE);
     String key = cacheKeyOfSecondShard(shards);

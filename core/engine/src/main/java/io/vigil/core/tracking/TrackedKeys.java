@@ -43,6 +43,11 @@ final class TrackedKeys {
   /** The buckets below this one have yet to be swept. */
   private int unswept;
 
+  /** Decides whether a holder's copy has expired. Each holder has a clock of its own. */
+  interface Expiry {
+    boolean hasExpired(long id, long endMs);
+  }
+
   /** One key and who has read it: numbers of clients in ascending order. */
   static final class Entry {
     final byte[] key;
@@ -103,10 +108,10 @@ final class TrackedKeys {
     }
 
     /** Returns how many holders it has dropped. */
-    private int dropExpired(long nowMs) {
+    private int dropExpired(Expiry expiry) {
       int kept = 0;
       for (int i = 0; i < idCount; i++) {
-        if (nowMs < endsMs[i]) {
+        if (endsMs[i] == NEVER || !expiry.hasExpired(ids[i], endsMs[i])) {
           ids[kept] = ids[i];
           endsMs[kept++] = endsMs[i];
         }
@@ -204,19 +209,19 @@ final class TrackedKeys {
    *
    * @return true if the pass is complete, and the next call begins another
    */
-  boolean sweep(long nowMs, int buckets) {
+  boolean sweep(Expiry expiry, int buckets) {
     unswept = unswept == 0 ? base + split : unswept;
     for (int i = 0; i < buckets && unswept > 0; i++) {
       unswept = Math.min(unswept, base + split) - 1;
-      sweep(first(unswept), nowMs);
+      sweep(first(unswept), expiry);
     }
     return unswept == 0;
   }
 
-  private void sweep(Entry chain, long nowMs) {
+  private void sweep(Entry chain, Expiry expiry) {
     List<byte[]> unheld = new ArrayList<>(0);
     for (Entry entry = chain; entry != null; entry = entry.next) {
-      int dropped = entry.endsMs == null ? 0 : entry.dropExpired(nowMs);
+      int dropped = entry.endsMs == null ? 0 : entry.dropExpired(expiry);
       holders -= dropped;
       expiringHolders -= dropped;
       if (entry.idCount == 0) {

@@ -99,8 +99,10 @@ public final class Tracking {
   public interface Caches {
     boolean isEmpty();
 
-    /** The copy is not used from {@code endMs} on, even without an invalidation. */
-    void invalidate(long id, byte[] key, long endMs);
+    /** Whether a copy that ends at {@code endMs}, by its cache's clock, needs no invalidation. */
+    boolean hasExpired(long id, long endMs);
+
+    void invalidate(long id, byte[] key);
 
     void recallAll();
   }
@@ -358,8 +360,8 @@ public final class Tracking {
   }
 
   /** Forgets the expired copies in the next part of the table; true at the end of a pass. */
-  public boolean forgetExpiredCopies(long nowMs) {
-    return keys.sweep(nowMs, BUCKETS_PER_SWEEP);
+  public boolean forgetExpiredCopies() {
+    return keys.sweep(caches::hasExpired, BUCKETS_PER_SWEEP);
   }
 
   /** Empties the near caches before the running change becomes visible. */
@@ -411,7 +413,9 @@ public final class Tracking {
     }
     for (int i = 0; i < entry.holders(); i++) {
       if (entry.holder(i) < 0) {
-        caches.invalidate(entry.holder(i), entry.key, entry.endMs(i));
+        if (!caches.hasExpired(entry.holder(i), entry.endMs(i))) {
+          caches.invalidate(entry.holder(i), entry.key);
+        }
         continue;
       }
       Session holder = clients.get(entry.holder(i));

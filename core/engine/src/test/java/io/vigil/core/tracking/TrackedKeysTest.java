@@ -53,7 +53,7 @@ class TrackedKeysTest {
       }
     }
     int steps = 1;
-    while (!keys.sweep(100, 100)) {
+    while (!keys.sweep((id, endMs) -> endMs <= 100, 100)) {
       steps++;
     }
     assertThat(steps).isGreaterThan(10);

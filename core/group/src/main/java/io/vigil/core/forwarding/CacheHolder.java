@@ -39,6 +39,12 @@ final class CacheHolder {
   /** The proxy's time in its last request for a fill. */
   long wantedAt;
 
+  /** The proxy's time in its last report. */
+  long reportedAt = NONE;
+
+  /** When its last frame arrived. */
+  long heardMs;
+
   private final NearCaches caches;
   private final BitSet wanted = new BitSet(0);
   private final ArrayDeque<Wait> waits = new ArrayDeque<>();
@@ -77,6 +83,7 @@ final class CacheHolder {
   }
 
   void received(Frame frame, Fields in) throws Malformed {
+    heardMs = caches.nowMs();
     switch (frame) {
       case CACHE_WANT -> {
         wantedAt = in.number();
@@ -86,8 +93,8 @@ final class CacheHolder {
           caches.countUse(
               this, in.number(), in.bytes(), in.below(CachedRead.MAX_REPORTED_HITS + 1));
       case CACHE_REPORT -> {
-        long at = in.number();
-        askedAt = in.flag() ? at : NONE;
+        reportedAt = in.number();
+        askedAt = in.flag() ? reportedAt : NONE;
         var now = new NearCache.Statistics(in.number(), in.number(), in.number(), in.number());
         caches.count(now.hits() - reported.hits(), now.misses() - reported.misses());
         reported = now;

@@ -42,16 +42,25 @@ final class DelayBudget {
       return Verdict.WITHIN;
     }
     fullAtMs = Math.max(fullAtMs, nowMs) + delayMs * MS_PER_TOKEN;
-    long usedMs = (fullAtMs - nowMs) / MS_PER_TOKEN;
+    long usedMs = usedMs(nowMs);
     if (usedMs < BURST_MS) {
       return usedMs > BURST_MS / 3 ? Verdict.NOTICEABLE : Verdict.WITHIN;
     }
+    suspend(nowMs);
+    return Verdict.SUSPENDED;
+  }
+
+  /** The recent delays that the bucket has not yet made up for. */
+  long usedMs(long nowMs) {
+    return Math.max(0, fullAtMs - nowMs) / MS_PER_TOKEN;
+  }
+
+  void suspend(long nowMs) {
     suspensionMs =
         suspensionMs == 0 || nowMs - suspendedUntilMs >= FORGIVEN_AFTER_MS
             ? FIRST_SUSPENSION_MS
             : Math.min(2 * suspensionMs, MAX_SUSPENSION_MS);
     suspendedUntilMs = nowMs + suspensionMs;
-    return Verdict.SUSPENDED;
   }
 
   boolean isSuspended(long nowMs) {

@@ -4,10 +4,13 @@ import io.vigil.core.base.Arguments;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.env.Clock;
+import io.vigil.core.relay.CachedRead;
+import io.vigil.core.relay.NearCache;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.spec.Command;
 import io.vigil.core.tracking.Tracking;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,6 +37,7 @@ public final class NearCaches implements Tracking.Caches {
   private final List<CacheHolder> holders = new ArrayList<>();
   private final Map<Long, CacheHolder> byId = new HashMap<>();
   private final Map<String, DelayBudget> budgetsByRelay = new LinkedHashMap<>();
+  private final SharedDelayBudget sharedBudget = new SharedDelayBudget();
   private final Map<CacheObstacle, Long> nextNoticeMsByObstacle =
       new EnumMap<>(CacheObstacle.class);
 
@@ -139,24 +143,47 @@ public final class NearCaches implements Tracking.Caches {
 
   /** Suspends the proxies that have delayed commits for too long. Call after the reply gate. */
   void chargeDelays() {
+    long longestMs = 0;
     for (int i = 0; i < holders.size(); i++) {
-      charge(holders.get(i), nowMs());
+      longestMs = Math.max(longestMs, charge(holders.get(i), nowMs()));
+    }
+    if (longestMs > 0 && !sharedBudget.allows(longestMs, nowMs())) {
+      suspendSlowest(nowMs());
     }
   }
 
-  private void charge(CacheHolder holder, long nowMs) {
+  /** Returns the delay that it has charged. */
+  private long charge(CacheHolder holder, long nowMs) {
     long delayMs = holder.takeDelayMs(leadership.replicatedOffset(), nowMs, MAX_TICK_MS);
-    DelayBudget.Verdict verdict =
-        delayMs == 0 ? DelayBudget.Verdict.WITHIN : holder.budget.charge(delayMs, nowMs);
+    if (delayMs == 0 || holder.budget.isSuspended(nowMs)) {
+      return 0;
+    }
+    DelayBudget.Verdict verdict = holder.budget.charge(delayMs, nowMs);
     if (verdict == DelayBudget.Verdict.SUSPENDED) {
-      lateProxies++;
-      long seconds = holder.budget.suspensionMs() / 1000;
-      node.env.log().warning(delay(holder) + " Its near cache is off for " + seconds + " s.");
-      holder.recall();
+      recallSuspended(holder);
     } else if (verdict == DelayBudget.Verdict.NOTICEABLE && nowMs >= holder.nextNoticeMs) {
       holder.nextNoticeMs = nowMs + NOTICE_INTERVAL_MS;
       node.env.log().notice(delay(holder));
     }
+    return delayMs;
+  }
+
+  private void suspendSlowest(long nowMs) {
+    holders.stream()
+        .filter(holder -> !holder.budget.isSuspended(nowMs) && holder.budget.usedMs(nowMs) > 0)
+        .max(Comparator.comparingLong(holder -> holder.budget.usedMs(nowMs)))
+        .ifPresent(
+            holder -> {
+              holder.budget.suspend(nowMs);
+              recallSuspended(holder);
+            });
+  }
+
+  private void recallSuspended(CacheHolder holder) {
+    lateProxies++;
+    long seconds = holder.budget.suspensionMs() / 1000;
+    node.env.log().warning(delay(holder) + " Its near cache is off for " + seconds + " s.");
+    holder.recall();
   }
 
   private static String delay(CacheHolder holder) {
@@ -220,23 +247,32 @@ public final class NearCaches implements Tracking.Caches {
         && !leadership.uncommitted().affects(command, arguments);
   }
 
-  /** The proxy counts the lifetime from its request, so the copy ends sooner there than here. */
+  /** Notes a copy, with its end by the proxy's clock. */
   void remember(CacheHolder holder, byte[] key, long lifetimeMs) {
     if (holder.id == 0) {
       holder.id = --lastId;
       byId.put(holder.id, holder);
     }
-    node.services.tracking().rememberForCache(holder.id, key, nowMs() + lifetimeMs);
+    long endsAt = holder.wantedAt + NearCache.usableMs(lifetimeMs);
+    node.services.tracking().rememberForCache(holder.id, key, endsAt);
     if (!sweeping) {
       sweeping = true;
       node.env.timers().schedule(SWEEP_INTERVAL_MS, this::sweep);
     }
   }
 
-  /** Frees the tracking table of expired copies, a part at a time. */
+  /**
+   * Frees the tracking table of expired copies, a part at a time. A silent proxy cannot report that
+   * its copies have expired, so they are recalled.
+   */
   private void sweep() {
+    for (CacheHolder holder : holders) {
+      if (holder.id != 0 && nowMs() - holder.heardMs > CachedRead.MAX_AGE_MS) {
+        holder.recall();
+      }
+    }
     Tracking tracking = node.services.tracking();
-    boolean passEnded = tracking.forgetExpiredCopies(nowMs());
+    boolean passEnded = tracking.forgetExpiredCopies();
     sweeping = tracking.hasCachedCopies();
     if (sweeping) {
       node.env.timers().schedule(passEnded ? SWEEP_INTERVAL_MS : TICK_MS, this::sweep);
@@ -268,10 +304,17 @@ public final class NearCaches implements Tracking.Caches {
     return byId.isEmpty();
   }
 
+  /** Only the proxy's own report proves it, because its clock may have stood still. */
   @Override
-  public void invalidate(long id, byte[] key, long endMs) {
+  public boolean hasExpired(long id, long endMs) {
     CacheHolder holder = byId.get(id);
-    if (holder != null && nowMs() < endMs) {
+    return holder == null || holder.reportedAt >= endMs;
+  }
+
+  @Override
+  public void invalidate(long id, byte[] key) {
+    CacheHolder holder = byId.get(id);
+    if (holder != null) {
       if (node.offset() != lastDelayedOffset && nowMs() < holder.leaseEndMs) {
         lastDelayedOffset = node.offset();
         delayedWrites++;

@@ -29,6 +29,17 @@ class DelayBudgetTest {
     assertThat(suspended).isEqualTo(isSuspended);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 10, true", "250, 3000, true", "1, 8, false", "40, 50, false"})
+  void allProxiesTogetherMayDelayATenthOfTheTime(long delayMs, long periodMs, boolean isAllowed) {
+    SharedDelayBudget shared = new SharedDelayBudget();
+    boolean allowed = true;
+    for (long nowMs = 0; nowMs < 60_000; nowMs += periodMs) {
+      allowed &= shared.allows(delayMs, nowMs);
+    }
+    assertThat(allowed).isEqualTo(isAllowed);
+  }
+
   @Test
   void aQuietHourSavesUpNoMoreThanTheBurst() {
     assertThat(budget.charge(10, 3_600_000)).isEqualTo(Verdict.WITHIN);
