@@ -1,9 +1,13 @@
 package io.vigil.spring;
 
 import io.netty.util.concurrent.FastThreadLocalThread;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.support.CompositeCacheManager;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -23,6 +27,20 @@ final class CacheAdapter {
 
   private CacheAdapter() {}
 
+  /** The Redis managers that a bean is, or that it holds in one of Spring's two wrappers. */
+  static List<RedisCacheManager> managers(Object bean) {
+    if (bean instanceof RedisCacheManager manager) {
+      return List.of(manager);
+    }
+    if (bean instanceof CompositeCacheManager
+        && Internals.get(bean, "cacheManagers") instanceof List<?> parts) {
+      return parts.stream().flatMap(part -> managers(part).stream()).toList();
+    }
+    return bean instanceof CacheManager
+        ? managers(Internals.get(bean, "targetCacheManager")) // TransactionAwareCacheManagerProxy
+        : List.of();
+  }
+
   /** A hand-written manager keeps its background writes, with a warning. */
   static void guard(RedisCacheManager manager, String name, boolean handWritten, Endpoint vigil) {
     if (!Internals.has(SINCE_4)) {
@@ -32,6 +50,7 @@ final class CacheAdapter {
     Object writer = Internals.get(manager, "cacheWriter");
     Destination destination = Destination.of(Internals.get(writer, "connectionFactory"));
     if (!Boolean.TRUE.equals(Internals.get(writer, "asynchronousWrites"))
+        || AopUtils.isAopProxy(Internals.get(writer, "asyncCacheWriter")) // It is guarded already.
         || (destination != null && !destination.isAt(vigil))) {
       return;
     }

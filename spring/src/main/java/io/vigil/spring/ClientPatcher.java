@@ -33,10 +33,11 @@ final class ClientPatcher implements EarlyPostProcessor, SmartLifecycle, Disposa
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
     Destination destination = Destination.of(bean);
-    if (bean instanceof RedisCacheManager manager) {
+    for (RedisCacheManager manager : CacheAdapter.managers(bean)) {
       boolean handWritten = new Wiring(context.getBeanFactory()).isHandWritten(name);
       CacheAdapter.guard(manager, name, handWritten, endpoint());
-    } else if (destination != null && destination.isAt(endpoint())) {
+    }
+    if (destination != null && destination.isAt(endpoint())) {
       if (bean instanceof LettuceConnectionFactory factory) {
         int readers = VigilProperties.readConnections(context.getEnvironment());
         adapters.put(name, new LettuceAdapter(factory, endpoint(), readers));

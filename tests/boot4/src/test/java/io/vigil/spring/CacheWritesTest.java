@@ -19,7 +19,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.support.CompositeCacheManager;
+import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.data.redis.cache.RedisCacheManager;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
@@ -48,6 +51,22 @@ class CacheWritesTest {
     @Bean
     RedisCacheManager own(RedisConnectionFactory factory) {
       return RedisCacheManager.create(factory);
+    }
+  }
+
+  static class Wrapped extends Caching {
+    @Bean
+    CacheManager own(RedisConnectionFactory factory) {
+      return new TransactionAwareCacheManagerProxy(
+          new CompositeCacheManager(RedisCacheManager.create(factory)));
+    }
+  }
+
+  static class WrappedBean extends HandWritten {
+    @Bean
+    @Primary
+    CacheManager wrapper(RedisCacheManager own) {
+      return new CompositeCacheManager(own);
     }
   }
 
@@ -94,12 +113,15 @@ class CacheWritesTest {
         });
   }
 
-  @Test
-  void aHandWrittenManagerGetsAWarningAndItsFailuresAreLogged() {
+  @ParameterizedTest
+  @ValueSource(classes = {HandWritten.class, Wrapped.class, WrappedBean.class})
+  void aHandWrittenManagerGetsAWarningAndItsFailuresAreLogged(Class<?> configuration) {
     run(
-        HandWritten.class,
+        configuration,
         cache -> {
-          assertThat(warnings.text()).contains("'own' returns before", "immediateWrites()");
+          assertThat(warnings.text())
+              .contains("'own' returns before", "immediateWrites()")
+              .hasLineCount(1);
           cache.evict("tea");
           awaitLoggedFailure();
         });
