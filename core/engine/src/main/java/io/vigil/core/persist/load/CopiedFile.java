@@ -22,6 +22,9 @@ public final class CopiedFile {
   static final String BESIDE_AOF =
       "The node loads its AOF instead, and its next save overwrites the file.";
   static final String ON_VOTER = "It does not replace the data that other nodes of the group have.";
+  private static final String AFTER_HAND_OVER =
+      " was written again, but is the file that this node saved at its hand-over. Its successor's"
+          + " data will replace it.";
   private static final String ON_REPLICA =
       "This node is a replica, so its primary's data will replace the file.";
 
@@ -44,8 +47,8 @@ public final class CopiedFile {
     this.managed = managed;
   }
 
-  /** Call before the load. */
-  void examine(boolean isVoter, boolean handedOver) {
+  /** Call before the load. {@code handedOverMs} is 0 unless the last run ended in a hand-over. */
+  void examine(boolean isVoter, long handedOverMs) {
     usedDirectory = managed || isVoter || record.exists();
     try {
       stamp = record.stamp();
@@ -63,9 +66,13 @@ public final class CopiedFile {
       }
       source = FileSource.of(stamp, recorded, usedDirectory);
       known = FileSource.find(stamp, recorded);
-      if (known != null && !handedOver && isRewritten(known)) {
-        source = FileSource.COPY;
-        known = null;
+      if (known != null && isRewritten(known)) {
+        if (FileSource.isFinalSave(record.modifiedMs(record.path()), handedOverMs)) {
+          env.log().warning(record.rdbPath() + AFTER_HAND_OVER + ADVICE);
+        } else {
+          source = FileSource.COPY;
+          known = null;
+        }
       }
       if (!isCopy() && (known == null || recorded.size() > 1)) {
         note(null);

@@ -112,12 +112,12 @@ public final class DataLoader {
             ready.run();
           }
         };
-    long successorEpoch = record.successorEpoch();
+    RestoreRecord.HandOver handOver = record.handOver();
     if (settings.preloadFile.get().isEmpty()) {
       record.started(); // Before any client is forwarded, since it may fsync.
 
       loading.ownFiles(true);
-      loadDirectory(isReplica, successorEpoch, owner, done);
+      loadDirectory(isReplica, handOver, owner, done);
     } else {
       new Restore(env, settings, persistence, aof, loading, this)
           .start(
@@ -143,10 +143,13 @@ public final class DataLoader {
 
   /** Loads the files in the data directory, whoever has put them there. */
   void loadDirectory(
-      boolean isReplica, long successorEpoch, Owner owner, BiConsumer<Position, Origin> done) {
+      boolean isReplica,
+      RestoreRecord.HandOver handOver,
+      Owner owner,
+      BiConsumer<Position, Origin> done) {
     boolean managed = settings.clusterEnabled.get() || damaged.wasManaged();
     CopiedFile file = new CopiedFile(env, persistence.saveRecord(), managed);
-    file.examine(owner.isVoter(), successorEpoch > 0);
+    file.examine(owner.isVoter(), handOver.endedMs());
     boolean usesRdb = !settings.vigilGroup.isSet() && !settings.appendOnly.get();
     boolean plain = usesRdb && !owner.isVoter();
     persistence.state().fileMayBeForeign = plain && file.mayBeForeign();
@@ -157,7 +160,7 @@ public final class DataLoader {
     Consumer<Position> loaded =
         position -> {
           if (restores) {
-            file.loaded(position, isReplica, successorEpoch, done);
+            file.loaded(position, isReplica, handOver.successorEpoch(), done);
           } else if (plain) {
             file.adopt();
             done.accept(position, file.ordinaryOrigin());
@@ -174,7 +177,7 @@ public final class DataLoader {
           @Override
           public boolean recoversFromDamage() {
             boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
-            return member && startOver(() -> loadDirectory(isReplica, successorEpoch, owner, done));
+            return member && startOver(() -> loadDirectory(isReplica, handOver, owner, done));
           }
 
           @Override

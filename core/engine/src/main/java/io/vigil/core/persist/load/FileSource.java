@@ -42,6 +42,14 @@ enum FileSource {
     return recordedMs > 0 && lagMs < RECORDING_MS && fileModifiedMs - recordModifiedMs > lagMs;
   }
 
+  /**
+   * True if the last save was part of a shutdown with a hand-over. Such a file is no backup, since
+   * it lacks only the successor's writes.
+   */
+  static boolean isFinalSave(long recordModifiedMs, long handedOverMs) {
+    return handedOverMs > 0 && handedOverMs - recordModifiedMs < RECORDING_MS;
+  }
+
   static Entry find(FileStamp file, List<Entry> recorded) {
     return recorded == null
         ? null

@@ -25,6 +25,16 @@ class FileSourceTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
+    "saved at the hand-over,          9000, 9020, true",
+    "a hand-over with NOSAVE,         1000, 9020, false",
+    "a shutdown without a hand-over,  9000, 0,    false"
+  })
+  void onlyTheSaveOfAHandOverIsNoBackup(String name, long record, long handOver, boolean isFinal) {
+    assertThat(FileSource.isFinalSave(record, handOver)).as(name).isEqualTo(isFinal);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
     "the last save,                  last,  50, g, md, saved,  OWN",
     "an earlier save,                other, 40, g, md, saved,  COPY",
     "a later export,                 other, 60, g, md, saved,  COPY",
