@@ -63,6 +63,11 @@ public enum RedisVersion {
     return text;
   }
 
+  /** Whether a client may RESTORE a payload whose checksum is zero. */
+  public boolean restoresWithoutChecksum() {
+    return this == V8;
+  }
+
   /** Whether ACL LIST and GETUSER repeat command rules instead of summarizing them. */
   public boolean showsAclRulesAsGiven() {
     return this == V8;

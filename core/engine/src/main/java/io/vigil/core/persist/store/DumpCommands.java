@@ -314,7 +314,7 @@ public final class DumpCommands {
     store(in, value, deadlineMs == 0 ? Database.NO_DEADLINE : deadlineMs, options);
     // Between shards, the replicas run Vigil and need the payload as it is.
     boolean moved = value.hasFormerEncoding() && in.origin().mustObey();
-    if (!moved && DumpPayload.isNewer(words.array(3), words.offset(3), words.length(3))) {
+    if (!moved && needsReencoding(in)) {
       propagateNewer(in, withDeadline(words, deadlineMs));
     } else if (deadlineMs != 0 && !options.absolute) {
       in.rewrite(withDeadline(words, deadlineMs));
@@ -323,13 +323,24 @@ public final class DumpCommands {
     in.reply().ok();
   }
 
+  /** True if a replica that runs Redis 7.0 or Valkey would refuse the payload. */
+  private boolean needsReencoding(DataInvocation in) {
+    Arguments words = in.arguments();
+    return DumpPayload.isNewer(words.array(3), words.offset(3), words.length(3))
+        || (!in.origin().mustObey()
+            && !persistence.skipsChecksums
+            && DumpPayload.lacksChecksum(words.array(3), words.offset(3), words.length(3)));
+  }
+
   /** The value in the payload, put together and not yet that of the key. */
   private ValueLoader value(DataInvocation in) {
     Arguments words = in.arguments();
     byte[] array = words.array(3);
     int offset = words.offset(3);
     int length = words.length(3);
-    boolean unchecked = in.origin().mustObey() && DumpPayload.lacksChecksum(array, offset, length);
+    boolean unchecked =
+        (in.origin().mustObey() || in.redisVersion().restoresWithoutChecksum())
+            && DumpPayload.lacksChecksum(array, offset, length);
     if (!DumpPayload.isIntact(
         array,
         offset,
@@ -344,7 +355,7 @@ public final class DumpCommands {
     if (!in.origin().mustObey()) {
       longest = Math.max(MemoryBudget.SMALL_BYTES, in.budget().availableBytes() / 2);
     }
-    if (DumpPayload.isNewer(array, offset, length)) {
+    if (needsReencoding(in)) {
       in.requireBuffer(REENCODING_COPIES * length);
     }
     try {

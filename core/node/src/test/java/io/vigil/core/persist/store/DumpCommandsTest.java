@@ -3,6 +3,7 @@ package io.vigil.core.persist.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.CommandTester;
+import io.vigil.core.node.TestClient;
 import org.junit.jupiter.api.Test;
 
 /** Damaged values that RESTORE is given. */
@@ -14,6 +15,17 @@ class DumpCommandsTest {
 
   private String restore(String value) {
     return tester.text("RESTORE", "k", "0", value + UNSIGNED);
+  }
+
+  @Test
+  void asRedis8ItTakesAZeroChecksumAndGivesReplicasAValidOne() {
+    CommandTester node = new CommandTester("vigil-redis-version 8\nrepl-diskless-sync-delay 0");
+    TestClient replica = node.follower();
+    String damaged = "\0\u0001x\n\0" + "\0".repeat(7) + "\1";
+    assertThat(node.text("RESTORE", "k", "0", damaged)).contains("checksum are wrong");
+    assertThat(node.text("RESTORE", "k", "0", "\0\u0001x" + UNSIGNED)).isEqualTo("+OK\r\n");
+    replica.pump();
+    assertThat(replica.takeText()).contains("RESTORE", node.text("DUMP", "k"));
   }
 
   @Test
