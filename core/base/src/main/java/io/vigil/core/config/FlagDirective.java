@@ -7,6 +7,7 @@ public final class FlagDirective extends Directive {
   private final boolean initial;
   private boolean value;
   private List<String> wordsForYes = List.of();
+  private List<String> wordsForNo = List.of();
 
   FlagDirective(String name, boolean initial) {
     super(name);
@@ -17,6 +18,12 @@ public final class FlagDirective extends Directive {
   /** Accepts values of Valkey that choose among several ways, of which Vigil has only its own. */
   FlagDirective withWordsForYes(String... words) {
     wordsForYes = List.of(words);
+    return this;
+  }
+
+  /** Accepts values of Valkey that ask for what Vigil does with {@code no}. */
+  FlagDirective withWordsForNo(String... words) {
+    wordsForNo = List.of(words);
     return this;
   }
 
@@ -41,14 +48,16 @@ public final class FlagDirective extends Directive {
 
   @Override
   String assign(List<String> words) {
-    boolean yes =
-        words.get(0).equalsIgnoreCase("yes")
-            || wordsForYes.stream().anyMatch(words.get(0)::equalsIgnoreCase);
-    if (!yes && !words.get(0).equalsIgnoreCase("no")) {
+    boolean yes = means(words.get(0), "yes", wordsForYes);
+    if (!yes && !means(words.get(0), "no", wordsForNo)) {
       return "argument must be 'yes' or 'no'";
     }
     value = yes;
     return null;
+  }
+
+  private static boolean means(String word, String meaning, List<String> synonyms) {
+    return word.equalsIgnoreCase(meaning) || synonyms.stream().anyMatch(word::equalsIgnoreCase);
   }
 
   @Override

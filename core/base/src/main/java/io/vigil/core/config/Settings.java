@@ -75,7 +75,9 @@ public final class Settings {
   public final FlagDirective aofUseRdbPreamble = flag("aof-use-rdb-preamble", true);
   public final FlagDirective aofTimestampEnabled = flag("aof-timestamp-enabled", false);
   public final FlagDirective clusterReplicaNoFailover =
-      alias(flag("cluster-replica-no-failover", false), "cluster-slave-no-failover");
+      alias(
+          flag("cluster-replica-no-failover", false).withWordsForNo("if-empty"),
+          "cluster-slave-no-failover");
   public final FlagDirective replicaLazyFlush =
       alias(flag("replica-lazy-flush", false), "slave-lazy-flush");
   public final FlagDirective replicaServeStaleData =
@@ -894,6 +896,7 @@ public final class Settings {
     missing(text("tls-expected-peer-name", null), "a check of the names of TLS peers");
     missing(text("tls-alt-cert-file", null), "a second TLS certificate");
     missing(text("tls-alt-key-file", null), "a second TLS certificate");
+    with(text("tls-alt-key-file-pass", null), SENSITIVE);
     FlagDirective protectedBus = with(flag("cluster-bus-port-protected-mode", false), IMMUTABLE);
     protectedBus.setUnavailable(
         () ->

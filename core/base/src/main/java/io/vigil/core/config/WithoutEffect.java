@@ -31,7 +31,7 @@ final class WithoutEffect {
               set-proc-title proc-title-template crash-.*-enabled use-exit-on-panic
               ignore-warnings watchdog-period dynamic-hz (rdb-save|aof-rewrite)-incremental-fsync
               lua-enable-deprecated-api forkless-.* priority-.* maxclients-reserved
-              maxmemory-scripts hotkeys-.* off-cpu-tracking stream-stats
+              maxmemory-scripts hotkeys-.* off-cpu-tracking stream-stats tls-alt-key-file-pass
               """
                   .split("\\s+", 0)));
 

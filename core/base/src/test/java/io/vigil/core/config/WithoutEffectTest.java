@@ -37,6 +37,7 @@ class WithoutEffectTest {
         "forkless-policy prefer-forkless",
         "maxmemory-scripts 5%",
         "priority-subnets \"10.0.0.0/8 10.1.0.0/16\"",
+        "tls-alt-key-file-pass secret",
         "lazyfree-lazy-expire yes",
         "rdbcompression lz4"
       })
@@ -47,6 +48,13 @@ class WithoutEffectTest {
         .contains("no effect", line.substring(0, line.indexOf(' ')))
         .doesNotContain("port");
     assertThat(settings.rdbCompression.get()).isTrue();
+  }
+
+  @Test
+  void ifEmptyAllowsAFailoverSinceAnUnsyncedReplicaNeverStartsOne() throws ConfigError {
+    assertThat(load("cluster-replica-no-failover yes\ncluster-replica-no-failover if-empty"))
+        .isEmpty();
+    assertThat(settings.clusterReplicaNoFailover.get()).isFalse();
   }
 
   @Test
