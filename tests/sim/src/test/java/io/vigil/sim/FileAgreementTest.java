@@ -399,6 +399,23 @@ class FileAgreementTest {
     }
   }
 
+  @Test
+  void aclLoadOnAnotherShardAloneSendsTheOperatorToTheFirstGroup() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, "# users");
+    nodes = groups.nodes();
+    nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
+    rollOutAclFile(Way.EDIT, APP);
+    for (SimMachine node : groups.shard(1)) {
+      writeAclFile(node, APP.replace("first-word", "second-word"));
+      int logged = node.log().size();
+      node.require("ACL", "LOAD");
+      scenario.run(1_000);
+      assertThat(node.log().subList(logged, node.log().size()))
+          .anyMatch(line -> line.contains("'app'") && line.contains("first group"));
+    }
+    assertPasswords("app", "first-word");
+  }
+
   private static void writeAclFile(SimMachine node, String text) {
     node.disk().install("users.acl", (text + "\n").getBytes(StandardCharsets.ISO_8859_1));
   }

@@ -25,6 +25,22 @@ class ReplicaSideTest extends PlayedPrimary {
   }
 
   @Test
+  void onlyACloseBeforeTheFirstReplySuggestsTls() {
+    follow();
+    lastLink().accept();
+    lastLink().hangUp();
+    assertThat(tester.world().logged()).anyMatch(line -> line.contains("tls-replication yes"));
+
+    start();
+    follow();
+    handshake();
+    lastLink().hangUp();
+    assertThat(tester.world().logged())
+        .anyMatch(line -> line.contains("during SYNC handshake: "))
+        .noneMatch(line -> line.contains("tls-replication"));
+  }
+
+  @Test
   void transactionsOfAnyLengthKeepTheirValuesAcrossReads() {
     String payload = snapshot("new", "1");
     follow();

@@ -95,11 +95,16 @@ final class FileDifferences {
   private void logNew(Map<String, Cause> found) {
     String ignored = describeNew(found, Cause.IGNORED);
     if (!ignored.isEmpty()) {
+      String where =
+          state.followsFirstGroup.getAsBoolean()
+              ? "Only the first group's files count. Make the same change there"
+              : "Make the same change on a majority of the nodes";
       log.warning(
           "This node's files are not in effect for "
               + ignored
-              + ". Make the same change on a majority of the nodes, or with CONFIG SET or ACL"
-              + " SETUSER, or else correct this node's files.");
+              + ". "
+              + where
+              + ", or with CONFIG SET or ACL SETUSER, or else correct this node's files.");
     }
     String overridden = describeNew(found, Cause.OVERRIDDEN);
     if (!overridden.isEmpty()) {

@@ -774,6 +774,16 @@ final class PrimaryLink extends Link implements SyncSource {
 
   // ---- the end
 
+  /** A TLS port closes a plain connection without a word. */
+  private void warnOfClosedHandshake(String reason) {
+    boolean mayNeedTls = !replied && !side.settings.tlsReplication.get();
+    log()
+        .warning(
+            "Master did not respond to command during SYNC handshake: "
+                + (reason == null ? "connection lost" : reason)
+                + (mayNeedTls ? ". If that is its TLS port, set tls-replication yes." : ""));
+  }
+
   @Override
   protected void onClosed(String reason) {
     if (phase == Phase.ENDED) {
@@ -782,7 +792,7 @@ final class PrimaryLink extends Link implements SyncSource {
     }
     switch (phase) {
       case CONNECTING -> side.dialFailed(reason);
-      case LINES -> log().warning("Master did not respond to command during SYNC handshake");
+      case LINES -> warnOfClosedHandshake(reason);
       case PAYLOAD_HEADER -> log().warning("I/O error reading bulk count from MASTER: " + reason);
       case PAYLOAD, LOADING -> payload.reportLoss(reason == null ? "connection lost" : reason);
       default -> {
