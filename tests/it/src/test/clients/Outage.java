@@ -16,7 +16,7 @@ import org.springframework.data.redis.stream.StreamMessageListenerContainer.Stre
 
 /**
  * The Spring Boot applications of OutageMatrixIT, with default settings. Runs on the class path of
- * the starter's tests. Usage: Outage.java PATH=PORT... starter=NODES
+ * the starter's tests. Usage: Outage.java PATH=PORTS...
  */
 public record Outage(String name, StringRedisTemplate redis) {
   /** Redisson never resends a plain RPUSH, but most of its objects use scripts. */
@@ -28,24 +28,34 @@ public record Outage(String name, StringRedisTemplate redis) {
     for (String argument : arguments) {
       String[] path = argument.split("=");
       for (String library : List.of("lettuce", "jedis", "redisson")) {
+        List<String> options = new ArrayList<>(address(path[0], path[1]));
+        options.add(
+            (library.equals("redisson") ? "--test.client=" : "--spring.data.redis.client-type=")
+                + library);
+        // As in an application that has only Lettuce, and so no pool library.
+        options.add("--spring.data.redis.lettuce.pool.enabled=false");
         var context =
             SpringApplication.run(
-                Class.forName("io.vigil.spring.Application"),
-                (library.equals("redisson") ? "--test.client=" : "--spring.data.redis.client-type=")
-                    + library,
-                (path[0].equals("starter") ? "--vigil.nodes=" : "--spring.data.redis.port=")
-                    + path[1],
-                "--spring.data.redis.host=127.0.0.1",
-                // As in an application that has only Lettuce, and so no pool library.
-                "--spring.data.redis.lettuce.pool.enabled=false");
+                Class.forName("io.vigil.spring.Application"), options.toArray(String[]::new));
         applications.add(
             new Outage(library + "/" + path[0], context.getBean(StringRedisTemplate.class)));
       }
     }
     applications.forEach(Outage::start);
-    System.out.println("started");
     System.in.read();
     Runtime.getRuntime().halt(0);
+  }
+
+  private static List<String> address(String path, String ports) {
+    String nodes = ports.replaceAll("\\d+", "127.0.0.1:$0");
+    if (path.equals("starter")) {
+      return List.of("--vigil.nodes=" + nodes);
+    }
+    return ports.contains(",")
+        ? List.of(
+            "--spring.data.redis.sentinel.master=orders",
+            "--spring.data.redis.sentinel.nodes=" + nodes)
+        : List.of("--spring.data.redis.host=127.0.0.1", "--spring.data.redis.port=" + ports);
   }
 
   private void start() {

@@ -1,11 +1,11 @@
-// The ioredis and node-redis applications of OutageMatrixIT, with default settings. Usage: outage.js PATH=PORT...
+// The ioredis and node-redis applications of OutageMatrixIT, with default settings. Usage: outage.js PATH=PORTS...
 const { setTimeout: sleep } = require("node:timers/promises");
 const Redis = require("ioredis");
-const { createClient } = require("redis");
+const { createClient, createSentinel } = require("redis");
 
 const libraries = {
   ioredis: {
-    connect: (port, onError) => new Redis(port, "127.0.0.1").on("error", onError),
+    connect: (nodes, onError) => new Redis(nodes.length > 1 ? { name: "orders", sentinels: nodes } : nodes[0]).on("error", onError),
     push: (client, key, value) => client.rpush(key, value),
     pop: async (client, key) => (await client.blpop(key, 0))[1],
     subscribe: (client, listener) => client.on("message", (_, text) => listener(text)).subscribe("messages"),
@@ -13,7 +13,10 @@ const libraries = {
       (await client.xread("BLOCK", 2000, "STREAMS", "entries", after))?.[0][1].map(([id, fields]) => [id, fields[1]]),
   },
   "node-redis": {
-    connect: (port, onError) => createClient({ url: `redis://127.0.0.1:${port}` }).on("error", onError).connect(),
+    connect: (nodes, onError) =>
+      (nodes.length > 1 ? createSentinel({ name: "orders", sentinelRootNodes: nodes }) : createClient({ socket: nodes[0] }))
+        .on("error", onError)
+        .connect(),
     push: (client, key, value) => client.rPush(key, value),
     pop: async (client, key) => (await client.blPop(key, 0)).element,
     subscribe: (client, listener) => client.subscribe("messages", (text) => listener(text)),
@@ -22,9 +25,10 @@ const libraries = {
   },
 };
 
-async function run(name, library, port) {
+async function run(name, library, ports) {
   const report = (kind, value) => console.log(`${name} ${kind} ${value}`);
-  const connect = () => library.connect(port, (error) => report("connection", error));
+  const nodes = () => ports.split(",").map((port) => ({ host: "127.0.0.1", port: Number(port) }));
+  const connect = () => library.connect(nodes(), (error) => report("connection", error));
   async function repeat(kind, step) {
     for (const client = await connect(); ; ) {
       try {
@@ -53,9 +57,9 @@ async function run(name, library, port) {
   await library.subscribe(await connect(), (text) => report("message", text));
 }
 
-for (const [path, port] of process.argv.slice(2).map((argument) => argument.split("="))) {
+for (const [path, ports] of process.argv.slice(2).map((argument) => argument.split("="))) {
   for (const [name, library] of Object.entries(libraries)) {
-    run(`${name}/${path}`, library, Number(port));
+    run(`${name}/${path}`, library, ports);
   }
 }
 process.stdin.resume().on("end", () => process.exit());

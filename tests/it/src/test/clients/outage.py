@@ -1,4 +1,4 @@
-"""The redis-py application of OutageMatrixIT, with default settings. Usage: outage.py PATH=PORT..."""
+"""The redis-py application of OutageMatrixIT, with default settings. Usage: outage.py PATH=PORTS..."""
 
 import itertools
 import os
@@ -7,13 +7,16 @@ import threading
 import time
 from collections.abc import Callable
 
-from redis import Redis, RedisError
+from redis import Redis, RedisError, Sentinel
 
 
 class Application:
-    def __init__(self, path: str, port: str) -> None:
+    def __init__(self, path: str, ports: str) -> None:
         self.name = f"redis-py/{path}"
-        self.redis = Redis("127.0.0.1", int(port), decode_responses=True)
+        if "," in ports:
+            self.redis = Sentinel([("127.0.0.1", int(port)) for port in ports.split(",")]).master_for("orders", decode_responses=True)
+        else:
+            self.redis = Redis("127.0.0.1", int(ports), decode_responses=True)
         self.numbers = itertools.count(1)
         self.last_entry = "0"
 

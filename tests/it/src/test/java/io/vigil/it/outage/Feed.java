@@ -1,8 +1,6 @@
-package io.vigil.it.group;
+package io.vigil.it.outage;
 
-import io.vigil.it.Await;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -12,11 +10,11 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** Feeds a server numbered jobs, messages and stream entries, without gaps or repeats. */
-final class OutageFeed implements AutoCloseable {
-  /** Connections from this address lose no packets. */
-  static final String SPARED = "127.0.0.2";
-
+/**
+ * Feeds a store numbered jobs, messages and stream entries, without gaps or repeats. A store that
+ * loses writes also loses its counter, which shows as repeated deliveries.
+ */
+final class Feed implements AutoCloseable {
   private static final String SCRIPT =
       """
       local n = redis.call('incr', 'fed')
@@ -25,12 +23,12 @@ final class OutageFeed implements AutoCloseable {
       redis.call('xadd', 'entries', '*', 'n', n)
       """;
 
-  final List<String> clients;
-  private final int port;
+  final List<Client> clients;
+  private final Store store;
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
-  OutageFeed(int port, List<String> clients) {
-    this.port = port;
+  Feed(Store store, List<Client> clients) {
+    this.store = store;
     this.clients = clients;
     timer.scheduleWithFixedDelay(this::feed, 0, 500, TimeUnit.MILLISECONDS);
   }
@@ -39,15 +37,13 @@ final class OutageFeed implements AutoCloseable {
     try (Jedis jedis = new Jedis(this::connect)) {
       jedis.eval(SCRIPT, clients.stream().map(client -> client + "/jobs").toList(), List.of());
     } catch (JedisException e) {
-      System.out.println("Cannot feed port " + port + ": " + e.getMessage());
+      System.out.println("Cannot feed " + store.ports() + ": " + e.getMessage());
     }
   }
 
   private Socket connect() {
     try {
-      Socket socket = new Socket("127.0.0.1", port, InetAddress.getByName(SPARED), 0);
-      socket.setSoTimeout(Await.PATIENCE_MS);
-      return socket;
+      return Store.connect(store.writablePort());
     } catch (IOException e) {
       throw new JedisConnectionException(e);
     }
@@ -60,7 +56,7 @@ final class OutageFeed implements AutoCloseable {
     }
   }
 
-  List<String> storedWrites(String client) {
+  List<String> storedWrites(Client client) {
     try (Jedis jedis = new Jedis(this::connect)) {
       return jedis.lrange(client + "/writes", 0, -1);
     }
