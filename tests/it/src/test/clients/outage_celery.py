@@ -46,6 +46,6 @@ else:
         try:
             task.delay(number)
             report("write", number)
-        except (KombuError, RedisError) as error:
+        except (KombuError, RedisError, AttributeError) as error:  # Kombu 5.6 can retry on a channel that it has closed.
             report("write-error", error)
         time.sleep(0.25)

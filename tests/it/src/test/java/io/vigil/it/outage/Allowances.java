@@ -35,7 +35,8 @@ record Allowances(Fault fault, List<Harm> seen, Reports reports) {
           case "message-missed" -> isDisconnected(client) || givesUp(client);
           case "write-repeated" -> serverCrashes(client) || resentAfterTimeout(harm);
           case "job-repeated" -> Client.QUEUES.contains(client.library()) && mayRunTwice(harm);
-          case "job-missed" -> serverCrashes(client) || givesUp(client) || droppedByWorker(harm);
+          case "job-missed" ->
+              serverCrashes(client) || givesUp(client) || droppedByWorker(harm) || popInDoubt(harm);
           case "job-dropped", "worker-exit" -> closedDuringJob(harm);
           default -> false;
         };
@@ -97,6 +98,13 @@ record Allowances(Fault fault, List<Harm> seen, Reports reports) {
   private boolean droppedByWorker(Harm harm) {
     Client client = harm.client();
     return harm.cases().size() <= count(client, "job-dropped") + count(client, "worker-exit");
+  }
+
+  /** The primary crashed before it replied to a pop, which then failed for lack of a successor. */
+  private boolean popInDoubt(Harm harm) {
+    boolean failed =
+        count(harm.client(), "job-error") > 0 || harm.client().library().equals("sidekiq");
+    return during(LOST_MAJORITY, RESTART) && failed && harm.cases().size() == 1;
   }
 
   private boolean onRedis(Harm harm) {
