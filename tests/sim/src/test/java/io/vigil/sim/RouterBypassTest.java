@@ -57,6 +57,25 @@ class RouterBypassTest extends ShardFixture {
   }
 
   @Test
+  void aSentinelClientThatLeavesAtAHandOverHasWrittenToNoShard() {
+    start(2);
+    SimMachine old = groups.primary(0);
+    connect(old).send("SUBSCRIBE +switch-master").read(1_000);
+    RawClient leaving = connect(old);
+    RawClient staying = connect(old);
+    call(leaving, "MSET A 0 B 0");
+
+    connect(old).send("SENTINEL FAILOVER mymaster");
+    scenario.await("the switch", 5_000, () -> !old.isPrimary());
+    staying.send(fill("INCR B"));
+    assertThat(leaving.send(fill("INCR A"), fill("INCR B")).read(50)).isEmpty();
+    leaving.connection.close("+switch-master");
+
+    assertThat(staying.read(1_500)).isEqualTo(":1");
+    assertThat(call(staying, "MGET A B")).isEqualTo("*2 $1 0 $1 1");
+  }
+
+  @Test
   void anotherShardListsAndClosesTheClient() {
     start(2);
     SimMachine first = groups.primary(0);

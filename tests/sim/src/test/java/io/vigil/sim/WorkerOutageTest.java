@@ -59,6 +59,17 @@ class WorkerOutageTest implements GroupFixture {
 
   @ParameterizedTest
   @EnumSource
+  void aWorkerIsKnownByTheAnsweredCommandsOfItsTransaction(Entry entry) {
+    SimMachine machine = entry.of(scenario, group);
+    RawClient worker = connect(machine, "redis-py");
+    worker.call("MULTI", "HSET rq:worker:w state idle");
+    scenario.partition(List.of(machine), group.others(machine), 10_000);
+
+    assertThat(worker.send("EXEC").read(14_000)).isEqualTo("*1 :1");
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void aPythonPopIsClosedAndOtherCommandsGetErrors(Entry entry) {
     SimMachine machine = entry.of(scenario, group);
     RawClient blocked = connect(machine, "redis-py");
@@ -89,6 +100,27 @@ class WorkerOutageTest implements GroupFixture {
     producer.send("RPUSH rq:queue:default job");
 
     assertThat(worker.read(12_000)).endsWith("job");
+  }
+
+  @Test
+  void onlyCelerysControlChannelOutlastsARestartThatMayHaveLostMessages() {
+    SimMachine proxy = Entry.PROXY.of(scenario, group);
+    RawClient control = connect(proxy, "redis-py");
+    RawClient other = connect(proxy, "redis-py");
+    control.call("PSUBSCRIBE /0.celery.pidbox");
+    other.call("SUBSCRIBE news");
+    scenario.network.cut(SimNetwork.ways(primary.id(), List.of(proxy.id()), true, false), 500);
+    primary.call("INCR", "n");
+    group.nodes().forEach(SimMachine::kill);
+    scenario.run(10_000);
+    group.nodes().forEach(SimMachine::start);
+    group.awaitWhole();
+    scenario.run(2_000);
+
+    group.primary().call("PUBLISH", "/0.celery.pidbox", "ping");
+
+    assertThat(control.read(100)).endsWith("ping");
+    assertThat(other.isClosed()).isTrue();
   }
 
   @Test

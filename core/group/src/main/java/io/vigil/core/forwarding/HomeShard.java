@@ -3,6 +3,7 @@ package io.vigil.core.forwarding;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.consensus.Consensus;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Relay;
@@ -17,6 +18,9 @@ import io.vigil.core.session.Session;
 
 /** A node's own group, as its router sees it. */
 public record HomeShard(Forwarding node, LocalSlots slots) implements Router.Home {
+  /** If no successor appears, the other shards must still be served. */
+  private static final long MAX_HOLD_MS = 2_000;
+
   @Override
   public Relay relay() {
     return node.relay;
@@ -97,6 +101,16 @@ public record HomeShard(Forwarding node, LocalSlots slots) implements Router.Hom
     return node.serves()
         && slots.objection() == null
         && (slot < 0 ? slots.isFirst() : slots.owns(slot) && !slots.isHeld(slot));
+  }
+
+  @Override
+  public boolean holdsWrites(Session client) {
+    if (!node.serves()) {
+      return node.relay.isHeld(client) && node.relay.heldMs() < MAX_HOLD_MS;
+    }
+    Consensus consensus = node.replication.consensus();
+    return (consensus.isHandingOver() || !consensus.isServing())
+        && node.group.health().hasSentinelClients();
   }
 
   @Override

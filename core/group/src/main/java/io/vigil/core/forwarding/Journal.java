@@ -496,7 +496,7 @@ final class Journal implements Bypass {
   }
 
   Worker worker() {
-    return gapEnd > done ? Worker.NONE : Worker.of(state, input, done);
+    return gapEnd > input.start() ? Worker.NONE : Worker.of(state, input);
   }
 
   /** True if a command that has stopped this node is unanswered. */

@@ -9,6 +9,7 @@ import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Relay;
+import io.vigil.core.relay.Worker;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
@@ -252,7 +253,10 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     boolean covered =
         log.covers(from.messagesFrom(), from.state().subscriptions())
             && from.messagesFrom() <= node.offset() + 1;
-    return from.state().subscriptions() == null || covered
+    // Celery can stop taking jobs if its control channels are closed right after a long wait.
+    return from.state().subscriptions() == null
+            || covered
+            || Worker.of(from.state(), new ByteQueue()) == Worker.WAITS
         ? null
         : "it may have missed messages that the primary no longer has";
   }

@@ -454,7 +454,7 @@ public final class Channel implements Attachment, NearCache.Client {
   }
 
   Worker worker() {
-    return isWhole() ? Worker.of(state, input, done) : Worker.NONE;
+    return isWhole() ? Worker.of(state, input) : Worker.NONE;
   }
 
   /** The client will not get the replies that are missing now. */

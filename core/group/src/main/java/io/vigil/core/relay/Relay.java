@@ -746,8 +746,13 @@ public final class Relay implements CommandRunner {
     heldSinceMs = expected ? nowMs() : NOT_HELD;
   }
 
-  private boolean isHeld(Session session) {
+  public boolean isHeld(Session session) {
     return (session.client() == null ? session : session.client()).createdMs() <= heldSinceMs;
+  }
+
+  /** Requires that a client {@link #isHeld}. */
+  public long heldMs() {
+    return nowMs() - heldSinceMs;
   }
 
   private void endHold() {

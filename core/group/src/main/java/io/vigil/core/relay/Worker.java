@@ -58,7 +58,8 @@ public enum Worker {
           // Celery's worker
           new Row(WAITS, ANY_PYTHON, "BRPOP " + PRIORITY + ", *SUBSCRIBE *celery.pidbox"),
           new Row(WAITS, ANY_PYTHON, "Z* *unacked_index, * *unacked_mutex, WATCH unacked"),
-          new Row(WAITS, ANY_PYTHON, "SETEX *celery-task-meta-*, PUBLISH *celeryev/worker*"),
+          new Row(WAITS, ANY_PYTHON, "SETEX *celery-task-meta-*"),
+          new Row(WAITS, ANY_PYTHON, "PUBLISH *celeryev/worker*, *SUBSCRIBE *celeryev/worker*"),
           // RQ's worker, its scheduler, and the process that runs its job
           new Row(WAITS, ANY_PYTHON, "B* rq:queue:*, HSET rq:worker:*, EXPIRE rq:worker:*"),
           new Row(WAITS, ANY_PYTHON, "* rq:scheduler-lock:*, ZRANGEBYSCORE rq:scheduled:*"),
@@ -75,15 +76,15 @@ public enum Worker {
           // Spring's stream listener
           new Row(LISTENS, "Lettuce*", "XREAD* BLOCK"));
 
-  /** Looks at the client's subscriptions, and at its commands from {@code position} on. */
-  public static Worker of(ConnectionState state, ByteQueue input, long position) {
-    if (position == input.end() && state.subscriptions() == null) {
+  /** Looks at the client's subscriptions, its open transaction and its unanswered commands. */
+  public static Worker of(ConnectionState state, ByteQueue input) {
+    if (input.isEmpty() && state.subscriptions() == null) {
       return NONE;
     }
     List<List<String>> commands = new ArrayList<>();
     Outline.parse(
         input,
-        position,
+        input.start(),
         (command, end) -> {
           if (commands.size() < MAX_COMMANDS) {
             commands.add(phrases(command));

@@ -158,6 +158,14 @@ final class Dispatch {
 
   /** False if it must wait. */
   private boolean place(Request request) {
+    // Another shard would apply the write, while its reply waits behind one for the own shard.
+    if (request.replicates && router.home.holdsWrites(client.session)) {
+      if (client.session.input().hasEnded()) {
+        client.closeAfterReplies("it has left at a change of the primary");
+      }
+      router.retry(client, RETRY_MS);
+      return false;
+    }
     if (request.commands > 1
         && (request.version != router.version || !router.gate.admits(client, request))) {
       client.batching.split(request);

@@ -61,8 +61,8 @@ final class Intake {
 
   void run(Arguments words) {
     if (!client.hasRoom()) {
-      // Reading goes on behind a blocked command, so that the client's end is noticed.
-      suspend(words, !client.dispatch.mayBeBlocked());
+      // Reading goes on behind a blocked or held command, so that the client's end is noticed.
+      suspend(words, !client.dispatch.mayBeBlocked() && !router.home.holdsWrites(session));
       return;
     }
     Command command = router.commands.find(words, 0);

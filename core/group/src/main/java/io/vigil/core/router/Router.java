@@ -116,6 +116,11 @@ public final class Router implements CommandRunner {
       return false;
     }
 
+    /** True while the client may be about to leave and resend; see {@link Relay#awaitSwitch}. */
+    default boolean holdsWrites(Session client) {
+      return false;
+    }
+
     /** Attaches a {@link Bypass}, for a command that {@link #runsAtOnce}. */
     default void bypass(Session session, Bypass.Client client) {
       throw new IllegalStateException("only a primary runs commands");

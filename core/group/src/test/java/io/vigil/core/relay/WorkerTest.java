@@ -30,6 +30,7 @@ class WorkerTest {
           redis-py,     SMEMBERS rq:job:1:dependents,                              RECONNECTS
           redis-py,     ZRANGEBYSCORE rq:scheduled:default 0 9,                    WAITS
           redis-py,     GET celery-task-meta-1,                                    RECONNECTS
+          redis-py,     PSUBSCRIBE /0.celeryev/worker.*,                           WAITS
           redis-py(x),  blpop jobs 0,                                              RECONNECTS
           redis-py,     XREADGROUP GROUP g c COUNT 1 BLOCK 0 STREAMS s >,          RECONNECTS
           redis-py,     XREAD STREAMS s 0,                                         NONE
@@ -49,6 +50,6 @@ class WorkerTest {
     ByteString name = library == null ? null : ByteString.of(library);
     var state = new ConnectionState("default", 0, 0, null, name, null, null, 0, List.of());
 
-    assertThat(Worker.of(state, input, 0)).isEqualTo(expected);
+    assertThat(Worker.of(state, input)).isEqualTo(expected);
   }
 }
