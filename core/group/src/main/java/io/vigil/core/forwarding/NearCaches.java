@@ -5,7 +5,6 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.env.Clock;
 import io.vigil.core.relay.CachedRead;
-import io.vigil.core.relay.NearCache;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.spec.Command;
 import io.vigil.core.tracking.Tracking;
@@ -253,8 +252,7 @@ public final class NearCaches implements Tracking.Caches {
       holder.id = --lastId;
       byId.put(holder.id, holder);
     }
-    long endsAt = holder.wantedAt + NearCache.usableMs(lifetimeMs);
-    node.services.tracking().rememberForCache(holder.id, key, endsAt);
+    node.services.tracking().rememberForCache(holder.id, key, holder.wantedAt + lifetimeMs);
     if (!sweeping) {
       sweeping = true;
       node.env.timers().schedule(SWEEP_INTERVAL_MS, this::sweep);

@@ -131,8 +131,9 @@ final class CacheLease extends CacheTable.Lease {
     }
   }
 
+  /** A fifth is left, because this clock may be 10% slow while the primary's is 10% fast. */
   private long endOf(long sentAgeMs, long durationMs) {
-    return openedMs + sentAgeMs + NearCache.usableMs(durationMs);
+    return openedMs + sentAgeMs + durationMs - durationMs / 5 - 2;
   }
 
   private void fill(Fields in) throws Malformed {
