@@ -3,6 +3,7 @@ package io.vigil.core.rdb;
 import io.vigil.core.base.Lz4;
 import io.vigil.core.base.Xxh32;
 import io.vigil.core.rdb.RdbException.Kind;
+import java.util.Locale;
 
 /**
  * Unpacks an RDB file that Valkey 9.2 has compressed as a whole, as its bytes arrive. The RDB
@@ -126,9 +127,14 @@ public final class CompressedFile {
       throw new RdbException(
           Kind.UNSUPPORTED,
           0,
-          ("The file has an unknown kind of Valkey's compression (version %d, codec %d, flags %d,"
-                  + " content %d). Save it with rdbcompression lz4 or yes")
-              .formatted(version, codec, reserved, kind));
+          String.format(
+              Locale.ROOT,
+              "The file has an unknown kind of Valkey's compression (version %d, codec %d, flags"
+                  + " %d, content %d). Save it with rdbcompression lz4 or yes",
+              version,
+              codec,
+              reserved,
+              kind));
     }
     state = State.FRAME_HEADER;
   }

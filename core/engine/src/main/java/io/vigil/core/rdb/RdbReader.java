@@ -5,6 +5,7 @@ import io.vigil.core.base.Quote;
 import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.rdb.RdbException.Kind;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * Reads an RDB of Redis or Valkey, plain or as a {@link CompressedFile}, as its bytes arrive from a
@@ -126,8 +127,13 @@ public final class RdbReader {
     return new RdbException(
         e.kind(),
         e.offset(),
-        "%s in %s, which has RDB type %d. %s"
-            .formatted(e.getMessage(), owner(), entry.type, Unreadable.SCAN_OR_DELETE));
+        String.format(
+            Locale.ROOT,
+            "%s in %s, which has RDB type %d. %s",
+            e.getMessage(),
+            owner(),
+            entry.type,
+            Unreadable.SCAN_OR_DELETE));
   }
 
   private String owner() {

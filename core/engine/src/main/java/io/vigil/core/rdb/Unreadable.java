@@ -1,6 +1,7 @@
 package io.vigil.core.rdb;
 
 import io.vigil.core.rdb.RdbException.Kind;
+import java.util.Locale;
 
 /**
  * A type or opcode that Vigil cannot read, and what the user can do about it. Above 21, Redis and
@@ -94,7 +95,12 @@ record Unreadable(int code, int version, String name, String remedy) {
     return new RdbException(
         Kind.UNSUPPORTED,
         cause.offset(),
-        "has RDB type %d with an %s. %s".formatted(type, cause.getMessage(), SCAN_OR_DELETE));
+        String.format(
+            Locale.ROOT,
+            "has RDB type %d with an %s. %s",
+            type,
+            cause.getMessage(),
+            SCAN_OR_DELETE));
   }
 
   private String description() {

@@ -1,5 +1,7 @@
 package io.vigil.core.rdb;
 
+import java.util.Locale;
+
 /**
  * The values of {@code rdb-version-check}. They differ only for versions later than those whose
  * formats have been checked. In every version, what Vigil does not know stops the load.
@@ -21,8 +23,11 @@ public enum VersionCheck {
     return new RdbException(
         RdbException.Kind.VERSION,
         5,
-        ("Can't handle RDB format version %d. The newest known one is %d. With rdb-version-check"
-                + " relaxed, later versions load unless they hold something unknown")
-            .formatted(version, RdbFormat.newestInFamilyOf(version)));
+        String.format(
+            Locale.ROOT,
+            "Can't handle RDB format version %d. The newest known one is %d. With rdb-version-check"
+                + " relaxed, later versions load unless they hold something unknown",
+            version,
+            RdbFormat.newestInFamilyOf(version)));
   }
 }

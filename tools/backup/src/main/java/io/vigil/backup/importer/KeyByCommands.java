@@ -10,7 +10,7 @@ import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbFormat;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.type.ValueConverter;
-import io.vigil.core.type.hash.HashType;
+import io.vigil.core.type.builtin.BuiltinTypes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -138,8 +138,8 @@ final class KeyByCommands {
       version = Math.max(version, RdbFormat.FIELD_DEADLINES_VERSION);
     }
     RdbEncoder body = new RdbEncoder(false);
-    ValueConverter hash =
-        new HashType().converter(body, hasTtls ? TYPE_HASH_WITH_TTLS : TYPE_HASH, version);
+    int type = hasTtls ? TYPE_HASH_WITH_TTLS : TYPE_HASH;
+    ValueConverter hash = BuiltinTypes.ALL.of(type, null).converter(body, type, version);
     try {
       for (int i = 0; i < fields.size(); i++) {
         if (expiries.get(i) != NO_TTL) {
