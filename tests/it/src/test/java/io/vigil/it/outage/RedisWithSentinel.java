@@ -107,13 +107,19 @@ final class RedisWithSentinel implements Store {
     Await.until("a successor of Redis in " + folder, Await.PATIENCE, () -> writablePort() != old);
   }
 
-  /** Sentinel refuses until it has heard from the replicas. */
+  /** Sentinel refuses until it has heard from the replicas, and may abort what it has accepted. */
   @Override
   public void handOver(int primary) {
     Await.until(
         "a failover of Redis in " + folder,
         Await.PATIENCE,
-        () -> Resp.text(sentinelPorts().getLast(), "SENTINEL", "FAILOVER", NAME).equals("OK"));
+        () -> {
+          boolean hasMoved = writablePort() != primary;
+          if (!hasMoved) {
+            Resp.text(sentinelPorts().getLast(), "SENTINEL", "FAILOVER", NAME);
+          }
+          return hasMoved;
+        });
   }
 
   @Override
