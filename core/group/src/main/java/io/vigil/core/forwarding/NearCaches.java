@@ -5,6 +5,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.consensus.Leadership;
 import io.vigil.core.env.Clock;
 import io.vigil.core.relay.CachedRead;
+import io.vigil.core.relay.NearCache;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.spec.Command;
 import io.vigil.core.tracking.Tracking;
@@ -252,7 +253,8 @@ public final class NearCaches implements Tracking.Caches {
       holder.id = --lastId;
       byId.put(holder.id, holder);
     }
-    node.services.tracking().rememberForCache(holder.id, key, holder.wantedAt + lifetimeMs);
+    long endsAt = holder.wantedAt + NearCache.usableMs(lifetimeMs);
+    node.services.tracking().rememberForCache(holder.id, key, endsAt);
     if (!sweeping) {
       sweeping = true;
       node.env.timers().schedule(SWEEP_INTERVAL_MS, this::sweep);

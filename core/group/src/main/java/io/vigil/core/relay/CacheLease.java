@@ -131,9 +131,8 @@ final class CacheLease extends CacheTable.Lease {
     }
   }
 
-  /** A fifth is left, because this clock may be 10% slow while the primary's is 10% fast. */
   private long endOf(long sentAgeMs, long durationMs) {
-    return openedMs + sentAgeMs + durationMs - durationMs / 5 - 2;
+    return openedMs + sentAgeMs + NearCache.usableMs(durationMs);
   }
 
   private void fill(Fields in) throws Malformed {

@@ -72,6 +72,14 @@ public final class NearCache {
     this.limitBytes = limitBytes;
   }
 
+  /**
+   * The part of a lease or lifetime that a proxy uses. A fifth is left, because its clock may be
+   * 10% slow while the primary's is 10% fast.
+   */
+  public static long usableMs(long durationMs) {
+    return durationMs - durationMs / 5 - 2;
+  }
+
   /** True while a primary has named prefixes. */
   public boolean isActive() {
     return !prefixes.isEmpty();
