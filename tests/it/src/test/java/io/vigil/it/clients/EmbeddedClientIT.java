@@ -33,7 +33,10 @@ class EmbeddedClientIT {
 
   @Test
   void theExamplesOfThePageAreOurs() throws Exception {
-    String page = Files.readString(Path.of("../../docs/embedding.md"));
+    // packaging/tests/test_maven.py builds and runs that section's examples with their frameworks.
+    String page =
+        Files.readString(Path.of("../../docs/embedding.md"))
+            .replaceFirst("(?s)### Quarkus and Micronaut\n.*?\n## ", "## ");
     String sources =
         Files.readString(Path.of("src/test/java/io/vigil/it/clients/EmbeddedClientIT.java"))
             + Files.readString(

@@ -55,13 +55,13 @@ class StoresTest {
   }
 
   @Test
-  void takesNothingButKeysAsCredentials(@TempDir Path home) throws IOException {
+  void needsCompleteCredentials(@TempDir Path home) throws IOException {
     environment.put("AWS_ENDPOINT_URL", "http://127.0.0.1:1");
     environment.put("HOME", home.toString());
     assertRefused("s3://bucket", "/.aws/credentials: No such file or directory");
 
     Path file = Files.createDirectory(home.resolve(".aws")).resolve("credentials");
-    Files.writeString(file, "[default]\ncredential_process = false\n");
+    Files.writeString(file, "[default]\noutput = json\n");
     assertRefused("s3://bucket", "no access key and secret in [default]");
     Files.writeString(file, "hunter2\n");
     assertRefused("s3://bucket", "line 1");
