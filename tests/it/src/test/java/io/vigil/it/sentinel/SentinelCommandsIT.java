@@ -371,9 +371,14 @@ final class SentinelCommandsIT {
     return text.replaceAll("[0-9a-f]{40}", "ID").replaceAll("port=\\d+", "port=PORT");
   }
 
-  /** The lines of INFO, groups in any order. */
+  /** The lines of INFO, groups in any order, and without the field that Redis 7.0 lacks. */
   private static List<String> groups(Reply info) {
-    return info.toString().replaceAll("master\\d:", "master:").lines().sorted().toList();
+    return info.toString()
+        .replaceAll("master\\d:", "master:")
+        .lines()
+        .filter(line -> !line.equals("sentinel_total_tilt:0"))
+        .sorted()
+        .toList();
   }
 
   private static String withoutNumbers(Reply reply) {
