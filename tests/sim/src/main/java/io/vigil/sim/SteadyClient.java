@@ -1,5 +1,6 @@
 package io.vigil.sim;
 
+import io.vigil.core.relay.Channel;
 import io.vigil.core.resp.Reply;
 import io.vigil.sim.PrivateKeys.Command;
 import io.vigil.sim.RelayTotals.Counter;
@@ -188,9 +189,12 @@ final class SteadyClient {
     }
   }
 
-  /** MISCONF is the true reply of a primary whose disk fails. */
+  /** MISCONF is the true reply of a primary whose disk fails. A late pop is not started. */
   private void checkRefusal(Sent sent, String refusal) {
-    if (!refusal.startsWith("-MISCONF") && doubt == null && !mayHaveTimedOut()) {
+    boolean isLatePop =
+        refusal.endsWith("its timeout passed without a primary")
+            && scenario.nowMs() - sent.atMs >= Channel.LATE_MS;
+    if (!refusal.startsWith("-MISCONF") && !isLatePop && doubt == null && !mayHaveTimedOut()) {
       throw new Violation(
           "%s: %s got %s for %s".formatted(SteadyWorkload.NOTICED, this, refusal, sent));
     }

@@ -38,8 +38,8 @@ public final class Channel implements Attachment, NearCache.Client {
   private static final long NOT_WAITING = Long.MIN_VALUE;
   private static final int OWN_BYTES = 380;
 
-  /** An ordinary failover is shorter, and so fails no pop whose timeout it outlasts. */
-  private static final long LATE_MS = 2_000;
+  /** A pop this old must not start late. A failover takes less, and Sidekiq leaves after 5 s. */
+  public static final long LATE_MS = 4_000;
 
   /** More of one reply is passed on as it comes, and then cannot survive a failover. */
   private static final int MAX_INCOMPLETE_BYTES = 16 << 20;
