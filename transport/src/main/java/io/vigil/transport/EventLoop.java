@@ -1,5 +1,6 @@
 package io.vigil.transport;
 
+import io.vigil.transport.epoll.SharedSelector;
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.OutputBuffer;
@@ -39,6 +40,9 @@ import java.util.function.Consumer;
  * heap buffer into a hidden direct one of the same size; Vigil's own move large values straight to
  * and from the heap. A connection writes at most one stage per turn, so that one client that reads
  * gigabytes does not hold up the others.
+ *
+ * <p>While the loop sleeps, a thread that has finished a job takes a short turn in its place: see
+ * {@link #complete}.
  */
 final class EventLoop implements Runnable {
   static final int BUFFER_BYTES = 64 * 1024;
@@ -133,7 +137,15 @@ final class EventLoop implements Runnable {
   private final AtomicLong iterationStartNanos = new AtomicLong(WAITING);
 
   private volatile boolean stopped;
+
+  /** The thread that takes the current turn. */
   private volatile Thread thread;
+
+  /** Set by {@link #noteWork}, for a turn that another thread takes. */
+  private boolean hasNewWork;
+
+  /** What has ended such a turn. The loop fails with it. */
+  private Throwable failure;
 
   /**
    * @param timers null for every loop but the first
@@ -214,13 +226,13 @@ final class EventLoop implements Runnable {
   }
 
   private void turn() throws IOException {
-    boolean busy = side.hasMarked() || !tasks.isEmpty() || !again.isEmpty();
-    long waitMs = busy ? 0 : timers == null ? -1 : timers.nextDelayMs();
+    long waitMs = hasWork() ? 0 : timers == null ? -1 : timers.nextDelayMs();
     if (waitMs == 0) {
       selector.selectNow(collect);
     } else {
       selector.select(collect, Math.max(waitMs, 0));
     }
+    throwIfFailed();
     long startNanos = System.nanoTime();
     iterationStartNanos.setRelease(startNanos);
     monitorsReadNanos = startNanos;
@@ -233,11 +245,10 @@ final class EventLoop implements Runnable {
       runTasks();
       if (!stopped) {
         timers.runDue(afterTimer);
-        gate.run();
       }
       exitCore();
     }
-    if (side.hasMarked()) {
+    if (timers != null || side.hasMarked()) {
       writeOutputs();
     }
     if (timers != null && timers.hasSteps()) {
@@ -249,6 +260,67 @@ final class EventLoop implements Runnable {
     }
     lastCycleNanos = System.nanoTime() - startNanos;
     iterationStartNanos.setRelease(WAITING);
+  }
+
+  private boolean hasWork() {
+    return side.hasMarked() || !tasks.isEmpty() || !again.isEmpty();
+  }
+
+  /**
+   * As {@link #execute}, for a thread that has finished a job. If the loop sleeps, the caller runs
+   * {@code completion} and writes the output itself. That saves a wake-up between each fsync and
+   * its acknowledgement.
+   */
+  void complete(Runnable completion) {
+    if (!tasks.isEmpty() || !(selector instanceof SharedSelector shared) || !shared.tryAcquire()) {
+      execute(completion);
+      return;
+    }
+    boolean wakes;
+    try {
+      wakes = failure == null && takeTurn(completion);
+    } finally {
+      shared.release();
+    }
+    if (wakes) {
+      wakeUp();
+    }
+  }
+
+  /** True if the turn has left something for the loop, such as an earlier timer. */
+  private boolean takeTurn(Runnable completion) {
+    Thread sleeper = thread;
+    thread = Thread.currentThread();
+    hasNewWork = false;
+    iterationStartNanos.setRelease(System.nanoTime());
+    try {
+      enterCore();
+      if (!stopped) {
+        completion.run();
+      }
+      exitCore();
+      writeOutputs();
+      return hasNewWork || hasWork();
+    } catch (IOException | RuntimeException | Error e) {
+      failure = e;
+      core.abandon();
+      return true;
+    } finally {
+      iterationStartNanos.setRelease(WAITING);
+      thread = sleeper;
+    }
+  }
+
+  private void throwIfFailed() throws IOException {
+    if (failure instanceof IOException exception) {
+      throw exception;
+    }
+    if (failure instanceof RuntimeException exception) {
+      throw exception;
+    }
+    if (failure instanceof Error error) {
+      throw error;
+    }
   }
 
   /** From any thread: for how long the current iteration has lasted; 0 between two. */
@@ -370,12 +442,12 @@ final class EventLoop implements Runnable {
   private boolean readOnce(StreamConnection connection) {
     boolean inPlace = usesHeapDirectly() && connection.expectsLargeInput();
     int count;
-    IOException failure = null;
+    IOException readFailure = null;
     try {
       count = connection.read((inPlace ? inputBuffer : readBuffer).clear());
     } catch (IOException e) {
       count = -1;
-      failure = e;
+      readFailure = e;
     }
     if (count == 0 && !connection.isEncrypted()) {
       return false;
@@ -404,8 +476,8 @@ final class EventLoop implements Runnable {
       // It is written at once, while it is still in the processor's cache.
       hasLargeReply |= connection.writableBytes() >= OutputBuffer.LONG_REPLY_BYTES;
       core.counters.reads += core.isShared() ? 1 : 0;
-    } else if (failure != null) {
-      connection.ended(failure);
+    } else if (readFailure != null) {
+      connection.ended(readFailure);
     } else if (!connection.outlivesInput()) {
       connection.endedByPeer();
     }
@@ -427,6 +499,7 @@ final class EventLoop implements Runnable {
 
   /** Inside the core: this loop has something to do after the burst. */
   void noteWork() {
+    hasNewWork = true;
     core.noteWork(side);
   }
 

@@ -5,76 +5,43 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A few daemon threads for work outside the core. A lane is a queue of which at most one job is
- * with the pool; the next is handed over when that one has ended, so jobs of a lane keep their
- * order whatever thread runs them. Lanes live in the core; only {@link Callable#call} runs
- * elsewhere.
- *
- * <p>The first thread is there from the start, and all stay: where the system lets no more be
- * started, work waits for those there are.
+ * Work outside the core. A lane is a queue of which at most one job is with the threads; the next
+ * is handed over when that one has ended, so jobs of a lane keep their order whatever thread runs
+ * them. Lanes live in the core; only {@link Callable#call} runs elsewhere.
  */
 final class OffloadPool implements Offload {
-  private static final int THREADS = 4;
-
-  /** Lanes that wait for a slow disk must leave threads for the others, such as DNS lookups. */
-  private static final int MAX_THREADS = 16;
-
-  /** For so long the end waits for jobs that do not heed it, such as a name being looked up. */
-  private static final int END_SECONDS = 2;
-
   private final EventLoop loop;
-  private final ThreadPoolExecutor threads;
-  private final Map<String, Lane> lanes = new HashMap<>();
-  private final Consumer<Throwable> onFailure;
-  private int threadNumber;
+  private final JobThreads threads;
+
+  /** The jobs of each lane that has any; the first is the one that runs. */
+  private final Map<String, ArrayDeque<Job<?>>> lanes = new HashMap<>();
 
   /** {@code onFailure} is told of what is no exception of a job: a bug, or no memory. */
   OffloadPool(EventLoop loop, Consumer<Throwable> onFailure) {
     this.loop = loop;
-    this.onFailure = onFailure;
-    threads =
-        new ThreadPoolExecutor(
-            THREADS,
-            MAX_THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            this::newThread);
-    threads.prestartCoreThread();
-  }
-
-  private Thread newThread(Runnable body) {
-    Thread thread = new Thread(body, "vigil-offload-" + threadNumber++);
-    thread.setDaemon(true);
-    thread.setUncaughtExceptionHandler((unused, failure) -> onFailure.accept(failure));
-    return thread;
-  }
-
-  /** Waiting jobs of one name; the head is the one that runs. */
-  private static final class Lane {
-    final ArrayDeque<Job<?>> jobs = new ArrayDeque<>();
+    this.threads = new JobThreads(onFailure);
   }
 
   /** Run once, by a thread of the pool or by a core that awaits it. */
-  private static final class Job<T> {
+  private final class Job<T> implements JobThreads.Task {
+    private final String lane;
     private final Callable<T> work;
     private final Completion<T> completion;
     private boolean hasRun;
     private T result;
     private Exception failure;
 
-    Job(Callable<T> work, Completion<T> completion) {
+    Job(String lane, Callable<T> work, Completion<T> completion) {
+      this.lane = lane;
       this.work = work;
       this.completion = completion;
     }
 
-    synchronized void run() {
+    @Override
+    public synchronized void run() {
       if (!hasRun) {
         try {
           result = work.call();
@@ -85,70 +52,50 @@ final class OffloadPool implements Offload {
       }
     }
 
+    @Override
+    public void afterRun() {
+      loop.complete(this::complete);
+    }
+
     void complete() {
+      ArrayDeque<Job<?>> jobs = lanes.get(lane);
+      if (jobs == null || jobs.peek() != this) {
+        return; // It was awaited.
+      }
+      jobs.remove();
+      if (jobs.isEmpty()) {
+        lanes.remove(lane);
+      } else {
+        threads.execute(jobs.element());
+      }
       completion.done(result, failure);
     }
   }
 
   @Override
   public <T> void submit(String lane, Callable<T> job, Completion<T> completion) {
-    Lane queue = lanes.get(lane);
-    if (queue == null) {
-      queue = new Lane();
-      lanes.put(lane, queue);
+    ArrayDeque<Job<?>> jobs = lanes.get(lane);
+    if (jobs == null) {
+      jobs = new ArrayDeque<>(1);
+      lanes.put(lane, jobs);
     }
-    queue.jobs.add(new Job<>(job, completion));
-    if (queue.jobs.size() == 1) {
-      runHead(lane, queue);
-    }
-  }
-
-  private void runHead(String name, Lane lane) {
-    Job<?> job = lane.jobs.element();
-    Runnable task =
-        () -> {
-          job.run();
-          loop.execute(() -> complete(name, lane, job));
-        };
-    try {
-      if (lanes.size() > threads.getCorePoolSize()) {
-        threads.setCorePoolSize(Math.min(lanes.size(), MAX_THREADS));
-      }
-      threads.execute(task);
-    } catch (OutOfMemoryError ignored) { // of threads, the JDK means
-      threads.getQueue().add(task);
+    jobs.add(new Job<>(lane, job, completion));
+    if (jobs.size() == 1) {
+      threads.execute(jobs.element());
     }
   }
 
   @Override
-  public void await(String name) {
-    for (Lane lane = lanes.get(name); lane != null; lane = lanes.get(name)) {
-      Job<?> job = lane.jobs.element();
+  public void await(String lane) {
+    while (lanes.containsKey(lane)) {
+      Job<?> job = lanes.get(lane).element();
       job.run();
-      complete(name, lane, job);
+      job.complete();
     }
-  }
-
-  private void complete(String name, Lane lane, Job<?> job) {
-    if (lane.jobs.peek() != job) {
-      return; // It was awaited.
-    }
-    lane.jobs.remove();
-    if (lane.jobs.isEmpty()) {
-      lanes.remove(name, lane);
-    } else {
-      runHead(name, lane);
-    }
-    job.complete();
   }
 
   /** Ends the threads. What waits is dropped, and what runs is interrupted. */
   void stop() {
-    threads.shutdownNow();
-    try {
-      threads.awaitTermination(END_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException ignored) {
-      Thread.currentThread().interrupt();
-    }
+    threads.stop();
   }
 }

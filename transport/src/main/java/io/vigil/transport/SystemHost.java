@@ -73,7 +73,10 @@ public final class SystemHost implements Host {
 
   /** {@code path} as seen from the working directory of {@code host}. */
   public static Path resolve(Host host, String path) {
-    return Path.of(SystemText.decoded(host.workingDirectory())).resolve(SystemText.decoded(path));
+    Path given = Path.of(SystemText.decoded(path));
+    return given.isAbsolute()
+        ? given
+        : Path.of(SystemText.decoded(host.workingDirectory())).resolve(given);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.util.concurrent.locks.ReentrantLock;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -28,12 +29,13 @@ import java.util.function.Consumer;
  * <p>Sockets closed by other threads are given back to the system by that thread, before it waits
  * again: a number must not be another socket's while it is still being read from.
  */
-final class EpollSelector extends AbstractSelector implements RingSelector {
+final class EpollSelector extends AbstractSelector implements RingSelector, SharedSelector {
   /** With fewer sockets ready at once, io_uring has nothing to batch. */
   private static final int BUSY_SOCKETS = 4;
 
   private static final int MOST_EVENTS = 1024;
   private static final int CLOSE_ON_EXEC = 0x80000;
+  private static final int EDGE_TRIGGERED = 1 << 31;
 
   /** The buffers that a loop has, and one more. */
   private static final int KNOWN_BUFFERS = 4;
@@ -43,12 +45,19 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
   private final MemorySegment events =
       arena.allocate((long) MOST_EVENTS * SystemCalls.EVENT_BYTES, 8);
   private final MemorySegment errorNote = SystemCalls.newErrorNote();
-  private final MemorySegment counter = arena.allocate(JAVA_LONG);
+  private final MemorySegment waitErrorNote = SystemCalls.newErrorNote();
   private final int epoll;
   private final int wakeupDescriptor;
   private final AtomicBoolean wakeupPending = new AtomicBoolean();
   private final ConcurrentLinkedQueue<EpollKey> toClose = new ConcurrentLinkedQueue<>();
   private Thread owner;
+
+  /** Whoever holds this may use the sockets. The owner releases it only to sleep in epoll. */
+  private final ReentrantLock inUse = new ReentrantLock();
+
+  /** Guarded by {@link #inUse}, which is free before the first selection too. */
+  private boolean sleeping;
+
   private volatile boolean someCancelled;
 
   /** Keys by descriptor. Changed under the lock of this object, and set anew after each change. */
@@ -73,7 +82,8 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
     wakeupDescriptor =
         SystemCalls.require(
             SystemCalls.EVENTFD2, 0, Descriptors.NON_BLOCKING_CLOSE_ON_EXEC, 0, 0, 0);
-    control(EpollKey.ADD, wakeupDescriptor, EpollKey.READABLE);
+    // Each write is then one event, so the counter need not be read.
+    control(EpollKey.ADD, wakeupDescriptor, EpollKey.READABLE | EDGE_TRIGGERED);
   }
 
   /** Changes what is waited for on a descriptor; nothing any more once this selector is closed. */
@@ -104,6 +114,7 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
   private int poll(Consumer<SelectionKey> action, int timeoutMs) throws IOException {
     if (owner == null) {
       owner = Thread.currentThread();
+      inUse.lock();
     }
     closeAll();
     if (someCancelled) {
@@ -123,16 +134,7 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
   }
 
   private int pollEpoll(Consumer<SelectionKey> action, int timeoutMs) throws IOException {
-    long count =
-        SystemCalls.call(
-            errorNote,
-            SystemCalls.EPOLL_WAIT,
-            epoll,
-            events.address(),
-            MOST_EVENTS,
-            timeoutMs,
-            0,
-            Long.BYTES);
+    long count = timeoutMs == 0 ? epollWait(0) : sleep(timeoutMs);
     if (count < 0 && count != SystemCalls.INTERRUPTED) {
       throw SystemCalls.error(count);
     }
@@ -142,7 +144,7 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
       long event = (long) i * SystemCalls.EVENT_BYTES;
       int descriptor = events.get(JAVA_INT_UNALIGNED, event + SystemCalls.EVENT_DATA);
       if (descriptor == wakeupDescriptor) {
-        readWakeup();
+        wakeupPending.set(false);
         continue;
       }
       EpollKey key = descriptor < known.length ? known[descriptor] : null;
@@ -152,6 +154,47 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
       }
     }
     return told;
+  }
+
+  private long sleep(int timeoutMs) {
+    sleeping = true;
+    inUse.unlock();
+    try {
+      return epollWait(timeoutMs);
+    } finally {
+      inUse.lock();
+      sleeping = false;
+    }
+  }
+
+  private long epollWait(int timeoutMs) {
+    return SystemCalls.call(
+        waitErrorNote,
+        SystemCalls.EPOLL_WAIT,
+        epoll,
+        events.address(),
+        MOST_EVENTS,
+        timeoutMs,
+        0,
+        Long.BYTES);
+  }
+
+  /** Never succeeds while io_uring is in use, which only the owner may call. */
+  @Override
+  public boolean tryAcquire() {
+    if (!inUse.tryLock()) {
+      return false;
+    }
+    boolean acquired = sleeping;
+    if (!acquired) {
+      inUse.unlock();
+    }
+    return acquired;
+  }
+
+  @Override
+  public void release() {
+    inUse.unlock();
   }
 
   @Override
@@ -173,11 +216,6 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
     }
   }
 
-  private void readWakeup() {
-    quickCall(SystemCalls.READ, wakeupDescriptor, counter.address(), Long.BYTES);
-    wakeupPending.set(false); // Last: who wants to wake the loop from now on writes anew.
-  }
-
   // ---- what sockets need
 
   /** True in the thread that this selector serves. */
@@ -185,17 +223,22 @@ final class EpollSelector extends AbstractSelector implements RingSelector {
     return Thread.currentThread() == owner;
   }
 
-  /** By the owner. */
+  /** True in the thread that may use the sockets now: the owner, or one that has acquired them. */
+  boolean isUser() {
+    return inUse.isHeldByCurrentThread();
+  }
+
+  /** By the user. */
   long quickCall(long number, int descriptor, long address, int bytes) {
     return SystemCalls.quickCall(errorNote, number, descriptor, address, bytes);
   }
 
-  /** By the owner: reads into, or writes, what remains of a heap buffer. */
+  /** By the user: reads into, or writes, what remains of a heap buffer. */
   long heapCall(long number, int descriptor, ByteBuffer buffer) {
     return SystemCalls.heapCall(errorNote, number, descriptor, MemorySegment.ofBuffer(buffer));
   }
 
-  /** By the owner: where the memory of a direct buffer begins. */
+  /** By the user: where the memory of a direct buffer begins. */
   long address(ByteBuffer buffer) {
     for (int i = 0; i < KNOWN_BUFFERS; i++) {
       if (buffers[i] == buffer) {

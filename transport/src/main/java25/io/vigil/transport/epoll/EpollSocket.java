@@ -82,7 +82,7 @@ final class EpollSocket extends SocketChannel implements EpollChannel {
     int bytes = buffer.remaining();
     long result;
     do {
-      if (selector == null || !selector.isOwner()) {
+      if (selector == null || !selector.isUser()) {
         result = transferCopy(call, buffer);
       } else if (buffer.isDirect()) {
         result = selector.quickCall(call, descriptor, selector.address(buffer) + from, bytes);

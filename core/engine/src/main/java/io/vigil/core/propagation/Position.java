@@ -1,5 +1,8 @@
 package io.vigil.core.propagation;
 
+import java.util.stream.IntStream;
+import java.util.Objects;
+import java.util.List;
 import io.vigil.core.base.Numbers;
 
 /**
@@ -80,9 +83,30 @@ public record Position(
   /** Leaves room for additions without overflow. */
   public static final long MAX_NUMBER = Long.MAX_VALUE / 2;
 
+  /** The results of {@link #flags(boolean, boolean, boolean, boolean)}, which each batch needs. */
+  private static final List<String> STORED_FLAGS =
+      IntStream.range(0, 16).mapToObj(Position::storedFlags).toList();
+
   public Position(
       String group, long epoch, String replicationId, long offset, int database, String flags) {
     this(group, epoch, replicationId, offset, database, flags, "", RestoreId.NONE, 0);
+  }
+
+  /** The flags of a node's own position. */
+  public static String flags(boolean exact, boolean synced, boolean managed, boolean hasView) {
+    return STORED_FLAGS.get(
+        (exact ? 1 : 0) | (synced ? 2 : 0) | (managed ? 4 : 0) | (hasView ? 8 : 0));
+  }
+
+  private static String storedFlags(int bits) {
+    char[] letters = {EXACT, SYNCED, MANAGED, HAS_VIEW};
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < letters.length; i++) {
+      if ((bits >> i & 1) != 0) {
+        text.append(letters[i]);
+      }
+    }
+    return text.toString();
   }
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */
@@ -158,6 +182,18 @@ public record Position(
   public Position writtenIn(long otherEpoch) {
     return new Position(
         group, epoch, replicationId, offset, database, flags, view, restore, otherEpoch);
+  }
+
+  /** True if at most the offsets differ. */
+  public boolean equalsExceptOffset(Position other) {
+    return epoch == other.epoch
+        && database == other.database
+        && writtenEpoch == other.writtenEpoch
+        && group.equals(other.group)
+        && replicationId.equals(other.replicationId)
+        && flags.equals(other.flags)
+        && view.equals(other.view)
+        && Objects.equals(restore, other.restore);
   }
 
   /** True if this position of a group is later than {@code other}. */

@@ -1,5 +1,7 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.Numbers;
+import java.util.Arrays;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
@@ -24,6 +26,7 @@ public final class PositionAnnotations {
   private static final String FULL = "#POS:";
   private static final String OFFSET = "#OFF:";
 
+  private static final byte[] OFFSET_BYTES = OFFSET.getBytes(StandardCharsets.ISO_8859_1);
   private static final String VIEW = "#VIEW:";
   private static final String VIEW_CONTINUED = "#VIEW+";
 
@@ -41,15 +44,28 @@ public final class PositionAnnotations {
   private boolean commandsFollow;
 
   /** The line that records {@code position}, or null if the file already ends with it. */
-  String next(Position position) {
-    if (!commandsFollow && position.equals(last)) {
+  byte[] next(Position position) {
+    boolean offsetOnly = differsInOffsetOnly(position);
+    if (offsetOnly && !commandsFollow && position.offset() == last.offset()) {
       return null;
     }
-    boolean offsetOnly = differsInOffsetOnly(position);
-    String voters = changesView(position) ? viewLines(position.view()) : "";
+    byte[] line = offsetOnly ? offsetLine(position.offset()) : fullLines(position);
     last = position;
     commandsFollow = false;
-    return voters + (offsetOnly ? OFFSET + position.offset() : FULL + position.encode()) + "\r\n";
+    return line;
+  }
+
+  private static byte[] offsetLine(long offset) {
+    byte[] line = Arrays.copyOf(OFFSET_BYTES, OFFSET_BYTES.length + Numbers.longLength(offset) + 2);
+    Numbers.writeLong(offset, line, OFFSET_BYTES.length);
+    line[line.length - 2] = '\r';
+    line[line.length - 1] = '\n';
+    return line;
+  }
+
+  private byte[] fullLines(Position position) {
+    String voters = changesView(position) ? viewLines(position.view()) : "";
+    return ChecksumChain.line(voters + FULL + position.encode());
   }
 
   /** True if the annotation of {@code position} must be fsynced even without a command. */
@@ -74,7 +90,7 @@ public final class PositionAnnotations {
   }
 
   private boolean differsInOffsetOnly(Position position) {
-    return last != null && last.at(position.offset()).equals(position);
+    return last != null && last.equalsExceptOffset(position);
   }
 
   /** Starts over from {@code position}, which may be null. */

@@ -455,9 +455,9 @@ final class SegmentWriter implements AofSink {
       return false;
     }
     boolean newView = annotations.changesView(current);
-    String line = annotations.next(current);
+    byte[] line = annotations.next(current);
     if (line != null) {
-      buffer.write(line.getBytes(StandardCharsets.ISO_8859_1));
+      buffer.write(line);
       annotated = current;
     }
     return newView;

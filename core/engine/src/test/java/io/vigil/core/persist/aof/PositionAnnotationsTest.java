@@ -1,5 +1,6 @@
 package io.vigil.core.persist.aof;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static io.vigil.core.node.TestClient.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,7 @@ class PositionAnnotationsTest {
   private final PositionAnnotations reader = new PositionAnnotations();
 
   private List<String> roundTrip(Position position) {
-    List<String> lines = writer.next(position).lines().toList();
+    List<String> lines = new String(writer.next(position), ISO_8859_1).lines().toList();
     lines.forEach(reader::read);
     assertThat(reader.position()).isEqualTo(position);
     assertThat(writer.next(position)).as("a repetition").isNull();

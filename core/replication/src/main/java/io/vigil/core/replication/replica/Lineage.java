@@ -300,25 +300,27 @@ public final class Lineage {
     boolean named =
         established
             || (holdsData && !restore.isRecent(side.env.clock().wallMs()) && !awaitsGroupId());
-    Position position = position(named ? group : "");
-    String view = side.group.view();
-    return view.isEmpty() ? position : position.withView(view).with(Position.HAS_VIEW, true);
+    return position(named ? group : "", side.group.view());
   }
 
   /** The position to send in a handshake. */
   public Position announced() {
-    return position(group).with(Position.ESTABLISHED, established);
+    return position(group, "").with(Position.ESTABLISHED, established);
   }
 
-  private Position position(String groupId) {
+  private Position position(String groupId, String view) {
     boolean isReplica = side.role.isReplica();
     int database = isReplica ? side.streamDatabase() : side.stream.database();
     boolean exact = isReplica ? side.isResumable() && synced : side.stream.isActive();
     return new Position(
-            groupId, epoch(), side.stream.id(), side.stream.offset(), Math.max(0, database), "")
-        .with(Position.EXACT, exact)
-        .with(Position.SYNCED, isSynced())
-        .with(Position.MANAGED, isManaged())
-        .withRestore(restore);
+        groupId,
+        epoch(),
+        side.stream.id(),
+        side.stream.offset(),
+        Math.max(0, database),
+        Position.flags(exact, isSynced(), isManaged(), !view.isEmpty()),
+        view,
+        restore,
+        0);
   }
 }
