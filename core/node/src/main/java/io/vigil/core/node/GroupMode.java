@@ -1,5 +1,6 @@
 package io.vigil.core.node;
 
+import io.vigil.core.persist.store.SaveTurn;
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.LoadedTls.Trust;
@@ -71,6 +72,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
             () -> !data.isEmpty() || !node.scripting.functions().current().sources().isEmpty(),
             () -> node.aof.fsyncLatency().typicalMs());
     startup = new Startup(group);
+    node.persistence.takeTurns(this::saveTurn);
     node.replication.service.bindShutdown(
         () -> node.shutdown != null && node.shutdown.isUnderWay());
     forwarding =
@@ -88,6 +90,12 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
                 clock,
                 runner(),
                 secret));
+  }
+
+  private SaveTurn saveTurn() {
+    List<Address> nodes = node.settings.vigilGroup.get();
+    Address self = group.self();
+    return self == null ? SaveTurn.NONE : new SaveTurn(nodes.indexOf(self), nodes.size());
   }
 
   NearCaches nearCaches() {

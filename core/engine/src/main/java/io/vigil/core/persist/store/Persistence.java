@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * <pre>
  *   SAVE            copies and writes in one go; nothing else runs meanwhile
  *   BGSAVE          a {@link SnapshotRun} to a temporary file, renamed over the old one when it is whole
- *   save points     looked at once a tick
+ *   save points     looked at once a tick; the nodes of a group take turns ({@link SaveTurn})
  *   a replica       a {@link SnapshotRun} to a file or to a target of its own
  * </pre>
  *
@@ -71,6 +71,10 @@ public final class Persistence {
   private Runnable idle = () -> {};
   private LongConsumer stepTimes = nanos -> {};
   private Runnable closed = () -> {};
+  private Supplier<SaveTurn> turn = () -> SaveTurn.NONE;
+
+  /** When the save points were last looked at, by the wall clock. */
+  private long lookedMs;
 
   /** What a snapshot is taken for. */
   public enum Purpose {
@@ -132,6 +136,11 @@ public final class Persistence {
   /** Runs {@code action} whenever a snapshot has been closed. */
   public void onClosed(Runnable action) {
     closed = action;
+  }
+
+  /** Has this node save in its own turn, ahead of the save points. */
+  public void takeTurns(Supplier<SaveTurn> own) {
+    turn = own;
   }
 
   /** Every new RDB file of this node is put in place through it. */
@@ -549,6 +558,26 @@ public final class Persistence {
     if ((scheduled || refusesWrites()) && mayTry) {
       scheduled = false;
       startBackgroundSave((failure, cancelled) -> {});
+    } else if (mayTry) {
+      saveInTurn();
+    }
+  }
+
+  private void saveInTurn() {
+    long nowMs = env.clock().wallMs();
+    var at = new SaveTurn.Snapshot(state.changes, state.lastSaveSeconds * 1000, lookedMs, nowMs);
+    lookedMs = nowMs;
+    SaveTurn own = turn.get();
+    for (SavePoint point : settings.savePoints.get()) {
+      if (own.savesEarly(point, at)) {
+        env.log()
+            .notice(
+                "%d changes in %d seconds. Saving...",
+                state.changes, nowMs / 1000 - state.lastSaveSeconds);
+        startBackgroundSave((failure, cancelled) -> {});
+        run.throttleFor(own.slowMs(point));
+        return;
+      }
     }
   }
 

@@ -39,6 +39,9 @@ public final class SnapshotRun {
   /** A step in slow motion: a few keys. */
   private static final int SLOW_STEP_BYTES = 256;
 
+  /** The pause after each image of a throttled run, which then writes about 16 MB per second. */
+  private static final int THROTTLE_MICROS = 4_000;
+
   private final Env env;
   private final KeyspaceSnapshot source;
   private final SnapshotTarget target;
@@ -57,6 +60,7 @@ public final class SnapshotRun {
 
   private long owedMicros;
   private long scheduledNanos;
+  private long throttledUntilMs = Long.MIN_VALUE;
   private int jobs;
   private boolean sourceEmpty;
   private boolean finishing;
@@ -274,6 +278,7 @@ public final class SnapshotRun {
     if (sourceEmpty || keyDelayMicros > 0 || filling.length() >= STEP_BYTES / 2) {
       ImageBuffer image = filling;
       filling = null;
+      owedMicros += env.clock().monotonicMs() < throttledUntilMs ? THROTTLE_MICROS : 0;
       submit(
           () -> {
             encoder.encode(image);
@@ -296,6 +301,11 @@ public final class SnapshotRun {
     pace.took(tookNanos, startNanos - scheduledNanos);
     stepTimes.accept(tookNanos);
     owedMicros += (source.records() - before) * keyDelayMicros;
+  }
+
+  /** Leaves most of the CPU to commands for so long, and then goes on at full speed. */
+  void throttleFor(long durationMs) {
+    throttledUntilMs = env.clock().monotonicMs() + durationMs;
   }
 
   /**
