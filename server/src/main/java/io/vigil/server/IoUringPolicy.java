@@ -2,17 +2,9 @@ package io.vigil.server;
 
 import io.vigil.core.env.Log;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
-/**
- * Decides whether the process may try io_uring. A seccomp filter can refuse a system call by
- * killing the caller, as systemd's does, and a process cannot read its own filter.
- */
+/** Decides whether the process may try io_uring; see {@link Seccomp}. */
 final class IoUringPolicy {
-  private static final Path STATUS = Path.of("/proc/self/status");
-
   private IoUringPolicy() {}
 
   static boolean isAllowed(Log log) {
@@ -21,14 +13,14 @@ final class IoUringPolicy {
       return setting.equals("yes");
     }
     try {
-      if (!Files.readString(STATUS, StandardCharsets.ISO_8859_1).contains("\nSeccomp:\t2")) {
+      if (!Seccomp.hasFilter()) {
         return true;
       }
       log.notice(
           "Using epoll alone, since a seccomp filter is active. If it allows io_uring, set"
               + " VIGIL_IO_URING=yes.");
     } catch (IOException e) {
-      log.verbose("Not using io_uring, since " + STATUS + " cannot be read: " + e.getMessage());
+      log.verbose("Not using io_uring, since " + Seccomp.STATUS + " cannot be read: " + e.getMessage());
     }
     return false;
   }

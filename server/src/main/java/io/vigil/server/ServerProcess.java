@@ -183,6 +183,7 @@ final class ServerProcess {
     StandardInputWatch.startIfAsked(
         () -> transport.execute(() -> endBy(settings.shutdownOnSigterm, true)));
     if (!sentinel) {
+      CompilerThreads.makePreemptible(log);
       new WarmUp(
               log, scratchDirectory(), allowsIoUring, () -> IdleCpu.isAvailable(System::nanoTime))
           .scheduleFor(env.timers(), () -> served.role() == 'S');

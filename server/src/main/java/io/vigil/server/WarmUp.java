@@ -23,11 +23,11 @@ import java.util.function.BooleanSupplier;
  */
 final class WarmUp {
   /** Until then, the compilers are busy with the code that the node itself runs. */
-  private static final long START_MS = 25_000;
+  private static final long START_MS = 10_000;
 
   // Random intervals keep replicas that start together from always probing the CPU together.
-  private static final int MIN_CHECK_INTERVAL_MS = 5_000;
-  private static final int MAX_CHECK_INTERVAL_MS = 15_000;
+  private static final int MIN_CHECK_INTERVAL_MS = 2_000;
+  private static final int MAX_CHECK_INTERVAL_MS = 8_000;
 
   /** About 30,000 commands. More cost CPU and gain nothing measurable. */
   private static final int ROUNDS = 300;

@@ -1,5 +1,7 @@
 package io.vigil.transport.epoll;
 
+import java.time.Duration;
+import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
 
@@ -60,6 +62,15 @@ public abstract class EpollProvider extends SelectorProvider {
     int descriptor = descriptor(channel);
     return descriptor < 0 ? 0 : INSTANCE.sendQueueBytes(descriptor);
   }
+
+  /** Sets the time slice of a thread, by its id in the kernel. Does nothing without system calls. */
+  public static void setTimeSlice(long threadId, Duration slice) throws IOException {
+    if (orElseOfJdk() == INSTANCE) {
+      INSTANCE.timeSlice(threadId, slice.toNanos());
+    }
+  }
+
+  abstract void timeSlice(long threadId, long nanos) throws IOException;
 
   abstract int sendQueueBytes(int descriptor);
 

@@ -23,6 +23,11 @@ final class NativeEpollProvider extends EpollProvider {
   }
 
   @Override
+  void timeSlice(long threadId, long nanos) throws IOException {
+    TimeSlices.set(threadId, nanos);
+  }
+
+  @Override
   int sendQueueBytes(int descriptor) {
     return Descriptors.sendQueueBytes(descriptor);
   }

@@ -40,6 +40,8 @@ final class SystemCalls {
   static final long EVENTFD2 = number(290, 19);
   static final long EPOLL_CREATE1 = number(291, 20);
   static final long EPOLL_CTL = number(233, 21);
+  static final long SCHED_SETATTR = number(314, 274);
+  static final long SCHED_GETATTR = number(315, 275);
 
   /** On ARM it is the one that takes signals too: none, of 8 bytes. */
   static final long EPOLL_WAIT = number(232, 22);
