@@ -47,6 +47,7 @@ class Load(NamedTuple):
     replies: float
     get_p99_ms: float
     set_p99_ms: float
+    set_median_ms: float
 
 
 def start(cleanup: ExitStack, build: Build, port: int, *options: object) -> Server:

@@ -2,11 +2,14 @@
 """What a small application pays for high availability: latency, CPU and memory at a low, steady rate.
 
 The deployments run one after the other: `valkey` is a primary with two replicas and three Sentinels, `memory` and
-`always` are groups at that level, and `proxy` is a group at `memory` behind `vigil proxy`. Each holds 100,000 keys, and
-gets nine GETs to one SET from 32 connections. Latency counts from the time when a request was due. CPU and memory are
-sums over all processes; PSS counts the pages that they share once. Needs gcc.
+`always` are groups at that level, and `proxy` is a group at `memory` behind `vigil proxy`. `floor` is floor.c, the least
+that three nodes can do if two must fsync each SET. Each holds 100,000 keys, and gets nine GETs to one SET from 32
+connections. Latency counts from the time when a request was due. CPU and memory are sums over all processes; PSS counts
+the pages that they share once. Needs gcc.
 """
 import argparse
+import itertools
+import socket
 import subprocess
 import sys
 import tempfile
@@ -16,12 +19,15 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import latency_chart
-from comparison import PORT, ROOT, Build, Load, load, process_cpu_seconds
+from comparison import PORT, ROOT, Build, Load, compiled, load, process_cpu_seconds, wait_until
 from forwarding import PROXY_PORT, start_proxy
 from group_speed import start_group, start_valkey
 
 KEYS, CLIENTS = 100_000, 32
-NAMES = {"valkey": "Valkey with Sentinel", "memory": "Vigil at memory", "always": "Vigil at always", "proxy": "Vigil's proxy"}
+NAMES = {"valkey": "Valkey with Sentinel", "floor": "The floor", "memory": "Vigil at memory", "always": "Vigil at always",
+         "proxy": "Vigil's proxy"}
+WITHOUT_WARM_UP = "valkey", "floor"
+DEFAULT_SAVE_POINTS = "--save", "3600 1 300 100 60 10000"
 RATES = 100, 500, 2_000, 5_000, 10_000, 20_000, 40_000, 80_000, 160_000
 
 
@@ -37,14 +43,29 @@ def start_sentinel(cleanup: ExitStack, server: str, port: int) -> int:
     return spawn(cleanup, server, str(file), "--sentinel")
 
 
+def listens(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+def start_floor(cleanup: ExitStack) -> list[int]:
+    program, folder = str(compiled("floor", "-pthread")), cleanup.enter_context(tempfile.TemporaryDirectory())
+    pids = [spawn(cleanup, program, str(port), str(PORT), f"{folder}/{port}") for port in range(PORT, PORT + 3)]
+    wait_until(lambda: listens(PORT), "the floor to listen")
+    return pids
+
+
 def deploy(cleanup: ExitStack, name: str, args: argparse.Namespace) -> tuple[int, list[int]]:
     """Returns the clients' port and the process ids."""
+    if name == "floor":
+        return PORT, start_floor(cleanup)
     if name == "valkey":
         server = f"{args.valkey}/valkey-server"
         nodes = start_valkey(cleanup, Build(name, server, ""), PORT, "memory")
         others = [start_sentinel(cleanup, server, PORT + 10 + index) for index in range(3)]
     else:
-        nodes = start_group(cleanup, Build(name, args.server, ""), PORT, "always" if name == "always" else "memory")
+        level, options = ("always", DEFAULT_SAVE_POINTS) if name == "always" else ("memory", ())
+        nodes = start_group(cleanup, Build(name, args.server, ""), PORT, level, *options)
         others = [start_proxy(cleanup, nodes)] if name == "proxy" else []
     return PROXY_PORT if name == "proxy" else nodes[0].port, [node.proc.pid for node in nodes] + others
 
@@ -61,8 +82,8 @@ def phase(label: str, port: int, pids: list[int], seconds: float, rate: int | No
     if result is None:
         time.sleep(seconds)
     share = (sum(map(process_cpu_seconds, pids)) - cpu) / (time.monotonic() - began)
-    cells = ["0", "", "", ""] if result is None else [
-        f"{result.per_second:,.0f}", *(f"{ms:.2f}" for ms in (result.median_ms, result.get_p99_ms, result.set_p99_ms))]
+    cells = ["0", "", "", "", ""] if result is None else [
+        f"{result.per_second:,.0f}", *(f"{ms:.2f}" for ms in (result.median_ms, result.get_p99_ms, result.set_median_ms, result.set_p99_ms))]
     memory = (f"{megabytes(pids, field):.0f}" for field in ("Rss:", "Pss:"))
     print("|", " | ".join([label, *cells, f"{100 * share:.1f}", *memory]), "|", flush=True)
     return result
@@ -81,28 +102,28 @@ def main() -> None:
     parser.add_argument("valkey", help="the directory of valkey-server")
     parser.add_argument("--only", nargs="+", choices=NAMES, default=list(NAMES))
     parser.add_argument("--server", default=str(ROOT / "bin/vigil-server"))
-    parser.add_argument("--rate", type=int, default=2_000, help="requests per second")
+    parser.add_argument("--rate", type=int, nargs="+", default=[2_000], help="requests per second; each rate gets new deployments")
     parser.add_argument("--seconds", type=float, default=20, help="of each phase")
-    parser.add_argument("--phases", type=int, default=4, help="under load; Valkey, which has no warm-up, gets at most two")
+    parser.add_argument("--phases", type=int, default=4, help="under load; Valkey and the floor, which have no warm-up, get at most two")
     parser.add_argument("--neighbours", type=int, default=0, help="busy processes beside the deployment")
     parser.add_argument("--chart", type=Path, help="also measures from 100 requests per second to saturation, and draws this SVG file")
     args = parser.parse_args()
-    if min(args.rate, args.seconds, args.phases) <= 0:
+    if min(*args.rate, args.seconds, args.phases) <= 0:
         parser.error("--rate, --seconds and --phases must be positive")
 
-    print("| Phase | Requests per second | Median, ms | GET's p99 | SET's p99 | CPU, % of a core | RSS, MB | PSS, MB |")
-    print("|---" + "|--:" * 7 + "|")
+    print("| Phase | Requests per second | Median, ms | GET's p99 | SET's median | SET's p99 | CPU, % of a core | RSS, MB | PSS, MB |")
+    print("|---" + "|--:" * 8 + "|")
     curves = {}
-    for name in args.only:
+    for rate, name in itertools.product(args.rate, args.only):
         with ExitStack() as cleanup:
             for _ in range(args.neighbours):
                 spawn(cleanup, sys.executable, "-c", "while True: pass")
             port, pids = deploy(cleanup, name, args)
             load("fill", port, KEYS)
-            for index in range(min(args.phases, 2) if name == "valkey" else args.phases):
-                phase(f"{name}, from {index * args.seconds:g} s", port, pids, args.seconds, args.rate)
+            for index in range(min(args.phases, 2) if name in WITHOUT_WARM_UP else args.phases):
+                phase(f"{name}, from {index * args.seconds:g} s", port, pids, args.seconds, rate)
             phase(f"{name}, idle", port, pids, args.seconds / 2, None)
-            if args.chart:
+            if args.chart and rate == args.rate[-1]:
                 curves[NAMES[name]] = list(sweep(name, port, pids, args.seconds / 4))
     if args.chart:
         args.chart.write_text(latency_chart.draw(curves))

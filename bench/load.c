@@ -18,7 +18,7 @@
  * SLOTS  random keys are of the hash slots below this; 16384 by default
  *
  * Prints requests per second, the p99, p99.9, worst and median latency in milliseconds, the number of replies,
- * and the p99 of the GETs and of the other requests.
+ * the p99 of the GETs and of the other requests, and the median of the latter.
  * Any error reply ends it with status 1.
  */
 #define _GNU_SOURCE
@@ -305,7 +305,7 @@ int main(int count, char **arguments) {
   started = now();
   if (work >= FILL) fill(all);
   else run(all, epoll, started + (int64_t)(atof(arguments[5]) * SECOND));
-  printf("%f %f %f %f %f %ld %f %f\n", 1e9 * replies.count / (now() - started), percentile_ms(&replies, 0.99),
+  printf("%f %f %f %f %f %ld %f %f %f\n", 1e9 * replies.count / (now() - started), percentile_ms(&replies, 0.99),
          percentile_ms(&replies, 0.999), percentile_ms(&replies, 1), percentile_ms(&replies, 0.5), (long)replies.count,
-         percentile_ms(&lookups, 0.99), percentile_ms(&writes, 0.99));
+         percentile_ms(&lookups, 0.99), percentile_ms(&writes, 0.99), percentile_ms(&writes, 0.5));
 }
