@@ -20,7 +20,8 @@ final class IoUringPolicy {
           "Using epoll alone, since a seccomp filter is active. If it allows io_uring, set"
               + " VIGIL_IO_URING=yes.");
     } catch (IOException e) {
-      log.verbose("Not using io_uring, since " + Seccomp.STATUS + " cannot be read: " + e.getMessage());
+      log.verbose(
+          "Not using io_uring, since " + Seccomp.STATUS + " cannot be read: " + e.getMessage());
     }
     return false;
   }

@@ -186,7 +186,8 @@ final class ServerProcess {
       CompilerThreads.makePreemptible(log);
       new WarmUp(
               log, scratchDirectory(), allowsIoUring, () -> IdleCpu.isAvailable(System::nanoTime))
-          .scheduleFor(env.timers(), () -> served.role() == 'S');
+          .scheduleFor(
+              env.timers(), () -> served.role() == 'S' && !settings.vigilGroupWitness.isThisNode());
       TrainingGroup.startIfAsked(log, SystemHost.resolve(host, "."), allowsIoUring);
     }
     log.watchSyslog(env.timers());

@@ -1,6 +1,5 @@
 package io.vigil.transport;
 
-import io.vigil.transport.epoll.SharedSelector;
 import io.vigil.core.base.Arithmetic;
 import io.vigil.core.base.BlockPool;
 import io.vigil.core.base.OutputBuffer;
@@ -8,6 +7,7 @@ import io.vigil.core.env.IoCounters;
 import io.vigil.core.env.Log;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.transport.epoll.RingSelector;
+import io.vigil.transport.epoll.SharedSelector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

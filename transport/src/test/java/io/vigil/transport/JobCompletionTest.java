@@ -165,7 +165,8 @@ class JobCompletionTest {
           env.offload().submit("lane", () -> stalled.await(1, TimeUnit.HOURS), (_, _) -> {});
           env.timers()
               .schedule(
-                  1, () -> env.offload().submit("other", () -> "done", (r, _) -> other.complete(r)));
+                  1,
+                  () -> env.offload().submit("other", () -> "done", (r, _) -> other.complete(r)));
         });
     assertThat(other.join()).isEqualTo("done");
   }

@@ -1,9 +1,9 @@
 package io.vigil.transport.epoll;
 
-import java.time.Duration;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.SelectorProvider;
+import java.time.Duration;
 
 /** Makes selectors and channels over the system calls of Linux. Any thread may use it. */
 public abstract class EpollProvider extends SelectorProvider {
@@ -63,7 +63,9 @@ public abstract class EpollProvider extends SelectorProvider {
     return descriptor < 0 ? 0 : INSTANCE.sendQueueBytes(descriptor);
   }
 
-  /** Sets the time slice of a thread, by its id in the kernel. Does nothing without system calls. */
+  /**
+   * Sets the time slice of a thread, by its id in the kernel. Does nothing without system calls.
+   */
   public static void setTimeSlice(long threadId, Duration slice) throws IOException {
     if (orElseOfJdk() == INSTANCE) {
       INSTANCE.timeSlice(threadId, slice.toNanos());

@@ -1,8 +1,8 @@
 package io.vigil.transport.epoll;
 
+import static io.vigil.transport.epoll.SystemCalls.SCRATCH;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static io.vigil.transport.epoll.SystemCalls.SCRATCH;
 
 import java.io.IOException;
 

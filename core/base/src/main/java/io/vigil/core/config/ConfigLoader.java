@@ -436,6 +436,7 @@ public final class ConfigLoader {
     GroupSettings.requireGroupForDurability(settings);
     GroupSettings.checkReadPort(settings);
     GroupSettings.requireGroupForSite(settings);
+    GroupSettings.checkWitness(settings);
     GroupSettings.requireGroupForNearCache(settings);
     GroupSettings.requireGroupForShards(settings);
     for (Directive directive : settings.all()) {

@@ -48,7 +48,7 @@ public final class GroupList extends ListDirective<Address> {
     return null;
   }
 
-  private static String problem(String word, List<Address> earlier) {
+  static String problem(String word, List<Address> earlier) {
     if (word.contains(",") || word.contains(";")) {
       return "is not host:port. Separate the addresses with spaces only.";
     }

@@ -90,6 +90,34 @@ final class GroupSettings {
         () -> "vigil-group-site needs vigil-group, which lists the nodes of both sites.");
   }
 
+  static void checkWitness(Settings settings) {
+    WitnessAddress witness = settings.vigilGroupWitness;
+    witness.addUnavailable(() -> witness.isSet() ? objectionToWitness(settings) : null);
+  }
+
+  private static String objectionToWitness(Settings settings) {
+    String witness = settings.vigilGroupWitness.text();
+    List<Address> nodes = settings.vigilGroup.get();
+    if (nodes.isEmpty()) {
+      return "vigil-group-witness needs vigil-group, which lists the data nodes and the witness.";
+    }
+    if (nodes.stream().noneMatch(each -> each.joined().equalsIgnoreCase(witness))) {
+      return "vigil-group-witness names %s, which is not in vigil-group (%s). Write it as it is listed there."
+          .formatted(witness, settings.vigilGroup.text());
+    }
+    if (nodes.size() < NODES_TO_SURVIVE_A_FAILURE) {
+      return "vigil-group-witness needs at least two data nodes beside the witness in vigil-group.";
+    }
+    if (settings.vigilGroupSite.isSet()) {
+      return "vigil-group-witness cannot be combined with vigil-group-site. For two sites and a"
+          + " witness in a third, list all nodes in vigil-group and remove vigil-group-site.";
+    }
+    return settings.vigilShards.isSet()
+        ? "vigil-group-witness cannot be combined with vigil-shards. Give each shard three data"
+            + " nodes."
+        : null;
+  }
+
   static void requireGroupForNearCache(Settings settings) {
     refuse(
         settings.vigilGroupNearCache,

@@ -3,6 +3,7 @@ package io.vigil.core.config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /** {@code save <seconds> <changes> ...}: when the data set is written to disk by itself. */
@@ -14,18 +15,21 @@ public final class SavePoints extends Directive {
       List.of(new SavePoint(3600, 1), new SavePoint(300, 100), new SavePoint(60, 10000));
 
   /** Lines of a file add up; the first one replaces what was there before. */
+  private final BooleanSupplier isWitness;
+
   private boolean adding;
 
   private boolean loading;
   private boolean suspended;
 
-  SavePoints() {
+  SavePoints(BooleanSupplier isWitness) {
     super("save");
+    this.isWitness = isWitness;
     add(Rule.MULTIPLE);
   }
 
   public List<SavePoint> get() {
-    return suspended ? List.of() : points;
+    return suspended || isWitness.getAsBoolean() ? List.of() : points;
   }
 
   /** The points stay in the configuration, but cause no save. */

@@ -562,6 +562,10 @@ public final class Settings {
   public final TextDirective vigilGroupName =
       text("vigil-group-name", "mymaster").check(TextRules::groupName);
 
+  /** The node of {@code vigil-group} that votes, but stores no data. */
+  public final WitnessAddress vigilGroupWitness =
+      declare(new WitnessAddress("vigil-group-witness"));
+
   /** The site of this node. In a group with two sites, one votes and the other is its standby. */
   public final TextDirective vigilGroupSite =
       with(text("vigil-group-site", "").check(SiteName::check), IMMUTABLE, HIDDEN);
@@ -710,7 +714,7 @@ public final class Settings {
   // ---- with a form of their own
 
   public final WorkingDirectory workingDirectory;
-  public final SavePoints savePoints = declare(new SavePoints());
+  public final SavePoints savePoints = declare(new SavePoints(vigilGroupWitness::isThisNode));
   public final OutputLimits outputLimits = declare(new OutputLimits());
   public final OomScores oomScores = declare(new OomScores());
   public final NotifyEvents notifyEvents = groupWide(declare(new NotifyEvents()));

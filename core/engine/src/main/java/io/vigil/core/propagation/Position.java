@@ -1,9 +1,9 @@
 package io.vigil.core.propagation;
 
-import java.util.stream.IntStream;
-import java.util.Objects;
-import java.util.List;
 import io.vigil.core.base.Numbers;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * Which data a node holds: their group, and how far into that group's history they reach. It is

@@ -128,6 +128,6 @@ final class DonorSync {
   }
 
   private boolean isAbsent(Peer peer) {
-    return group.controls().replicating(peer.id()) == null;
+    return !group.witness.is(peer) && group.controls().replicating(peer.id()) == null;
   }
 }

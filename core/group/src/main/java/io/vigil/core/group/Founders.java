@@ -60,15 +60,19 @@ record Founders(
       return readiness;
     }
     Invariant.check(!own.has(Status.ACTIVE), "a member forms a second group");
-    Founder replica = all().filter(each -> each.outsidePrimary != null).findFirst().orElse(null);
+    Founder replica =
+        all()
+            .filter(each -> each.outsidePrimary != null && !isWitness(each))
+            .findFirst()
+            .orElse(null);
     if (replica != null && !succeedsOutsider) {
       return Kind.OUTSIDE_PRIMARY.with(replica.address, replica.outsidePrimary);
     }
-    Founder first = all().min(FIRST).orElseThrow();
+    Founder first = all().filter(each -> !isWitness(each)).min(FIRST).orElseThrow();
     // While any node follows the outside primary, only its successor may form the group.
     boolean leads =
         first.address.equals(self.address)
-            || (replica != null && BY_DATA.compare(self, first) == 0);
+            || (replica != null && BY_DATA.compare(self, first) == 0 && !isWitness(self));
     return leads ? readiness : Kind.LEFT_TO_ANOTHER_NODE.with(first.address);
   }
 
@@ -146,6 +150,14 @@ record Founders(
       String line = listed.stream().map(Address::joined).collect(Collectors.joining(" "));
       return Kind.LISTS_DIFFER.with(differing, line);
     }
+    List<Address> witnesses = all().filter(this::isWitness).map(Founder::address).toList();
+    if (witnesses.size() > 1) {
+      return Kind.TWO_WITNESSES.with(witnesses.get(0), witnesses.get(1));
+    }
+    String older = replying(peer -> !peer.status().has(Status.KNOWS_WITNESSES));
+    if (!witnesses.isEmpty() && !older.isEmpty()) {
+      return Kind.TOO_OLD_FOR_WITNESS.with(older);
+    }
     List<Founder> holders = all().filter(each -> each.data != null).sorted(FIRST).toList();
     for (Founder other : holders) {
       if (!other.data.isRelatedTo(holders.get(0).data.histories())) {
@@ -153,6 +165,14 @@ record Founders(
       }
     }
     return Kind.READY.with();
+  }
+
+  private boolean isWitness(Founder node) {
+    return node.address.equals(self.address)
+        ? own.has(Status.WITNESS)
+        : members()
+            .anyMatch(
+                peer -> peer.address().equals(node.address) && peer.status().has(Status.WITNESS));
   }
 
   private Stream<Peer> members() {

@@ -47,6 +47,7 @@ public final class Group {
   final OutsidePrimary outside;
   final DonorSync donors;
   final GroupSites sites;
+  final GroupWitness witness;
   final GroupHealth health;
   final SickPrimary sickPrimary = new SickPrimary(this);
   final SiteSwitch siteSwitch;
@@ -74,6 +75,7 @@ public final class Group {
     this.fsyncMs = fsyncMs;
     this.settings = settings;
     this.replication = replication;
+    this.witness = new GroupWitness(this);
     this.clocks = new ClockWatch(this, clock);
     this.lastShutdown = new LastShutdown(this);
     this.founding = new Founding(this);
@@ -114,6 +116,10 @@ public final class Group {
 
   public GroupSites sites() {
     return sites;
+  }
+
+  public GroupWitness witness() {
+    return witness;
   }
 
   public SiteSwitch siteSwitch() {
@@ -246,6 +252,7 @@ public final class Group {
       String node = "addr=" + each.getKey().joined() + ",offset_ms=" + each.getValue();
       out.field("vigil_group_clock" + index++, node);
     }
+    witness.writeInfo(out);
     health.writeInfo(out);
     sites.writeInfo(out);
   }
@@ -275,7 +282,12 @@ public final class Group {
   }
 
   int priority() {
-    return replication.settings.replicaPriority.getInt();
+    return witness.isThisNode() ? 0 : replication.settings.replicaPriority.getInt();
+  }
+
+  /** False if Sentinel lookups must not offer this node as a replica. */
+  boolean isAnnounced() {
+    return settings.replicaAnnounced.get() && !settings.vigilGroupWitness.mayBeThisNode();
   }
 
   int readPort() {

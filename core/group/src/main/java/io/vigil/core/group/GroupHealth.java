@@ -73,14 +73,15 @@ public final class GroupHealth {
     return verdict;
   }
 
-  /** Members without a vote count for these directives too. */
+  /** Members without a vote count for these directives too, and a witness does not. */
   private int requiredReplicas(int voters) {
     int toWrite =
         group.settings.minReplicasMaxLagSeconds.get() > 0
             ? group.settings.minReplicasToWrite.getInt()
             : 0;
     int required = Math.max(toWrite, group.settings.vigilMinReplicasToAnswer.getInt());
-    return required == 0 ? 0 : required - Math.max(0, group.members().size() - voters);
+    int witnesses = group.witness.address() == null ? 0 : 1;
+    return required == 0 ? 0 : required + witnesses - Math.max(0, group.members().size() - voters);
   }
 
   private List<Voter> voters() {
@@ -133,7 +134,8 @@ public final class GroupHealth {
     if (leads) {
       return status.has(Status.SERVING) ? Voter.State.SERVING : Voter.State.LEADING;
     }
-    boolean whole = status.has(Status.COMPLETE) && status.has(Status.ACTIVE) && !status.isAmnesic();
+    boolean holdsShare = status.has(Status.COMPLETE) || status.has(Status.WITNESS);
+    boolean whole = holdsShare && status.has(Status.ACTIVE) && !status.isAmnesic();
     return whole && status.position().epoch() >= group.view().loss().epoch()
         ? Voter.State.FOLLOWING
         : Voter.State.RECOVERING;
@@ -175,7 +177,7 @@ public final class GroupHealth {
     own.sampleLog();
   }
 
-  private Vitals primaryVitals() {
+  Vitals primaryVitals() {
     return group.watch.leader() == null ? vitals : group.watch.leader().heartbeat().vitals();
   }
 
@@ -207,7 +209,16 @@ public final class GroupHealth {
     if (!group.callers.any() && group.watch.leader() != null && group.consensus().isVoter()) {
       return "no other node has connected to this one";
     }
-    return problem;
+    return problem == null && isBehindWitness() ? "writes still commit without it" : problem;
+  }
+
+  /** Until the primary says so, a restarted data node cannot tell that it could be elected. */
+  private boolean isBehindWitness() {
+    return !wasSpare
+        && group.view().witness() != null
+        && group.watch.leader() != null
+        && group.consensus().isVoter()
+        && !primaryVitals().lagsMs().containsKey(ownKey());
   }
 
   private String ownKey() {

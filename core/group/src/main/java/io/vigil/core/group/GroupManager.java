@@ -202,7 +202,7 @@ final class GroupManager implements Manager {
     return group.replication.replica.refusedSync() == RefusedSync.OTHER_GROUP
         ? ", which has started over without this node's data. To give them up, restart this node"
             + " with an empty data directory"
-        : group.sites.hint();
+        : group.witness.hint() + group.sites.hint();
   }
 
   private void logWaiting(long nowMs) {
@@ -222,6 +222,10 @@ final class GroupManager implements Manager {
     String line = "This node has no primary: " + reason + ".";
     if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.sites.canForce()) {
       line += " If the other site is lost, run CONSISTENCY SWITCH " + site() + " FORCE here.";
+    } else if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.witness.awaitsCurrentCopy()) {
+      line +=
+          " If its data are gone for good, run CONSISTENCY ACCEPT-LOSS on a remaining data node,"
+              + " which gives those writes up.";
     } else if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.controls().lacksMajority()) {
       line +=
           " If the missing nodes are gone for good, run CONSISTENCY ACCEPT-LOSS on the node with"
@@ -252,13 +256,16 @@ final class GroupManager implements Manager {
         inGroup ? group.founding.history() : group.founding.ownData(),
         group.outside.address(),
         group.clocks.reading(),
-        group.memory.own.get(),
+        // The primary evicts for the smallest node, which a witness must never be taken for.
+        group.settings.vigilGroupWitness.mayBeThisNode()
+            ? MemoryLimits.NONE
+            : group.memory.own.get(),
         group.sharding.line(),
         group.readPort(),
         site(),
         group.siteSwitch.requested(),
         group.health.vitals(),
-        group.settings.replicaAnnounced.get(),
+        group.isAnnounced(),
         group.replication.service.isShuttingDown());
   }
 
@@ -272,6 +279,16 @@ final class GroupManager implements Manager {
   @Override
   public long heartbeatMs() {
     return Math.min(MAX_HEARTBEAT_MS, group.timeoutMs() / 5);
+  }
+
+  @Override
+  public long timeoutMs() {
+    return group.timeoutMs();
+  }
+
+  @Override
+  public boolean isWitness() {
+    return group.witness.isThisNode();
   }
 
   @Override
@@ -338,6 +355,7 @@ final class GroupManager implements Manager {
     return group
         .identities
         .objectionTo(peer)
+        .or(() -> group.witness.objectionTo(peer))
         .or(() -> group.sites.objectionTo(siteOf(peer)))
         .or(() -> group.sharding.objectionTo(peer));
   }

@@ -77,7 +77,8 @@ final class Hearsay {
   private Member member(Address address) {
     Heard last = heard.get(address);
     if (last == null) {
-      return new Member(address, "", "", false, true, false, false, 0, 0, 0, 0, true);
+      boolean announced = !address.equals(group.witness.address());
+      return new Member(address, "", "", false, true, false, false, 0, 0, 0, 0, announced);
     }
     // Without a view, only its site tells that a node may be a standby.
     Heard leader = primary() == null ? null : heard.get(primary());

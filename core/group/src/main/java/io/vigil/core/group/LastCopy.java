@@ -105,7 +105,9 @@ public final class LastCopy {
 
   private ShutdownVerdict.Snapshot snapshot(long nowMs) {
     List<Peer> members =
-        roster.peers().stream().filter(Peer::isMember).filter(this::isOther).toList();
+        roster.peers().stream()
+            .filter(peer -> peer.isMember() && isOther(peer) && !peer.status().has(Status.WITNESS))
+            .toList();
     List<String> lacking = members.stream().filter(peer -> !hasCopy(peer)).map(Peer::id).toList();
     int holders = members.size() - lacking.size();
     if (holders == 0) {

@@ -70,6 +70,7 @@ final class OwnVitals {
             + flag(Vitals.PAUSED, fitness.isPaused())
             + flag(Vitals.QUARANTINED, group.sickPrimary.isQuarantined())
             + flag(Vitals.SENTINEL_CLIENTS, hasSentinelClients.getAsBoolean())
+            + flag(Vitals.SINGLE_COPY, leadership != null && leadership.hasSingleCopy())
             + flag(Vitals.STUCK, isStuck(leadership != null, commitDelayMs));
     Map<String, Path> paths = paths();
     return new Vitals(
@@ -146,7 +147,7 @@ final class OwnVitals {
     Map<String, Long> lagsMs = new LinkedHashMap<>();
     for (View.Voter voter : group.view().voters()) {
       if (leadership.hasCaughtUp(voter.id())) {
-        lagsMs.put(Vitals.keyOf(voter.id()), ageMs(leadership.acknowledgedOffset(voter.id())));
+        lagsMs.put(Vitals.keyOf(voter.id()), ageMs(leadership.progress(voter.id())));
       }
     }
     return lagsMs;

@@ -37,6 +37,8 @@ record PreVote(
     NO_VIEW,
     STANDBY_CUT_OFF,
     OTHERS_HEAR_PRIMARY,
+    /** The witness is needed for a majority, and is ahead of every data node that replies. */
+    NO_CURRENT_COPY,
     NO_MAJORITY
   }
 
@@ -44,6 +46,7 @@ record PreVote(
   enum Abstention {
     NONE("waiting for an election"),
     UNNAMED("this node has yet to find itself in vigil-group"),
+    WITNESS("this node is a witness, and waits for the data nodes to elect a primary"),
     NO_VOTE("this node has no vote, and waits for the voters to elect a primary"),
     ABDICATED("this node could not commit, and waits for another to become the primary"),
     PRIORITY_ZERO("this node has replica-priority 0, and waits for another to become the primary");
@@ -96,7 +99,9 @@ record PreVote(
       return Result.NO_VIEW;
     }
     if (view.hasMajority(id -> canVote(id) && hearsNoPrimary(id))) {
-      return passed;
+      return view.hasMajority(id -> canVote(id) && !isWitnessAhead(id))
+          ? passed
+          : Result.NO_CURRENT_COPY;
     }
     if (view.hasMajority(this::canVote)) {
       return Result.OTHERS_HEAR_PRIMARY;
@@ -114,11 +119,40 @@ record PreVote(
       case STANDBY_CUT_OFF ->
           "this standby reaches no majority of the active site, " + view.sites().active();
       case OTHERS_HEAR_PRIMARY -> "other voters still hear a primary that this node cannot reach";
+      case NO_CURRENT_COPY ->
+          "only "
+              + String.join(" or ", missingDataNodes())
+              + " has the latest writes, as the witness shows. The group waits for that node rather"
+              + " than serve older data";
       case NO_MAJORITY -> view.describeMissing(this::canVote);
     };
   }
 
+  private boolean isWitnessAhead(String id) {
+    return statuses()
+        .filter(each -> each.id().equals(id) && each.has(Status.WITNESS))
+        .anyMatch(
+            witness ->
+                statuses()
+                    .noneMatch(each -> each.has(Status.COMPLETE) && !witness.isAheadOf(each)));
+  }
+
+  private List<String> missingDataNodes() {
+    List<View.Voter> data = view.voters().stream().filter(each -> !each.isWitness()).toList();
+    List<View.Voter> missing = data.stream().filter(each -> !canVote(each.id())).toList();
+    return missing.isEmpty()
+        ? List.of("a lost copy")
+        : missing.stream().map(View.Voter::name).toList();
+  }
+
+  private Stream<Status> statuses() {
+    return Stream.concat(Stream.of(own), members.stream().map(Peer::status));
+  }
+
   Abstention abstention(boolean isVoter) {
+    if (own.has(Status.WITNESS)) {
+      return Abstention.WITNESS;
+    }
     if (!view.isActive()) {
       return Abstention.NONE;
     }
@@ -173,7 +207,7 @@ record PreVote(
     return (own.has(Status.ACTIVE) || wiped)
         && members.stream()
             .map(Peer::status)
-            .filter(peer -> !peer.has(Status.WITHHOLDS))
+            .filter(peer -> !peer.has(Status.WITHHOLDS) && !peer.has(Status.WITNESS))
             .anyMatch(peer -> peer.isAheadOf(own) && !own.hasSetAsideMoreThan(peer));
   }
 

@@ -185,7 +185,7 @@ final class Roster {
 
   private void identify() {
     Address known = found == null && self == null ? nameInView() : found;
-    if (known != null && !known.equals(self)) {
+    if (known != null && !known.equals(self) && group.witness.identified(known)) {
       self = known;
       selfName = known.toString();
       group.log.notice("This node is " + self + " in the group " + group.name() + ".");
@@ -281,7 +281,7 @@ final class Roster {
           group.offset(),
           group.priority(),
           group.readPort(),
-          group.settings.replicaAnnounced.get());
+          group.isAnnounced());
     }
     Peer peer = at(address);
     if (peer == null || peer.heartbeat() == null || peer.contact().isStranger()) {
@@ -289,7 +289,9 @@ final class Roster {
           group.provenance.isApart()
               || view.voters().stream().anyMatch(v -> v.name().equals(address.toString()));
       long silentMs = peer == null ? 0 : peer.silentMs();
-      return new Member(address, "", "", false, votes, isPrimary, false, silentMs, 0, 0, 0, true);
+      boolean announced = !address.equals(group.witness.address());
+      return new Member(
+          address, "", "", false, votes, isPrimary, false, silentMs, 0, 0, 0, announced);
     }
     Heartbeat heard = peer.heartbeat();
     return new Member(

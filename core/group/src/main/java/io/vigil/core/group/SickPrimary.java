@@ -119,6 +119,9 @@ final class SickPrimary {
       inheritedUntilMs = follows ? nowMs + INHERITED_MS : NEVER;
     }
     PrimaryVerdict next = PrimaryVerdict.of(self, health);
+    if (next.trouble().needsElection() && leadership.isWitnessAhead()) {
+      next = PrimaryVerdict.FIT; // A successor would have to copy the log over the same links.
+    }
     if (next.trouble().isSlowness() && nowMs < inheritedUntilMs) {
       inheritedUntilMs = nowMs + Fitness.QUARANTINE_MS;
       next = PrimaryVerdict.FIT;

@@ -1,6 +1,5 @@
 package io.vigil.core.node;
 
-import io.vigil.core.persist.store.SaveTurn;
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.LoadedTls.Trust;
@@ -23,6 +22,7 @@ import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.DeploymentStatus;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.persist.store.DataSet;
+import io.vigil.core.persist.store.SaveTurn;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.role.ConsensusLog;
 import io.vigil.core.role.Fitness;

@@ -112,7 +112,7 @@ public final class ServedNode implements Served {
     if (loadedMs == null) {
       return false;
     }
-    wasReady = health().problem() == null || (wasReady && node.replication().lineage.isSynced());
+    wasReady = health().problem() == null || (wasReady && node.replication().lineage.hasItsShare());
     return wasReady || awaitsOthers;
   }
 

@@ -10,8 +10,7 @@ record AttachedReplica(
   }
 
   static View.Voter voter(Status status, Address address) {
-    return View.Voter.of(
-        status.id(), status.nodeId().isEmpty() ? address.toString() : status.nodeId());
+    return View.Voter.of(status, status.nodeId().isEmpty() ? address.toString() : status.nodeId());
   }
 
   boolean wantsToVote() {

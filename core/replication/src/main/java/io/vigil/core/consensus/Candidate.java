@@ -291,6 +291,10 @@ final class Candidate implements State {
       return;
     }
     behindSinceMs = Long.MAX_VALUE;
+    // A witness has nothing to catch up from, but may be the last node that knows the group.
+    node.peers.statuses().stream()
+        .filter(each -> each.has(Status.WITNESS))
+        .forEach(node::learnOfGroup);
     Plan plan = node.recovery.plan() instanceof Plan found ? found : null;
     var poll =
         new Poll(

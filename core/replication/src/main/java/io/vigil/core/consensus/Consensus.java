@@ -9,9 +9,7 @@ import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Refusal;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * A data node's part in strong mode.
@@ -293,6 +291,10 @@ public final class Consensus {
     return isVoter;
   }
 
+  public boolean isWitness() {
+    return manager.isWitness();
+  }
+
   /** True until this voter again has all that it had acknowledged before its restart. */
   public boolean isAmnesic() {
     return voter != null && voter.isAmnesic();
@@ -436,7 +438,7 @@ public final class Consensus {
   }
 
   LogPosition position() {
-    return view.group().isEmpty() || !log.isIntact()
+    return view.group().isEmpty() || !(isWitness() ? log.offset() > 0 : log.isIntact())
         ? LogPosition.START
         : new LogPosition(view.epoch(), log.offset());
   }
@@ -470,7 +472,8 @@ public final class Consensus {
     flag(flags, Status.REPLACEMENT, view.replacement());
     flag(flags, Status.LONG_LEASE, view.leaseMs() > ReadLease.MIN_MS);
     flag(flags, Status.EXPOSES_WRITES, handshakes.exposesWrites);
-    flags.append(Status.GUARDS_CACHES);
+    flag(flags, Status.WITNESS, isWitness());
+    flags.append(Status.KNOWS_WITNESSES).append(Status.GUARDS_CACHES);
     flags.append(Status.FITS_LEASE).append(Status.GIVES_WAY).append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     flag(flags, Status.SETTLED, steady.isSettled());
@@ -524,23 +527,6 @@ public final class Consensus {
 
   View.Voter asVoter() {
     return View.Voter.of(voter.id(), manager.ownName());
-  }
-
-  /** A view from a foreign backup names other people's nodes, so only a member dials its names. */
-  Set<Address> peerAddresses() {
-    Set<Address> addresses = new LinkedHashSet<>(manager.peers());
-    if (!manager.knowsAllPeers()) {
-      addresses.addAll(log.replicas());
-      addresses.addAll(handshakes.refused());
-    }
-    boolean dials = isVoter || isHeldByRole() || view.isStandby(voter.id());
-    for (View.Voter each : manager.isApart() ? List.<View.Voter>of() : view.members()) {
-      Address address = manager.addressOf(each.name());
-      if (dials && address != null && !each.id().equals(voter.id())) {
-        addresses.add(address);
-      }
-    }
-    return addresses;
   }
 
   boolean replies(String id) {
@@ -732,6 +718,9 @@ public final class Consensus {
 
   /** The manager wants this node to be the primary. */
   public void nominate() {
+    if (isWitness()) {
+      return;
+    }
     if (state instanceof Follower) {
       become(new Candidate(this));
     }
@@ -765,6 +754,7 @@ public final class Consensus {
 
   void elected(View marker, long leaseEndsMs) {
     Invariant.check(marker.epoch() > position().epoch(), "an election has set the epoch back");
+    Invariant.check(!isWitness(), "a witness leads");
     boolean promoted = !state.actsAsPrimary();
     if (log.source() != null) {
       changeSource(null);

@@ -29,7 +29,14 @@ public final class ConsensusInfo {
     for (View.Voter voter : view.voters()) {
       String online =
           leadership == null ? "" : ",online=" + (leadership.isInSync(voter.id()) ? 1 : 0);
-      out.accept("vigil_voter" + number++, "id=" + voter.id() + ",name=" + voter.name() + online);
+      out.accept(
+          "vigil_voter" + number++,
+          "id="
+              + voter.id()
+              + ",name="
+              + voter.name()
+              + online
+              + (voter.isWitness() ? ",witness=1" : ""));
     }
   }
 }

@@ -73,7 +73,14 @@ public final class ConsistencyCommand {
             CommandFlag.NO_ASYNC_LOADING);
   }
 
+  private void requireData() {
+    if (node.isWitness()) {
+      throw new CommandError("ERR This node is a witness and has no data. Use a data node");
+    }
+  }
+
   private void acceptLoss(Invocation in) {
+    requireData();
     if (node.takesPart() && node.manager.mayOverruleOtherSite()) {
       node.manager.switchSite(in, node.manager.site(), true);
       return;
@@ -114,6 +121,7 @@ public final class ConsistencyCommand {
   }
 
   private void fork(Invocation in) {
+    requireData();
     if (!node.manager.nominatesItself()) {
       throw new CommandError("ERR This node has no vigil-group");
     }
@@ -187,9 +195,14 @@ public final class ConsistencyCommand {
       named(in.text(i)).forEach(voter -> ids.add(voter.id()));
     }
     View next = node.view().removing(ids);
-    requireMajority(
-        next.withVoters(next.voters().stream().filter(each -> !next.isRemoved(each.id())).toList()),
-        leadership);
+    View left =
+        next.withVoters(next.voters().stream().filter(each -> !next.isRemoved(each.id())).toList());
+    if (left.witness() != null && !left.hasRoomForWitness(left.witness().name())) {
+      throw new CommandError(
+          "ERR A group with a witness needs two data nodes. Add the new data node first, or remove"
+              + " the witness too");
+    }
+    requireMajority(left, leadership);
     return next;
   }
 

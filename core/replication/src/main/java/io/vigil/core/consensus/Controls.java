@@ -126,7 +126,7 @@ public final class Controls {
     return !node.view().isActive()
         && node.lacksMajority()
         && node.peers.silent().isEmpty()
-        && !node.peers.any(peer -> peer.has(Status.ACTIVE));
+        && !node.peers.any(peer -> peer.has(Status.ACTIVE) && !peer.has(Status.WITNESS));
   }
 
   /** The group that this node is in, or was in before it lost its data; empty if none. */

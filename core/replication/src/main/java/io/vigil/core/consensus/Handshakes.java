@@ -167,7 +167,11 @@ public final class Handshakes {
   private boolean advance() {
     node.sharedState.review();
     boolean mayAdvance =
-        acknowledged < node.log.offset() && node.isRunning() && node.voter.id().equals(claimedId);
+        acknowledged < node.log.offset()
+            && node.isRunning()
+            && node.voter.id().equals(claimedId)
+            // Unlike a replica's log, a witness's older position is no part of its primary's.
+            && (!node.isWitness() || node.view().epoch() == leaderEpoch);
     long reached = mayAdvance ? node.voter.acknowledge(node.position()) : -1;
     if (reached <= acknowledged) {
       return false;

@@ -49,10 +49,15 @@ public final class LatestSharedState {
   }
 
   private LogPosition ownPosition() {
-    if (store == null || node.log.isIntact() || node.log.isDamaged() || !store.isComplete()) {
+    if (!isRecoverable() || node.log.isIntact() || node.log.isDamaged() || !store.isComplete()) {
       return LogPosition.START;
     }
     return node.voter.remembered().position().max(node.voter.acknowledged());
+  }
+
+  /** A witness has no scripts or functions, so its state cannot become the group's. */
+  private boolean isRecoverable() {
+    return store != null && !node.isWitness();
   }
 
   private Copy latest() {
@@ -67,7 +72,7 @@ public final class LatestSharedState {
 
   /** True if that node has saved a later state than this one holds. */
   boolean lacks(Status peer) {
-    return store != null
+    return isRecoverable()
         && peer.group().equals(node.view().group())
         && peer.survival().sharedState().isAfter(position().max(node.position()));
   }

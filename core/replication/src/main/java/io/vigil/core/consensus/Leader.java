@@ -49,6 +49,7 @@ final class Leader implements State {
 
   void tick() {
     membership.tick();
+    leadership.witness.tick();
   }
 
   @Override

@@ -29,6 +29,7 @@ public final class Leadership {
   private final ReplicatedLog log;
   private final ReadLease lease = new ReadLease();
   private final UncommittedKeys uncommitted;
+  final WitnessFeed witness;
   private final Map<String, AttachedReplica> followers = new LinkedHashMap<>();
   private final Map<String, Long> committedAtAttach = new LinkedHashMap<>();
   private final long epoch;
@@ -76,6 +77,7 @@ public final class Leadership {
     this.node = node;
     this.log = node.log;
     this.uncommitted = new UncommittedKeys(log);
+    this.witness = new WitnessFeed(node, this);
     this.epoch = marker.epoch();
     this.electedMs = node.nowMs();
     this.leaseEndsMs = leaseEndsMs;
@@ -140,8 +142,9 @@ public final class Leadership {
     long[] roundTripsMs = new long[links.length];
     for (int i = 0; i < links.length; i++) {
       String id = view.voters().get(i).id();
+      boolean commits = isOnline(id) && (!view.isWitness(id) || witness.isNeeded());
       roundTripsMs[i] =
-          i == ownIndex ? 0 : isOnline(id) ? node.peers.roundTripMs(id) : LinkDelay.UNKNOWN;
+          i == ownIndex ? 0 : commits ? node.peers.roundTripMs(id) : LinkDelay.UNKNOWN;
     }
     Arrays.sort(roundTripsMs);
     long roundTripMs = roundTripsMs[view.majority() - 1];
@@ -237,6 +240,7 @@ public final class Leadership {
     log.append(node.storedView());
     viewOffset = log.offset();
     Invariant.check(viewOffset > before, "a view is in effect but not in the log");
+    witness.viewAppended(viewOffset, node.storedView());
     indexVoters();
   }
 
@@ -263,6 +267,7 @@ public final class Leadership {
       ownIndex = voters.get(i).id().equals(node.voter.id()) ? i : ownIndex;
       hasOlderVoter |= follower != null && !knowsLease(follower.status());
     }
+    witness.indexVoters();
     lease.resize(hasOlderVoter ? ReadLease.MIN_MS : node.view().leaseMs());
   }
 
@@ -288,6 +293,7 @@ public final class Leadership {
         advance();
       }
     }
+    witness.step(markerOffset);
     if (committed < flushedOffset && waitingSinceMs == NOT_WAITING) {
       waitingSinceMs = node.nowMs();
     }
@@ -314,7 +320,9 @@ public final class Leadership {
   public boolean isInQuorum(ReplicaLink link) {
     int needed = node.view().majority() - (ownIndex < 0 || ownOffset < committed ? 0 : 1);
     for (int i = 0; i < links.length && needed > 0; i++) {
-      if (links[i] != null && links[i].acknowledgedOffset() >= committed) {
+      if (links[i] != null
+          && links[i].acknowledgedOffset() >= committed
+          && !node.view().voters().get(i).isWitness()) {
         if (links[i].equals(link)) {
           return true;
         }
@@ -363,6 +371,7 @@ public final class Leadership {
     followers.put(id, follower);
     committedAtAttach.put(id, committed);
     committedAtAttach.keySet().retainAll(followers.keySet());
+    witness.attached(follower);
     indexVoters();
     if (isResignedPredecessor(follower.status())) {
       leaseEndsMs = electedMs;
@@ -412,7 +421,7 @@ public final class Leadership {
       return keepsUp(id, ownOffset);
     }
     return isAttached(id)
-        && keepsUp(id, followers.get(id).link().acknowledgedOffset())
+        && keepsUp(id, progress(id))
         && isHeardWithin(node.timing.silenceMs(), id);
   }
 
@@ -422,6 +431,22 @@ public final class Leadership {
       return ownOffset;
     }
     return followers.containsKey(id) ? followers.get(id).link().acknowledgedOffset() : 0;
+  }
+
+  /** As {@link #acknowledgedOffset}, but a witness does not lag by what it has not been sent. */
+  public long progress(String id) {
+    return witness.owesNothing(id) ? log.offset() : acknowledgedOffset(id);
+  }
+
+  /** True if the witness would help to elect no other node until that has copied this one's log. */
+  public boolean isWitnessAhead() {
+    return witness.isAheadOfReplicas();
+  }
+
+  /** True if a group with a witness has no second data node that is in sync. */
+  public boolean hasSingleCopy() {
+    View view = node.view();
+    return view.witness() != null && view.count(id -> !view.isWitness(id) && isInSync(id)) < 2;
   }
 
   /** True if this node and all attached ones are voters that are there, and have that offset. */
@@ -435,7 +460,7 @@ public final class Leadership {
       if (i != ownIndex
           && (link == null
               || !link.isOpen()
-              || link.acknowledgedOffset() < offset
+              || progress(node.view().voters().get(i).id()) < offset
               || node.nowMs() - link.lastHeardMs() >= MAX_ACKNOWLEDGEMENT_GAP_MS)) {
         return false;
       }
@@ -443,11 +468,12 @@ public final class Leadership {
     return ownIndex >= 0 && ownOffset >= offset && attached == links.length - 1;
   }
 
-  /** True once a voter has all that was committed when it attached. */
+  /** True once a voter has all that was committed when it attached, or without it since. */
   public boolean hasCaughtUp(String id) {
     return id.equals(node.voter.id())
         || (isAttached(id)
-            && acknowledgedOffset(id) >= Math.max(markerOffset, committedAtAttach.get(id)));
+            && acknowledgedOffset(id) >= Math.max(markerOffset, committedAtAttach.get(id))
+            && (followers.get(id).voter().isWitness() || witness.isCurrent(id)));
   }
 
   /** True for an online voter that has the data, so that an operator may count on it. */
@@ -471,6 +497,10 @@ public final class Leadership {
     return isAttached(id)
         && followers.get(id).link().acknowledgedOffset() < markerOffset
         && node.replies(id);
+  }
+
+  boolean isPresent(String id) {
+    return id.equals(node.voter.id()) || isAttached(id);
   }
 
   private boolean isAttached(String id) {

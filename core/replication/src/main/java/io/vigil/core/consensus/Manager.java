@@ -119,6 +119,16 @@ public interface Manager {
     return 0;
   }
 
+  /** The silence after which a node counts as failed. */
+  default long timeoutMs() {
+    return 0;
+  }
+
+  /** True if this node is a {@linkplain Status#WITNESS witness}. */
+  default boolean isWitness() {
+    return false;
+  }
+
   /** For how long the sender of this heartbeat may be silent before it counts as failed. */
   default long patienceMs(Status peer) {
     return 0;

@@ -59,7 +59,7 @@ final class Membership {
   private Node snapshot(AttachedReplica replica) {
     boolean hasWaited = node.nowMs() - replica.attachedMs() > node.timing.silenceMs();
     boolean caughtUp =
-        replica.link().acknowledgedOffset() >= (hasWaited ? roundOffset : caughtUpOffset);
+        leadership.progress(replica.voter().id()) >= (hasWaited ? roundOffset : caughtUpOffset);
     Link link = linkTo(replica.voter().id());
     return new Node(
         replica.voter(),

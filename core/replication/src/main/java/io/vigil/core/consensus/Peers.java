@@ -10,6 +10,7 @@ import io.vigil.core.resp.Reply;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -349,7 +350,7 @@ final class Peers {
     polledMs = node.nowMs();
     // A little less than the heartbeat, whose timer would otherwise often come just too early.
     long everyMs = haveHeartbeats() ? node.manager.heartbeatMs() * 3 / 4 : periodMs;
-    Set<Address> addresses = node.peerAddresses();
+    Set<Address> addresses = addresses();
     for (Iterator<Peer> each = peers.values().iterator(); each.hasNext(); ) {
       Peer peer = each.next();
       if (!addresses.contains(peer.address)) {
@@ -362,6 +363,25 @@ final class Peers {
       Peer peer = peers.computeIfAbsent(address, Peer::new);
       peer.poll(isMember(peer, own) ? request.apply(peer.status) : List.of(), everyMs, own);
     }
+  }
+
+  /** A view from a foreign backup names other people's nodes, so only a member dials its names. */
+  Set<Address> addresses() {
+    Manager manager = node.manager;
+    Set<Address> addresses = new LinkedHashSet<>(manager.peers());
+    if (!manager.knowsAllPeers()) {
+      addresses.addAll(node.log.replicas());
+      addresses.addAll(node.handshakes().refused());
+    }
+    View view = node.view();
+    boolean dials = node.isVoter() || node.isHeldByRole() || view.isStandby(node.voter.id());
+    for (View.Voter each : manager.isApart() ? List.<View.Voter>of() : view.members()) {
+      Address address = manager.addressOf(each.name());
+      if (dials && address != null && !each.id().equals(node.voter.id())) {
+        addresses.add(address);
+      }
+    }
+    return addresses;
   }
 
   /** The {@link #poll} of a skipped step. */

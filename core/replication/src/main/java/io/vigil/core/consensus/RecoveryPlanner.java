@@ -66,9 +66,24 @@ record RecoveryPlanner(
     if (view.equals(held) && view.contains(own.id()) && count(view, covered) >= view.majority()) {
       return new Plan(Kind.LOSSLESS, view, present);
     }
+    if (awaitsCurrentCopy(view, best)) {
+      return None.AWAITS_NODES;
+    }
     return needsDamagedFiles(view, best)
         ? None.NEEDS_DAMAGED_FILES
         : withLoss(view, present, count(view, intact.negate()));
+  }
+
+  /**
+   * A witness that is ahead shows that an absent data node has later writes, and perhaps those of
+   * hours. With an AOF, that node will still have them when it returns.
+   */
+  private boolean awaitsCurrentCopy(View view, Status best) {
+    return durability != Durability.MEMORY
+        && any(each -> each.has(Status.WITNESS) && isAfter(each, best))
+        && view.voters().stream()
+            .filter(voter -> !any(each -> each.id().equals(voter.id())))
+            .anyMatch(voter -> successorOf(voter, view) == null);
   }
 
   private RecoveryVerdict withLoss(View view, List<String> present, int amnesic) {
@@ -82,7 +97,7 @@ record RecoveryPlanner(
       } else if (!present.contains(voter.id()) && hasEnded(voter)) {
         ended++;
       }
-      voters.add(successor == null ? voter : new View.Voter(successor.id(), voter.name()));
+      voters.add(successor == null ? voter : View.Voter.of(successor, voter.name()));
     }
     int mayBeIntact = voters.size() - amnesic - replaced - ended;
     if (mayBeIntact >= view.majority()) {
@@ -100,7 +115,7 @@ record RecoveryPlanner(
 
   /** Every node may have lost its view too, while this one has heard of the group. */
   private RecoveryVerdict fromNothing() {
-    if (any(each -> each.has(Status.ACTIVE))) {
+    if (any(each -> each.has(Status.ACTIVE) && !each.has(Status.WITNESS))) {
       return None.LEFT_TO_ANOTHER_NODE;
     }
     if (!own().has(Status.FORMED) || durability == Durability.ALWAYS) {
@@ -113,7 +128,7 @@ record RecoveryPlanner(
       return None.AWAITS_NODES;
     }
     List<View.Voter> voters =
-        all.stream().map(each -> View.Voter.of(each.id(), each.nodeId())).distinct().toList();
+        all.stream().map(each -> View.Voter.of(each, each.nodeId())).distinct().toList();
     return new Plan(Kind.SKIPS_EPOCHS, new View(group, 0, 1, voters, ""), ids(voters));
   }
 
@@ -175,7 +190,7 @@ record RecoveryPlanner(
   }
 
   private static boolean hasSharedState(Status each) {
-    return each.isAmnesic() && each.remembered().offset() > 0;
+    return each.isAmnesic() && each.remembered().offset() > 0 && !each.has(Status.WITNESS);
   }
 
   /** True if the best copy has all that this amnesic voter can have acknowledged. */

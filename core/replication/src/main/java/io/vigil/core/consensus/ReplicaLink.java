@@ -14,4 +14,10 @@ public interface ReplicaLink {
   Address address();
 
   void close(String reason);
+
+  /** Has a witness record that offset, and {@code view} unless that is null. */
+  void sendPosition(long offset, String view);
+
+  /** Sends a witness as many meaningless bytes as fill several packets. */
+  void sendPadding();
 }

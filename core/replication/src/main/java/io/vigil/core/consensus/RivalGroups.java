@@ -174,7 +174,7 @@ final class RivalGroups {
         Generations.of(view.epoch()) > 0,
         addresses.size(),
         (int) taken,
-        node.peerAddresses().size() + 1,
+        node.peers.addresses().size() + 1,
         node.manager.knowsAllPeers(),
         rival.mayShareOrigin(node.status()));
   }

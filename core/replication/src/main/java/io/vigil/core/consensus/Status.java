@@ -104,6 +104,12 @@ public record Status(
   /** It shows uncommitted writes to a replica outside its group, or to a MONITOR client. */
   static final char EXPOSES_WRITES = 'i';
 
+  /** It stores a position but no data, so it is never {@link #COMPLETE} and never stands. */
+  public static final char WITNESS = 't';
+
+  /** As a primary it can commit with a {@link #WITNESS}, unlike releases up to 0.8.0. */
+  public static final char KNOWS_WITNESSES = 'm';
+
   private static final int FIELDS = 9;
 
   /** Returns null for malformed text. Fields that a later version appends are ignored. */

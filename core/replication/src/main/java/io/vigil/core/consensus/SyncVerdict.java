@@ -9,6 +9,7 @@ public enum SyncVerdict implements Objection {
   SOURCE_INCOMPLETE("the primary's data are incomplete"),
   OTHER_GROUP("the primary holds no data of the replica's strongly consistent group"),
   REPLICA_AHEAD("the replica has newer data"),
+  NO_WITNESS_FEED("a witness follows only an elected primary of release 0.9.0 or later"),
   ID_TAKEN("another node has the same voter id; delete the .voter file in a copied data directory");
 
   private final String text;
@@ -32,6 +33,10 @@ public enum SyncVerdict implements Objection {
   }
 
   private static SyncVerdict compare(Status replica, Status source) {
+    if (replica.has(Status.WITNESS)
+        && (source == null || !source.has(Status.LEADING) || !source.has(Status.KNOWS_WITNESSES))) {
+      return NO_WITNESS_FEED;
+    }
     if (source == null) {
       return replica.has(Status.ACTIVE) ? OTHER_GROUP : ALLOWED;
     }

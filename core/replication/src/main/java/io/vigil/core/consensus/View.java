@@ -73,21 +73,35 @@ public record View(
   }
 
   /**
-   * A voting data node.
+   * A voting node.
    *
    * @param id changes whenever the node may have lost state
    * @param name its address, or in a cluster its node id; only a hint
+   * @param isWitness see {@link Status#WITNESS}
    */
-  public record Voter(String id, String name) {
+  public record Voter(String id, String name, boolean isWitness) {
+    private static final String WITNESS = "w";
     private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9.:%_-]");
 
-    /** Announced host names are arbitrary text, which must not break the encoding. */
+    public Voter(String id, String name) {
+      this(id, name, false);
+    }
+
     static Voter of(String id, String name) {
-      return new Voter(id, UNSAFE.matcher(name).replaceAll("_"));
+      return new Voter(id, "").named(name);
+    }
+
+    static Voter of(Status node, String name) {
+      return new Voter(node.id(), "", node.has(Status.WITNESS)).named(name);
+    }
+
+    /** Announced host names are arbitrary text, which must not break the encoding. */
+    Voter named(String other) {
+      return new Voter(id, UNSAFE.matcher(other).replaceAll("_"), isWitness);
     }
 
     String encode() {
-      return id + "=" + name;
+      return id + "=" + name + (isWitness ? "=" + WITNESS : "");
     }
   }
 
@@ -106,7 +120,7 @@ public record View(
       if (parts.length < 2 || !Position.isId(parts[0])) {
         return null;
       }
-      voters.add(new Voter(parts[0], parts[1]));
+      voters.add(new Voter(parts[0], parts[1], parts.length > 2 && parts[2].equals(Voter.WITNESS)));
     }
     long epoch = Position.number(fields[1]);
     long version = Position.number(fields[2]);
@@ -203,6 +217,26 @@ public record View(
 
   public boolean contains(String id) {
     return count(id::equals) > 0;
+  }
+
+  /** Null if no voter is one. */
+  public Voter witness() {
+    for (Voter voter : voters) {
+      if (voter.isWitness) {
+        return voter;
+      }
+    }
+    return null;
+  }
+
+  public boolean isWitness(String id) {
+    return witness() != null && witness().id.equals(id);
+  }
+
+  /** True if the voters at other addresses than {@code name} are data nodes, and at least two. */
+  boolean hasRoomForWitness(String name) {
+    List<Voter> others = voters.stream().filter(each -> !each.name.equals(name)).toList();
+    return others.size() > 1 && others.stream().noneMatch(Voter::isWitness);
   }
 
   /** True for a voter or a standby. */
@@ -330,7 +364,7 @@ public record View(
 
   public View withNames(UnaryOperator<String> byId) {
     Map<String, Voter> renamed = new LinkedHashMap<>();
-    members().forEach(each -> renamed.put(each.id, Voter.of(each.id, byId.apply(each.id))));
+    members().forEach(each -> renamed.put(each.id, each.named(byId.apply(each.id))));
     List<Voter> named = voters.stream().map(each -> renamed.get(each.id)).toList();
     List<Sites.Member> placed =
         sites.members().stream()

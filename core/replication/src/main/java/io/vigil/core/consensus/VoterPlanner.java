@@ -82,7 +82,8 @@ record VoterPlanner(
       if (follower.wantsToVote()
           && new SiteChanges(view, nodes).mayVote(follower)
           && follower.link() == Link.CAUGHT_UP
-          && !hasSuccessor(follower.voter())) {
+          && !hasSuccessor(follower.voter())
+          && (!follower.voter().isWitness() || view.hasRoomForWitness(follower.voter().name()))) {
         members.add(follower.voter());
       }
     }

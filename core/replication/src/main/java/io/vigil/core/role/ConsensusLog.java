@@ -1,6 +1,7 @@
 package io.vigil.core.role;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Arguments;
 import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.ReplicaLink;
 import io.vigil.core.consensus.ReplicatedLog;
@@ -20,6 +21,9 @@ import java.util.function.Supplier;
 public final class ConsensusLog implements ReplicatedLog {
 
   private static final long RESPONSIVE_MS = 1_000;
+
+  /** More than a jumbo frame. */
+  private static final int PADDING_BYTES = 12 * 1024;
 
   private final Replication node;
   private final Supplier<String> ownPassword;
@@ -251,6 +255,20 @@ public final class ConsensusLog implements ReplicatedLog {
     @Override
     public Address address() {
       return new Address(replica.address(), replica.listeningPort());
+    }
+
+    @Override
+    public void sendPosition(long offset, String view) {
+      String at = Long.toString(offset);
+      replica.send(
+          view == null
+              ? Arguments.of("REPLCONF", "GETACK", "*", "AT", at)
+              : Arguments.of("REPLCONF", "GETACK", "*", "AT", at, "VIEW", view));
+    }
+
+    @Override
+    public void sendPadding() {
+      replica.send(Arguments.of("PING", "-".repeat(PADDING_BYTES)));
     }
 
     @Override

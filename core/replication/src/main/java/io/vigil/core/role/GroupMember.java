@@ -1,6 +1,8 @@
 package io.vigil.core.role;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
+import io.vigil.core.command.data.Recipients;
 import io.vigil.core.consensus.ConsensusInfo;
 import io.vigil.core.consensus.Controls;
 import io.vigil.core.consensus.Handshakes;
@@ -94,6 +96,34 @@ public final class GroupMember {
   /** Null unless the replica takes part in strong mode. */
   static Status voterStatus(Replica replica) {
     return replica.voter() == null ? null : Status.parse(replica.voter());
+  }
+
+  static boolean isWitness(Replica replica) {
+    Status status = voterStatus(replica);
+    return status != null && status.has(Status.WITNESS);
+  }
+
+  /**
+   * On a witness: the primary has sent a position, with the view in effect there unless that is
+   * null. It is stored as a replica's position is, after an entry in the AOF that does nothing.
+   */
+  void positionReceived(long offset, String view) {
+    View held = node.consensus().view();
+    View next = view == null ? held : View.parse(view);
+    if (next == null || (isSameEpoch(held, next) && offset < node.stream.offset())) {
+      return;
+    }
+    node.stream.deactivate();
+    node.stream.resumeAt(offset);
+    if (view != null) {
+      node.consensus().received(view);
+    }
+    node.propagation.also(0, Arguments.of("PING"), Recipients.FILE);
+    node.propagation.flushOutsideUnit();
+  }
+
+  private static boolean isSameEpoch(View one, View other) {
+    return one.group().equals(other.group()) && one.epoch() == other.epoch();
   }
 
   /** Empty unless the replica takes part in strong mode. */

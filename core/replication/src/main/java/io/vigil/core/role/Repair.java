@@ -22,7 +22,7 @@ final class Repair {
   }
 
   boolean isPending() {
-    return onFinished != null && !lineage.isSynced();
+    return onFinished != null && !lineage.hasItsShare();
   }
 
   void finishIfSynced() {

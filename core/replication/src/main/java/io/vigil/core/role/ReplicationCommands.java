@@ -108,6 +108,7 @@ public final class ReplicationCommands {
     if (primary.isReplica(in.session())) {
       return;
     }
+    refuseOnWitness();
     if (in.count() > 3 && in.is(3, "FAILOVER")) {
       if (awaitsConfirmation(in)) {
         return;
@@ -127,6 +128,10 @@ public final class ReplicationCommands {
     }
     primary.requireTypes(in.session(), in.text(1), in.integer(2));
     node.member.admit(primary.of(in.session()), in.text(1), in.integer(2));
+    if (GroupMember.isWitness(primary.of(in.session()))) {
+      primary.witnesses.accept(primary.of(in.session()));
+      return;
+    }
     primary.psync(in.session(), in.text(1), in.integer(2));
     node.restart.replicaAttached();
   }
@@ -185,6 +190,13 @@ public final class ReplicationCommands {
     return LoggedClient.of(env.log(), session, env.clock().monotonicMs());
   }
 
+  /** After an ERR, a stock replica would try SYNC. */
+  private void refuseOnWitness() {
+    if (node.consensus().isWitness()) {
+      throw new CommandError("NOMASTERLINK Can't SYNC from a witness, which has no data");
+    }
+  }
+
   private void refuseUnlessServing(Invocation in) {
     if (failover.isActive()) {
       throw new CommandError("NOMASTERLINK Can't SYNC while failing over");
@@ -219,6 +231,7 @@ public final class ReplicationCommands {
     if (primary.isReplica(in.session())) {
       return;
     }
+    refuseOnWitness();
     refuseUnlessServing(in);
     node.member.refuseWhileBehind();
     primary.requireTypes(in.session(), "?", -1);

@@ -244,6 +244,7 @@ public final class ServiceState implements Obstacle.Source {
     return node.replica.isStale()
         && (!node.settings.replicaServeStaleData.get()
             || node.repair.isPending()
+            || (node.settings.vigilGroupWitness.mayBeThisNode() && node.entry.followsOutsider())
             // A group's node forwards the reads instead.
             || (node.replica.holdsPartialWrite()
                 && (!node.entry.hasGroup() || node.entry.followsOutsider()))

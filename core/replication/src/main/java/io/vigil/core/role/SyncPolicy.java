@@ -32,6 +32,12 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public boolean mayDial() {
+    return !node.settings.vigilGroupWitness.mayBeThisNode()
+        || (consensus().isWitness() && !node.entry.followsOutsider());
+  }
+
+  @Override
   public boolean verifiesSource() {
     return consensus().isCatchingUp() || node.safeguards().electsPrimary();
   }

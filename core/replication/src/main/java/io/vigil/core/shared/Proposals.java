@@ -168,8 +168,12 @@ final class Proposals implements RespLink.Events {
     for (SharedRecord edit : open()) {
       link.send(reply -> editReplied(edit, reply), "REPLCONF", EDIT, edit.text());
     }
-    link.send(
-        this::checkReplied, "REPLCONF", CHECK, stream.offset() + " " + state.entries.digest());
+    if (node.consensus().isWitness()) {
+      link.send(this::checkReplied, "PING"); // It gets all entries anew on each link.
+    } else {
+      String digest = state.entries.digest();
+      link.send(this::checkReplied, "REPLCONF", CHECK, stream.offset() + " " + digest);
+    }
   }
 
   private void editReplied(SharedRecord edit, Reply reply) {

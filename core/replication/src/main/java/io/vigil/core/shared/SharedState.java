@@ -2,6 +2,7 @@ package io.vigil.core.shared;
 
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.acl.User;
+import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Services;
@@ -143,6 +144,7 @@ public final class SharedState implements SharedStore {
     commands = new SharedCommands(this, services, config, node);
     rules = new EditRules(entries::get, services.access().portable(), commands::lockoutByFile);
     services.sessions().onDeparture(keys::forget);
+    node.primary.witnesses.share(() -> forWitness(entries.records()));
     data.loading.onEnd(
         () -> {
           match();
@@ -389,6 +391,17 @@ public final class SharedState implements SharedStore {
     if (auth != null) {
       auth.logins.closeOutdated(true); // Before a removed node is sent a new password's hash.
     }
+    if (!node.primary.witnesses.isEmpty()) {
+      node.primary.witnesses.send(forWitness(records));
+    }
+  }
+
+  /** A witness runs no scripts, and they may be large. */
+  private static List<Arguments> forWitness(List<SharedRecord> records) {
+    return records.stream()
+        .filter(each -> !Kind.SCRIPT.includes(each.name()))
+        .map(SharedRecord::command)
+        .toList();
   }
 
   private static boolean governsClients(SharedRecord change) {

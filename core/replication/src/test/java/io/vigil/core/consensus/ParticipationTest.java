@@ -342,16 +342,16 @@ class ParticipationTest {
     a.manager.peers = List.of();
     a.log.attached = List.of(address("9"));
     a.start("c");
-    assertThat(a.node.peerAddresses()).containsExactly(address("b"), address("c"));
+    assertThat(a.node.peers.addresses()).containsExactly(address("b"), address("c"));
     a.node.install(VIEW.withNames(_ -> ""));
-    assertThat(a.node.peerAddresses()).isEmpty();
+    assertThat(a.node.peers.addresses()).isEmpty();
     a.node.install(view(1, 1, "b c"));
-    assertThat(a.node.peerAddresses()).isEmpty();
+    assertThat(a.node.peers.addresses()).isEmpty();
     a.node.install(twoSites("west"));
-    assertThat(a.node.peerAddresses()).hasSize(4);
+    assertThat(a.node.peers.addresses()).hasSize(4);
     a.manager.apart = true;
     a.manager.knowsAllPeers = false;
-    assertThat(a.node.peerAddresses()).containsExactly(address("9"));
+    assertThat(a.node.peers.addresses()).containsExactly(address("9"));
   }
 
   @Test
@@ -500,7 +500,7 @@ class ParticipationTest {
   void aFormerPrimaryDialsTheVotersOfItsView() {
     a.node.configure(false);
     a.manager.peers = List.of();
-    assertThat(a.start(null, view(1, 1, "b c")).node.peerAddresses())
+    assertThat(a.start(null, view(1, 1, "b c")).node.peers.addresses())
         .containsExactly(address("b"), address("c"));
   }
 

@@ -337,6 +337,9 @@ final class Trace {
 
   final class FakeReplica implements ReplicaLink {
     boolean keepsUp;
+    final List<Long> positions = new ArrayList<>();
+    String sentView;
+    int paddings;
     private final String name;
     private boolean open = true;
     private long acknowledged;
@@ -344,6 +347,17 @@ final class Trace {
 
     private FakeReplica(String name) {
       this.name = name;
+    }
+
+    @Override
+    public void sendPosition(long offset, String view) {
+      positions.add(offset);
+      sentView = view == null ? sentView : view;
+    }
+
+    @Override
+    public void sendPadding() {
+      paddings++;
     }
 
     void acknowledge(long offset) {

@@ -51,6 +51,9 @@ import java.util.function.Supplier;
  * names change.
  */
 public final class AppendOnlyFile {
+  /** A witness records positions, of which only the last counts. */
+  private static final long WITNESS_GROWTH_BYTES = 2 << 20;
+
   private static final long MAX_RETRY_MS = 30_000;
 
   /** A quarter of the longest argument, since a value can grow when it is serialized. */
@@ -428,6 +431,9 @@ public final class AppendOnlyFile {
   }
 
   private boolean hasGrown() {
+    if (settings.vigilGroupWitness.isThisNode()) {
+      return currentBytes() > WITNESS_GROWTH_BYTES + 2 * bytesAfterRewrite;
+    }
     long percent = settings.autoAofRewritePercentage.get();
     return percent > 0
         && replayBytes() > settings.autoAofRewriteMinBytes.get()

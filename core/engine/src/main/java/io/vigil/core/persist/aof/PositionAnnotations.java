@@ -1,11 +1,11 @@
 package io.vigil.core.persist.aof;
 
 import io.vigil.core.base.Numbers;
-import java.util.Arrays;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.propagation.Position;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Records the replication position in an incremental AOF, as annotations that Redis skips.

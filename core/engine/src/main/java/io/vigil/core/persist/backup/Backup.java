@@ -91,6 +91,7 @@ public final class Backup {
   // ---- what BACKUP asks for
 
   void start() {
+    persistence.requireData();
     if (state.isUnderWay()) {
       throw new CommandError("ERR A backup is in progress already");
     }

@@ -12,6 +12,7 @@ import io.vigil.core.rdb.RdbReader;
 import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.rdb.VersionCheck;
+import io.vigil.core.spec.CommandError;
 import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import java.io.ByteArrayOutputStream;
@@ -482,6 +483,13 @@ public final class Persistence {
     held = value;
     if (!held && run == null) {
       idle.run();
+    }
+  }
+
+  /** Refuses a command whose empty file could be mistaken for a copy of the data. */
+  public void requireData() {
+    if (settings.vigilGroupWitness.isThisNode()) {
+      throw new CommandError("ERR This node is a witness and has no data. Use a data node");
     }
   }
 

@@ -48,6 +48,7 @@ public final class SaveCommands {
   }
 
   private void save(Invocation in) {
+    persistence.requireData();
     if (persistence.isRunning()) {
       throw BUSY;
     }
@@ -92,6 +93,7 @@ public final class SaveCommands {
       cancel(in);
       return;
     }
+    persistence.requireData();
     boolean schedule = in.count() == 2 && in.is(1, "SCHEDULE");
     if (in.count() > 1 && !schedule) {
       throw CommandError.SYNTAX;

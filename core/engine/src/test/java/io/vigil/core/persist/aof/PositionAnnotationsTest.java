@@ -1,7 +1,7 @@
 package io.vigil.core.persist.aof;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static io.vigil.core.node.TestClient.encode;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.node.StrictDisk;

@@ -45,6 +45,9 @@ public record Vitals(
   /** It has clients that subscribe to its Sentinel events. */
   public static final char SENTINEL_CLIENTS = 'c';
 
+  /** It leads a group with a witness, in which no other data node is in sync. */
+  public static final char SINGLE_COPY = 'w';
+
   /** Before the first measurement. */
   public static final Vitals NONE =
       new Vitals(

@@ -72,6 +72,7 @@ public final class PrimarySide {
   private final LostTail tail;
   private final WriterBrake brake;
   private final ReplicaRedial redial;
+  public final WitnessLinks witnesses = new WitnessLinks(this);
   private final Predicate<Replica> isGood;
 
   /** What the owner of the node's role makes of the replicas. */
@@ -311,7 +312,7 @@ public final class PrimarySide {
    */
   public void acknowledged(Session session, long offset, long savedOffset) {
     Replica replica = replicas.get(session);
-    if (replica == null || !replica.counts()) {
+    if (replica == null || replica.state == Replica.State.HANDSHAKE) {
       return;
     }
     boolean first = replica.acknowledgedOffset == 0 && offset > 0;
@@ -319,7 +320,7 @@ public final class PrimarySide {
     replica.acknowledgedOffset = Math.max(replica.acknowledgedOffset, offset);
     replica.savedOffset = Math.max(replica.savedOffset, savedOffset);
     replica.acknowledgedMs = nowMs();
-    if (!role.isReplica() && !replica.observes) {
+    if (!role.isReplica() && !replica.observes && !replica.isWitness()) {
       tail.acknowledged(offset);
     }
     if (replica.streamsOnAcknowledgement && replica.isOnline()) {
@@ -816,9 +817,8 @@ public final class PrimarySide {
 
   /** Closes the connections of all replicas: they come back and learn what has changed. */
   public void disconnectAll(String reason) {
-    for (Replica replica : links()) {
-      replica.session().close(reason);
-    }
+    links().forEach(replica -> replica.session().close(reason));
+    witnesses.closeAll(reason);
   }
 
   /**

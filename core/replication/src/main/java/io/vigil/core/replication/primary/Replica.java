@@ -1,9 +1,11 @@
 package io.vigil.core.replication.primary;
 
+import io.vigil.core.base.Arguments;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.replication.ReplicaFormats;
 import io.vigil.core.replication.Standby;
+import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Peer;
 import io.vigil.core.session.Session;
@@ -112,6 +114,8 @@ public final class Replica implements Peer {
     SENDING_FILE("send_bulk"),
     /** Gets the stream. */
     ONLINE("online"),
+    /** A group's witness, which gets no data and counts as no replica. */
+    WITNESS("witness"),
     /** Asked for the data file alone, and has it. */
     HAS_DATA_FILE("rdb_transmitted");
 
@@ -168,9 +172,23 @@ public final class Replica implements Peer {
     return state.wireName();
   }
 
-  /** True from PSYNC or SYNC on. */
+  /** True from PSYNC or SYNC on, except for a witness. */
   boolean counts() {
-    return state != State.HANDSHAKE;
+    return state != State.HANDSHAKE && state != State.WITNESS;
+  }
+
+  boolean isWitness() {
+    return state == State.WITNESS;
+  }
+
+  /** Sends a witness a command, which is no part of the stream. */
+  public void send(Arguments command) {
+    ReplyWriter out = new ReplyWriter(session.connection().output());
+    out.array(command.count());
+    for (int i = 0; i < command.count(); i++) {
+      out.bulk(command.copy(i));
+    }
+    session.pushed();
   }
 
   public void remoteWhile(BooleanSupplier condition, Standby known) {
@@ -271,7 +289,7 @@ public final class Replica implements Peer {
 
   @Override
   public ClientType type() {
-    return counts() ? ClientType.REPLICA : ClientType.NORMAL;
+    return state == State.HANDSHAKE ? ClientType.NORMAL : ClientType.REPLICA;
   }
 
   @Override

@@ -36,7 +36,9 @@ public final class ReplicaRedial {
 
   /** Replies to an acknowledgement on an idle link, so that silence means trouble. */
   void acknowledged(Replica replica) {
-    boolean idle = replica.isOnline() && replica.heldBytes() == 0 && !replica.readsFile;
+    boolean idle =
+        replica.isWitness()
+            || (replica.isOnline() && replica.heldBytes() == 0 && !replica.readsFile);
     if (replica.linkToken != null
         && idle
         && primary.nowMs() - replica.keepaliveMs >= MIN_KEEPALIVE_GAP_MS) {

@@ -263,7 +263,7 @@ public final class Lineage {
     transientUntilMs = side.nowMs() + STOPPING_MS;
     writtenEpochAtRole = primary == null ? 0 : primary.writtenEpoch();
     followsColdPrimary = primary != null && primary.has(Position.COLD);
-    synced = true;
+    synced = !side.isWitness();
     restore = primary == null ? RestoreId.NONE : primary.restore();
     if (primary == null) {
       enter(0);
@@ -286,7 +286,12 @@ public final class Lineage {
 
   /** True if this node holds a complete copy of its group's data, however old. */
   public boolean isSynced() {
-    return synced && !side.holdsOtherData();
+    return synced && !side.holdsOtherData() && !side.isWitness();
+  }
+
+  /** As {@link #isSynced}, and also true on a witness once it has attached to a primary. */
+  public boolean hasItsShare() {
+    return isSynced() || (side.isWitness() && replicated);
   }
 
   public void synced(boolean value) {

@@ -493,7 +493,10 @@ final class PrimaryLink extends Link implements SyncSource {
     if (newId.length() == Entropy.ID_LENGTH && !newId.equals(side.stream.id())) {
       side.historyRenamed(newId);
     }
-    if (!side.stream.isActive()) {
+    if (side.isWitness()) {
+      // It shares no history with any node, and forgets what it has told the last primary.
+      side.stream.newHistory(side.env.entropy().nextId());
+    } else if (!side.stream.isActive()) {
       side.stream.activate();
     }
     side.lineage().follows(offer == null ? null : offer.start(), false);

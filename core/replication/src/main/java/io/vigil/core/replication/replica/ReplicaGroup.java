@@ -16,6 +16,9 @@ public interface ReplicaGroup {
   /** True if logs are compared before a sync, so that the primary's data are always the later. */
   boolean comparesLogs();
 
+  /** False while a link could bring data to a witness. */
+  boolean mayDial();
+
   /** True if no {@link ReplicaSide.SyncPermit} is needed. */
   boolean verifiesSource();
 

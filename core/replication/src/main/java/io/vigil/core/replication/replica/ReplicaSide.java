@@ -414,6 +414,10 @@ public final class ReplicaSide implements SyncTarget {
     return rewind.isRunning() || (link != null && link.isHeldUp());
   }
 
+  boolean isWitness() {
+    return settings.vigilGroupWitness.isThisNode();
+  }
+
   /** True while the offset cannot move. */
   public boolean isSuspended() {
     return !holds.isEmpty() && link == null;
@@ -610,7 +614,10 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private void connect() {
-    if (rewind.isRunning() || space.awaitsSave() || space.awaitsOtherStandby()) {
+    if (rewind.isRunning()
+        || space.awaitsSave()
+        || space.awaitsOtherStandby()
+        || !group.mayDial()) {
       return;
     }
     Invariant.check(role.isReplica() && holds.isEmpty(), "a primary or a fenced node replicates");

@@ -94,7 +94,9 @@ final class StreamApplier {
         parser.stepBack();
         break;
       }
-      passOn(shared);
+      if (!side.isWitness()) {
+        passOn(shared);
+      }
       side.passedOn();
       lendQueueRoom();
       if (session.isClosing()) {

@@ -1,0 +1,248 @@
+package io.vigil.core.consensus;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides which positions a primary sends to its witness (ADR 39). {@link Leadership} counts the
+ * witness's acknowledgements like any other.
+ *
+ * <p>A witness helps to elect no node that is behind its position. So it normally gets only what
+ * has committed without it. While the data voters that keep up are no majority, it also gets each
+ * position that they have stored and that lacks only its acknowledgement.
+ */
+final class WitnessFeed {
+  /** No guarantee depends on how recent a committed position is, and each costs an fsync. */
+  private static final long ROUTINE_MS = 1_000;
+
+  private record AppendedView(long offset, String text) {}
+
+  /** The link to a node that has attached as a witness, which need not be a voter yet. */
+  private static final class Target {
+    final ReplicaLink link;
+    long sent;
+    String sentView;
+    long sentAtTick;
+
+    /** What it has had a whole tick to acknowledge, or else the first position that it was sent. */
+    long owed = Long.MAX_VALUE;
+
+    Target(ReplicaLink link) {
+      this.link = link;
+    }
+  }
+
+  private final Consensus node;
+  private final Leadership leadership;
+  private final Map<String, Target> targets = new LinkedHashMap<>();
+  private final Map<String, CatchUpRounds> rounds = new LinkedHashMap<>();
+
+  /** The view at the commit offset, and all later ones. */
+  private final ArrayDeque<AppendedView> views = new ArrayDeque<>();
+
+  private final List<View.Voter> dataVoters = new ArrayList<>();
+  private long[] offsets = new long[0];
+
+  /** The witness that has a vote; null unless it has attached. */
+  private Target voting;
+
+  private boolean needed;
+  private long offered;
+  private long offeredMs;
+
+  /** Each commit is sent at once until it reaches this offset, for which a witness waits. */
+  private long promptOffset;
+
+  /** The last position that was sent before it had committed. */
+  private long uncommittedOffer;
+
+  WitnessFeed(Consensus node, Leadership leadership) {
+    this.node = node;
+    this.leadership = leadership;
+  }
+
+  void viewAppended(long offset, String text) {
+    dropViewsBefore(leadership.replicatedOffset());
+    views.add(new AppendedView(offset, text));
+    promptOffset = offset;
+  }
+
+  private void dropViewsBefore(long committed) {
+    AppendedView last = null;
+    while (!views.isEmpty() && views.element().offset <= committed) {
+      last = views.remove();
+    }
+    if (last != null) {
+      views.addFirst(last);
+    }
+  }
+
+  void attached(AttachedReplica follower) {
+    targets.values().removeIf(each -> !each.link.isOpen());
+    if (follower.voter().isWitness()) {
+      targets.put(follower.voter().id(), new Target(follower.link()));
+      promptOffset = node.log.offset();
+    }
+  }
+
+  /** Follows a change of the view or of a link. A node's handshake says what it is now. */
+  void indexVoters() {
+    dataVoters.clear();
+    voting = null;
+    for (View.Voter voter : node.view().voters()) {
+      AttachedReplica follower = leadership.follower(voter.id());
+      if (!(follower == null ? voter : follower.voter()).isWitness()) {
+        dataVoters.add(voter);
+      } else if (targets.containsKey(voter.id())) {
+        voting = targets.get(voter.id());
+      }
+    }
+    offsets = new long[dataVoters.size()];
+    rounds.keySet().removeIf(id -> dataVoters.stream().noneMatch(each -> each.id().equals(id)));
+    if (voting == null) {
+      rounds.clear();
+    }
+  }
+
+  /** Runs at the end of each batch, and so after each acknowledgement and on each tick. */
+  void step(long markerOffset) {
+    if (targets.isEmpty()) {
+      return;
+    }
+    long nowMs = node.nowMs();
+    long committed = leadership.replicatedOffset();
+    long held = voting == null ? 0 : lackingOnlyWitness();
+    setNeeded(voting != null && countKeepingUp(held, nowMs) < node.view().majority());
+    if (needed && held > Math.max(offered, committed) && held >= markerOffset) {
+      uncommittedOffer = held;
+      offer(held, nowMs);
+    } else if (committed > offered && isRoutineDue(nowMs)) {
+      offer(committed, nowMs);
+    }
+    for (Target target : targets.values()) {
+      if (target.sent < offered && target.link.isOpen()) {
+        send(target);
+      }
+    }
+  }
+
+  private boolean isRoutineDue(long nowMs) {
+    if (offered < promptOffset || nowMs - offeredMs >= ROUTINE_MS) {
+      return true;
+    }
+    for (Target target : targets.values()) {
+      if (target.sent == 0 && target.link.isOpen()) {
+        return true; // The view at the last offer may have been dropped.
+      }
+    }
+    return false;
+  }
+
+  private void offer(long offset, long nowMs) {
+    offered = offset;
+    offeredMs = nowMs;
+  }
+
+  private void send(Target target) {
+    String view = views.element().text;
+    for (AppendedView each : views) {
+      view = each.offset <= offered ? each.text : view;
+    }
+    target.link.sendPosition(offered, view.equals(target.sentView) ? null : view);
+    target.sent = offered;
+    target.sentView = view;
+    target.owed = Math.min(target.owed, offered);
+  }
+
+  /** The offset that one voter less than a majority has stored, all of them data nodes. */
+  private long lackingOnlyWitness() {
+    for (int i = 0; i < offsets.length; i++) {
+      offsets[i] = leadership.acknowledgedOffset(dataVoters.get(i).id());
+    }
+    Arrays.sort(offsets);
+    int holders = Math.max(1, node.view().majority() - 1);
+    return Math.min(offsets[offsets.length - holders], node.log.offset());
+  }
+
+  private int countKeepingUp(long held, long nowMs) {
+    int count = 0;
+    for (View.Voter voter : dataVoters) {
+      String id = voter.id();
+      CatchUpRounds own = rounds.computeIfAbsent(id, any -> new CatchUpRounds(nowMs));
+      // A node that still replies is about to attach, as after every election.
+      if (leadership.isPresent(id) || (!own.isAway() && node.replies(id))) {
+        long timeoutMs = node.manager.timeoutMs();
+        long tookMs = timeoutMs - node.leftMs(timeoutMs, own.beganMs());
+        own.observe(leadership.acknowledgedOffset(id), held, tookMs, timeoutMs, nowMs);
+      } else {
+        own.observeAbsence(held, nowMs);
+      }
+      count += own.isAway() ? 0 : 1;
+    }
+    return count;
+  }
+
+  private void setNeeded(boolean wanted) {
+    if (wanted && !needed) {
+      // If it is this node that loses large packets, the witness must stay behind its successor.
+      voting.link.sendPadding();
+      List<String> away =
+          dataVoters.stream().filter(each -> isAway(each.id())).map(View.Voter::name).toList();
+      String reason = away.isEmpty() ? "no other data node votes" : String.join(" and ", away);
+      node.env
+          .log()
+          .warning(
+              "Writes now commit with the witness, and have fewer copies. Away: " + reason + ".");
+    } else if (needed && !wanted && voting != null) {
+      node.env.log().notice("Writes commit on the data nodes again.");
+    }
+    if (needed != wanted) {
+      needed = wanted;
+      node.stepSoon();
+    }
+  }
+
+  void tick() {
+    for (Target target : targets.values()) {
+      target.owed = target.sentAtTick == 0 ? target.owed : target.sentAtTick;
+      target.sentAtTick = target.sent;
+    }
+  }
+
+  /** True while commits wait for the witness. */
+  boolean isNeeded() {
+    return needed;
+  }
+
+  private boolean isAway(String id) {
+    return rounds.containsKey(id) && rounds.get(id).isAway();
+  }
+
+  /**
+   * False for a data voter that the witness might not help to elect, now or after the next write.
+   */
+  boolean isCurrent(String id) {
+    return !isAway(id) && leadership.acknowledgedOffset(id) >= uncommittedOffer;
+  }
+
+  /** True if the witness has acknowledged more than every data voter except the primary. */
+  boolean isAheadOfReplicas() {
+    return voting != null
+        && dataVoters.stream()
+            .map(View.Voter::id)
+            .filter(id -> !id.equals(node.id()))
+            .allMatch(id -> leadership.acknowledgedOffset(id) < voting.link.acknowledgedOffset());
+  }
+
+  /** True if that follower is a witness, and has acknowledged what it has had the time for. */
+  boolean owesNothing(String id) {
+    Target target = targets.get(id);
+    return target != null
+        && target.link.isOpen()
+        && target.link.acknowledgedOffset() >= target.owed;
+  }
+}
