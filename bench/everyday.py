@@ -2,10 +2,10 @@
 """What a small application pays for high availability: latency, CPU and memory at a low, steady rate.
 
 The deployments run one after the other: `valkey` is a primary with two replicas and three Sentinels, `memory` and
-`always` are groups at that level, and `proxy` is a group at `memory` behind `vigil proxy`. `floor` is floor.c, the least
-that three nodes can do if two must fsync each SET. Each holds 100,000 keys, and gets nine GETs to one SET from 32
-connections. Latency counts from the time when a request was due. CPU and memory are sums over all processes; PSS counts
-the pages that they share once. Needs gcc.
+`always` are groups at that level, `witness` is `always` with a witness for its third node, and `proxy` is a group at
+`memory` behind `vigil proxy`. `floor` is floor.c, the least that three nodes can do if two must fsync each SET.
+Each holds 100,000 keys, and gets nine GETs to one SET from 32 connections. Latency counts from the time when a request
+was due. CPU and memory are sums over all processes; PSS counts the pages that they share once. Needs gcc.
 """
 import argparse
 import itertools
@@ -21,11 +21,11 @@ from pathlib import Path
 import latency_chart
 from comparison import PORT, ROOT, Build, Load, compiled, load, process_cpu_seconds, wait_until
 from forwarding import PROXY_PORT, start_proxy
-from group_speed import start_group, start_valkey
+from group_speed import start_group, start_valkey, start_witnessed_group
 
 KEYS, CLIENTS = 100_000, 32
 NAMES = {"valkey": "Valkey with Sentinel", "floor": "The floor", "memory": "Vigil at memory", "always": "Vigil at always",
-         "proxy": "Vigil's proxy"}
+         "witness": "Vigil with a witness", "proxy": "Vigil's proxy"}
 WITHOUT_WARM_UP = "valkey", "floor"
 DEFAULT_SAVE_POINTS = "--save", "3600 1 300 100 60 10000"
 RATES = 100, 500, 2_000, 5_000, 10_000, 20_000, 40_000, 80_000, 160_000
@@ -63,6 +63,8 @@ def deploy(cleanup: ExitStack, name: str, args: argparse.Namespace) -> tuple[int
         server = f"{args.valkey}/valkey-server"
         nodes = start_valkey(cleanup, Build(name, server, ""), PORT, "memory")
         others = [start_sentinel(cleanup, server, PORT + 10 + index) for index in range(3)]
+    elif name == "witness":
+        nodes, others = start_witnessed_group(cleanup, Build(name, args.server, ""), PORT, "always", *DEFAULT_SAVE_POINTS), []
     else:
         level, options = ("always", DEFAULT_SAVE_POINTS) if name == "always" else ("memory", ())
         nodes = start_group(cleanup, Build(name, args.server, ""), PORT, level, *options)

@@ -47,6 +47,11 @@ def start_group(cleanup: ExitStack, build: Build, port: int, level: str, *option
     return sorted(nodes, key=lambda node: node is not primary)
 
 
+def start_witnessed_group(cleanup: ExitStack, build: Build, port: int, level: str, *options: str) -> list[Server]:
+    """Returns the primary, the replica and the witness."""
+    return start_group(cleanup, build, port, level, "--vigil-group-witness", f"127.0.0.1:{port + 2}", *options)
+
+
 def start_valkey(cleanup: ExitStack, build: Build, port: int, level: str) -> list[Server]:
     options = [*VALKEY_PERSISTENCE[level].split(), "--repl-diskless-sync-delay", "0"]
     nodes = [start(cleanup, build, port, *options)]

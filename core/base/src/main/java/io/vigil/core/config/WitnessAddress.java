@@ -47,13 +47,16 @@ public final class WitnessAddress extends ListDirective<Address> {
     return isSet() ? address().joined() : "";
   }
 
-  /** A second line does not replace the first, since its author may expect two witnesses. */
+  /**
+   * A second line does not replace the first, since its author may expect two witnesses. An empty
+   * one does.
+   */
   @Override
   String assign(List<String> words) {
     if (words.isEmpty()) {
       return name() + " needs the host:port of one node of vigil-group.";
     }
-    List<Address> named = new ArrayList<>(values);
+    List<Address> named = new ArrayList<>(String.join("", words).isBlank() ? List.of() : values);
     for (String word : String.join(" ", words).split(" ", -1)) {
       String problem = word.isEmpty() ? null : GroupList.problem(word, List.of());
       if (problem != null) {

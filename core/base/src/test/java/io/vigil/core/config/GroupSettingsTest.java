@@ -3,6 +3,7 @@ package io.vigil.core.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vigil.core.base.Address;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,39 @@ class GroupSettingsTest {
                 "appendfsync", "always",
                 "vigil-hand-over-at-shutdown", "yes",
                 "vigil-redis-version", "8"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          vigil-group-witness d:6379                             | which is not in vigil-group
+          vigil-group-witness c                                  | is not host:port
+          vigil-group-witness b:6379 c:6379                      | at most one witness
+          vigil-group-witness b:6379;vigil-group-witness c:6379  | at most one witness
+          vigil-group-witness b:6379;vigil-group a:6379 b:6379   | at least two data nodes
+          vigil-group-witness c:6379;vigil-group ""              | needs vigil-group
+          vigil-group-witness c:6379;vigil-group-site east       | combined with vigil-group-site
+          vigil-group-witness c:6379;vigil-shards a:6379         | combined with vigil-shards
+          """)
+  void aWrongWitnessIsRefused(String lines, String problem) {
+    assertRefused(SECURED + lines.replace(';', '\n'), "", problem);
+  }
+
+  @Test
+  void onlyTheNamedNodeBecomesTheWitness() throws Exception {
+    load(SECURED + "vigil-group-witness C:6379\n", "");
+    assertThat(rewritten()).contains("vigil-group-witness C:6379");
+    assertThat(settings.vigilGroupWitness.mayBeThisNode()).isTrue();
+
+    settings.vigilGroupWitness.identify(new Address("a", 6379));
+    assertThat(settings.vigilGroupWitness.mayBeThisNode()).isFalse();
+    assertThat(settings.savePoints.get()).isNotEmpty();
+
+    settings.vigilGroupWitness.identify(new Address("c", 6379));
+    assertThat(settings.vigilGroupWitness.isThisNode()).isTrue();
+    assertThat(settings.savePoints.get()).isEmpty();
   }
 
   @Test

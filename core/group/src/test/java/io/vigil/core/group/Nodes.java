@@ -85,7 +85,9 @@ final class Nodes {
     boolean isNew = words.contains("new");
     String flags =
         (isNew ? "" : "" + Status.ACTIVE + Status.FORMED)
-            + (words.contains("partial") ? "" : Status.COMPLETE)
+            + (words.contains("partial") || words.contains("witness") ? "" : Status.COMPLETE)
+            + (words.contains("witness") ? Status.WITNESS : "")
+            + (words.contains("old") ? "" : Status.KNOWS_WITNESSES)
             + (words.contains("withholds") ? Status.WITHHOLDS : "")
             + (words.contains("leads") ? Status.LEADING : "")
             + (words.contains("unfit") ? Status.UNFIT : "")

@@ -29,6 +29,10 @@ class PreVoteTest {
           a/tied,    b/amnesic,         a b,   CLOCKS_DISAGREE
           a/tied,    b/withholds,       ,      OTHERS_HEAR_PRIMARY
           a/blocked, b,                 ,      RECOVERY_BLOCKED
+          a,         c/witness,         ,      PASSED
+          a,         c/witness/offset=10,             , NO_CURRENT_COPY
+          a,         b/offset=10 c/witness/offset=10, , PASSED
+          c/witness, a/offset=8,        ,      NO_CURRENT_COPY
           """)
   void aMajorityMustHaveLostThePrimaryToo(
       String own, String members, String recoverers, PreVote.Result expected) {
@@ -47,6 +51,7 @@ class PreVoteTest {
           a/priority=0, b,         ,    PRIORITY_ZERO
           a/priority=0, b,         a b, PRIORITY_ZERO
           a/priority=0, b/partial, a b, NONE
+          c/witness,    b/partial, b c, WITNESS
           """)
   void someNodesLeaveTheElectionToOthers(
       String own, String members, String recoverers, PreVote.Abstention expected) {

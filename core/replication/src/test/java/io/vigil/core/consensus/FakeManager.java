@@ -25,6 +25,7 @@ final class FakeManager implements Manager {
   boolean namesThisNode;
   boolean remembersGroup;
   boolean apart;
+  boolean witness;
   boolean mayOverrule;
   boolean otherList;
   boolean settled;
@@ -42,6 +43,16 @@ final class FakeManager implements Manager {
 
   /** What the node has told its manager, in order. */
   final List<String> events = new ArrayList<>();
+
+  @Override
+  public long timeoutMs() {
+    return 1_000;
+  }
+
+  @Override
+  public boolean isWitness() {
+    return witness;
+  }
 
   @Override
   public List<Address> peers() {

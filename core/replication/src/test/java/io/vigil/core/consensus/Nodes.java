@@ -39,6 +39,7 @@ final class Nodes {
         case "amnesic" -> remembered = new Remembered(VIEW, 0);
         case "had20" -> remembered = new Remembered(VIEW, 20);
         case "partial" -> flags = "" + Status.ACTIVE + Status.FORMED;
+        case "witness" -> flags = "" + Status.ACTIVE + Status.FORMED + Status.WITNESS;
         case "wiped" -> {
           id += "2";
           group = "";

@@ -59,6 +59,16 @@ class RecoveryPlannerTest {
           EVERYSEC, a:0/wiped, b:0/wiped c:0/wiped/damaged, , NEEDS_DAMAGED_FILES
           ALWAYS, a:0/wiped, b:0/wiped c:0/wiped, , NOTHING_TO_RECOVER
           MEMORY, a:0/new, b:0/new c:0/new, , NOTHING_TO_RECOVER
+          # A witness shows that the absent node has later writes, which only an AOF keeps for long.
+          EVERYSEC, a:9, c:7/witness, , NOT_NEEDED
+          EVERYSEC, a:7/amnesic, c:20/witness, , AWAITS_NODES
+          MEMORY, a:0/partial/amnesic, c:20/witness, b, LOSES_DATA c a
+          EVERYSEC, a:7, b:9/amnesic c:20/witness, , LOSES_DATA b c a
+          EVERYSEC, a:7, b:0/wiped c:20/witness, , SKIPS_EPOCHS a b2 c
+          ALWAYS, a:7, b:0/wiped c:20/witness, , AWAITS_NODES
+          # Nothing is left to a witness, which never stands.
+          MEMORY, a:0/partial/amnesic, b:0/partial/amnesic c:0/witness/had20, , LOSES_DATA b c a
+          MEMORY, a:0/wiped, b:0/wiped c:9/witness, , SKIPS_EPOCHS b2 c a2
           """)
   void dataAreGivenUpOnlyIfNoIntactMajorityCanBeLeft(
       Durability durability, String own, String others, String closed, String expected) {

@@ -46,6 +46,12 @@ class ConsistencyIT {
 
   @Test
   @Tag("slow")
+  void aGroupWithAWitnessIsLinearizableUnderEveryFault() throws IOException {
+    assertThat(failureOf("--witness --failovers 9")).isNull();
+  }
+
+  @Test
+  @Tag("slow")
   void nearCachesAreLinearizableUnderEveryFault() throws IOException {
     assertThat(failureOf("--near-cache --failovers 8")).isNull();
   }

@@ -156,6 +156,7 @@ final class Deployment implements AutoCloseable {
       server.configure(
           "vigil-group %s\nvigil-group-timeout %d\n".formatted(list(group), options.downAfterMs())
               + (options.nearCache() ? "vigil-group-near-cache {\n" : "")
+              + (options.witness() ? "vigil-group-witness " + group.getLast().address() + "\n" : "")
               + (options.shards() ? "vigil-shards " + list(servers) + "\n" : ""));
     }
   }

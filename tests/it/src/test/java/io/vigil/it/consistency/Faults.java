@@ -3,14 +3,31 @@ package io.vigil.it.consistency;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /** Injects one fault into a healthy deployment, waits until clients write again, and repairs it. */
 final class Faults {
   enum Kind {
     /** Cuts a caching proxy off from the nodes, but not from its clients. */
     PROXY_PARTITION,
+    KILL_REPLICA,
+    STOP_REPLICA,
+    CUT_REPLICA,
+    WIPE_REPLICA,
+    KILL_WITNESS,
+    STOP_WITNESS,
+    WIPE_WITNESS,
+    /**
+     * Kills the nodes with the latest writes, which the witness has committed, and brings them
+     * back.
+     */
+    KILL_CURRENT_COPY,
+    /** Kills the primary, and starts it with an empty directory after the failover. */
+    WIPE,
     KILL,
     /** SIGSTOP, and SIGCONT after the failover. */
     STOP,
@@ -35,7 +52,16 @@ final class Faults {
           Kind.STOP, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA, Kind.HAND_OVER);
 
   private static final List<Kind> PARTITIONS =
-      List.of(Kind.PROXY_PARTITION, Kind.PARTITION, Kind.PARTIAL_PARTITION, Kind.LAGGING_REPLICA);
+      List.of(
+          Kind.PROXY_PARTITION,
+          Kind.CUT_REPLICA,
+          Kind.KILL_CURRENT_COPY,
+          Kind.PARTITION,
+          Kind.PARTIAL_PARTITION,
+          Kind.LAGGING_REPLICA);
+
+  private static final Set<Kind> ONLY_WITH_WITNESS = EnumSet.range(Kind.KILL_REPLICA, Kind.WIPE);
+  private static final Set<Kind> OF_OTHERS = EnumSet.range(Kind.KILL_REPLICA, Kind.WIPE_WITNESS);
 
   private final Deployment deployment;
   private final Clients clients;
@@ -62,12 +88,78 @@ final class Faults {
     return kinds.stream()
         .filter(kind -> kind != foreign)
         .filter(kind -> kind != Kind.PROXY_PARTITION || deployment.options.nearCache())
+        // With a witness, a lagging replica and a lost primary are two failures.
+        .filter(
+            kind ->
+                deployment.options.witness()
+                    ? kind != Kind.LAGGING_REPLICA
+                    : !ONLY_WITH_WITNESS.contains(kind))
         .filter(kind -> deployment.canPartition || !PARTITIONS.contains(kind))
         .toList();
   }
 
   void run(Kind kind, Member primary) throws IOException {
-    Member witness =
+    if (OF_OTHERS.contains(kind)) {
+      runOnOther(kind, primary);
+    } else if (kind == Kind.KILL_CURRENT_COPY) {
+      killCurrentCopy(primary);
+    } else {
+      runOnPrimary(kind, primary);
+    }
+  }
+
+  private void runOnOther(Kind kind, Member primary) throws IOException {
+    List<Member> others = Deployment.except(deployment.servers, primary);
+    Member victim = kind.compareTo(Kind.KILL_WITNESS) < 0 ? others.getFirst() : others.getLast();
+    switch (kind) {
+      case STOP_REPLICA, STOP_WITNESS -> victim.signal("STOP");
+      case CUT_REPLICA -> deployment.network.cut(List.of(primary), List.of(victim));
+      default -> victim.kill();
+    }
+    Poll.until(
+        "the primary to miss " + victim,
+        () ->
+            Integer.parseInt(primary.info().getOrDefault("vigil_voters_online", "0"))
+                == others.size());
+    clients.awaitWrites();
+    switch (kind) {
+      case STOP_REPLICA, STOP_WITNESS -> victim.signal("CONT");
+      case CUT_REPLICA -> deployment.network.heal();
+      case WIPE_REPLICA, WIPE_WITNESS -> victim.startEmpty();
+      default -> victim.start();
+    }
+  }
+
+  /** The stale nodes and the witness are a majority, and must not elect a primary. */
+  private void killCurrentCopy(Member primary) throws IOException {
+    List<Member> data = new ArrayList<>(Deployment.except(deployment.servers, primary));
+    data.removeLast();
+    List<Member> stale = data.subList(0, (data.size() + 1) / 2);
+    List<Member> current = new ArrayList<>(data.subList(stale.size(), data.size()));
+    current.add(primary);
+    deployment.network.cut(current, stale);
+    Poll.until(
+        "the primary to miss " + stale,
+        () ->
+            Integer.parseInt(primary.info().getOrDefault("vigil_voters_online", "0"))
+                == current.size() + 1);
+    clients.awaitWrites();
+    current.forEach(Member::kill);
+    deployment.network.heal();
+    Poll.until(
+        stale + " to wait for the current copy",
+        () -> {
+          Map<String, String> info = stale.getFirst().info();
+          return info.get("vigil_group_primary").isEmpty()
+              && info.get("vigil_group_single_copy").equals("1");
+        });
+    for (Member member : current) {
+      member.start();
+    }
+  }
+
+  private void runOnPrimary(Kind kind, Member primary) throws IOException {
+    Member observer =
         deployment.options.group()
             ? Deployment.except(deployment.servers, primary).getLast()
             : deployment.managers.getFirst();
@@ -75,11 +167,12 @@ final class Faults {
     if (kind != Kind.RESTART && kind != Kind.PROXY_PARTITION) {
       Poll.until(
           "a failover from " + primary + " after " + kind,
-          () -> deployment.primaryOf(witness) != primary);
+          () -> deployment.primaryOf(observer) != primary);
     }
     clients.awaitWrites();
     switch (kind) {
       case KILL, SHUTDOWN, KILL_ALL -> primary.start();
+      case WIPE -> primary.startEmpty();
       case STOP -> primary.signal("CONT");
       default -> deployment.network.heal();
     }
@@ -91,7 +184,7 @@ final class Faults {
     switch (kind) {
       case PROXY_PARTITION ->
           network.cut(List.of(deployment.proxies.getFirst()), deployment.servers);
-      case KILL -> primary.kill();
+      case KILL, WIPE -> primary.kill();
       case STOP -> primary.signal("STOP");
       case PARTITION -> network.cut(minority(primary, replicas), deployment.members());
       case RESTART -> {
@@ -112,11 +205,13 @@ final class Faults {
                   !(replicas.getFirst().call("SENTINEL", "FAILOVER", Deployment.NAME)
                       instanceof Reply.Failure));
       case KILL_ALL -> {
-        deployment.servers.forEach(Member::kill);
+        primary.kill(); // First, or it could still commit with a witness alone.
+        replicas.forEach(Member::kill);
         for (Member replica : replicas) {
           replica.start();
         }
       }
+      default -> throw new IllegalArgumentException(kind + " is no fault of the primary");
     }
   }
 

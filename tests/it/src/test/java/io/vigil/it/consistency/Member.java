@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A restartable process with its own directory and log. */
 final class Member {
@@ -70,6 +71,18 @@ final class Member {
     // The optimizing compiler would not pay off, and its slow warm-up would look like a leak.
     builder.environment().putIfAbsent("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
     process = builder.start();
+  }
+
+  /** Starts again as on a new disk. */
+  void startEmpty() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        if (!file.equals(log()) && !file.endsWith("vigil.conf")) {
+          ConsistencyCheck.deleteTree(file);
+        }
+      }
+    }
+    start();
   }
 
   Path log() {

@@ -11,6 +11,7 @@ record Options(
     boolean group,
     boolean shards,
     boolean nearCache,
+    boolean witness,
     int nodes,
     int failovers,
     int downAfterMs,
@@ -31,7 +32,8 @@ record Options(
         --group           use a self-managed group (vigil-group) instead of Sentinels
         --shards          grow one group to three shards and shrink them to two, and kill a primary in each step
         --near-cache      as --group, with clients that mostly read, through two caching proxies; fails without hits
-        --nodes N         data nodes of the group, or of the tested shard (3 to 9, default 3)
+        --witness         as --group, with the last node as a witness; also kills, freezes, cuts off and wipes each other node
+        --nodes N         nodes of the group, or of the tested shard (3 to 9, default 3)
         --down-after MS   down-after-milliseconds, cluster-node-timeout or vigil-group-timeout (default 500; 2000 with --soak)
         --async           run without strong consistency, to see the check fail
         --seed N          seed for the order of faults
@@ -69,6 +71,10 @@ record Options(
       throw new IllegalArgumentException(
           "--near-cache does not go with --cluster, --shards, --async or --soak");
     }
+    if (witness && (cluster || shards || !strong || soakMinutes > 0)) {
+      throw new IllegalArgumentException(
+          "--witness does not go with --cluster, --shards, --async or --soak");
+    }
     if ((sites || saturate) && soakMinutes == 0) {
       throw new IllegalArgumentException((sites ? "--sites" : "--saturate") + " requires --soak");
     }
@@ -86,6 +92,7 @@ record Options(
     boolean group = false;
     boolean shards = false;
     boolean nearCache = false;
+    boolean witness = false;
     boolean strong = true;
     int nodes = 3;
     int failovers = 0;
@@ -102,6 +109,7 @@ record Options(
         case "--group" -> group = true;
         case "--shards" -> shards = true;
         case "--near-cache" -> nearCache = true;
+        case "--witness" -> witness = true;
         case "--soak" -> soakMinutes = number(name, rest, 1, 1_440);
         case "--sites" -> sites = true;
         case "--saturate" -> saturate = true;
@@ -134,9 +142,10 @@ record Options(
     }
     return new Options(
         cluster,
-        group || shards || nearCache,
+        group || shards || nearCache || witness,
         shards,
         nearCache,
+        witness,
         nodes,
         failovers,
         downAfterMs,
