@@ -15,8 +15,7 @@
 #define PASSED_WITNESS  3  /* a data node that has returned is current only once it has passed them */
 #define WITNESS_COUNTS  4  /* the witness helps to elect no node that is behind its position */
 #define DURABLE_MARK    5  /* its position outlasts a restart */
-#define SAME_EPOCH      6  /* it acknowledges a position only to the primary of that position's epoch */
-#define FENCE           7  /* and to none of an epoch before its last vote */
+#define FENCE           6  /* it acknowledges nothing to a primary of an epoch before its last vote */
 
 #ifndef WITHOUT
 #define WITHOUT 0
@@ -142,7 +141,7 @@ active [2] proctype dataNode() {
       promised[W] = MAX(promised[W], node[n].epoch)
     }
   :: d_step {
-      LEADS(n) && (HEARS(W, n) || !RULE(FENCE)) && (EPOCH_OF(witnessed) == node[n].epoch || !RULE(SAME_EPOCH)) ->
+      LEADS(n) && (HEARS(W, n) || !RULE(FENCE)) && EPOCH_OF(witnessed) == node[n].epoch ->
       node[n].byWitness = MAX(node[n].byWitness, LENGTH_OF(witnessed))
     }
   :: d_step { restart(n) }
