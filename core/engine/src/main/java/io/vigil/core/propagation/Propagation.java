@@ -51,6 +51,7 @@ public final class Propagation {
   private boolean batchOpen;
   private long batchStart;
   private int lastDatabase;
+  private long effectOffset;
 
   // Where the command that is being encoded goes.
   private boolean toStream;
@@ -111,6 +112,12 @@ public final class Propagation {
    */
   public void primary(boolean value) {
     primary = value;
+    effectOffset = value ? effectOffset : 0;
+  }
+
+  /** On a primary: where the stream's last command ends that an AOF would hold too; or 0. */
+  public long effectOffset() {
+    return effectOffset;
   }
 
   /** While sealed, even a primary appends nothing to the stream. */
@@ -326,6 +333,9 @@ public final class Propagation {
     if (toStream || toFile) {
       encode(words);
       handOn();
+    }
+    if (toStream && recipients.includeFile()) {
+      effectOffset = stream.offset();
     }
   }
 

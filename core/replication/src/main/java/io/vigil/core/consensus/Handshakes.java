@@ -32,6 +32,13 @@ public final class Handshakes {
 
   private long acknowledged;
   private long sentMs;
+
+  /** On a witness: the offset that it may acknowledge once it has stored its position. */
+  private long offered;
+
+  /** Where the primary's log ended when the current link began. */
+  private long attachedOffset;
+
   private final long startedMs;
 
   /** Until then a read lease may rest on this node's acknowledgements. */
@@ -116,6 +123,7 @@ public final class Handshakes {
   public String claim() {
     leaderEpoch = 0;
     acknowledged = 0;
+    offered = 0;
     claimedId = node.takesPart() ? node.status().id() : null;
     return claimedId == null ? null : node.manager.annotate(node.status(), null).encode();
   }
@@ -134,6 +142,7 @@ public final class Handshakes {
         verdict == SyncVerdict.ALLOWED && source != null && source.has(Status.LEADING);
     leaderEpoch = elected ? source.position().epoch() : 0;
     leaderId = elected ? source.id() : leaderId;
+    attachedOffset = elected ? source.position().offset() : 0;
     node.voter.recoversAt(elected ? source.position() : null);
     if (verdict == SyncVerdict.ALLOWED && fullSync) {
       node.voter.checkpoint(node.position());
@@ -142,6 +151,14 @@ public final class Handshakes {
       }
     }
     return verdict;
+  }
+
+  /** On a witness: the primary's log has no write between {@code stored} and {@code offset}. */
+  public void positionReceived(long offset, long stored) {
+    if (leaderEpoch != 0 && offered < attachedOffset && offset >= attachedOffset) {
+      node.voter.recoversAt(new LogPosition(leaderEpoch, stored));
+    }
+    offered = offset;
   }
 
   /** True if the current link's acknowledgements count towards commits. */
@@ -167,12 +184,13 @@ public final class Handshakes {
   private boolean advance() {
     node.sharedState.review();
     boolean mayAdvance =
-        acknowledged < node.log.offset()
+        acknowledged < Math.max(node.log.offset(), offered)
             && node.isRunning()
             && node.voter.id().equals(claimedId)
             // Unlike a replica's log, a witness's older position is no part of its primary's.
             && (!node.isWitness() || node.view().epoch() == leaderEpoch);
     long reached = mayAdvance ? node.voter.acknowledge(node.position()) : -1;
+    reached = reached == node.log.offset() ? Math.max(reached, offered) : reached;
     if (reached <= acknowledged) {
       return false;
     }

@@ -240,7 +240,7 @@ public final class Leadership {
     log.append(node.storedView());
     viewOffset = log.offset();
     Invariant.check(viewOffset > before, "a view is in effect but not in the log");
-    witness.viewAppended(viewOffset, node.storedView());
+    witness.viewAppended(viewOffset);
     indexVoters();
   }
 
@@ -293,7 +293,7 @@ public final class Leadership {
         advance();
       }
     }
-    witness.step(markerOffset);
+    witness.step(viewOffset);
     if (committed < flushedOffset && waitingSinceMs == NOT_WAITING) {
       waitingSinceMs = node.nowMs();
     }

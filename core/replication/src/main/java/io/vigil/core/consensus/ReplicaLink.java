@@ -15,8 +15,10 @@ public interface ReplicaLink {
 
   void close(String reason);
 
-  /** Has a witness record that offset, and {@code view} unless that is null. */
-  void sendPosition(long offset, String view);
+  /**
+   * Has a witness store {@code stored}, and {@code view} unless null, and acknowledge the offset.
+   */
+  void sendPosition(long offset, long stored, String view);
 
   /** Sends a witness as many meaningless bytes as fill several packets. */
   void sendPadding();

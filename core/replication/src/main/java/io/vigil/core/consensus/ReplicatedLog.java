@@ -9,6 +9,14 @@ import java.util.List;
 public interface ReplicatedLog {
   long offset();
 
+  /**
+   * On a primary: where its last write ends. A node acknowledges what follows, such as messages and
+   * empty entries, without storing it.
+   */
+  default long lastWriteOffset() {
+    return offset();
+  }
+
   /** False while the data are no complete copy of the log up to {@link #offset}. */
   boolean isIntact();
 

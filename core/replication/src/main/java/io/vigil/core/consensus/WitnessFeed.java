@@ -19,7 +19,13 @@ final class WitnessFeed {
   /** No guarantee depends on how recent a committed position is, and each costs an fsync. */
   private static final long ROUTINE_MS = 1_000;
 
-  private record AppendedView(long offset, String text) {}
+  /**
+   * The end of a batch in the log.
+   *
+   * @param stored the end of the last write or view, which is the position that the witness keeps.
+   *     A data node's files may end there, so it would return from a restart behind any later one.
+   */
+  private record Batch(long offset, long stored, String view) {}
 
   /** The link to a node that has attached as a witness, which need not be a voter yet. */
   private static final class Target {
@@ -41,8 +47,8 @@ final class WitnessFeed {
   private final Map<String, Target> targets = new LinkedHashMap<>();
   private final Map<String, CatchUpRounds> rounds = new LinkedHashMap<>();
 
-  /** The view at the commit offset, and all later ones. */
-  private final ArrayDeque<AppendedView> views = new ArrayDeque<>();
+  /** Those that have not been offered, of which at most one has committed. */
+  private final ArrayDeque<Batch> batches = new ArrayDeque<>();
 
   private final List<View.Voter> dataVoters = new ArrayList<>();
   private long[] offsets = new long[0];
@@ -51,7 +57,7 @@ final class WitnessFeed {
   private Target voting;
 
   private boolean needed;
-  private long offered;
+  private Batch offered = new Batch(0, 0, "");
   private long offeredMs;
 
   /** Each commit is sent at once until it reaches this offset, for which a witness waits. */
@@ -65,20 +71,8 @@ final class WitnessFeed {
     this.leadership = leadership;
   }
 
-  void viewAppended(long offset, String text) {
-    dropViewsBefore(leadership.replicatedOffset());
-    views.add(new AppendedView(offset, text));
+  void viewAppended(long offset) {
     promptOffset = offset;
-  }
-
-  private void dropViewsBefore(long committed) {
-    AppendedView last = null;
-    while (!views.isEmpty() && views.element().offset <= committed) {
-      last = views.remove();
-    }
-    if (last != null) {
-      views.addFirst(last);
-    }
   }
 
   void attached(AttachedReplica follower) {
@@ -109,7 +103,7 @@ final class WitnessFeed {
   }
 
   /** Runs at the end of each batch, and so after each acknowledgement and on each tick. */
-  void step(long markerOffset) {
+  void step(long viewOffset) {
     if (targets.isEmpty()) {
       return;
     }
@@ -117,45 +111,50 @@ final class WitnessFeed {
     long committed = leadership.replicatedOffset();
     long held = voting == null ? 0 : lackingOnlyWitness();
     setNeeded(voting != null && countKeepingUp(held, nowMs) < node.view().majority());
-    if (needed && held > Math.max(offered, committed) && held >= markerOffset) {
-      uncommittedOffer = held;
-      offer(held, nowMs);
-    } else if (committed > offered && isRoutineDue(nowMs)) {
-      offer(committed, nowMs);
+    if (node.log.offset() > (batches.isEmpty() ? offered : batches.getLast()).offset) {
+      long stored = Math.max(node.log.lastWriteOffset(), viewOffset);
+      batches.add(new Batch(node.log.offset(), stored, node.storedView()));
+    }
+    Batch reached = takeUpTo(needed ? Math.max(held, committed) : committed);
+    if (reached != null && reached.offset > committed) {
+      uncommittedOffer = reached.offset;
+      offer(reached, nowMs);
+    } else if (reached != null && isRoutineDue(nowMs)) {
+      offer(reached, nowMs);
+    } else if (reached != null) {
+      batches.addFirst(reached);
     }
     for (Target target : targets.values()) {
-      if (target.sent < offered && target.link.isOpen()) {
+      if (target.sent < offered.offset && target.link.isOpen()) {
         send(target);
       }
     }
   }
 
-  private boolean isRoutineDue(long nowMs) {
-    if (offered < promptOffset || nowMs - offeredMs >= ROUTINE_MS) {
-      return true;
+  /** Removes the batches up to that offset, and returns the last one or null. */
+  private Batch takeUpTo(long offset) {
+    Batch last = null;
+    while (!batches.isEmpty() && batches.element().offset <= offset) {
+      last = batches.remove();
     }
-    for (Target target : targets.values()) {
-      if (target.sent == 0 && target.link.isOpen()) {
-        return true; // The view at the last offer may have been dropped.
-      }
-    }
-    return false;
+    return last;
   }
 
-  private void offer(long offset, long nowMs) {
-    offered = offset;
+  private boolean isRoutineDue(long nowMs) {
+    return offered.offset < promptOffset || nowMs - offeredMs >= ROUTINE_MS;
+  }
+
+  private void offer(Batch batch, long nowMs) {
+    offered = batch;
     offeredMs = nowMs;
   }
 
   private void send(Target target) {
-    String view = views.element().text;
-    for (AppendedView each : views) {
-      view = each.offset <= offered ? each.text : view;
-    }
-    target.link.sendPosition(offered, view.equals(target.sentView) ? null : view);
-    target.sent = offered;
-    target.sentView = view;
-    target.owed = Math.min(target.owed, offered);
+    String view = offered.view.equals(target.sentView) ? null : offered.view;
+    target.link.sendPosition(offered.offset, offered.stored, view);
+    target.sent = offered.offset;
+    target.sentView = offered.view;
+    target.owed = Math.min(target.owed, offered.offset);
   }
 
   /** The offset that one voter less than a majority has stored, all of them data nodes. */
@@ -235,7 +234,10 @@ final class WitnessFeed {
         && dataVoters.stream()
             .map(View.Voter::id)
             .filter(id -> !id.equals(node.id()))
-            .allMatch(id -> leadership.acknowledgedOffset(id) < voting.link.acknowledgedOffset());
+            .allMatch(
+                id ->
+                    leadership.acknowledgedOffset(id)
+                        < Math.min(offered.stored, voting.link.acknowledgedOffset()));
   }
 
   /** True if that follower is a witness, and has acknowledged what it has had the time for. */

@@ -59,6 +59,11 @@ public final class ConsensusLog implements ReplicatedLog {
   }
 
   @Override
+  public long lastWriteOffset() {
+    return node.propagation.effectOffset();
+  }
+
+  @Override
   public boolean isIntact() {
     return node.lineage.isSynced();
   }
@@ -258,12 +263,13 @@ public final class ConsensusLog implements ReplicatedLog {
     }
 
     @Override
-    public void sendPosition(long offset, String view) {
+    public void sendPosition(long offset, long stored, String view) {
       String at = Long.toString(offset);
+      String kept = Long.toString(stored);
       replica.send(
           view == null
-              ? Arguments.of("REPLCONF", "GETACK", "*", "AT", at)
-              : Arguments.of("REPLCONF", "GETACK", "*", "AT", at, "VIEW", view));
+              ? Arguments.of("REPLCONF", "GETACK", "*", "AT", at, "STORED", kept)
+              : Arguments.of("REPLCONF", "GETACK", "*", "AT", at, "STORED", kept, "VIEW", view));
     }
 
     @Override

@@ -106,15 +106,21 @@ public final class GroupMember {
   /**
    * On a witness: the primary has sent a position, with the view in effect there unless that is
    * null. It is stored as a replica's position is, after an entry in the AOF that does nothing.
+   *
+   * @param stored the end of the last write or view up to {@code offset}
    */
-  void positionReceived(long offset, String view) {
+  void positionReceived(long offset, long stored, String view) {
     View held = node.consensus().view();
     View next = view == null ? held : View.parse(view);
-    if (next == null || (isSameEpoch(held, next) && offset < node.stream.offset())) {
+    if (next == null || (isSameEpoch(held, next) && stored < node.stream.offset())) {
+      return;
+    }
+    node.consensus().handshakes().positionReceived(offset, stored);
+    if (view == null && stored == node.stream.offset()) {
       return;
     }
     node.stream.deactivate();
-    node.stream.resumeAt(offset);
+    node.stream.resumeAt(stored);
     if (view != null) {
       node.consensus().received(view);
     }

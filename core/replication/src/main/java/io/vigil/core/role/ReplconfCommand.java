@@ -147,9 +147,9 @@ final class ReplconfCommand {
       node.verification.markerReceived(in.text(i + 1));
       if (i + 3 < in.count() && in.is(i + 2, "VIEW")) {
         node.consensus().received(in.text(i + 3));
-      } else if (i + 3 < in.count() && in.is(i + 2, "AT") && node.consensus().isWitness()) {
-        String view = i + 5 < in.count() && in.is(i + 4, "VIEW") ? in.text(i + 5) : null;
-        node.member.positionReceived(in.integer(i + 3), view);
+      } else if (i + 5 < in.count() && in.is(i + 2, "AT") && node.consensus().isWitness()) {
+        String view = i + 7 < in.count() && in.is(i + 6, "VIEW") ? in.text(i + 7) : null;
+        node.member.positionReceived(in.integer(i + 3), in.integer(i + 5), view);
       }
     }
   }

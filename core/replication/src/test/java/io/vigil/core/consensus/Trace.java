@@ -350,7 +350,7 @@ final class Trace {
     }
 
     @Override
-    public void sendPosition(long offset, String view) {
+    public void sendPosition(long offset, long stored, String view) {
       positions.add(offset);
       sentView = view == null ? sentView : view;
     }

@@ -119,6 +119,11 @@ public record PrimaryVerdict(Trouble trouble, List<Voter> successors) {
   /** True if a majority waits for nothing but data, which it would get from this candidate. */
   private static boolean couldCommit(
       Voter candidate, Trouble trouble, Voter primary, List<Voter> voters) {
+    // A majority that keeps up includes a witness, which the primary can call on by itself.
+    long keepingUp = voters.stream().filter(each -> keepsUp(each, primary)).count();
+    if (keepsUp(candidate, primary) && 2 * keepingUp > voters.size()) {
+      return false;
+    }
     int followers = 0;
     long slowestRate = Long.MAX_VALUE;
     for (Voter each : voters) {
