@@ -25,6 +25,7 @@ record DrawnSettings(int timeoutSeconds, boolean routed, String lines) {
       lines.append(rng.nextInt(4) == 0 ? line + "\n" : "");
     }
     lines.append(scenario.nearCache == null ? "" : CacheWorkload.CONFIG);
-    return new DrawnSettings(timeoutSeconds, rng.nextInt(3) == 0, lines.toString());
+    boolean routed = rng.nextInt(3) == 0 && !scenario.hasWitness;
+    return new DrawnSettings(timeoutSeconds, routed, lines.toString());
   }
 }

@@ -14,7 +14,8 @@ import java.util.Set;
 
 /**
  * Injects overlapping faults into a healthy deployment, and repairs them. It keeps to strong mode's
- * one assumption: a majority of each shard keeps its state.
+ * one assumption: a majority of each shard keeps its state. Beside a witness, so does a current
+ * copy.
  */
 final class FaultRound {
   private static final long SHUTDOWN_MS = 30_000;
@@ -227,6 +228,9 @@ final class FaultRound {
   /** Counts the machine as having lost its state, unless its shard cannot tolerate that. */
   private boolean tryLose(SimMachine machine) {
     int index = deployment.shards.indexOf(deployment.shardOf(machine));
+    if (scenario.hasWitness && !deployment.isWitness(machine) && !canSpare(machine)) {
+      return false;
+    }
     if (index >= 0 && !lost.contains(machine)) {
       if (tolerance[index] == 0 || !replicated) {
         return false;
@@ -235,6 +239,12 @@ final class FaultRound {
     }
     lost.add(machine);
     return true;
+  }
+
+  private boolean canSpare(SimMachine machine) {
+    List<SimMachine> gone = new ArrayList<>(lost);
+    gone.add(machine);
+    return Witnesses.canSpare(shard, gone);
   }
 
   private boolean crash(Fault fault, SimMachine machine, long durationMs) {
@@ -370,6 +380,12 @@ final class FaultRound {
     if (deployment.plan.group() && !hasFormed) {
       return false; // Until then the lists must be the same.
     }
+    if (fault == Fault.REMOVE_REPLICA
+        && scenario.hasWitness
+        && shard.stream().filter(each -> each != machine && !deployment.isWitness(each)).count()
+            < 2) {
+      return false;
+    }
     if (fault != Fault.ADD_REPLICA) {
       if (!replicas.contains(machine) || machine.isPrimary() || !tryLose(machine)) {
         return false;
@@ -443,6 +459,9 @@ final class FaultRound {
         .filter(each -> !lost.contains(each))
         .limit(tolerance[deployment.shards.indexOf(shard)])
         .forEach(minority::add);
+    if (scenario.hasWitness && !Witnesses.canSpare(shard, minority)) {
+      return List.of();
+    }
     scenario.print("--------", "isolate the minority " + minority);
     isolate(minority, durationMs);
     return minority;

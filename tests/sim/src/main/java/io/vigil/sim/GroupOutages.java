@@ -3,6 +3,7 @@ package io.vigil.sim;
 import io.vigil.core.base.Rng;
 import io.vigil.sim.LivenessPlan.Outage;
 import io.vigil.sim.SimNetwork.Way;
+import java.util.Comparator;
 import java.util.List;
 
 /** Injects those outages of a {@link LivenessPlan} that only a self-managed group has. */
@@ -44,7 +45,8 @@ final class GroupOutages {
           cut(primary, replicas.subList(0, replicas.size() / 2 + 1), true, true);
       case ONE_HUB -> {
         List<SimMachine> spokes = group.shuffled(group.servers());
-        spokes.remove(replicas.getFirst());
+        // A witness cannot lead, and makes a majority only with a single other node.
+        spokes.remove((spokes.size() > 3 ? Witnesses.dataNodes(replicas) : replicas).getFirst());
         Scenario.ways(spokes, spokes).forEach(scenario.network::cut);
       }
       case PLANNED -> group.send(group.any(group.servers()), "SENTINEL", "FAILOVER", "mymaster");
@@ -96,6 +98,7 @@ final class GroupOutages {
   /** The empty nodes are a majority of the list, first among themselves and then with the rest. */
   private void loseMajority() {
     List<SimMachine> nodes = group.shuffled(group.servers());
+    nodes.sort(Comparator.comparing(each -> nodes.size() == 3 && !Witnesses.is(each)));
     List<SimMachine> wiped = nodes.subList(0, majority());
     List<SimMachine> survivors = nodes.subList(majority(), nodes.size());
     scenario.run(2 * timeoutMs); // Even a slow survivor has the formed view by then.
@@ -107,7 +110,7 @@ final class GroupOutages {
       Violation.check(
           !StrongDeployment.consensus(node).isServing(), node + " serves without a majority");
     }
-    group.primary(survivors).require("CONSISTENCY", "ACCEPT-LOSS");
+    group.primary(Witnesses.dataNodes(survivors)).require("CONSISTENCY", "ACCEPT-LOSS");
   }
 
   private void flap(SimMachine replica) {

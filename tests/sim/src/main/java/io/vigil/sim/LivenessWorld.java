@@ -82,9 +82,13 @@ final class LivenessWorld {
   private SteadyWorkload steady;
 
   LivenessWorld(long seed, LivenessPlan plan, boolean loud) {
-    this.seed = seed;
+    this(new Scenario(seed, loud), plan);
+  }
+
+  LivenessWorld(Scenario scenario, LivenessPlan plan) {
+    this.seed = scenario.seed;
     this.plan = plan;
-    scenario = new Scenario(seed, loud);
+    this.scenario = scenario;
     rng = scenario.rng("liveness world");
     counts = new Counts(plan.topology() == Topology.GROUP);
     scenario.network.backOffRetransmissions();

@@ -21,11 +21,18 @@ final class OneLineGroup {
     this.scenario = scenario;
   }
 
-  /** Starts {@code size} nodes with these further config lines, and waits until all vote. */
+  /**
+   * Starts {@code size} nodes with these further config lines, and waits until all vote. In a
+   * scenario with a witness, that is the last node.
+   */
   static OneLineGroup start(Scenario scenario, int size, String... config) {
     OneLineGroup group = new OneLineGroup(scenario);
+    String line = line(size) + (scenario.hasWitness ? "\n" + witnessLine(size - 1) : "");
     for (int i = 0; i < size; i++) {
-      group.add(line(size), String.join("\n", config));
+      group.add(line, String.join("\n", config));
+    }
+    if (scenario.hasWitness) {
+      WitnessCheck.watch(scenario, group::nodes);
     }
     return group.awaitWhole();
   }
@@ -35,6 +42,10 @@ final class OneLineGroup {
     return IntStream.range(0, size)
         .mapToObj(i -> host(i) + ":" + SimMachine.SERVER_PORT)
         .collect(Collectors.joining(" ", "vigil-group ", ""));
+  }
+
+  static String witnessLine(int index) {
+    return "vigil-group-witness " + host(index) + ":" + SimMachine.SERVER_PORT;
   }
 
   static String host(int index) {
@@ -100,8 +111,8 @@ final class OneLineGroup {
           + running.stream().map(each -> each + " " + each.node().group().waitingFor()).toList();
     }
     for (SimMachine node : running) {
-      if (node.node().stream().offset() != primary.node().stream().offset()
-          || consensus(node).isAmnesic()) {
+      boolean lags = node.node().stream().offset() != primary.node().stream().offset();
+      if ((lags && !Witnesses.is(node)) || consensus(node).isAmnesic()) {
         return node + " is not at the offset of " + primary;
       }
     }

@@ -62,10 +62,17 @@ final class RecoveryWorld {
   private long firstFaultMs;
   private boolean writing;
 
+  /** True if the latest writes may have been only on the forgetful nodes, beside a witness. */
+  private boolean lostOnlyCopy;
+
   RecoveryWorld(long seed, Durability level, boolean loud) {
-    this.seed = seed;
+    this(new Scenario(seed, loud), level);
+  }
+
+  RecoveryWorld(Scenario scenario, Durability level) {
+    this.seed = scenario.seed;
     this.level = level;
-    scenario = new Scenario(seed, loud);
+    this.scenario = scenario;
     rng = scenario.rng("recovery world");
   }
 
@@ -105,6 +112,7 @@ final class RecoveryWorld {
   private void disturb() {
     forgetful.clear();
     wiped.clear();
+    lostOnlyCopy = false;
     firstFaultMs = scenario.nowMs();
     firstCutMs = Long.MAX_VALUE;
     for (int faults = 1 + rng.nextInt(2 * group.nodes().size()); faults > 0; faults--) {
@@ -137,14 +145,15 @@ final class RecoveryWorld {
       firstCutMs = Math.min(firstCutMs, scenario.nowMs());
     }
     if (level == Durability.MEMORY || (cutsPower && level == Durability.EVERYSEC)) {
-      forgetful.add(node);
+      forget(node);
     }
     int size = group.nodes().size();
     // With every disk gone, nothing can tell the group from a new one.
     int wipeable = level == Durability.ALWAYS ? size / 2 : size - 1;
-    if (cutsPower && wiped.size() < wipeable && rng.nextInt(6) == 0) {
+    boolean mayWipe = wiped.size() < wipeable && !isLastDisk(node);
+    if (cutsPower && mayWipe && rng.nextInt(6) == 0) {
       scenario.print(node.id(), "-- wipe");
-      forgetful.add(node.wipe());
+      forget(node.wipe());
       wiped.add(node);
     }
     scenario.after(
@@ -156,10 +165,26 @@ final class RecoveryWorld {
         });
   }
 
+  private void forget(SimMachine node) {
+    forgetful.add(node);
+    lostOnlyCopy |= !Witnesses.canSpare(group.nodes(), forgetful);
+  }
+
+  /** A witness cannot stand in for the last data node's disk, or for the only current copy. */
+  private boolean isLastDisk(SimMachine node) {
+    if (!scenario.hasWitness) {
+      return false;
+    }
+    List<SimMachine> data = group.nodes().subList(0, group.nodes().size() - 1);
+    return level == Durability.ALWAYS
+        ? !Witnesses.canSpare(group.nodes(), List.of(node))
+        : data.stream().allMatch(each -> each == node || wiped.contains(each));
+  }
+
   private void verify(String user, long lossBefore) {
     SimMachine primary = group.primary();
     boolean recorded = lossEpoch() > lossBefore;
-    boolean majority = forgetful.size() > group.nodes().size() / 2;
+    boolean majority = lostOnlyCopy || forgetful.size() > group.nodes().size() / 2;
     Violation.check(majority || !recorded, NEEDLESS_LOSS + ", or so the group says");
     Set<String> present = new LinkedHashSet<>();
     if (primary.reply("KEYS", "*") instanceof Reply.Array found) {
@@ -171,7 +196,8 @@ final class RecoveryWorld {
         Violation.check(recorded, "The loss of " + write.key + " is not recorded");
         Violation.check(!write.client.isOpen, "The client that wrote " + write.key + " is open");
         Violation.check(
-            forgetful.size() == group.nodes().size() || write.answeredMs > firstFaultMs - LAG_MS,
+            forgetful.containsAll(Witnesses.dataNodes(group.nodes()))
+                || write.answeredMs > firstFaultMs - LAG_MS,
             write.key + " is lost although a node kept its copy");
         boolean synced = level == Durability.EVERYSEC && wiped.isEmpty();
         Violation.check(
@@ -187,7 +213,8 @@ final class RecoveryWorld {
           node.info("vigil_group_durability").equals(level.wireName()),
           node + " has another level");
       Violation.check(
-          Arrays.equals(node.node().keyspace().digest(), primary.node().keyspace().digest()),
+          Witnesses.is(node)
+              || Arrays.equals(node.node().keyspace().digest(), primary.node().keyspace().digest()),
           node + " has other data than " + primary);
     }
     counts.rounds++;

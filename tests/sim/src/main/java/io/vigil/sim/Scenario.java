@@ -51,6 +51,9 @@ final class Scenario {
   /** Null unless the world runs with the near cache. Set it before the world is made. */
   CacheSeeds nearCache;
 
+  /** True if the world's group has a witness. Set it before the world is made. */
+  boolean hasWitness;
+
   final long seed;
 
   /** By machine, in place of {@link #dataLimitBytes}. */

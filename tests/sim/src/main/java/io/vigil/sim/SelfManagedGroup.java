@@ -40,8 +40,13 @@ final class SelfManagedGroup extends StrongDeployment {
   private final boolean usesNames;
   private final IntFunction<String> ownLines;
   private final SingleGroupCheck formation;
+
+  /** The id of the witness's machine; null if the group has none. */
+  private String witness;
+
   private boolean needsRemoval;
   private boolean acceptedLoss;
+  private boolean witnessMoves;
 
   /** Starts the group, or for {@link StrongPlan.Mode#SWITCHED_ON} the server that becomes one. */
   SelfManagedGroup(Scenario scenario, StrongPlan plan, boolean needsNames) {
@@ -61,10 +66,14 @@ final class SelfManagedGroup extends StrongDeployment {
     for (int i = 0; i < plan.size(); i++) {
       newHost();
     }
+    if (scenario.hasWitness) {
+      witness = any(List.copyOf(hosts.keySet()));
+      WitnessCheck.watch(scenario, () -> nodes);
+    }
     if (plan.mode().startsStrong()) {
       startInAnyOrder();
     } else {
-      String id = any(List.copyOf(hosts.keySet()));
+      String id = any(hosts.keySet().stream().filter(each -> !each.equals(witness)).toList());
       nodes.add(scenario.server(id, DATA_CONFIG, plan.storage().config));
     }
     if (rng.nextInt(2) == 0) {
@@ -104,6 +113,9 @@ final class SelfManagedGroup extends StrongDeployment {
         hosts.values().stream().map(host -> host + ":" + PORT).collect(Collectors.joining(" "));
     return "vigil-group %s\nvigil-group-timeout %d\nvigil-group-client-timeout %d\n"
             .formatted(list, plan.timeoutMs(), timeLimitMs)
+        + (hosts.containsKey(witness)
+            ? "vigil-group-witness " + hosts.get(witness) + ":" + PORT + "\n"
+            : "")
         + settings.lines()
         + ownLines.apply(nodes.size())
         + (settings.routed() ? "vigil-shards " + list + "\n" : "")
@@ -140,6 +152,12 @@ final class SelfManagedGroup extends StrongDeployment {
     return nodes;
   }
 
+  /** Unlike the node itself, the operator knows this before the node has started. */
+  @Override
+  boolean isWitness(SimMachine node) {
+    return node.id().equals(witness);
+  }
+
   /** Where an application may connect. */
   List<SimMachine> endpoints() {
     return Stream.concat(nodes.stream(), proxies.stream()).toList();
@@ -174,6 +192,8 @@ final class SelfManagedGroup extends StrongDeployment {
   @Override
   void addReplica(List<SimMachine> shard) {
     String id = newHost();
+    witness = witnessMoves ? id : witness;
+    witnessMoves = false;
     nodes.add(scenario.server(id, DATA_CONFIG, config()));
     joining.add(nodes.getLast());
   }
@@ -183,7 +203,8 @@ final class SelfManagedGroup extends StrongDeployment {
     nodes.remove(server);
     joining.remove(server);
     removedVoters.add(hosts.remove(server.id()) + ":" + PORT);
-    needsRemoval |= !replaced;
+    needsRemoval |= !replaced || server.id().equals(witness);
+    witnessMoves |= replaced && server.id().equals(witness);
   }
 
   @Override
@@ -239,6 +260,9 @@ final class SelfManagedGroup extends StrongDeployment {
       Address named = node.node().group().primary();
       if (named == null || scenario.machineAt(named.host()) != primary) {
         return node + " names " + named + " instead of " + primary;
+      }
+      if (witness != null && !consensus(primary).leadership().hasCaughtUp(consensus(node).id())) {
+        return node + " has not caught up with " + primary;
       }
     }
     return null;

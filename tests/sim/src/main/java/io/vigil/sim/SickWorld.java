@@ -13,11 +13,14 @@ final class SickWorld {
   }
 
   static Outcome<Counts> run(long seed, Sickness sickness, boolean loud) {
-    Scenario scenario = new Scenario(seed, loud);
+    return run(new Scenario(seed, loud), sickness);
+  }
+
+  static Outcome<Counts> run(Scenario scenario, Sickness sickness) {
     Counts counts = new Counts();
     String violation = Violation.foundBy(() -> simulate(scenario, sickness, counts));
     return new Outcome<>(
-        seed, scenario.trace.hash(), scenario.scheduler.executed(), counts, violation);
+        scenario.seed, scenario.trace.hash(), scenario.scheduler.executed(), counts, violation);
   }
 
   private static void simulate(Scenario scenario, Sickness sickness, Counts counts) {

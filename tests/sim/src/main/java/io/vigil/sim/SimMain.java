@@ -46,6 +46,8 @@ import java.util.function.LongFunction;
  * <p>{@code --search} checks search indexes through faults ({@link SearchWorld}).
  *
  * <p>{@code --cache} adds caching proxies to groups, shards and sites ({@link CacheSeeds}).
+ *
+ * <p>{@code --witness} gives the groups of several worlds a witness ({@link WitnessSeeds}).
  */
 public final class SimMain {
   private static final String CLUSTER = "--cluster";
@@ -65,6 +67,7 @@ public final class SimMain {
           "--copies",
           "--search",
           "--cache",
+          "--witness",
           "--strong",
           "--liveness",
           "--sentinel",
@@ -140,6 +143,8 @@ public final class SimMain {
       summary = search(range[0], range[1], words);
     } else if (words.contains("--cache")) {
       summary = cache(range[0], range[1], words);
+    } else if (words.contains("--witness")) {
+      summary = witness(range[0], range[1], words);
     } else if (words.contains("--strong")) {
       summary = strong(range[0], range[1], words);
     } else if (words.contains("--liveness")) {
@@ -300,6 +305,11 @@ public final class SimMain {
   /** Runs seeds with caching proxies. */
   static Summary<CacheSeeds> cache(long first, long last, List<String> options) {
     return seeds("--cache ", first, last, options, new CacheSeeds(), CacheSeeds::run);
+  }
+
+  /** Runs seeds of groups with a witness. */
+  static Summary<WitnessSeeds> witness(long first, long last, List<String> options) {
+    return seeds("--witness ", first, last, options, new WitnessSeeds(), WitnessSeeds::run);
   }
 
   private interface Seeded<T extends Totals<T>> {

@@ -76,6 +76,10 @@ abstract class StrongDeployment {
   /** Waits until the managers know enough for the next failover. */
   abstract void awaitDiscovery();
 
+  boolean isWitness(SimMachine node) {
+    return false;
+  }
+
   List<SimMachine> servers() {
     return shards.stream().flatMap(List::stream).toList();
   }

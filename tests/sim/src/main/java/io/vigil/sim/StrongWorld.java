@@ -124,7 +124,8 @@ final class StrongWorld {
     }
     workload.finish(RECOVERY_MS);
     for (List<SimMachine> shard : deployment.shards) {
-      scenario.await("equal data on " + shard, RECOVERY_MS, () -> hasEqualData(shard));
+      scenario.await(
+          "equal data on " + shard, RECOVERY_MS, () -> hasEqualData(Witnesses.dataNodes(shard)));
     }
     if (plan.group()) {
       scenario.awaitNoProblem(GROUP_RECOVERY_MS, () -> shared.problem(deployment.servers()));
