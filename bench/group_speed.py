@@ -16,6 +16,7 @@ from servers import CLK, Server
 
 CLIENTS = 50
 OWN_WARM_UP_S = 45
+WITNESS_HEAP_MIB = 163
 VALKEY_PERSISTENCE = {
     "memory": "--appendonly no --repl-diskless-load swapdb",
     "everysec": "--appendonly yes --appendfsync everysec",
@@ -38,18 +39,19 @@ CACHE = workloads(("SET", "set"), ("nine GETs to one SET", "reads"))
 FORWARDED = workloads(("SET", "set"), ("GET", "get"))
 
 
-def start_group(cleanup: ExitStack, build: Build, port: int, level: str, *options: str) -> list[Server]:
+def start_group(cleanup: ExitStack, build: Build, port: int, level: str, *options: str, third: Build | None = None) -> list[Server]:
     """Returns the nodes, the primary first."""
     members = [f"127.0.0.1:{port + index}" for index in range(3)]
-    nodes = [start(cleanup, build, port + index, "--vigil-group-durability", level, "--vigil-group", *members, *options)
-             for index in range(3)]
+    nodes = [start(cleanup, each, port + index, "--vigil-group-durability", level, "--vigil-group", *members, *options)
+             for index, each in enumerate([build, build, third or build])]
     primary = wait_until(lambda: serving_primary(nodes), "the group to form")
     return sorted(nodes, key=lambda node: node is not primary)
 
 
 def start_witnessed_group(cleanup: ExitStack, build: Build, port: int, level: str, *options: str) -> list[Server]:
-    """Returns the primary, the replica and the witness."""
-    return start_group(cleanup, build, port, level, "--vigil-group-witness", f"127.0.0.1:{port + 2}", *options)
+    """Returns the primary, the replica and the witness, which has the heap of a container of 256 MiB."""
+    witness = build._replace(server=f"env VIGIL_HEAP={WITNESS_HEAP_MIB} {build.server}")
+    return start_group(cleanup, build, port, level, "--vigil-group-witness", f"127.0.0.1:{port + 2}", *options, third=witness)
 
 
 def start_valkey(cleanup: ExitStack, build: Build, port: int, level: str) -> list[Server]:

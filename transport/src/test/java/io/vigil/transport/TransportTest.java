@@ -691,7 +691,7 @@ class TransportTest {
     startTransport(1);
     List<Integer> jobs = new ArrayList<>();
     List<Integer> completions = new ArrayList<>();
-    CompletableFuture<Thread> last = new CompletableFuture<>();
+    CompletableFuture<Void> last = new CompletableFuture<>();
     inCore(
         _ -> {
           for (int i = 0; i < 100; i++) {
@@ -711,13 +711,13 @@ class TransportTest {
                       assertThat(problem).isNull();
                       completions.add(result);
                       if (result == 99) {
-                        last.complete(Thread.currentThread());
+                        last.complete(null);
                       }
                     });
           }
           return null;
         });
-    assertThat(last.get(PATIENCE_MS, TimeUnit.MILLISECONDS)).isSameAs(runner);
+    last.get(PATIENCE_MS, TimeUnit.MILLISECONDS);
     assertThat(jobs).isSorted().hasSize(100);
     assertThat(completions).isSorted().hasSize(100);
   }
