@@ -171,6 +171,24 @@ class UpIT {
   }
 
   @Test
+  @Tag("slow")
+  void aWitnessHasASmallHeapAndResumes() throws Exception {
+    int port = Ports.block(3);
+    try (RunningUp up = up("up.log", "--group", "--witness", "--port", "" + port)) {
+      assertThat(up.awaitTable(3).getLast().role()).isEqualTo("witness");
+      assertThat(up.output()).contains("a group of 2 data nodes and a witness");
+      Diagnosis.ok(port + 2, "SET name vigil");
+    }
+    try (RunningUp up = up("again.log")) {
+      var witness = up.awaitTable(3).getLast();
+      assertThat(witness.role()).isEqualTo("witness");
+      assertThat(ProcessHandle.of(witness.pid()).orElseThrow().info().arguments().orElseThrow())
+          .contains("-Xmx160m");
+      assertThat(Resp.text(port + 2, "GET", "name")).isEqualTo("vigil");
+    }
+  }
+
+  @Test
   void shardsServeAsOneAndResume() throws Exception {
     int port = Ports.block(6);
     try (RunningUp up = up("up.log", "--group", "--shards", "2", "--port", "" + port)) {

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  * The arguments of {@code vigil join}.
  *
  * @param self the stable address under which peers and clients reach this node
+ * @param witness the one of {@code servers} that is a group's witness, or null
  * @param replicas per shard of a cluster
  * @param config the read-only configuration file, or null
  */
@@ -24,6 +25,7 @@ record JoinOptions(
     Tcp self,
     List<Tcp> servers,
     List<Tcp> sentinels,
+    Tcp witness,
     String name,
     int replicas,
     String config) {
@@ -39,8 +41,9 @@ record JoinOptions(
       Usage: vigil join server|sentinel|cluster|group --self HOST:PORT --servers LIST [OPTIONS]
         Starts one node, which learns its role from its peers. Data and state go to the current directory.
         --self HOST:PORT   this node, as it appears in one of the lists
-        --servers LIST     all data nodes: HOST:PORT,HOST:PORT,... in the same order everywhere
+        --servers LIST     all nodes but Sentinels: HOST:PORT,HOST:PORT,... in the same order everywhere
         --sentinels LIST   all Sentinels (not for a cluster or a group)
+        --witness HOST:PORT  the one of a group's --servers that votes, but stores no data
         --name NAME        the group's master name (default mymaster)
         --replicas N       replicas per shard (default 1); consecutive servers form a shard,
                            unless that would put two of them in one availability-zone
@@ -53,7 +56,7 @@ record JoinOptions(
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
           "",
-          "--(self|servers|sentinels|name|replicas|config)",
+          "--(self|servers|sentinels|witness|name|replicas|config)",
           "",
           false,
           word -> "unknown option '" + word + "'");
@@ -67,6 +70,9 @@ record JoinOptions(
     require(
         mode != Mode.CLUSTER || servers.size() % (replicas + 1) == 0,
         "the number of --servers must be a multiple of --replicas plus one");
+    require(
+        witness == null || servers.contains(witness),
+        "--witness " + witness + " must be one of --servers");
     require(name.matches("[\\w.-]+"), "--name may contain letters, digits, '.', '-' and '_'");
   }
 
@@ -82,12 +88,14 @@ record JoinOptions(
     String foreign = " does not apply to a " + arguments[0];
     require(hasSentinels || !values.has("--sentinels"), "--sentinels" + foreign);
     require(mode == Mode.CLUSTER || !values.has("--replicas"), "--replicas" + foreign);
+    require(mode == Mode.GROUP || !values.has("--witness"), "--witness" + foreign);
     require(values.has("--self"), "--self is required");
     return new JoinOptions(
         mode,
         address(values.text("--self")),
         addresses(values, "--servers"),
         hasSentinels ? addresses(values, "--sentinels") : List.of(),
+        values.has("--witness") ? address(values.text("--witness")) : null,
         values.has("--name") ? values.text("--name") : "mymaster",
         values.number("--replicas", 0, 99, 1),
         values.has("--config") ? values.raw("--config").getFirst() : null);

@@ -183,13 +183,16 @@ final class NodeConfiguration {
   }
 
   private void addGroup() {
-    add(
-        "vigil-group",
-        options.servers().stream()
-            .map(each -> new Address(each.host(), each.port()).joined())
-            .toArray());
+    add("vigil-group", options.servers().stream().map(NodeConfiguration::joined).toArray());
+    if (options.witness() != null) {
+      add("vigil-group-witness", joined(options.witness()));
+    }
     add("vigil-group-name", options.name());
     add("replica-announce-ip", options.self().host());
+  }
+
+  private static String joined(Tcp node) {
+    return new Address(node.host(), node.port()).joined();
   }
 
   private void addSentinel(Tcp primary) {

@@ -29,6 +29,10 @@ final class DefaultDirectory {
         : base.resolve(port + "-cluster-" + cluster);
   }
 
+  static Path forWitness(Path base, int port) {
+    return base.resolve(port + "-witness");
+  }
+
   /** For {@code --standby}. */
   static Path forSites(Path base, int port, int shards) {
     return forGroup(base.resolve(port + "-sites"), port + "-sites-shards-", shards);

@@ -67,6 +67,9 @@ final class GroupFolder implements Closeable {
   private final boolean strong;
   private final boolean isNew;
 
+  /** Whether the last node was made as a witness. The layout counts it among the replicas. */
+  private final boolean witness;
+
   /** As first asked for; null for the default. */
   private final String durability;
 
@@ -87,6 +90,7 @@ final class GroupFolder implements Closeable {
     this.isNew = !Files.exists(file);
     if (isNew) {
       this.selfManaged = options.selfManaged();
+      this.witness = options.witness();
       this.strong = selfManaged || "strong".equals(options.consistency());
       this.layout = newLayout(options, strong);
       this.password = options.password();
@@ -100,6 +104,7 @@ final class GroupFolder implements Closeable {
       stored.putIfAbsent("standby", "0");
       stored.putIfAbsent("consistency", "async");
       this.selfManaged = "yes".equals(stored.getProperty("self-managed"));
+      this.witness = "yes".equals(stored.getProperty("witness"));
       this.strong =
           UpOptions.consistency(file + ": 'consistency'", stored.getProperty("consistency"))
               .equals("strong");
@@ -110,7 +115,7 @@ final class GroupFolder implements Closeable {
               directory,
               number(stored, "port"),
               number(stored, sharded ? "shards" : "cluster"),
-              number(stored, "replicas"),
+              number(stored, "replicas") + (witness ? 1 : 0),
               number(stored, "standby"),
               number(stored, "sentinels"),
               sharded);
@@ -138,7 +143,7 @@ final class GroupFolder implements Closeable {
         options.directory(),
         options.port() < 0 ? UpOptions.DEFAULT_PORT : options.port(),
         cluster ? options.cluster() : Math.max(1, options.shards()),
-        options.replicas() < 0 ? usualReplicas : options.replicas(),
+        options.replicas() < 0 ? usualReplicas : options.replicas() + (options.witness() ? 1 : 0),
         Math.max(0, options.standby()),
         options.sentinels() < 0 ? usualSentinels : options.sentinels(),
         options.shards() > 0);
@@ -181,6 +186,18 @@ final class GroupFolder implements Closeable {
       throw new UpException(
           directory
               + " was created without --group. Omit it, or choose another directory with --dir.");
+    }
+    if (options.witness() && !witness) {
+      throw new UpException(
+          directory
+              + " was created without --witness. Omit it, or choose another directory with --dir.");
+    }
+    if (witness && options.shards() > 0) {
+      throw new UpException(
+          "The group in "
+              + directory
+              + " has a witness, so it cannot have shards. Omit --shards, or choose another"
+              + " directory with --dir.");
     }
     if (options.cluster() > 0 && number(stored, "cluster") == 1) {
       throw new UpException(
@@ -314,6 +331,16 @@ final class GroupFolder implements Closeable {
     return selfManaged;
   }
 
+  /** Goes by the node's own file, whose line may have been added or removed since it was made. */
+  boolean isWitness(Member node) throws IOException {
+    return selfManaged
+        && MemberConfiguration.read(node)
+            .settings()
+            .vigilGroupWitness
+            .text()
+            .equals(node.address().toString());
+  }
+
   boolean isNew() {
     return isNew;
   }
@@ -424,10 +451,13 @@ final class GroupFolder implements Closeable {
     text.append(layout.isSharded() ? "shards=" : "cluster=")
         .append(layout.primaries())
         .append('\n');
-    text.append("replicas=").append(layout.replicas()).append('\n');
+    text.append("replicas=").append(layout.replicas() - (witness ? 1 : 0)).append('\n');
     text.append("sentinels=").append(layout.sentinels().size()).append('\n');
     if (selfManaged) {
       text.append("self-managed=yes\n");
+    }
+    if (witness) {
+      text.append("witness=yes\n");
     }
     if (layout.standby() > 0) {
       text.append("standby=").append(layout.standby()).append('\n');
@@ -524,6 +554,9 @@ final class GroupFolder implements Closeable {
       layout.groupOf(node).forEach(each -> text.append(' ').append(each.address()));
       text.append('\n').append(layout.isSharded() ? shardsLine() : "");
       text.append("vigil-group-name ").append(MASTER_NAME).append('\n');
+      if (witness) {
+        text.append("vigil-group-witness ").append(layout.nodes().getLast().address()).append('\n');
+      }
       if (layout.standby() > 0) {
         text.append("vigil-group-site ").append(layout.siteOf(node)).append('\n');
       }

@@ -19,6 +19,9 @@ final class MemberProcess {
   private static final String EXIT_WITH_PARENT = "VIGIL_EXIT_WHEN_STDIN_CLOSES";
   private static final int SIGNAL_BASE = 128;
 
+  /** About what the launcher chooses in a container of 256 MiB. */
+  private static final String WITNESS_HEAP_MIB = "160";
+
   /** What Redis and we print, at any level but none, once the sockets listen. */
   private static final String NODE_LISTENS = "Server initialized";
 
@@ -50,7 +53,11 @@ final class MemberProcess {
 
   /** Starts a member; its output goes to the end of its log, and line by line to {@code lines}. */
   static MemberProcess start(
-      Member member, List<String> command, List<String> options, Consumer<String> lines)
+      Member member,
+      boolean isWitness,
+      List<String> command,
+      List<String> options,
+      Consumer<String> lines)
       throws IOException {
     List<String> words = new ArrayList<>(command);
     words.add(member.configuration().toString());
@@ -59,6 +66,9 @@ final class MemberProcess {
     builder.directory(member.directory().toFile());
     builder.environment().put(EXIT_WITH_PARENT, "1");
     builder.environment().put("VIGIL_REPORT_FAILOVERS", "1");
+    if (isWitness) {
+      builder.environment().put("VIGIL_HEAP", WITNESS_HEAP_MIB);
+    }
     builder.redirectErrorStream(true);
     return new MemberProcess(member, builder.start(), lines);
   }

@@ -224,7 +224,11 @@ final class Supervisor {
     List<String> console = consoles.options(member, command);
     MemberProcess process =
         MemberProcess.start(
-            member, command, console, line -> events.add(new Event.LogLine(member, line)));
+            member,
+            folder.isWitness(member),
+            command,
+            console,
+            line -> events.add(new Event.LogLine(member, line)));
     processes.put(member.port(), process);
     process.ended().thenRun(() -> events.add(new Event.Died(process)));
   }
@@ -266,7 +270,14 @@ final class Supervisor {
       return;
     }
     Set<Integer> primaries = primaryPorts();
-    announcer.plain("Vigil %s: %s; Ctrl-C stops them all".formatted(Version.VIGIL, contents()));
+    List<Member> witnesses = new ArrayList<>();
+    for (Member node : layout().nodes()) {
+      if (folder.isWitness(node)) {
+        witnesses.add(node);
+      }
+    }
+    announcer.plain(
+        "Vigil %s: %s; Ctrl-C stops them all".formatted(Version.VIGIL, contents(witnesses.size())));
     consoles
         .url(
             folder.isResizing() ? layout().withShards(folder.wantedShards()) : layout(),
@@ -277,8 +288,9 @@ final class Supervisor {
     }
     announcer.plain("%-9s %-16s %8s  %s".formatted("role", "address", "pid", "folder"));
     for (Member member : layout().all()) {
+      String follower = witnesses.contains(member) ? "witness" : "replica";
       String role =
-          !member.isNode() ? "sentinel" : primaries.contains(member.port()) ? "primary" : "replica";
+          !member.isNode() ? "sentinel" : primaries.contains(member.port()) ? "primary" : follower;
       announcer.plain(
           "%-9s %-16s %8d  %s"
               .formatted(
@@ -299,13 +311,16 @@ final class Supervisor {
         });
   }
 
-  private String contents() {
+  private String contents(int witnesses) {
     if (layout().isSharded()) {
       return "%s of %d nodes, strong consistency"
           .formatted(counted(layout().primaries(), "shard"), layout().groups().getFirst().size());
     }
     if (folder.isSelfManaged()) {
-      return "a group of " + layout().nodes().size() + " nodes, strong consistency";
+      return "a group of %d %s, strong consistency"
+          .formatted(
+              layout().nodes().size() - witnesses,
+              witnesses == 0 ? "nodes" : "data nodes and a witness");
     }
     String replicas = counted(layout().replicas(), "replica");
     String members =

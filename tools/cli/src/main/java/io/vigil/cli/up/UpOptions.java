@@ -11,6 +11,7 @@ import java.util.List;
  * What {@code vigil up} was asked for.
  *
  * @param selfManaged whether {@code --group} was given
+ * @param witness whether {@code --witness} was given
  * @param shards number of groups that share the keys, or -1 if not said
  * @param cluster number of primaries of a cluster, or -1 if not said
  * @param replicas number of replicas of each primary, or -1 if not said
@@ -26,6 +27,7 @@ import java.util.List;
  */
 record UpOptions(
     boolean selfManaged,
+    boolean witness,
     int shards,
     int cluster,
     int replicas,
@@ -50,6 +52,8 @@ record UpOptions(
         and restarts processes that die. Ctrl-C stops everything.
 
         --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
+        --witness       with --group: two data nodes and a witness, which votes but stores no data;
+                        --replicas counts only data nodes, and is 1 by default
         --shards N      with --group: start N groups (1 to 16) that share the keys, and serve as one;
                         existing shards, or the group in --dir, grow or are drained to N,
                         and drained nodes' folders are deleted
@@ -60,7 +64,8 @@ record UpOptions(
         --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
         --port P        nodes listen on P, P+1, ..., Sentinels on P+20000, ... (default 6379)
         --dir PATH      directory for data, configuration and logs; an existing group is resumed
-                        (default: P, P-group, P-sites, P-shards-N or P-cluster-N under ~/.local/state/vigil, or a clone's .vigil)
+                        (default: P, P-group, P-witness, P-sites, P-shards-N or P-cluster-N
+                        under ~/.local/state/vigil, or a clone's .vigil)
         --password X    password of every node and Sentinel
         --consistency M async (default) or strong: linearizable, with an AOF that is fsynced before each reply;
                         a strong cluster has 2 replicas per primary by default
@@ -90,15 +95,27 @@ record UpOptions(
       throw new UpException(
           "--durability must be always, everysec or memory, not '" + durability + "'.");
     }
-    if (selfManaged && replicas >= 0 && replicas < 2) {
+    if (witness && !selfManaged) {
+      throw new UpException("--witness needs --group.");
+    }
+    if (witness && (shards > 0 || standby > 0)) {
       throw new UpException(
-          "--group needs at least 2 replicas to fail over, not " + replicas + ".");
+          "--witness and %s exclude each other: omit one."
+              .formatted(shards > 0 ? "--shards" : "--standby"));
+    }
+    if (witness && replicas == 0) {
+      throw new UpException("--witness needs two data nodes, so at least 1 replica.");
+    }
+    if (selfManaged && !witness && replicas >= 0 && replicas < 2) {
+      throw new UpException(
+          "--group needs at least 2 replicas to fail over, not %d. With --witness, 1 is enough."
+              .formatted(replicas));
     }
   }
 
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
-          "--group",
+          "--(group|witness)",
           "--(shards|cluster|replicas|standby|sentinels|port|dir|password|consistency|durability|(server|sentinel)-command)",
           "",
           false,
@@ -107,7 +124,7 @@ record UpOptions(
                   + word
                   + "' of vigil up. Options are --cluster, --group, --shards, --replicas,"
                   + " --standby, --sentinels, --port, --dir, --password, --consistency,"
-                  + " --durability and --help.");
+                  + " --durability, --witness and --help.");
 
   /** Whether the arguments ask for help and nothing else. */
   static boolean asksForHelp(String[] arguments) {
@@ -131,23 +148,14 @@ record UpOptions(
     int port = given.number("--port", 1, 65_535, -1);
     return new UpOptions(
         given.has("--group"),
+        given.has("--witness"),
         shards,
         cluster,
         given.number("--replicas", 0, MAX_MEMBERS - 1, -1),
         given.number("--standby", 1, MAX_MEMBERS / 2, -1),
         given.number("--sentinels", 0, MAX_MEMBERS - 1, -1),
         port,
-        given.has("--dir")
-            ? Path.of(given.text("--dir")).toAbsolutePath().normalize()
-            : given.has("--standby")
-                ? DefaultDirectory.forSites(
-                    Installation.stateDirectory(), port < 0 ? DEFAULT_PORT : port, shards)
-                : DefaultDirectory.choose(
-                    Installation.stateDirectory(),
-                    port < 0 ? DEFAULT_PORT : port,
-                    cluster,
-                    shards,
-                    given.has("--group")),
+        directory(given, port < 0 ? DEFAULT_PORT : port, cluster, shards),
         given.text("--password"),
         given.has("--consistency")
             ? consistency("--consistency", given.text("--consistency"))
@@ -157,10 +165,24 @@ record UpOptions(
         words(given.text("--sentinel-command"), "sentinel"));
   }
 
+  private static Path directory(Options given, int port, int cluster, int shards) {
+    if (given.has("--dir")) {
+      return Path.of(given.text("--dir")).toAbsolutePath().normalize();
+    }
+    Path base = Installation.stateDirectory();
+    if (given.has("--witness")) {
+      return DefaultDirectory.forWitness(base, port);
+    }
+    return given.has("--standby")
+        ? DefaultDirectory.forSites(base, port, shards)
+        : DefaultDirectory.choose(base, port, cluster, shards, given.has("--group"));
+  }
+
   /** The same options without shards, for the group in that directory. */
   UpOptions forPlainGroup(Path plain) {
     return new UpOptions(
         selfManaged,
+        witness,
         -1,
         cluster,
         replicas,

@@ -1,6 +1,7 @@
 package io.vigil.cli.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.admin.client.Address.Tcp;
 import io.vigil.core.env.Log;
@@ -44,8 +45,29 @@ class NodeConfigurationTest {
         .noneMatch(line -> line.matches("(replicaof|masterauth) .*"));
   }
 
+  @Test
+  void aWitnessIsOneOfAGroupsServers() throws Exception {
+    SystemHost host = new SystemHost(status -> {});
+    host.changeDirectory(folder.toString());
+    String nodes = " --self=a:1 --servers=a:1,b:1,[::1]:1 --witness=";
+    JoinOptions options = JoinOptions.parse(("group" + nodes + "[::1]:1").split(" "));
+    new NodeConfiguration(options, "", host, NO_WARNINGS).write(options.self());
+    assertThat(Files.readAllLines(folder.resolve("join-group.conf")))
+        .contains("vigil-group a:1 b:1 [::1]:1", "vigil-group-witness [::1]:1");
+    assertThatThrownBy(() -> JoinOptions.parse(("group" + nodes + "c:1").split(" ")))
+        .hasMessageContaining("must be one of --servers");
+    assertThatThrownBy(() -> JoinOptions.parse(("group" + nodes + "a:1 --witness=b:1").split(" ")))
+        .hasMessageContaining("given twice");
+    assertThatThrownBy(() -> JoinOptions.parse(("cluster" + nodes + "b:1").split(" ")))
+        .hasMessageContaining("--witness does not apply to a cluster");
+  }
+
   @ParameterizedTest
-  @CsvSource({"vigil-shards a:7000 b:7000", "vigil-group-durability memory"})
+  @CsvSource({
+    "vigil-shards a:7000 b:7000",
+    "vigil-group-witness a:7000",
+    "vigil-group-durability memory"
+  })
   void aGroupNodesFileMayHaveLinesThatNeedTheList(String line) throws Exception {
     Files.writeString(folder.resolve("my.conf"), line);
     SystemHost host = new SystemHost(status -> {});
@@ -68,7 +90,8 @@ class NodeConfigurationTest {
     host.changeDirectory(folder.toString());
     Tcp self = new Tcp("127.0.0.1", 7000);
     JoinOptions options =
-        new JoinOptions(JoinOptions.Mode.SERVER, self, List.of(self), List.of(), "m", 1, name);
+        new JoinOptions(
+            JoinOptions.Mode.SERVER, self, List.of(self), List.of(), null, "m", 1, name);
     new NodeConfiguration(options, "", host, NO_WARNINGS).write(self);
     assertThat(Files.readAllLines(folder.resolve("join-server.conf")))
         .containsSequence("hz 20", "requirepass é");

@@ -55,6 +55,45 @@ class GroupFolderTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"--group --witness, 6381", "--group --witness --replicas 3, 6383"})
+  void theLastNodeIsTheWitnessAndStaysIt(String options, int port) throws IOException {
+    for (String each : List.of(options, options, "--group")) {
+      try (GroupFolder folder = open(each.split(" "))) {
+        folder.prepare();
+        assertThat(folder.layout().nodes().getLast().port()).isEqualTo(port);
+        for (Member node : folder.layout().nodes()) {
+          assertThat(node.configuration()).content().contains("-witness 127.0.0.1:" + port + "\n");
+          assertThat(folder.isWitness(node)).isEqualTo(node.port() == port);
+        }
+      }
+      Files.delete(node(port));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--group, --witness, needs --group",
+    "--group, --witness --cluster 3, needs --group",
+    "--group, --group --witness --sentinels 3, does not use Sentinels",
+    "--group, --group --witness --shards 2, --witness and --shards",
+    "--group, --group --witness --standby 1, --witness and --standby",
+    "--group, --group --witness --replicas 0, two data nodes",
+    "--group, --group --witness, created without --witness",
+    "--group --witness, --group --shards 2, cannot have shards",
+    "--group --witness, --group --witness --replicas 2, created with --replicas 1"
+  })
+  void aWitnessIsRefusedWhereItDoesNotFit(String created, String asked, String message)
+      throws IOException {
+    try (GroupFolder folder = open(created.split(" "))) {
+      folder.prepare();
+    }
+    String properties = Files.readString(directory.resolve("group.properties"));
+    assertThatThrownBy(() -> open(asked.split(" "))).hasMessageContaining(message);
+    assertThat(directory.resolve("group.properties")).hasContent(properties);
+    assertThat(node(6381)).exists();
+  }
+
   @Test
   void eachShardListsBothSites() throws IOException {
     assertThatThrownBy(() -> open("--standby", "1")).hasMessageContaining("needs --group");
