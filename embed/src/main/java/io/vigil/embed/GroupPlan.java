@@ -12,6 +12,7 @@ import java.util.Map;
  * The configuration of all nodes of a group. Each Sentinel is told of all others and of the
  * replicas, which it would otherwise learn in the course of some seconds.
  *
+ * @param witness whether a further server, the last, is the witness
  * @param standby the further servers of each self-managed group that form its second site
  * @param sentinels 0 for a self-managed group
  * @param shards 0 without {@code vigil-shards}
@@ -20,6 +21,7 @@ import java.util.Map;
 record GroupPlan(
     String name,
     int replicas,
+    boolean witness,
     int standby,
     int sentinels,
     int shards,
@@ -45,6 +47,9 @@ record GroupPlan(
         Blueprint.line("vigil-group-name", name),
         Blueprint.line("vigil-group-durability", durability.name().toLowerCase(Locale.ROOT)),
         Blueprint.line("vigil-group-timeout", downAfterMs));
+    if (witness) {
+      group.add(Blueprint.line("vigil-group-witness", addressesOf(shard)[groupSize() - 1]));
+    }
     return portsOf(shard).stream().map(port -> selfManagedServer(port, group)).toList();
   }
 
@@ -69,7 +74,15 @@ record GroupPlan(
   }
 
   int groupSize() {
-    return 1 + replicas + standby;
+    return 1 + replicas + standby + (witness ? 1 : 0);
+  }
+
+  boolean isWitness(VigilServer server) {
+    return witness && server.port() == ports.get(ports.size() - 1);
+  }
+
+  List<VigilServer> withData(List<VigilServer> servers) {
+    return servers.stream().filter(each -> !isWitness(each)).toList();
   }
 
   private List<Integer> portsOf(int shard) {

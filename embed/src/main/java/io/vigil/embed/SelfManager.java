@@ -116,7 +116,7 @@ final class SelfManager implements GroupManager {
 
   @Override
   public void requestFailover(VigilServer primary, Deadline deadline) {
-    List<VigilServer> others = primary.othersIn(inSiteOf(primary, responsive()));
+    List<VigilServer> others = primary.othersIn(inSiteOf(primary, plan.withData(responsive())));
     if (!responsive().contains(primary) || others.isEmpty()) {
       throw new VigilException("a planned failover needs a reachable primary and replica");
     }
@@ -125,6 +125,11 @@ final class SelfManager implements GroupManager {
     if (refusal != null) {
       throw new VigilException("the failover of " + plan.name() + " was refused: " + refusal);
     }
+  }
+
+  @Override
+  public void clear(List<VigilServer> cleared) {
+    GroupManager.super.clear(plan.withData(cleared));
   }
 
   @Override
@@ -138,6 +143,10 @@ final class SelfManager implements GroupManager {
     List<VigilServer> standbys = servers.stream().filter(each -> !voters.contains(each)).toList();
     List<CompletableFuture<Void>> whole =
         new ArrayList<>(primary.whenAllVote(primary.othersIn(voters)));
+    if (plan.witness()) {
+      // A replica that votes can still be behind the witness, and could then not be elected.
+      whole.add(primary.when(node -> !node.group().witness().hasSingleCopy()));
+    }
     if (!standbys.isEmpty()) {
       whole.addAll(primary.whenFollowedBy(standbys));
       servers.forEach(each -> whole.add(each.when(node -> hasStandbys(node, standbys.size()))));

@@ -124,7 +124,7 @@ public final class VigilGroup implements AutoCloseable {
     return Blueprint.uri(proxy().address(), any.life().password());
   }
 
-  /** All servers, whatever their role. */
+  /** All servers, whatever their role, including a {@link #witness}. */
   public List<VigilServer> servers() {
     return List.copyOf(servers);
   }
@@ -157,10 +157,22 @@ public final class VigilGroup implements AutoCloseable {
     return manager.primaryOf(key);
   }
 
-  /** All servers but the {@link #primaries}. */
+  /** All servers but the {@link #primaries} and a {@link #witness}. */
   public List<VigilServer> replicas() {
     List<VigilServer> primaries = primaries();
-    return servers.stream().filter(server -> !primaries.contains(server)).toList();
+    return plan.withData(servers).stream().filter(server -> !primaries.contains(server)).toList();
+  }
+
+  /**
+   * The server that votes, but stores no data. It forwards its clients to the primary.
+   *
+   * @throws IllegalStateException if the group was started without {@link Builder#witness}
+   */
+  public VigilServer witness() {
+    return servers.stream()
+        .filter(plan::isWitness)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("the group was started without witness()"));
   }
 
   /**
@@ -325,7 +337,11 @@ public final class VigilGroup implements AutoCloseable {
 
     private final MemberOptions members = new MemberOptions();
     private String name = "mymaster";
-    private int replicas = 2;
+
+    /** 0 for the default. */
+    private int replicas;
+
+    private boolean witness;
     private int sentinels = 3;
     private boolean modeChosen;
     private boolean sentinelsChosen;
@@ -342,7 +358,7 @@ public final class VigilGroup implements AutoCloseable {
       return this;
     }
 
-    /** Sets the number of replicas: at least 1, default 2. */
+    /** Sets the number of replicas: at least 1; default 2, or 1 with a {@link #witness}. */
     public Builder replicas(int count) {
       replicas = MemberOptions.atLeast(1, "replicas", count);
       return this;
@@ -352,7 +368,7 @@ public final class VigilGroup implements AutoCloseable {
     public Builder sentinels(int count) {
       if (sentinels == 0) {
         GuestLog.noEffect(
-            "selfManaged(), shards(...), standby(...) or durability(...)",
+            "selfManaged(), shards(...), standby(...), witness() or durability(...)",
             "sentinels(...) follows it");
       }
       sentinels = MemberOptions.atLeast(1, "sentinels", count);
@@ -360,6 +376,7 @@ public final class VigilGroup implements AutoCloseable {
       sentinelsChosen = true;
       shards = 0;
       standby = 0;
+      witness = false;
       return this;
     }
 
@@ -397,6 +414,16 @@ public final class VigilGroup implements AutoCloseable {
      */
     public Builder standby(int count) {
       standby = MemberOptions.atLeast(1, "standby", count);
+      return selfManaged();
+    }
+
+    /**
+     * Adds a witness ({@code vigil-group-witness}), a server that votes but stores no data, so that
+     * one replica is enough for a failover. Implies {@link #selfManaged}, and excludes {@link
+     * #shards} and {@link #standby}.
+     */
+    public Builder witness() {
+      witness = true;
       return selfManaged();
     }
 
@@ -458,9 +485,14 @@ public final class VigilGroup implements AutoCloseable {
      * @throws VigilException if startup fails; all resources are released
      */
     public VigilGroup start() {
-      if (standby > 1 + replicas) {
+      if (witness && (shards > 0 || standby > 0)) {
         throw new VigilException(
-            "standby " + standby + ": the active site has only " + (1 + replicas) + " servers");
+            "witness() cannot be combined with " + (shards > 0 ? "shards(...)" : "standby(...)"));
+      }
+      int copies = replicas > 0 ? 1 + replicas : witness ? 2 : 3;
+      if (standby > copies) {
+        throw new VigilException(
+            "standby " + standby + ": the active site has only " + copies + " servers");
       }
       if (!modeChosen) {
         System.getLogger(GuestLog.LOGGER)
@@ -472,12 +504,13 @@ public final class VigilGroup implements AutoCloseable {
       }
       // Of two equal sites, that with the lowest address becomes active.
       return Ports.startAtFree(
-          Math.max(1, shards) * (1 + replicas + standby) + sentinels,
+          Math.max(1, shards) * (copies + standby) + (witness ? 1 : 0) + sentinels,
           ports ->
               new VigilGroup(
                   new GroupPlan(
                       name,
-                      replicas,
+                      copies - 1,
+                      witness,
                       standby,
                       sentinels,
                       shards,

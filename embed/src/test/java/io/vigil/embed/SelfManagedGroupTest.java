@@ -94,6 +94,7 @@ class SelfManagedGroupTest {
     try (VigilGroup group = VigilGroup.selfManaged()) {
       assertThat(group.servers()).hasSize(3);
       assertThat(group.sentinels()).isEmpty();
+      assertThatThrownBy(group::witness).hasMessageContaining("without witness()");
     }
   }
 }
