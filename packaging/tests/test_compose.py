@@ -92,6 +92,18 @@ class ComposeTest(InstallTest):
             containers, f"server-{ports.index(primary) + 1}", primary, lambda: sentinels.master_for("mymaster")
         )
 
+    def test_a_witness_elects_the_other_data_node(self) -> None:
+        containers = self.up("witness", [6380, 6381, 6382])
+        self.assertEqual(int(self.services["witness"]["mem_limit"]), 256 << 20)
+
+        def is_whole(port: int) -> bool:
+            info = node(port).info()
+            return bool(info.get("vigil_voters_online") == 3 and not info["vigil_group_single_copy"])
+
+        (primary,) = eventually("two copies", lambda: list(filter(is_whole, (6380, 6381))))
+        self.assertEqual(node(primary).info()["vigil_group_witness"], "127.0.0.1:6382")
+        self.survive_kill(containers, f"server-{primary - 6379}", primary, lambda: node(PROXY_PORT))
+
     def test_a_client_of_one_shard_follows_a_failover_of_the_other(self):
         ports = range(6380, 6386)
         containers = self.up("shards", ports)
