@@ -80,9 +80,9 @@ class Release:
             assert pod.probe("startupProbe") and pod.probe("livenessProbe"), pod.name
 
     def roll(self):
-        """As `helm upgrade` does: all StatefulSets at once, each from its highest ordinal down."""
+        """As `helm upgrade` does: all StatefulSets but those with OnDelete at once, each from its highest ordinal down."""
         for ordinal in sorted({pod.ordinal for pod in self.pods}, reverse=True):
-            pods = [pod for pod in self.pods if pod.ordinal == ordinal]
+            pods = [pod for pod in self.pods if pod.ordinal == ordinal and "updateStrategy" not in pod.spec]
             for pod in pods:
                 pod.container.send(signal.SIGTERM)
             for pod in pods:

@@ -16,6 +16,7 @@ from workload import Workload
 CHART = CLONE / "deploy/helm/vigil"
 PASSWORD = 'a "quoted" $ecret'
 TLS = "tls.enabled=true,tls.existingSecret=certificates,tls.authClients=true"
+WITNESS = "mode=group,group.witness=true,server.count=2"
 OPENSHIFT = "--api-versions=security.openshift.io/v1"
 
 EXTRAS = {
@@ -75,6 +76,7 @@ class ManifestTest(InstallTest):
         for name, values in (
             ("group", "mode=sentinel"),
             ("three", f"mode=group,group.readPort=6380,{TLS}"),
+            ("pair", f"{WITNESS},group.readPort=6380,antiAffinity=hard,{TLS}"),
             ("shards", f"mode=cluster,antiAffinity=hard,serviceMonitor.enabled=true,{TLS}"),
         ):
             run("helm", "lint", "--strict", CHART, "--set", values)
@@ -199,6 +201,49 @@ class ManifestTest(InstallTest):
         plane.report_ready(middle, seconds=600)
         await_replacement(down)
 
+    def test_a_witness_is_small_and_leaves_the_data_pods_as_they_are(self) -> None:
+        options = "--set=group.readPort=6380"
+        plain, items = (render(options, f"--set={each}", values=EXTRAS) for each in ("mode=group", WITNESS))
+        servers, witness = (items["StatefulSet", f"vigil-{name}"]["spec"] for name in ("server", "witness"))
+        self.assertEqual(servers["template"], plain["StatefulSet", "vigil-server"]["spec"]["template"])
+        pod = witness["template"]["spec"]
+        (container,) = pod["containers"]
+        self.assertEqual(container["resources"]["limits"], {"memory": "256Mi"})
+        self.assertNotIn("VIGIL_HEAP", str(container["env"]))
+        self.assertNotIn("redis-read", str(container["ports"]))
+        self.assertEqual(items["Service", "vigil"]["spec"]["selector"], servers["selector"]["matchLabels"])
+        (budget,) = (item["spec"] for (kind, _), item in items.items() if kind == "PodDisruptionBudget")
+        self.assertEqual(budget["minAvailable"], 2)
+        self.assertEqual(budget["selector"]["matchExpressions"][0]["values"], ["server", "witness"])
+        apart = pod["affinity"]["podAntiAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"]
+        self.assertEqual([each["podAffinityTerm"]["labelSelector"] for each in apart], [budget["selector"]] * 2)
+
+    def test_an_update_waits_for_the_witness_and_never_stops_it(self) -> None:
+        plane = ControlPlane(self)
+        plane.start_controller()
+        upgrade = ["helm", "upgrade", "--install", "vigil", CHART, f"--set={WITNESS}"]
+        run(*upgrade, env=plane.env)
+        eventually("three pods", lambda: len(plane.pods()) == 3)
+        old = plane.pods()
+        first, second, witness = sorted(old)
+        for name in first, second:
+            plane.report_ready(name, seconds=600)
+        run(*upgrade, "--set=server.config=maxmemory 1gb", env=plane.env)
+        eventually("a refusal for the witness's sake", lambda: "'vigil-witness.default" in self.log("controller"))
+        self.assertEqual(plane.pods(), old)
+        plane.report_ready(witness, seconds=600)
+
+        def await_replacement(name: str) -> None:
+            eventually(f"a new {name}", lambda: plane.pods().get(name, old[name]) != old[name])
+            plane.report_ready(name, seconds=600)
+
+        await_replacement(second)
+        await_replacement(first)
+        self.assertEqual(plane.pods()[witness], old[witness])
+        (restart,) = commands("docs/containers.md#two-copies-and-a-witness")
+        run("sh", "-c", restart.replace("store-vigil", "vigil"), env=plane.env)
+        await_replacement(witness)
+
     def test_an_upgrade_does_not_add_cluster_wide_objects(self):
         env = ControlPlane(self).env
         upgrade = ["helm", "upgrade", "--install", "vigil", CHART, "--set=mode=group"]
@@ -276,6 +321,10 @@ class ManifestTest(InstallTest):
             ("consistency=strong,mode=cluster", "replicasPerShard >= 2"),
             ("mode=group,server.count=2", "server.count >= 3"),
             ("mode=group,group.name=a b", "name"),
+            ("group.witness=true,server.count=2", "needs mode=group"),
+            (f"{WITNESS},server.count=3", "2 or 4, not 3"),
+            (f"{WITNESS},group.shards=1", "combined with group.shards"),
+            (f"{WITNESS},server.config=vigil-group-site east", "combined with vigil-group-site"),
             ("sentinel.count=2", "count"),
             ("tls.enabled=true", "existingSecret"),
             ("http.tls=true", "tls.enabled"),
@@ -289,8 +338,10 @@ class ManifestTest(InstallTest):
 
 
 class PodTest(InstallTest):
-    def install(self, mode, tls=False):
+    def install(self, mode, tls=False, witness=False):
         values = f"mode={mode},minReadySeconds=10,auth.password={PASSWORD},server.usersSecret=users"
+        if witness:
+            values += f",{WITNESS},server.config=maxmemory 1gb"
         values += ",backup.enabled=true,backup.existingClaim=archive"
         secrets = {"users": self.directory("users")}
         (secrets["users"] / "users.acl").write_text("user reader on >letmein ~* +@read +ping\n")
@@ -306,7 +357,7 @@ class PodTest(InstallTest):
             )
         rendered = run("helm", "template", "vigil", CHART, "--namespace=default", "--set", values)
         self.release = Release(self, filter(None, yaml.safe_load_all(rendered)), secrets)
-        self.servers = [pod for pod in self.release.pods if "server" in pod.name]
+        self.servers = [pod for pod in self.release.pods if "sentinel" not in pod.name]
         self.release.start()
         replicas = 3 if mode == "cluster" else 2
         eventually("all replicas", lambda: sum(map(self.is_replicating, self.servers)) == replicas)
@@ -419,6 +470,17 @@ class PodTest(InstallTest):
         self.install("group", tls=True)
         self.survive_a_lost_volume()
         self.back_up_through(lambda: self.replace_primary(signal.SIGTERM))
+
+    def test_a_group_with_a_witness_and_tls(self) -> None:
+        self.install("group", tls=True, witness=True)
+        self.release.roll()
+        witness = self.servers[-1]
+        self.assertEqual(witness.delete(signal.SIGTERM), 0)
+        witness.lose_volume()
+        witness.start()
+        self.settle()
+        self.assertEqual(redis.Redis(witness.ip, **self.options).info()["vigil_group_is_witness"], 1)
+        self.replace_primary(signal.SIGKILL)
 
     def test_cluster_restarts(self):
         self.install("cluster")

@@ -9,9 +9,9 @@ import redis
 import yaml
 from control_plane import ControlPlane
 from hooks import Hooks
-from pods import Release
+from pods import Pod, Release
 from support import CLONE, InstallTest, eventually, releases, run
-from test_helm import CHART
+from test_helm import CHART, WITNESS
 from workload import Workload
 
 GROUP = "mode=group,group.timeoutMilliseconds=4000"
@@ -297,6 +297,38 @@ class DrainTest(LifecycleTest):
         self.kill_removed_pods()
         workload.verify()
         self.assertEqual(self.client().info()["vigil_voters"], 3)
+
+    def switch_pods(self, added: str) -> None:
+        """Ends the pod that the last upgrade has removed, and starts the one that it has added."""
+        self.release.pods.pop().delete(signal.SIGKILL)
+        manifests = filter(None, yaml.safe_load_all(self.helm("get", "manifest", "vigil")))
+        self.release.objects = {(each["kind"], each["metadata"]["name"]): each for each in manifests}
+        spec = self.release.objects["StatefulSet", added.rpartition("-")[0]]["spec"]
+        self.release.pods.append(Pod(self.release, spec, added))
+        self.release.pods[-1].start()
+        self.release.await_available(*self.release.pods)
+
+    def test_a_group_gains_a_witness_and_loses_it(self) -> None:
+        self.deploy(GROUP)
+        self.start_pods()
+        self.make_primary(2)
+        workload, removed = Workload(self, self.client), self.release.pods[2]
+        self.assertIn("in another upgrade", self.deploy(f"{GROUP},{WITNESS},image.tag=next", status=1))
+        self.deploy(f"{GROUP},{WITNESS}")
+        self.switch_pods("vigil-witness-0")
+        workload.verify()
+        self.assertRegex(self.client().info()["vigil_group_witness"], "^vigil-witness-0")
+
+        self.assertIn("or 2 with group.witness", self.deploy(f"{GROUP},server.count=2", status=1))
+        self.plane.kubectl(*re.findall("`kubectl (.*?)`", self.deploy(GROUP, status=1))[0].split(), "--wait=false")
+        # The controller that would release the claim does not run here.
+        self.plane.kubectl("patch", f"pvc/data-{removed.name}", "-p", '{"metadata":{"finalizers":null}}')
+        removed.lose_volume()
+        self.deploy(GROUP)
+        self.switch_pods(removed.name)
+        eventually("the witness's vote to go", lambda: not self.client().info()["vigil_group_witness"])
+        self.release.pods[1].delete(signal.SIGKILL)
+        workload.verify()
 
     def test_sentinels_get_a_primary_that_stays(self) -> None:
         self.deploy("server.count=3")

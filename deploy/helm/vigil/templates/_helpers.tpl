@@ -33,6 +33,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- else if eq .Values.mode "group" }}
 {{- $counts = dict "server" .Values.server.count }}
 {{- range untilStep 1 (include "vigil.shards" . | int) 1 }}{{ $_ := set $counts (print "shard-" .) $.Values.server.count }}{{ end }}
+{{- if include "vigil.witness" . }}{{ $_ := set $counts "witness" 1 }}{{ end }}
 {{- end }}
 {{- range $component, $count := $counts }}
 {{- $name := printf "%s-%s" (include "vigil.name" $) $component }}
@@ -40,7 +41,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $domain := printf "%s.%s.svc.%s" $name $.Release.Namespace $.Values.clusterDomain }}
 {{ $component }}:
   name: {{ $name }}
-  kind: {{ ternary "sentinel" "server" (eq $component "sentinel") }}
+  kind: {{ ternary $component "server" (has $component (list "sentinel" "witness")) }}
   count: {{ $count }}
   port: {{ $port }}
   domain: {{ $domain }}
@@ -52,6 +53,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
     - {{ $name }}-{{ . }}.{{ $domain }}:{{ $port }}
     {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The addresses of the first group's nodes, with its witness, as JSON. */}}
+{{- define "vigil.members" -}}
+{{- $components := include "vigil.components" . | fromYaml }}
+{{- concat $components.server.addresses (dig "witness" "addresses" list $components) | toJson }}
 {{- end }}
 
 {{/* The component that clients dial. */}}
@@ -107,7 +114,7 @@ repl-diskless-sync-delay 0
 vigil-hand-over-at-shutdown yes
 shutdown-timeout 30
 {{- if eq .Values.mode "group" }}
-{{- if lt (int .Values.server.count) 3 }}{{ fail "mode=group needs server.count >= 3" }}{{ end }}
+{{- if lt (include "vigil.members" . | fromJsonArray | len) 3 }}{{ fail "mode=group needs server.count >= 3, or 2 with group.witness" }}{{ end }}
 vigil-group-timeout {{ int .Values.group.timeoutMilliseconds }}
 {{- else if eq .Values.consistency "strong" }}
 {{- if lt (ternary (add1 .Values.cluster.replicasPerShard) .Values.server.count (eq .Values.mode "cluster") | int) 3 }}

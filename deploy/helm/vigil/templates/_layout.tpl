@@ -14,6 +14,9 @@
 {{- end }}
 {{- if eq .Values.mode "group" }}
 {{- $layout = append $layout (list "group.shards" (include "vigil.shards" .) "") }}
+{{- if include "vigil.witness" . }}
+{{- $layout = append $layout (list "witness.storage" (toString (include "vigil.witness.values" . | fromJson).storage) $expand) }}
+{{- end }}
 {{- else if eq .Values.mode "sentinel" }}
 {{- $layout = append $layout (list "sentinel.masterName" .Values.sentinel.masterName $migrate) }}
 {{- $layout = append $layout (list "sentinel.storage" (toString .Values.sentinel.storage) $expand) }}
@@ -43,7 +46,7 @@ them. The record outlasts them, and counts as long as the volumes do.
 {{- if and $claim (not $claim.metadata.deletionTimestamp) }}
 {{- $was = dig "data" dict (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-layout")) }}
 {{- end }}
-{{- range $kind := list "sentinel" "server" }}
+{{- range $kind := list "sentinel" "witness" "server" }}
 {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace (print $name "-" $kind) }}
 {{- $volume := (first .spec.volumeClaimTemplates).spec }}
 {{- $_ := set $was (print $kind ".storage") $volume.resources.requests.storage }}

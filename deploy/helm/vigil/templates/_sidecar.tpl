@@ -12,7 +12,7 @@ initContainers:
       - vigil
       - proxy
       - --group
-      {{- range slice (include "vigil.components" . | fromYaml).server.addresses 0 3 }}
+      {{- range slice (include "vigil.members" . | fromJsonArray) 0 3 }}
       - {{ . }}
       {{- end }}
       - --vigil-http-port

@@ -11,8 +11,14 @@ metadata:
     vigil.io/update-guard: "true"
     {{- end }}
 data:
+  {{- if include "vigil.witness" $ }}
+  vigil.conf: | {{- include "vigil.config.witness" $ | nindent 4 }}
+  server-addresses: {{ include "vigil.members" $ | fromJsonArray | join "," }}
+  data-addresses: {{ join "," $components.server.addresses }}
+  {{- else }}
   vigil.conf: | {{- include (print "vigil.config." $set.kind) $ | nindent 4 }}
   {{- range $listed, $other := ternary (dict "server" $set) $components (eq $.Values.mode "group") }}
   {{ $listed }}-addresses: {{ join "," $other.addresses }}
+  {{- end }}
   {{- end }}
 {{- end }}

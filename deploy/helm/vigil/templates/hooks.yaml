@@ -83,7 +83,7 @@ spec:
               - configMap:
                   name: {{ $name }}-server
                   optional: true
-                  items: [{key: vigil.conf, path: server}, {key: server-addresses, path: server-addresses}]
+                  items: [{key: vigil.conf, path: server}, {key: {{ if include "vigil.witness" $ }}data{{ else }}server{{ end }}-addresses, path: server-addresses}]
               {{- if not $drain }}
               - configMap: {name: {{ $name }}-layout, optional: true}
               {{- else if eq $.Values.mode "group" }}

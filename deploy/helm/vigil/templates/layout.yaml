@@ -15,6 +15,7 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- include "vigil.witness.check" . }}
 {{- $shards := include "vigil.shards" . | int }}
 {{- if contains "vigil-shards " (dig "data" "vigil.conf" "" $running) }}
 {{- if not (contains "vigil-shards " (include "vigil.config.server" .)) }}{{ fail "group.shards cannot return to 0; set it to 1" }}{{ end }}

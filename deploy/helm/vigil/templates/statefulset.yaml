@@ -13,12 +13,18 @@ metadata:
     vigil.io/update-guard: "true"
     {{- if eq $set.kind "server" }}{{ include "vigil.size" $ | nindent 4 }}{{ end }}
   {{- end }}
-{{- $values := get $.Values $set.kind }}
+{{- $isWitness := eq $set.kind "witness" }}
+{{- $values := ternary (include "vigil.witness.values" $ | fromJson) (get $.Values $set.kind) $isWitness }}
+{{- $peers := ternary (include "vigil.witness.voters" $ | fromJson) (dict "matchLabels" $set.selector) $isWitness }}
 spec:
   serviceName: {{ $set.name }}
   replicas: {{ $set.count }}
   # Pods wait for each other, so they must start together. update-guard.yaml makes updates safe all the same.
   podManagementPolicy: Parallel
+  {{- if $isWitness }}
+  # Its controller must not stop it while the data nodes are updated.
+  updateStrategy: {type: OnDelete}
+  {{- end }}
   minReadySeconds: {{ $.Values.minReadySeconds }}
   selector:
     matchLabels: {{- toYaml $set.selector | nindent 6 }}
@@ -33,18 +39,28 @@ spec:
       {{- with $.Values.topologySpreadConstraints }}
       topologySpreadConstraints:
         {{- range . }}
-        - {{ toJson (ternary . (set (deepCopy .) "labelSelector" (dict "matchLabels" $set.selector)) (hasKey . "labelSelector")) }}
+        - {{ toJson (ternary . (set (deepCopy .) "labelSelector" $peers) (hasKey . "labelSelector")) }}
         {{- end }}
       {{- end }}
       affinity:
         podAntiAffinity:
-          {{- $term := dict "topologyKey" $.Values.topologyKey "labelSelector" (dict "matchLabels" $set.selector) }}
+          {{- $term := dict "topologyKey" $.Values.topologyKey "labelSelector" $peers }}
+          {{- $preferred := list }}
           {{- if eq $.Values.antiAffinity "hard" }}
           requiredDuringSchedulingIgnoredDuringExecution: {{- list $term | toYaml | nindent 12 }}
           {{- else }}
+          {{- $preferred = list $term }}
+          {{- end }}
+          {{- /* The scheduler applies the witness's anti-affinity to data nodes too, but not its spread constraints. */}}
+          {{- if $isWitness }}
+          {{- range $.Values.topologySpreadConstraints }}{{ $preferred = append $preferred (dict "topologyKey" .topologyKey "labelSelector" $peers) }}{{ end }}
+          {{- end }}
+          {{- with $preferred }}
           preferredDuringSchedulingIgnoredDuringExecution:
+            {{- range . }}
             - weight: 100
-              podAffinityTerm: {{- toYaml $term | nindent 16 }}
+              podAffinityTerm: {{- toYaml . | nindent 16 }}
+            {{- end }}
           {{- end }}
       containers:
         - {{ include "vigil.pod.container" $ | indent 10 | trim }}
@@ -80,8 +96,17 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ . | quote }}, key: password}
             {{- end }}
-            {{- include "vigil.pod.env" (list $ "VIGIL_PASSWORD" "REDISCLI_AUTH") | indent 12 }}
-          {{- if eq $.Values.mode "group" }}
+            {{- $env := include "vigil.pod.env" (list $ "VIGIL_PASSWORD" "REDISCLI_AUTH") }}
+            {{- if $isWitness }}
+            {{- range fromYamlArray $env }}
+            {{- if ne .name "VIGIL_HEAP" }}
+            - {{ toJson . }}
+            {{- end }}
+            {{- end }}
+            {{- else }}
+            {{- indent 12 $env }}
+            {{- end }}
+          {{- if and (eq $.Values.mode "group") (not $isWitness) }}
           # Until the Service has dropped this pod, new connections still arrive.
           lifecycle:
             preStop:
@@ -90,7 +115,7 @@ spec:
           ports:
             - {name: redis, containerPort: {{ $set.port }}}
             - {name: http, containerPort: 9121}
-            {{- with include "vigil.readPort" $ }}
+            {{- with and (not $isWitness) (include "vigil.readPort" $) }}
             - {name: redis-read, containerPort: {{ . }}}
             {{- end }}
             {{- if eq $.Values.mode "cluster" }}

@@ -6,8 +6,12 @@ OrderedReady is no remedy: it recreates no pod while a lower one is down, and po
 Each StatefulSet gets two policies. Only its own status shows whether minReadySeconds have passed, but an API server stops
 watching StatefulSets for good once no binding refers to them (kubernetes/kubernetes#130887). It always watches pods, so the
 policy that reads the other pods holds even then.
+
+No controller stops a witness. Its policies hold the data nodes' update while it is down.
 */}}
-{{- range $set := include "vigil.components" . | fromYaml }}
+{{- $components := include "vigil.components" . | fromYaml }}
+{{- range $set := $components }}
+{{- $isWitness := eq $set.kind "witness" }}
 {{- range $kind := list "StatefulSet" "Pod" }}
 {{- $name := printf "%s.%s%s" $set.name $.Release.Namespace (ternary ".pods" "" (eq $kind "Pod")) }}
 ---
@@ -24,7 +28,7 @@ spec:
     namespaceSelector:
       matchLabels: {kubernetes.io/metadata.name: {{ quote $.Release.Namespace }}}
     objectSelector:
-      matchLabels: {{- toYaml $set.selector | nindent 8 }}
+      matchLabels: {{- toYaml (ternary $components.server $set $isWitness).selector | nindent 8 }}
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [DELETE]}
   matchConditions:
@@ -49,8 +53,12 @@ spec:
         !has(params.metadata.deletionTimestamp) && has(params.status.conditions) &&
         params.status.conditions.exists(each, each.type == 'Ready' && each.status == 'True')
   validations:
-    - expression: "!(oldObject.metadata.name in variables.members && params.metadata.name in variables.members) || variables.up"
+    - expression: "!({{ if not $isWitness }}oldObject.metadata.name in variables.members && {{ end }}params.metadata.name in variables.members) || variables.up"
       messageExpression: "'the update waits until ' + params.metadata.name + ' is ready'"
+  {{- else if $isWitness }}
+  validations:
+    - expression: "params.status.?availableReplicas.orValue(0) >= params.spec.replicas"
+      message: the update waits until the witness has been ready for minReadySeconds
   {{- else }}
   variables:
     # The controller records a new revision only after its first attempt to delete.
