@@ -126,7 +126,7 @@ appendfsync always
 {{- if include "vigil.shards" . | int }}
 {{- if ne .Values.mode "group" }}{{ fail "group.shards needs mode=group" }}{{ end }}
 {{- /* Only three, so that a change of server.count restarts no pod. */}}
-vigil-shards {{ slice (include "vigil.components" . | fromYaml).server.addresses 0 3 | join " " }}
+vigil-shards {{ slice (include "vigil.members" . | fromJsonArray) 0 3 | join " " }}
 {{- end }}
 {{- with include "vigil.readPort" . }}
 {{- if ne $.Values.mode "group" }}{{ fail "group.readPort needs mode=group" }}{{ end }}
