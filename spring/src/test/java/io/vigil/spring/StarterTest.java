@@ -74,11 +74,11 @@ class StarterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"lettuce", "jedis", "redisson"})
-  void aClientLogsInAndCountsWhileEachNodeIsKilled(String client) {
+  @CsvSource({"lettuce, false", "jedis, false", "redisson, false", "lettuce, true"})
+  void aClientLogsInAndCountsWhileEachNodeIsKilled(String client, boolean witness) {
+    VigilGroup.Builder builder = VigilGroup.builder();
     try (VigilGroup group =
-            VigilGroup.builder()
-                .selfManaged()
+            (witness ? builder.witness() : builder.selfManaged())
                 .password("admin")
                 .set("user", "app", "on", ">secret", "~*", "&*", "+@all")
                 .start();

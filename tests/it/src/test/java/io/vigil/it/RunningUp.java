@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /** A `vigil up` in a process of its own, and what it prints. */
 public final class RunningUp implements AutoCloseable {
   private static final Pattern ROW =
-      Pattern.compile("(primary|replica|sentinel) +127\\.0\\.0\\.1:(\\d+) +(\\d+) +(/.*)");
+      Pattern.compile("(primary|replica|witness|sentinel) +127\\.0\\.0\\.1:(\\d+) +(\\d+) +(/.*)");
 
   private static final String WITH_DEFAULT_SIGNALS =
       """
