@@ -263,6 +263,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'vigil_group_single_copy{instance="good"}', values: 0x18 1 1 0x10}
+      - {series: 'vigil_group_single_copy{instance="bad"}', values: 1x30}
+    alert_rule_test:
+      - alertname: VigilGroupSingleCopy
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations:
+              summary: "bad reports that the latest writes are on only one data node. Run vigil status."
+              runbook: docs/witness.md#while-a-data-node-is-away
+
+  - interval: 1m
+    input_series:
       - {series: 'vigil_group_node_health{instance="good", state="ok"}', values: 1x30}
       - {series: 'vigil_group_node_health{instance="bad", state="slow-disk"}', values: 1x30}
     alert_rule_test:

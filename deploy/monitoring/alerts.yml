@@ -146,6 +146,14 @@ groups:
           summary: "{{ $labels.master_name }} would not survive the loss of its primary. Run vigil-cli --doctor."
           runbook: docs/group-health.md#repair-a-sick-node
 
+      - alert: VigilGroupSingleCopy
+        expr: vigil_group_single_copy == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports that the latest writes are on only one data node. Run vigil status."
+          runbook: docs/witness.md#while-a-data-node-is-away
+
       - alert: VigilGroupNodeSick
         expr: vigil_group_node_health{state!~"ok|catching-up"} == 1
         for: 5m
