@@ -13,7 +13,7 @@ import java.util.Map;
 
 /**
  * The field lists of SENTINEL MASTER, REPLICAS and SENTINELS, with Redis's names and order. Every
- * node appears twice: as a data node and as a Sentinel.
+ * node appears twice: as a data node and as a Sentinel. A witness is only a Sentinel.
  */
 final class Descriptions {
   private final Group group;
@@ -55,6 +55,10 @@ final class Descriptions {
         && !client.isOnReadPort();
   }
 
+  boolean isWitness(Address node) {
+    return node.equals(group.witness().address());
+  }
+
   /** Only the standby site's clients get {@code standbys}: others would read across the link. */
   List<Member> replicaMembers(boolean standbys) {
     return group.members().stream()
@@ -91,14 +95,18 @@ final class Descriptions {
         common(member, group.name(), "master", group.primaryForClients() == null);
     addDataNode(fields, member, "master");
     int others = group.members().size() - 1;
+    int replicas =
+        others - (int) group.members().stream().filter(each -> isWitness(each.address())).count();
     fields.put("config-epoch", group.epoch());
     fields.put(
         "num-slaves",
-        group.sites().active().isEmpty() ? others : replicaMembers(isOfStandbySite(client)).size());
+        group.sites().active().isEmpty()
+            ? replicas
+            : replicaMembers(isOfStandbySite(client)).size());
     fields.put("num-other-sentinels", others);
     fields.put("quorum", group.health().verdict().majority());
     fields.put("failover-timeout", settings.vigilGroupTimeoutMs.get());
-    fields.put("parallel-syncs", others);
+    fields.put("parallel-syncs", replicas);
     return fields;
   }
 

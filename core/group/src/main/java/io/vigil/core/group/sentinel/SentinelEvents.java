@@ -85,6 +85,9 @@ final class SentinelEvents {
     if (node.equals(primary)) {
       return "master " + named;
     }
+    if (descriptions.isWitness(node)) {
+      return "sentinel " + node.joined() + " " + node.spaced() + " @ " + named;
+    }
     Address shown =
         group.members().stream()
             .filter(each -> each.address().equals(node))
