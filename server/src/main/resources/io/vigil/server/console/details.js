@@ -28,7 +28,7 @@ function reportedRows(facts) {
     ["Uptime", duration(facts.uptimeSeconds)],
     ["Connections", `${facts.clients} of ${facts.maxClients}`],
   ];
-  if (facts.memoryBytes === undefined) return common;
+  if (facts.memoryBytes === undefined || facts.role === "witness") return common;
   const { memoryBytes: used, memoryLimitBytes: limit } = facts;
   return [
     ...common,

@@ -67,6 +67,11 @@ function failoverBadge({ failovers, quorum, obstacle, doctor, shards }, verdict)
   return quorum && doctor?.status !== "critical" && el("span.badge.good", "Ready to fail over");
 }
 
+function copyBadge({ singleCopy, nodes }) {
+  if (!singleCopy) return false;
+  return nodes.some((node) => node.role === "primary") ? el("span.badge.warn", "Writes have one copy") : el("span.badge.bad", "Waiting for the only current copy");
+}
+
 function banners({ problem, consensus, obstacle, doctor, shards, nodes }, verdict) {
   // A node that fails during an examination leaves the doctor unsure, but not the live view.
   const reasons = (ANSWERS[verdict] && !(obstacle && verdict === "unknown") && doctor.overview?.reasons) || [];
@@ -91,7 +96,7 @@ function subject({ group, groups = [], shards, shard }, viewer) {
 export function showHeader(status, previous) {
   const { nodes, groups = [] } = status;
   const self = nodes.find((node) => node.self);
-  const viewer = `${MODES[status.mode]} ${self ? address(self.address) : ""}`;
+  const viewer = `${self?.role === "witness" ? "Witness" : MODES[status.mode]} ${self ? address(self.address) : ""}`;
   const up = nodes.filter((node) => node.state === "up").length;
   const verdict = verdictOf(status);
   document.title = `${status.group ?? viewer} · Vigil`;
@@ -103,6 +108,7 @@ export function showHeader(status, previous) {
     byId("badges"),
     nodes.length > 0 && [
       failoverBadge(status, verdict),
+      copyBadge(status),
       doctorBadge(status.doctor),
       el(`span.badge.${up < nodes.length ? "warn" : "good"}`, `${up} of ${nodes.length} nodes up`),
       consistencyBadge(status),

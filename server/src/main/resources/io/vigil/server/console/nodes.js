@@ -16,6 +16,9 @@ function state(node) {
 /** A column from one of the doctor's facts, which it lacks for a node that it could not read. */
 const fact = (field, format) => ({ facts }) => facts?.[field] !== undefined && format(facts[field], facts);
 
+/** A column that does not apply to a witness. */
+const ofData = (cell) => (node) => node.role !== "witness" && cell(node);
+
 /** INFO counts the links between a group's nodes as clients, and the group's own samples do not. */
 function clients(node, { activity }) {
   const value = activity ? activity.clients[node.address] : node.facts?.clients;
@@ -31,14 +34,14 @@ const COLUMNS = [
   ["Zone", fact("zone", String)],
   ["Version", fact("version", String)],
   ["Uptime", fact("uptimeSeconds", duration)],
-  ["Memory", fact("memoryBytes", (used, { memoryLimitBytes }) => `${bytes(used)}, ${usage(used, memoryLimitBytes)}`)],
-  ["Keys", fact("keyCount", count)],
+  ["Memory", fact("memoryBytes", (used, { role, memoryLimitBytes }) => (role === "witness" ? bytes(used) : `${bytes(used)}, ${usage(used, memoryLimitBytes)}`))],
+  ["Keys", ofData(fact("keyCount", count))],
   ["Clients", clients],
   ["Hit rate", fact("hits", (hits, { misses }) => hits + misses > 0 && percent(hitRate(hits, misses)))],
-  ["Evicted", fact("evicted", count)],
+  ["Evicted", ofData(fact("evicted", count))],
 ];
 
-const ROLES = ["primary", "replica", "sentinel"];
+const ROLES = ["primary", "replica", "witness", "sentinel"];
 const section = ({ shard = "", site = "" }) => `${shard} ${site}`;
 
 export function showNodes(status) {

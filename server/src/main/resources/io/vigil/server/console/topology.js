@@ -120,6 +120,7 @@ export function showTopology({ nodes, mode, quorum, doctor, shards, shard }) {
   const withFindings = (node) => ({ ...node, findings: findingsOn(node, doctor) });
   const sorted = nodes.map(withFindings).sort((a, b) => firstSlot(a) - firstSlot(b) || byAddress(a.address, b.address));
   const sentinels = sorted.filter((node) => node.role === "sentinel");
+  const witnesses = sorted.filter((node) => node.role === "witness");
   const shardTrees = ({ name }) => el("div", el("h3", shardLink(name)), sitesOf(sorted.filter((node) => node.shard === name), mode, false));
   const several = shards && !shard;
   render(
@@ -127,6 +128,7 @@ export function showTopology({ nodes, mode, quorum, doctor, shards, shard }) {
     nodes.length === 0 && el("p.muted", "This Sentinel monitors no group."),
     cluster && slotMap(sorted.filter((node) => node.role === "primary")),
     el(cluster || several ? "div.shards" : "div.stack", several ? shards.map(shardTrees) : sitesOf(sorted, mode, !cluster)),
+    witnesses.length > 0 && el("div.sentinels", el("h3", "Witness · stores no data"), el("div", witnesses.map(box))),
     sentinels.length > 0 &&
       el("div.sentinels", el("h3", quorum ? `Sentinels · quorum ${quorum}` : "Connected Sentinels"), el("div", sentinels.map(box))),
   );

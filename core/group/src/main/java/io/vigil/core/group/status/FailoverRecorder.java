@@ -25,6 +25,7 @@ final class FailoverRecorder {
 
   final FailoverHistory history = new FailoverHistory();
   private final Supplier<List<Member>> members;
+  private final Supplier<Address> witness;
   private final Clock clock;
   private final Log log;
   private final Supplier<Long> pausedMs;
@@ -52,6 +53,7 @@ final class FailoverRecorder {
    */
   FailoverRecorder(
       Supplier<List<Member>> members,
+      Supplier<Address> witness,
       Clock clock,
       Log log,
       Supplier<Long> pausedMs,
@@ -59,6 +61,7 @@ final class FailoverRecorder {
     this.pausedMs = pausedMs;
     this.finished = finished;
     this.members = members;
+    this.witness = witness;
     this.clock = clock;
     this.log = log;
   }
@@ -206,6 +209,7 @@ final class FailoverRecorder {
     candidates =
         all.stream()
             .filter(member -> !member.address().equals(primary))
+            .filter(member -> !member.address().equals(witness.get()))
             .map(FailoverRecorder::describe)
             .collect(Collectors.joining("; "));
   }

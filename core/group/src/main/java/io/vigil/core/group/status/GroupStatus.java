@@ -33,6 +33,7 @@ public final class GroupStatus implements DeploymentStatus {
     this.recorder =
         new FailoverRecorder(
             group::members,
+            group.witness()::address,
             clock,
             activity.env.log(),
             handOver::pausedSinceMs,
@@ -124,6 +125,7 @@ public final class GroupStatus implements DeploymentStatus {
         .putBytes("group", group.name())
         .put("quorum", verdict.majority())
         .putBytes("obstacle", verdict.obstacle())
+        .put("singleCopy", group.witness().hasSingleCopy() ? true : null)
         .put("nodes", nodes)
         .put(
             "consensus",
@@ -231,15 +233,16 @@ public final class GroupStatus implements DeploymentStatus {
   }
 
   private JsonObject describe(Member member, Member primary, InfoFields info) {
+    boolean isWitness = member.address().equals(group.witness().address());
     JsonObject node =
         NodeStatus.node(
             member.address().joined(),
-            member.isPrimary() ? "primary" : "replica",
+            member.isPrimary() ? "primary" : isWitness ? "witness" : "replica",
             member.isReachable() ? "up" : "down");
     if (member.isSelf()) {
       NodeStatus.describe(node, info).put("self", true);
     }
-    if (primary != null && !member.isPrimary()) {
+    if (primary != null && !member.isPrimary() && !isWitness) {
       node.putBytes("parent", primary.address().joined());
       // Heartbeats report the two offsets at different times.
       node.put("estimatedLagBytes", Math.max(0, primary.offset() - member.offset()));

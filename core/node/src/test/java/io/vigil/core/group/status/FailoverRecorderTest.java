@@ -27,6 +27,7 @@ class FailoverRecorderTest {
                   new Member(A, "a", "a", false, true, false, false, 1000, 70, 100, 0, true),
                   new Member(B, "b", "b", true, true, false, true, 0, 70, 100, 0, true),
                   new Member(C, "c", "c", false, true, false, true, 5, 60, 200, 0, true)),
+          () -> null,
           clock,
           clock,
           () -> null,
