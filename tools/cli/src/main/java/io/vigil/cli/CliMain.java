@@ -147,11 +147,11 @@ public final class CliMain {
       }
       case REPLICA -> {
         connectOrExit(session);
-        yield new ReplicaMode(options, session.connection(), out, err).showStream();
+        yield new ReplicaMode(options, session, out, err).showStream();
       }
       case DATA_FILE, FUNCTIONS_FILE -> {
         connectOrExit(session);
-        yield new ReplicaMode(options, session.connection(), out, err).writeFile();
+        yield new ReplicaMode(options, session, out, err).writeFile();
       }
       case LATENCY, LATENCY_SPECTRUM, STATISTICS -> {
         connectOrExit(session);

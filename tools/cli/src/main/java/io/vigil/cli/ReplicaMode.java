@@ -1,6 +1,7 @@
 package io.vigil.cli;
 
 import io.vigil.admin.client.RedisConnection;
+import io.vigil.admin.discovery.NodeView;
 import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.resp.Reply;
@@ -22,18 +23,12 @@ import java.util.List;
  *                  commands, without end
  * </pre>
  */
-record ReplicaMode(
-    CliOptions options, RedisConnection connection, OutputStream out, PrintStream err) {
+record ReplicaMode(CliOptions options, CliSession session, OutputStream out, PrintStream err) {
 
   /** Writes the data into the file asked for. */
   int writeFile() throws IOException {
-    boolean functionsOnly = options.mode == CliOptions.Mode.FUNCTIONS_FILE;
-    configure("capa", "eof");
-    configure("rdb-only", "1");
-    if (functionsOnly && !configure("rdb-filter-only", "functions")) {
-      throw new CliExit(1, "The server does not support a functions-only RDB.");
-    }
     String header = sync();
+    RedisConnection connection = session.connection();
     if (options.file.equals("-")) {
       connection.copyPayload(header, out);
     } else {
@@ -47,8 +42,8 @@ record ReplicaMode(
 
   /** Shows what the primary tells its replicas, until the connection ends. */
   int showStream() throws IOException {
-    configure("capa", "eof");
     String header = sync();
+    RedisConnection connection = session.connection();
     connection.copyPayload(header, OutputStream.nullOutputStream());
     err.println("SYNC done. Logging commands from master.");
     if (header.startsWith("EOF:")) {
@@ -66,16 +61,46 @@ record ReplicaMode(
 
   /** False when the server does not know the option, which then is of an older one. */
   private boolean configure(String name, String value) throws IOException {
-    if (connection.call("REPLCONF", name, value) instanceof Reply.Failure failure) {
+    if (session.connection().call("REPLCONF", name, value) instanceof Reply.Failure failure) {
       err.println("WARNING: REPLCONF " + name + ": " + failure.utf8());
       return false;
     }
     return true;
   }
 
+  /** Says what is wanted, and returns the first line of the reply to SYNC. */
+  private String request() throws IOException {
+    configure("capa", "eof");
+    if (options.mode != CliOptions.Mode.REPLICA) {
+      configure("rdb-only", "1");
+    }
+    if (options.mode == CliOptions.Mode.FUNCTIONS_FILE
+        && !configure("rdb-filter-only", "functions")) {
+      throw new CliExit(1, "The server does not support a functions-only RDB.");
+    }
+    return session.connection().sync();
+  }
+
+  /** Returns false unless the server is a witness that knows its primary. */
+  private boolean leaveWitness() throws IOException {
+    NodeView node = NodeView.of(session.connection().call("INFO", "replication"));
+    if (!node.isWitness() || !node.isLinked()) {
+      return false;
+    }
+    err.println("This node is a witness. Asking its primary, " + node.source() + ".");
+    session.connectTo(node.source().host(), node.source().port());
+    if (!session.isConnected()) {
+      throw new CliExit(1, null);
+    }
+    return true;
+  }
+
   /** Asks for the data; returns what stands in front of them: a length, or EOF and the mark. */
   private String sync() throws IOException {
-    String line = connection.sync();
+    String line = request();
+    if (line.startsWith("-NOMASTERLINK") && leaveWitness()) {
+      line = request();
+    }
     if (!line.startsWith("$")) {
       throw new CliExit(1, "SYNC with master failed: " + line);
     }

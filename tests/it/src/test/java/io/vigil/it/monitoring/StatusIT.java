@@ -47,7 +47,7 @@ class StatusIT {
     return new Tool(code, output.toString(UTF_8));
   }
 
-  private static String await(int code, int port, String options) {
+  static String await(int code, int port, String options) {
     AtomicReference<Tool> last = new AtomicReference<>();
     Await.until(
         () -> "exit status " + code + " instead of " + last.get(),

@@ -25,6 +25,9 @@ public record Deployment(
       Address seed = found.exploreAny(given);
       for (Member member :
           found.members().stream().sorted(Comparator.comparing(Member::toString)).toList()) {
+        if (found.isWitness(member)) {
+          continue;
+        }
         if (member.isDataNode()) {
           result.add(member, found.primaryOf(member));
         } else if (member == found.at(seed)

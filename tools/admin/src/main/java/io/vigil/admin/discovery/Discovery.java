@@ -156,6 +156,13 @@ public final class Discovery implements AutoCloseable {
         || sentinelAddresses.stream().map(byAddress::get).anyMatch(member::equals);
   }
 
+  /** Also true for one that does not answer, if others name it as their witness. */
+  public boolean isWitness(Member member) {
+    return member.isKnown()
+        ? member.isWitness()
+        : dataNodes().stream().map(Member::witness).map(byAddress::get).anyMatch(member::equals);
+  }
+
   /**
    * An address that appeared only after the exploration gives a member of which nothing is known.
    */

@@ -49,7 +49,11 @@ final class GroupLayout implements Layout {
             .filter(Objects::nonNull)
             .max(Comparator.comparingLong(each -> each.primary().number("config-epoch")))
             .orElse(null);
-    List<Sample> nodes = withoutDetours(trusted(samples, watch, nowMs));
+    // A witness leads to the other nodes, but is no copy.
+    List<Sample> nodes =
+        withoutDetours(trusted(samples, watch, nowMs)).stream()
+            .filter(each -> !each.isWitness())
+            .toList();
     Address named = watch == null ? null : Address.of(watch.primary());
     Sample best =
         nodes.stream()

@@ -25,6 +25,8 @@ public record HostChoice(Address address, Map<Address, String> failures) {
   /** The best comes first. */
   private enum State {
     SERVES,
+    /** A witness serves, but has no data for INFO to describe or for SYNC to send. */
+    FORWARDS,
     REPLIES,
     REFUSES,
     UNREACHABLE
@@ -77,7 +79,8 @@ public record HostChoice(Address address, Map<Address, String> failures) {
     try (RedisConnection connection = access.open(address, false)) {
       Reply info = connection.call("INFO");
       NodeView view = NodeView.of(info);
-      State state = serves(view) ? State.SERVES : State.REPLIES;
+      State state =
+          !serves(view) ? State.REPLIES : view.isWitness() ? State.FORWARDS : State.SERVES;
       if (info instanceof Reply.Failure refusal) {
         // An application's user may lack INFO.
         boolean serves =

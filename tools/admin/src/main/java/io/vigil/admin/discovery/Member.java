@@ -232,6 +232,7 @@ public final class Member implements NodeView, AutoCloseable {
     return info.has("sentinel_masters");
   }
 
+  /** True for any server that could be examined, and so for a witness too. */
   public boolean isDataNode() {
     return isKnown() && !isSentinel();
   }
@@ -275,7 +276,7 @@ public final class Member implements NodeView, AutoCloseable {
     if (isSentinel()) {
       return "sentinel";
     }
-    return isReplica() ? "replica" : "primary";
+    return isWitness() ? "witness" : isReplica() ? "replica" : "primary";
   }
 
   /**
@@ -283,7 +284,7 @@ public final class Member implements NodeView, AutoCloseable {
    * it is empty and was never elected.
    */
   public String shownRole() {
-    boolean waits = isKnown() && !info.is("vigil_group_waiting_for", "");
+    boolean waits = isKnown() && !isWitness() && !info.is("vigil_group_waiting_for", "");
     return waits && !isReplica() && !isPrimary() ? "waiting" : role();
   }
 

@@ -86,6 +86,16 @@ public interface NodeView {
     return info().has("master_host");
   }
 
+  /** A witness reports the role and link of a replica, but has no data. */
+  default boolean isWitness() {
+    return info().is("vigil_group_is_witness", "1");
+  }
+
+  /** The witness of its group; null without one. */
+  default Address witness() {
+    return Address.parse(info().text("vigil_group_witness"));
+  }
+
   default boolean isLinked() {
     return info().is("master_link_status", "up");
   }

@@ -38,8 +38,8 @@ record AccessChecks(Group group, Report report) {
       List.of("MULTI", "EXEC", "CONFIG REWRITE", "CLIENT KILL TYPE normal");
 
   void run() {
-    for (Member node : group.nodes()) {
-      for (Member source : group.nodes()) {
+    for (Member node : group.nodesAndWitnesses()) {
+      for (Member source : group.nodesAndWitnesses()) {
         if (node != source
             && node.config.has("masterauth")
             && (mayLead(source) || group.isStrong())) {
@@ -64,7 +64,7 @@ record AccessChecks(Group group, Report report) {
         String password = edit.number("users") == 0 ? "the password" : "the password and " + users;
         report.warning(
             Check.FILE_EDIT,
-            group.nodes().stream()
+            group.nodesAndWitnesses().stream()
                 .filter(each -> each.toString().equals(edit.text("node")))
                 .findFirst()
                 .orElse(node),

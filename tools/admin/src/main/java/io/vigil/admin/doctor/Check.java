@@ -94,6 +94,15 @@ enum Check {
   GROUP_LINK_DOWN(
       "Check that it resolves and reaches that address, and that both have the same password and"
           + " TLS settings."),
+  SINGLE_COPY(
+      "Start or repair the other data node, and let it catch up. Until then, do not stop the"
+          + " primary or the witness."),
+  ONLY_COPY_MISSING(
+      "Start that node with its data directory. If its data are lost for good, CONSISTENCY"
+          + " ACCEPT-LOSS on a data node goes on without the latest writes; see docs/witness.md."),
+  WITNESS_DIFFERS(
+      "Give every node the same vigil-group-witness line, or none, and restart those that change,"
+          + " one at a time. A node becomes the witness only with an empty data directory."),
   NO_SPARE("Stop no node until vigil status --wait succeeds."),
   SLOW_DISK("Find what else uses that disk, raise its IOPS limit, or replace the node."),
   NODE_STALLS("Check its CPU limit, swapping, and the other processes on its machine."),

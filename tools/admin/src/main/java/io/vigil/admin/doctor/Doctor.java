@@ -105,7 +105,11 @@ public final class Doctor {
             member == seed,
             Check.UNREACHABLE,
             member,
-            "Cannot reach this address: " + member.failure + ".");
+            "Cannot reach "
+                + (found.isWitness(member) ? "the witness" : "this address")
+                + ": "
+                + member.failure
+                + ".");
       }
       member.gaps.forEach(gap -> report.unchecked(groups.isEmpty(), member, gap));
     }

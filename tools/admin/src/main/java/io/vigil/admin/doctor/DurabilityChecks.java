@@ -12,7 +12,7 @@ record DurabilityChecks(Group group, Report report) {
   private static final long LOSS_REPORTED_SECONDS = 3_600;
 
   void run() {
-    group.nodes().forEach(this::persistence);
+    group.nodesAndWitnesses().forEach(this::persistence);
     if (group.isStrong()) {
       voters();
       loss();
@@ -115,15 +115,18 @@ record DurabilityChecks(Group group, Report report) {
 
   private void voters() {
     List<Member> voting =
-        group.nodes().stream().filter(each -> each.info.is("vigil_is_voter", "1")).toList();
+        group.nodesAndWitnesses().stream()
+            .filter(each -> each.info.is("vigil_is_voter", "1"))
+            .toList();
     InfoFields primary = group.primary().info;
     long voters =
         primary.has("vigil_voters")
             ? primary.number("vigil_voters")
-            : group.nodes().getFirst().info.number("vigil_voters");
+            : group.nodesAndWitnesses().getFirst().info.number("vigil_voters");
     long left = voting.stream().filter(each -> each != group.primary()).count();
     // A replica that could not be examined may well vote.
-    left += group.replicas().stream().filter(each -> each.isReachable() && !each.isKnown()).count();
+    left +=
+        group.followers().stream().filter(each -> each.isReachable() && !each.isKnown()).count();
     if (primary.has("vigil_voters_online")) {
       left = Math.min(left, primary.number("vigil_voters_online") - 1);
     }

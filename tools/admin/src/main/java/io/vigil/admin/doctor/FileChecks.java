@@ -16,7 +16,7 @@ record FileChecks(Group group, Report report) {
   /** CONFIG SET is an ordinary way to change a group, so an overridden value is only a note. */
   void run() {
     Map<String, List<String>> overridden = new LinkedHashMap<>();
-    for (Member node : group.nodes()) {
+    for (Member node : group.nodesAndWitnesses()) {
       long ignored = node.info.number("vigil_file_values_ignored");
       long others = node.info.number("vigil_file_differences") - ignored;
       if (ignored > 0) {

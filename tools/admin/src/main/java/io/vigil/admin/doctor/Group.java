@@ -7,8 +7,29 @@ import java.util.stream.Stream;
 
 /**
  * A primary and the replicas that could replace it: a group of either kind, a shard, or neither.
+ *
+ * @param witnesses more than one only by mistake
  */
-record Group(String name, Member primary, List<Member> replicas, List<Watch> watches) {
+record Group(
+    String name,
+    Member primary,
+    List<Member> replicas,
+    List<Watch> watches,
+    List<Member> witnesses) {
+  Group(String name, Member primary, List<Member> replicas, List<Watch> watches) {
+    this(name, primary, replicas, watches, List.of());
+  }
+
+  /** All members except the primary. */
+  List<Member> followers() {
+    return Stream.concat(replicas.stream(), witnesses.stream()).toList();
+  }
+
+  /** As {@link #nodes}, for the checks that apply to a witness too. */
+  List<Member> nodesAndWitnesses() {
+    return Stream.concat(nodes().stream(), witnesses.stream().filter(Member::isKnown)).toList();
+  }
+
   /** The data nodes that could be examined. */
   List<Member> nodes() {
     return Stream.concat(Stream.of(primary), replicas.stream()).filter(Member::isDataNode).toList();

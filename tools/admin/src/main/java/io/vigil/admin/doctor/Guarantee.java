@@ -30,7 +30,11 @@ final class Guarantee {
                         + each.standby()
                         + " loses what that site has not received.")
             .orElse("");
-    return failover(group) + " " + files + sites;
+    String witness =
+        group.witnesses().isEmpty() || group.replicas().size() > 1
+            ? ""
+            : " While a data node is away, new writes have one copy, and are lost with its disk.";
+    return failover(group) + witness + " " + files + sites;
   }
 
   private static String failover(Group group) {

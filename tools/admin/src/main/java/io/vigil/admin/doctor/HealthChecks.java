@@ -8,7 +8,7 @@ record HealthChecks(Group group, Report report) {
 
   /** The primary comes first, and a replica speaks for one that runs an older release. */
   void run() {
-    group.nodes().stream()
+    group.nodesAndWitnesses().stream()
         .map(node -> node.info)
         .filter(info -> info.has(OBSTACLE))
         .findFirst()

@@ -1,5 +1,6 @@
 package io.vigil.admin.doctor;
 
+import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Gap;
 import io.vigil.admin.discovery.Member;
 import io.vigil.core.base.JsonObject;
@@ -44,6 +45,9 @@ public final class Report {
 
   /** One for each group or shard that has a standby site. */
   final List<Sites> sites = new ArrayList<>();
+
+  /** Null unless the deployment is a group with one. */
+  Address witness;
 
   Report(boolean forConsole) {
     this.forConsole = forConsole;

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,6 +70,8 @@ record SelfManagedChecks(Discovery found, Report report) {
 
   private List<Group> check(String name, List<Member> nodes) {
     new SiteChecks(name, nodes, report).run();
+    Member primary = primary(nodes);
+    new WitnessChecks(name, nodes, primary, report).run();
     for (Member node : nodes) {
       if (!node.info.is(WAITING, "")) {
         report.warning(
@@ -80,9 +83,9 @@ record SelfManagedChecks(Discovery found, Report report) {
     }
     SAME_EVERYWHERE.forEach(directive -> compare(directive, name, nodes));
     // The numbers may differ, but the readers of a node without one load the primary.
-    if (nodes.stream().anyMatch(each -> each.info.number(READ_PORT) > 0)) {
+    if (nodes.stream().anyMatch(each -> each.info.number(READ_PORT) > 0 && !each.isWitness())) {
       nodes.stream()
-          .filter(each -> each.info.number(READ_PORT) <= 0)
+          .filter(each -> each.info.number(READ_PORT) <= 0 && !each.isWitness())
           .forEach(
               each ->
                   report.warning(
@@ -96,34 +99,34 @@ record SelfManagedChecks(Discovery found, Report report) {
           watch.sentinel(),
           "It monitors a group that elects its own primary, and may name the wrong one.");
     }
-    Member primary = primary(nodes);
     if (primary == null) {
       report.critical(Check.NO_PRIMARY, name, "No node knows of an elected primary.");
       return List.of();
     }
     for (Member node : nodes) {
-      Member witness =
+      Member forced =
           Stream.concat(Stream.of(primary), nodes.stream())
               .filter(each -> each.overrules(node))
               .findFirst()
               .orElse(null);
-      if (node.isPrimary() && witness != null) {
+      if (node.isPrimary() && forced != null) {
         report.critical(
             Check.TWO_PRIMARIES,
             node,
             "It still serves, although "
-                + (witness == primary ? "" : "the side of ")
-                + witness
+                + (forced == primary ? "" : "the side of ")
+                + forced
                 + " was promoted by force. Its writes will be discarded.");
       }
     }
-    List<Member> replicas =
+    Map<Boolean, List<Member>> byIsWitness =
         Stream.concat(
                 nodes.stream(), nodes.stream().flatMap(each -> each.peers.stream()).map(found::at))
             .filter(each -> each != primary)
             .distinct()
-            .toList();
-    return List.of(new Group(name, primary, replicas, List.of()));
+            .collect(Collectors.partitioningBy(found::isWitness));
+    return List.of(
+        new Group(name, primary, byIsWitness.get(false), List.of(), byIsWitness.get(true)));
   }
 
   /** The node that serves, or else the one that the most advanced replica follows. */

@@ -66,8 +66,8 @@ public final class Status {
     Map<Member, StatusRow> all = new LinkedHashMap<>();
     for (Group group : groups) {
       all.putIfAbsent(group.primary(), new StatusRow(found, group.primary(), group));
-      group.replicas().stream()
-          .sorted(byAddress)
+      group.followers().stream()
+          .sorted(Comparator.comparing(found::isWitness).thenComparing(byAddress))
           .forEach(each -> all.putIfAbsent(each, new StatusRow(found, each, group)));
     }
     found.members().stream()
@@ -164,6 +164,9 @@ public final class Status {
     }
     List<String> lines = aligned(table);
     lines.add("");
+    if (report.witness != null) {
+      lines.add("Witness: " + report.witness);
+    }
     if (shards != null) {
       lines.addAll(aligned(shards.rows()));
       lines.addAll(List.of("", shards.summary()));
@@ -180,6 +183,13 @@ public final class Status {
     lines.add("Can lose a node now: " + verdict.answer);
     reasons.forEach(reason -> lines.add("  " + reason));
     return Report.printable(lines);
+  }
+
+  private boolean hasSingleCopy() {
+    return !report
+        .messages(
+            (check, critical) -> check == Check.SINGLE_COPY || check == Check.ONLY_COPY_MISSING)
+        .isEmpty();
   }
 
   /** One shard that cannot switch holds back all. */
@@ -240,6 +250,8 @@ public final class Status {
         .put("status", verdict.name().toLowerCase(Locale.ROOT))
         .put("canLoseNode", verdict == Verdict.OK)
         .put("reasons", reasons)
+        .put("witness", Objects.toString(report.witness, null))
+        .put("singleCopy", report.witness == null ? null : hasSingleCopy())
         .put("canSwitchSites", report.sites.isEmpty() ? null : canSwitch())
         .put("switchObstacles", report.sites.isEmpty() ? null : switchObstacles())
         .put(

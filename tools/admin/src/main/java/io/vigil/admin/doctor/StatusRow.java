@@ -78,7 +78,7 @@ record StatusRow(Discovery found, Member member, Group group) {
   }
 
   private Long lagBytes() {
-    boolean follows = group != null && member.isKnown() && member.isLinked();
+    boolean follows = group != null && member.isKnown() && member.isLinked() && !member.isWitness();
     return follows && group.primary().isKnown()
         ? Long.valueOf(Math.max(0, group.primary().offset() - member.offset()))
         : null;
@@ -89,7 +89,8 @@ record StatusRow(Discovery found, Member member, Group group) {
   }
 
   private Long memoryLimitBytes() {
-    long limit = member.isDataNode() ? NodeStatus.memoryLimitBytes(member.info) : 0;
+    long limit =
+        member.isDataNode() && !member.isWitness() ? NodeStatus.memoryLimitBytes(member.info) : 0;
     return limit == 0 ? null : Long.valueOf(limit);
   }
 

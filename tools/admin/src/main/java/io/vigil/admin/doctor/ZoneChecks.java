@@ -28,7 +28,9 @@ record ZoneChecks(List<Group> groups, Report report) {
           activeZones);
       if (group.isStrong()) {
         List<Member> voters =
-            group.nodes().stream().filter(each -> each.info.is("vigil_is_voter", "1")).toList();
+            group.nodesAndWitnesses().stream()
+                .filter(each -> each.info.is("vigil_is_voter", "1"))
+                .toList();
         long all = group.primary().info.number("vigil_voters");
         majority(group, "voters", voters, Math.max(all, voters.size()), 0);
       }

@@ -44,6 +44,14 @@ class LayoutTest {
   }
 
   @Test
+  void aWitnessLeadsToThePrimaryButIsNoMember() throws IOException {
+    Sample witness = node(1, FOLLOWS + "a master_host:n master_port:2 vigil_group_is_witness:1");
+    List<Sample> copies = List.of(primary(2, "a", "z"), node(3, FOLLOWS + "a"));
+    List<Sample> all = List.of(witness, copies.get(0), copies.get(1));
+    assertThat(group.primaries(all, 0).getFirst().members()).isEqualTo(copies);
+  }
+
+  @Test
   void aForcedPromotionOutweighsTheOldPrimarysReplicas() throws IOException {
     String serves = "role:master vigil_voters:3 vigil_consensus_state:serving vigil_group_id:g ";
     Sample old = node(1, serves + "master_replid:a master_replid2:z");
