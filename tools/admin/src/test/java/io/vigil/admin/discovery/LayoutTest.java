@@ -48,6 +48,7 @@ class LayoutTest {
     Sample witness = node(1, FOLLOWS + "a master_host:n master_port:2 vigil_group_is_witness:1");
     List<Sample> copies = List.of(primary(2, "a", "z"), node(3, FOLLOWS + "a"));
     List<Sample> all = List.of(witness, copies.get(0), copies.get(1));
+    group.primaries(all, 0); // The first poll learns the history.
     assertThat(group.primaries(all, 0).getFirst().members()).isEqualTo(copies);
   }
 
