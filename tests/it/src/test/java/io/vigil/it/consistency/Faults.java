@@ -55,7 +55,6 @@ final class Faults {
       List.of(
           Kind.PROXY_PARTITION,
           Kind.CUT_REPLICA,
-          Kind.KILL_CURRENT_COPY,
           Kind.PARTITION,
           Kind.PARTIAL_PARTITION,
           Kind.LAGGING_REPLICA);
@@ -137,7 +136,7 @@ final class Faults {
     List<Member> stale = data.subList(0, (data.size() + 1) / 2);
     List<Member> current = new ArrayList<>(data.subList(stale.size(), data.size()));
     current.add(primary);
-    deployment.network.cut(current, stale);
+    stale.forEach(Member::kill); // Behind a cut, they would get the writes when it heals.
     Poll.until(
         "the primary to miss " + stale,
         () ->
@@ -145,7 +144,9 @@ final class Faults {
                 == current.size() + 1);
     clients.awaitWrites();
     current.forEach(Member::kill);
-    deployment.network.heal();
+    for (Member member : stale) {
+      member.start();
+    }
     Poll.until(
         stale + " to wait for the current copy",
         () -> {
