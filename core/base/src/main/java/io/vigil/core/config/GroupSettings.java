@@ -102,8 +102,11 @@ final class GroupSettings {
       return "vigil-group-witness needs vigil-group, which lists the data nodes and the witness.";
     }
     if (nodes.stream().noneMatch(each -> each.joined().equalsIgnoreCase(witness))) {
-      return "vigil-group-witness names %s, which is not in vigil-group (%s). Write it as it is listed there."
-          .formatted(witness, settings.vigilGroup.text());
+      return "vigil-group-witness names "
+          + witness
+          + ", which is not in vigil-group ("
+          + settings.vigilGroup.text()
+          + "). Write it as it is listed there.";
     }
     if (nodes.size() < NODES_TO_SURVIVE_A_FAILURE) {
       return "vigil-group-witness needs at least two data nodes beside the witness in vigil-group.";

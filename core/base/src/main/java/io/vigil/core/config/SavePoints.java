@@ -14,9 +14,9 @@ public final class SavePoints extends Directive {
   private List<SavePoint> points =
       List.of(new SavePoint(3600, 1), new SavePoint(300, 100), new SavePoint(60, 10000));
 
-  /** Lines of a file add up; the first one replaces what was there before. */
   private final BooleanSupplier isWitness;
 
+  /** Lines of a file add up; the first one replaces what was there before. */
   private boolean adding;
 
   private boolean loading;

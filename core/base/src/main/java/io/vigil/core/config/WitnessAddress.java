@@ -67,8 +67,13 @@ public final class WitnessAddress extends ListDirective<Address> {
       }
     }
     if (named.size() > 1) {
-      return "A group has at most one witness, but %s names %s and %s."
-          .formatted(name(), named.get(0).joined(), named.get(1).joined());
+      return "A group has at most one witness, but "
+          + name()
+          + " names "
+          + named.get(0).joined()
+          + " and "
+          + named.get(1).joined()
+          + ".";
     }
     values = List.copyOf(named);
     return null;

@@ -168,7 +168,7 @@ final class Proposals implements RespLink.Events {
     for (SharedRecord edit : open()) {
       link.send(reply -> editReplied(edit, reply), "REPLCONF", EDIT, edit.text());
     }
-    if (node.consensus().isWitness()) {
+    if (node.replica.isWitness()) {
       link.send(this::checkReplied, "PING"); // It gets all entries anew on each link.
     } else {
       String digest = state.entries.digest();

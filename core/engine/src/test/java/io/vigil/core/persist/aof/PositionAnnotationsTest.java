@@ -70,7 +70,8 @@ class PositionAnnotationsTest {
 
   @Test
   void theLastOffsetIsKnownIfOnlyAnnotationsFollowIt() throws IOException {
-    assertThat(lastOffset(new String(writer.next(START), ISO_8859_1) + "#TS:1\r\n#OFF:7")).isEqualTo(5);
+    assertThat(lastOffset(new String(writer.next(START), ISO_8859_1) + "#TS:1\r\n#OFF:7"))
+        .isEqualTo(5);
     assertThat(lastOffset("#OFF:1\r\n".repeat(1000) + "#OFF:7\r\n")).isEqualTo(7);
     assertThat(lastOffset("#OFF:7\r\n" + encode("PING"))).isEqualTo(-1);
     assertThat(lastOffset("#POS:malformed\r\n")).isEqualTo(-1);

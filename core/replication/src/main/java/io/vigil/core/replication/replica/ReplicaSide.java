@@ -414,7 +414,7 @@ public final class ReplicaSide implements SyncTarget {
     return rewind.isRunning() || (link != null && link.isHeldUp());
   }
 
-  boolean isWitness() {
+  public boolean isWitness() {
     return settings.vigilGroupWitness.isThisNode();
   }
 
