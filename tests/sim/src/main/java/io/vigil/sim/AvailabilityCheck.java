@@ -61,7 +61,9 @@ final class AvailabilityCheck {
     this.sickness = sickness;
     rng = scenario.rng("availability");
     timeoutMs = nodes.getFirst().node().replication().settings.vigilGroupTimeoutMs.getInt();
-    boundMs = OUTAGE_TIMEOUTS * timeoutMs + sickness.allowanceMs(timeoutMs);
+    // Beside a witness, the successor of a sick primary may first wait for it as a replica.
+    int timeouts = OUTAGE_TIMEOUTS + (scenario.hasWitness ? 1 : 0);
+    boundMs = timeouts * timeoutMs + sickness.allowanceMs(timeoutMs);
   }
 
   /** Checks the group that a world leaves behind, in some of the seeds. */

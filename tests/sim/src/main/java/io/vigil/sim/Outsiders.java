@@ -74,7 +74,9 @@ final class Outsiders {
   /** Clients trust whatever serves at an address that they were given. */
   private void hideFromClients(SimMachine stranger) {
     List<String> clients = new ArrayList<>(List.of(Scenario.CLIENT));
-    group.proxies().forEach(proxy -> clients.add(proxy.id()));
+    scenario.machines().stream()
+        .filter(SimMachine::isProxy)
+        .forEach(each -> clients.add(each.id()));
     SimNetwork.ways(stranger.id(), clients, true, true).forEach(scenario.network::cut);
   }
 

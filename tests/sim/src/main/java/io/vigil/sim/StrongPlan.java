@@ -103,6 +103,12 @@ record StrongPlan(
     return new StrongPlan(topology, size, storage, other, timeoutMs, rounds);
   }
 
+  StrongPlan followedBy(List<FaultStep> round) {
+    List<List<FaultStep>> all = new ArrayList<>(rounds);
+    all.add(round);
+    return new StrongPlan(topology, size, storage, mode, timeoutMs, all);
+  }
+
   /** The same faults for a group at a relaxed level, from its formation on. */
   StrongPlan at(Durability level) {
     Storage files = level == Durability.MEMORY ? Storage.NONE : Storage.AOF;

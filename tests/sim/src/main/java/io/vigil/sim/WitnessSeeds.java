@@ -21,6 +21,16 @@ final class WitnessSeeds implements Totals<WitnessSeeds> {
     RECOVERY
   }
 
+  /** Rounds in which the primary fails while it has the only copy, unless LEFT is the witness. */
+  private static final List<String> SECOND_FAILURES =
+      List.of(
+          "SOON KILL LEFT 200, SOON SLOW_DISK RIGHT, SOON ISOLATE PRIMARY 2000",
+          "SOON KILL LEFT, SOON SLOW_FSYNC PRIMARY, SOON POWER_OFF PRIMARY 20",
+          "SOON KILL LEFT 200, SYNC KILL PRIMARY 1000",
+          "SOON KILL LEFT 200, SOON SLOW_FSYNC RIGHT, LATER ISOLATE PRIMARY, NOW POWER_OFF RIGHT"
+              + " 20",
+          "SOON CUT_FROM_PRIMARY LEFT, LATER SLOW_DISK RIGHT, LATER KILL PRIMARY 1500");
+
   private final Map<Kind, Long> runs = new EnumMap<>(Kind.class);
 
   /** How often a primary began to commit with the witness. */
@@ -43,7 +53,10 @@ final class WitnessSeeds implements Totals<WitnessSeeds> {
 
   private static Outcome<?> run(Scenario scenario, Kind kind) {
     Rng rng = scenario.rng("witness world");
-    StrongPlan plan = StrongPlan.drawGroup(scenario.seed);
+    String steps = SECOND_FAILURES.get(rng.nextInt(SECOND_FAILURES.size()));
+    StrongPlan plan =
+        StrongPlan.drawGroup(scenario.seed)
+            .followedBy(Stream.of(steps.split(", ")).map(FaultStep::parse).toList());
     Durability relaxed = rng.nextInt(2) == 0 ? Durability.EVERYSEC : Durability.MEMORY;
     List<Sickness> sicknesses = Sickness.all();
     scenario.nearCache = kind == Kind.CACHE ? new CacheSeeds() : null;
