@@ -28,6 +28,7 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   private List<String> environment = List.of();
   private int neverElected;
   private boolean hasReadPorts;
+  private int witness;
 
   public GroupProcesses(Path folder) throws IOException {
     this(folder, NODES);
@@ -53,6 +54,12 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   /** For the nodes that start from now on. */
   public GroupProcesses withReadPorts(boolean wanted) {
     hasReadPorts = wanted;
+    return this;
+  }
+
+  /** For the nodes that start from now on. With 0, they name no witness. */
+  public GroupProcesses withWitness(int port) {
+    witness = port;
     return this;
   }
 
@@ -94,6 +101,9 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
   private List<String> arguments(int port) {
     List<String> arguments = new ArrayList<>(List.of("--vigil-group"));
     ports.forEach(each -> arguments.add("127.0.0.1:" + each));
+    if (witness != 0) {
+      arguments.addAll(List.of("--vigil-group-witness", "127.0.0.1:" + witness));
+    }
     arguments.addAll(List.of("--bind", "127.0.0.1", "--port", Integer.toString(port)));
     arguments.addAll(List.of("--vigil-group-name", NAME, "--requirepass", PASSWORD));
     arguments.addAll(List.of("--vigil-group-timeout", Integer.toString(TestGroup.DOWN_AFTER_MS)));
@@ -195,12 +205,12 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
 
   /** Returns the port of the primary that has replaced {@code old}. */
   public int awaitSuccessor(int old) throws IOException {
-    int witness = otherThan(old);
+    int observer = otherThan(old);
     Await.until(
         "a successor of " + old + " in " + folder,
         Await.PATIENCE,
-        () -> !List.of(0, old).contains(primaryOf(witness)));
-    return primaryOf(witness);
+        () -> !List.of(0, old).contains(primaryOf(observer)));
+    return primaryOf(observer);
   }
 
   @Override

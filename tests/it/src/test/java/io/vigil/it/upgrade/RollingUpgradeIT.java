@@ -14,6 +14,7 @@ import io.vigil.it.ServerProcess;
 import io.vigil.it.ShardProcesses;
 import io.vigil.it.Tool;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +84,34 @@ class RollingUpgradeIT {
   @Tag("slow")
   void aMemoryGroupFailsOverBetweenReleases() throws IOException {
     upgradeGroup(PreviousRelease.of(PreviousRelease.LATEST), "--vigil-group-durability", "memory");
+  }
+
+  @Test
+  @Tag("slow")
+  void aGroupGetsAWitnessAndRollsBack() throws IOException {
+    PreviousRelease release = PreviousRelease.of(PreviousRelease.LATEST);
+    GroupProcesses group = startGroup(release);
+    startProxiesAndLoad(release, "");
+    for (int port : group.ports) {
+      upgrade(port);
+    }
+
+    int witness = group.ports.getLast();
+    stop(witness);
+    Files.move(folder.resolve(Integer.toString(witness)), folder.resolve("moved"));
+    group.withWitness(witness).start(witness);
+    awaitProgress("the witness");
+    assertThat(ask(witness, "INFO", "replication").utf8()).contains("vigil_group_is_witness:1");
+    crashPrimary(group, Programs.server());
+    crashPrimary(group, Programs.server());
+
+    group.withWitness(0);
+    restart(witness, Programs.server());
+    for (int port : group.ports) {
+      restart(port, release.server());
+    }
+    handOver(witness);
+    upgradeProxyAndVerify();
   }
 
   @ParameterizedTest
@@ -214,11 +243,20 @@ class RollingUpgradeIT {
   }
 
   private void upgrade(int port) throws IOException {
-    GroupProcesses group = groupOf(port);
-    loadsOn(port).forEach(UpgradeLoad::expectShutdown);
-    shutDown(group.process(port));
-    group.start(port);
+    stop(port);
+    groupOf(port).start(port);
     awaitProgress("the upgrade of " + port);
+  }
+
+  private void restart(int port, String program) throws IOException {
+    stop(port);
+    groupOf(port).start(port, program);
+    awaitProgress("the restart of " + port);
+  }
+
+  private void stop(int port) throws IOException {
+    loadsOn(port).forEach(UpgradeLoad::expectShutdown);
+    shutDown(groupOf(port).process(port));
   }
 
   private static void shutDown(ServerProcess process) throws IOException {
