@@ -212,6 +212,8 @@ final class WitnessFailureTest extends WitnessFixture {
     try (SimClient reader = witness.connect()) {
       assertThat(reader.call("READONLY")).isEqualTo("OK");
       assertThat(reader.call("GET", "key")).isEqualTo("old");
+      String script = primary.call("SCRIPT", "LOAD", "return 1");
+      assertThat(reader.call("SCRIPT", "EXISTS", script)).isEqualTo("[1]");
       assertThat(primary.call("PUBLISH", "news", "before")).isEqualTo("1");
 
       primary.kill();

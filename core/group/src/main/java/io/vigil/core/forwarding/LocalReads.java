@@ -55,7 +55,7 @@ final class LocalReads {
     if (!command.spec().has(CommandFlag.READONLY)) {
       return session.isOnReadPort()
           ? staysOnReadPort(session, command)
-          : command.routing().isLocalIfReadOnly();
+          : staysOnMainPort(command);
     }
     boolean isFit =
         session.isOnReadPort()
@@ -102,6 +102,15 @@ final class LocalReads {
   private boolean prefersCopy(Session session) {
     return copy.isRecent()
         && !(session.attachment() instanceof Channel channel && channel.hasUnansweredWrite());
+  }
+
+  /** Scripts and functions come with the copy, which a witness or a new node lacks. */
+  private boolean staysOnMainPort(Command command) {
+    Routing routing = command.routing();
+    return routing.isLocalIfReadOnly()
+        && (copy.isComplete()
+            || routing.kind() == Routing.Kind.INTERRUPT
+            || command.spec().group() != CommandGroup.SCRIPTING);
   }
 
   /** Handshakes and health checks must not wait for a failover either. */
