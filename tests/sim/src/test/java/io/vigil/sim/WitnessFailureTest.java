@@ -66,13 +66,14 @@ final class WitnessFailureTest extends WitnessFixture {
     replica.start();
   }
 
-  private void assertWaitsForPrimary() {
+  private void assertWaitsForPrimary(boolean isWiped) {
     scenario.run(PATIENCE_MS);
     for (SimMachine node : List.of(replica, witness)) {
       assertThat(node.call("GET", "key")).isNotEqualTo("old");
       assertThat(node.info("vigil_group_single_copy")).isEqualTo("1");
       assertThat(node.info("vigil_group_waiting_for"))
-          .contains("only " + OneLineGroup.host(group.nodes().indexOf(primary)));
+          .contains(OneLineGroup.host(group.nodes().indexOf(primary)))
+          .contains(isWiped ? "has returned without" : "waits for that node");
     }
   }
 
@@ -80,7 +81,7 @@ final class WitnessFailureTest extends WitnessFixture {
   @EnumSource(names = {"ALWAYS", "EVERYSEC"})
   void theGroupWaitsForTheOnlyCurrentCopy(Durability level) {
     loseOnlyCopy(level);
-    assertWaitsForPrimary();
+    assertWaitsForPrimary(false);
 
     primary.start();
 
@@ -95,7 +96,7 @@ final class WitnessFailureTest extends WitnessFixture {
     if (returnsWiped) {
       primary.wipe().start();
     }
-    assertWaitsForPrimary();
+    assertWaitsForPrimary(returnsWiped);
     assertThat(witness.call("CONSISTENCY", "ACCEPT-LOSS")).contains("is a witness");
 
     replica.require("CONSISTENCY", "ACCEPT-LOSS");

@@ -53,9 +53,7 @@ final class LocalReads {
 
   boolean includes(Session session, Command command, Arguments arguments) {
     if (!command.spec().has(CommandFlag.READONLY)) {
-      return session.isOnReadPort()
-          ? staysOnReadPort(session, command)
-          : staysOnMainPort(command);
+      return session.isOnReadPort() ? staysOnReadPort(session, command) : staysOnMainPort(command);
     }
     boolean isFit =
         session.isOnReadPort()

@@ -119,11 +119,7 @@ record PreVote(
       case STANDBY_CUT_OFF ->
           "this standby reaches no majority of the active site, " + view.sites().active();
       case OTHERS_HEAR_PRIMARY -> "other voters still hear a primary that this node cannot reach";
-      case NO_CURRENT_COPY ->
-          "only "
-              + String.join(" or ", missingDataNodes())
-              + " has the latest writes, as the witness shows. The group waits for that node rather"
-              + " than serve older data";
+      case NO_CURRENT_COPY -> describeMissingCopy();
       case NO_MAJORITY -> view.describeMissing(this::canVote);
     };
   }
@@ -137,12 +133,26 @@ record PreVote(
                     .noneMatch(each -> each.has(Status.COMPLETE) && !witness.isAheadOf(each)));
   }
 
-  private List<String> missingDataNodes() {
-    List<View.Voter> data = view.voters().stream().filter(each -> !each.isWitness()).toList();
-    List<View.Voter> missing = data.stream().filter(each -> !canVote(each.id())).toList();
-    return missing.isEmpty()
-        ? List.of("a lost copy")
-        : missing.stream().map(View.Voter::name).toList();
+  private String describeMissingCopy() {
+    List<String> missing =
+        view.voters().stream()
+            .filter(each -> !each.isWitness() && !canVote(each.id()))
+            .map(View.Voter::name)
+            .toList();
+    List<String> silent =
+        missing.stream()
+            .filter(name -> statuses().noneMatch(each -> each.nodeId().equals(name)))
+            .toList();
+    if (!silent.isEmpty()) {
+      return "only "
+          + String.join(" or ", silent)
+          + " has the latest writes, as the witness shows. The group waits for that node rather"
+          + " than serve older data";
+    }
+    return (missing.isEmpty() ? "a data node" : String.join(" and ", missing))
+        + " has returned without the latest writes, as the witness shows. Restart it with its"
+        + " former directory, or give those writes up with CONSISTENCY ACCEPT-LOSS on the data"
+        + " node with the newest data";
   }
 
   private Stream<Status> statuses() {

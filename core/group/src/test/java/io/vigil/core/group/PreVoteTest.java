@@ -43,6 +43,20 @@ class PreVoteTest {
   @CsvSource(
       textBlock =
           """
+          # members beside a and the witness, the start of the reason
+          x,              only b:1
+          b/new/id=wiped, b:1 has returned without the latest writes
+          b/amnesic,      b:1 has returned without the latest writes
+          """)
+  void theReasonSaysWhetherWaitingCanHelp(String members, String reason) {
+    PreVote vote = vote("a", members + " c/witness/offset=10", null);
+    assertThat(vote.describe(vote.result())).startsWith(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
           # this node, members, recoverers, abstention
           a,            b,         ,    NONE
           x,            a b,       ,    NO_VOTE

@@ -138,6 +138,9 @@ public final class ServiceState implements Obstacle.Source {
   }
 
   private String linkProblem() {
+    if (awaitsHandOverAsWitness()) {
+      return "it is a witness, and takes part once " + node.role.primary() + " has handed over";
+    }
     if (!node.replica.syncError().isEmpty()) {
       return "out of sync with its primary: " + node.replica.syncError();
     }
@@ -244,11 +247,16 @@ public final class ServiceState implements Obstacle.Source {
     return node.replica.isStale()
         && (!node.settings.replicaServeStaleData.get()
             || node.repair.isPending()
-            || (node.settings.vigilGroupWitness.mayBeThisNode() && node.entry.followsOutsider())
+            || awaitsHandOverAsWitness()
             // A group's node forwards the reads instead.
             || (node.replica.holdsPartialWrite()
                 && (!node.entry.hasGroup() || node.entry.followsOutsider()))
             || node.copied.isWithheld());
+  }
+
+  /** A primary outside the group would send a witness its data, so there is no link. */
+  private boolean awaitsHandOverAsWitness() {
+    return node.settings.vigilGroupWitness.mayBeThisNode() && node.entry.followsOutsider();
   }
 
   /** This replica is stale only because its first sync has yet to replace a copied file. */

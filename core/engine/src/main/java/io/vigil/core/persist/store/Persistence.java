@@ -219,6 +219,13 @@ public final class Persistence {
     return run != null && purpose.isSave();
   }
 
+  /** Lets a running save go on at full speed, because a client waits to start its own. */
+  void endThrottling() {
+    if (run != null) {
+      run.throttleFor(0);
+    }
+  }
+
   /** Seconds since the open snapshot began; -1 when there is none. */
   public long runningSeconds() {
     return run == null ? -1 : nowSeconds() - startedSeconds;

@@ -49,6 +49,7 @@ public final class SaveCommands {
 
   private void save(Invocation in) {
     persistence.requireData();
+    persistence.endThrottling();
     if (persistence.isRunning()) {
       throw BUSY;
     }
@@ -98,6 +99,7 @@ public final class SaveCommands {
     if (in.count() > 1 && !schedule) {
       throw CommandError.SYNTAX;
     }
+    persistence.endThrottling();
     if (persistence.isRunningToFile()) {
       throw BUSY;
     }

@@ -571,8 +571,10 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   private void dial() {
-    env.log().notice("Connecting to MASTER " + role.primary());
-    connect();
+    if (group.mayDial()) {
+      env.log().notice("Connecting to MASTER " + role.primary());
+      connect();
+    }
   }
 
   /** What this replica tells its primary in the handshake. */
