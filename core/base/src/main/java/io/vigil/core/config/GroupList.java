@@ -76,15 +76,6 @@ public final class GroupList extends ListDirective<Address> {
     return host.matches("(?i)127(\\.\\d+){3}|[0:]*:0*1|(.*\\.)?localhost");
   }
 
-  @Override
-  void rewrite(ConfigFile file) {
-    if (isSet()) {
-      file.put(name(), name() + " " + text(), true);
-    } else {
-      file.processed(name());
-    }
-  }
-
   /** True if there is a group, and its nodes reach each other over the network. */
   public boolean isBeyondLoopback() {
     return isSet() && !isLoopback(get().get(0).host());

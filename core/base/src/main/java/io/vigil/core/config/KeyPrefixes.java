@@ -56,13 +56,4 @@ public final class KeyPrefixes extends ListDirective<ByteString> {
     }
     return word.startsWith("#") ? "A comment needs a line of its own." : null;
   }
-
-  @Override
-  void rewrite(ConfigFile file) {
-    if (isSet()) {
-      file.put(name(), name() + " " + text(), true);
-    } else {
-      file.processed(name());
-    }
-  }
 }

@@ -18,6 +18,16 @@ public abstract sealed class ListDirective<T> extends Directive
     return values;
   }
 
+  /** An empty list has no line. */
+  @Override
+  void rewrite(ConfigFile file) {
+    if (values.isEmpty()) {
+      file.processed(name());
+    } else {
+      file.put(name(), name() + " " + text(), true);
+    }
+  }
+
   @Override
   final Object memento() {
     return values;

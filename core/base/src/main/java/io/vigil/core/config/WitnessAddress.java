@@ -78,13 +78,4 @@ public final class WitnessAddress extends ListDirective<Address> {
     values = List.copyOf(named);
     return null;
   }
-
-  @Override
-  void rewrite(ConfigFile file) {
-    if (isSet()) {
-      file.put(name(), name() + " " + text(), true);
-    } else {
-      file.processed(name());
-    }
-  }
 }
