@@ -85,6 +85,14 @@ class ComposeTest(InstallTest):
         )
         self.survive(f"server-{SERVERS.index(primary) + 1}", SERVERS, 2, lambda: primary_by(SERVERS))
 
+    def test_witness(self):
+        """The client uses the proxy, and the witness has a real memory limit."""
+        self.up(CLONE / "deploy/compose/witness.yaml")
+        (primary,) = eventually(
+            "three voters", lambda: [port for port in SERVERS if node(port).info().get("vigil_voters_online") == 3]
+        )
+        self.survive(f"server-{SERVERS.index(primary) + 1}", SERVERS[:2], 1, lambda: node(6389))
+
     def test_shards(self):
         ports = range(6380, 6386)
         self.up(CLONE / "deploy/compose/shards.yaml")

@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import time
+import urllib.request
 from pathlib import Path
 
 import redis
@@ -12,6 +13,7 @@ from cache import overfill, write
 from support import CLONE, InstallTest, artifact, blocks, certificate, connect, eventually, run
 
 SERVER, SENTINEL, BACKUP = UNITS = "vigil-server", "vigil-sentinel", "vigil-backup"
+PROXY = "vigil-proxy"
 ARCHIVE = "/var/lib/vigil-backup"
 
 
@@ -47,7 +49,7 @@ class PackageTest(InstallTest):
         self.addCleanup(self.reset)
 
     def journal(self):
-        return run("journalctl", "--no-pager", f"--since=@{self.started:.6f}", *(f"--unit={unit}" for unit in UNITS))
+        return run("journalctl", "--no-pager", f"--since=@{self.started:.6f}", *(f"--unit={unit}" for unit in (*UNITS, PROXY)))
 
     def reset(self):
         run("sh", "-c", "cp /var/log/vigil/* . || :", cwd=self.scratch)
@@ -85,7 +87,7 @@ class UnitsTest(PackageTest):
         eventually("a restart", lambda: show(unit, "MainPID") not in (old, "0") and show(unit, "SubState") == "running")
 
     def test_exposure_is_under_3(self):
-        for unit in UNITS:
+        for unit in *UNITS, PROXY:
             exposure = float(re.search(r"Overall exposure.*: (\S+)", run("systemd-analyze", "security", unit))[1])
             print(unit, exposure, flush=True)
             self.assertLess(exposure, 3)
@@ -178,6 +180,21 @@ class UnitsTest(PackageTest):
         self.kill_and_await_restart(SENTINEL)
         self.assertEqual(redis.Redis(port=26379).execute_command("SENTINEL", "MYID"), identity)
         self.stop(SENTINEL)
+
+    def test_the_proxy_forwards_reports_its_health_and_is_restarted(self):
+        self.configure("port 6380", "vigil-group localhost:6380")
+        append("/etc/default/vigil-proxy", "VIGIL_PROXY_OPTIONS=--group localhost:6380 --vigil-http-port 9123")
+        self.limit_memory(PROXY)
+        systemctl("start", SERVER)
+        eventually("a primary", lambda: connect(6380).set("key", "direct"))
+        systemctl("start", PROXY)
+        self.assertEqual(redis.Redis().append("key", " and forwarded"), 20)  # no waiting: it has reported readiness
+        self.assertIn("Seccomp:\t2", Path("/proc", show(PROXY, "MainPID"), "status").read_text())
+        with urllib.request.urlopen("http://127.0.0.1:9123/health") as health:
+            self.assertEqual(health.status, 200)
+        self.kill_and_await_restart(PROXY)
+        self.assertEqual(redis.Redis().get("key"), b"direct and forwarded")
+        self.stop(PROXY, SERVER)
 
     def test_the_backup_archives_and_resumes_after_a_restart(self):
         self.limit_memory(BACKUP)
