@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Setting a witness up, converting a node, and other planned work on such a group. */
 @Tag("extended")
@@ -126,6 +127,51 @@ final class WitnessOperationsTest extends WitnessFixture {
     scenario.run(500);
     counter.assertUndisturbed(150);
     assertThat(proxy.call("GET", "key")).isEqualTo("old");
+  }
+
+  @Test
+  void atMemoryTheLastCopyStaysWhileTheWitnessRuns() {
+    start(Durability.MEMORY);
+    stop(replica);
+
+    primary.terminate();
+    scenario.run(PATIENCE_MS);
+    assertThat(witness.call("GET", "key")).isEqualTo("old");
+
+    stop(witness);
+    scenario.await("the primary's exit", PATIENCE_MS, () -> !primary.isAlive());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCopiedFileIsServedOnceTheWitnessIsEmptyOrTheLossIsAccepted(boolean wipesWitness) {
+    start(Durability.ALWAYS);
+    primary.require("SAVE");
+    byte[] backup = primary.disk().contentOf("dump.rdb");
+    primary.require("SET", "key", "mistake");
+    primary.require("SAVE");
+    replica.require("SAVE");
+    group.nodes().forEach(SimMachine::kill);
+    for (SimMachine node : List.of(primary, replica)) {
+      node.disk().paths().stream()
+          .filter(path -> path.contains("appendonly"))
+          .forEach(node.disk()::delete);
+      node.disk().install("dump.rdb", backup);
+    }
+    if (wipesWitness) {
+      witness.wipe();
+    }
+    group.nodes().forEach(SimMachine::start);
+
+    if (!wipesWitness) {
+      scenario.run(PATIENCE_MS);
+      assertThat(replica.log()).anyMatch(line -> line.endsWith("with the data that it has."));
+      assertThat(replica.call("GET", "key")).startsWith("MASTERDOWN");
+      replica.require("CONSISTENCY", "ACCEPT-LOSS");
+    }
+
+    awaitValue(witness, "old");
+    awaitSpare();
   }
 
   @ParameterizedTest

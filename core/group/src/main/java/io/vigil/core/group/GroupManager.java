@@ -232,8 +232,8 @@ final class GroupManager implements Manager {
               + " the newest data.";
     } else if (nowMs - waitingSinceMs >= ADVISE_AFTER_MS && group.controls().hasLostEveryCopy()) {
       line +=
-          " No listed node has them. Restore a backup, or run CONSISTENCY ACCEPT-LOSS here to go on"
-              + " without them.";
+          " No listed node has them. Restore a backup, or run CONSISTENCY ACCEPT-LOSS on a data"
+              + " node to go on with the data that it has.";
     }
     if (!line.equals(logged) || nowMs - loggedMs >= LOG_AGAIN_MS) {
       logged = line;
