@@ -25,6 +25,8 @@ class WitnessTasksIT extends OperatorTasks {
     terminal.run("echo 'replicaof old1 6379' | configure db1 db2 db3; start db1 db2 db3");
     terminal.await("redis-cli -h db1 info replication | grep master_link_status:up");
     terminal.await("redis-cli -h db2 info replication | grep master_link_status:up");
+    // For its first second, a node listens for an existing group and refuses the hand-over.
+    terminal.await("redis-cli -h db1 info replication | grep 'waiting_for:.*FAILOVER TO'");
     terminal.run(
         """
         address=$(getent hosts db1 | cut -d' ' -f1)
@@ -54,10 +56,10 @@ class WitnessTasksIT extends OperatorTasks {
     terminal.run(
         """
         sed -i /vigil-group-witness/d db?/etc/vigil/vigil.conf
-        ssh db3 systemctl restart vigil; vigil status -h db1 --wait
+        ssh db3 systemctl restart vigil-server; vigil status -h db1 --wait
         """);
     terminal.await("redis-cli -h db3 info keyspace | grep keys=1000,");
-    terminal.run("echo " + LINE + " | configure db1 db2 db3; ssh db3 systemctl stop vigil");
+    terminal.run("echo " + LINE + " | configure db1 db2 db3; ssh db3 systemctl stop vigil-server");
     terminal.run("mv db3/var/lib/vigil moved; mkdir db3/var/lib/vigil; start db3");
     assertSurvivesTheLossOfThePrimary();
   }
