@@ -30,6 +30,13 @@ def await_replicas(ports, count):
     eventually(f"{count} replicas", lambda: in_sync() == count)
 
 
+def await_primary_service():
+    (primary,) = eventually(
+        "three voters", lambda: [port for port in SERVERS if node(port).info().get("vigil_voters_online") == 3]
+    )
+    return f"server-{SERVERS.index(primary) + 1}"
+
+
 def await_sentinels():
     def knows_all(port):
         master = node(port).sentinel_master("mymaster")
@@ -80,18 +87,12 @@ class ComposeTest(InstallTest):
 
     def test_group(self):
         self.up(CLONE / "deploy/compose/group.yaml")
-        (primary,) = eventually(
-            "three voters", lambda: [port for port in SERVERS if node(port).info().get("vigil_voters_online") == 3]
-        )
-        self.survive(f"server-{SERVERS.index(primary) + 1}", SERVERS, 2, lambda: primary_by(SERVERS))
+        self.survive(await_primary_service(), SERVERS, 2, lambda: primary_by(SERVERS))
 
     def test_witness(self):
         """The client uses the proxy, and the witness has a real memory limit."""
         self.up(CLONE / "deploy/compose/witness.yaml")
-        (primary,) = eventually(
-            "three voters", lambda: [port for port in SERVERS if node(port).info().get("vigil_voters_online") == 3]
-        )
-        self.survive(f"server-{SERVERS.index(primary) + 1}", SERVERS[:2], 1, lambda: node(6389))
+        self.survive(await_primary_service(), SERVERS[:2], 1, lambda: node(6389))
 
     def test_shards(self):
         ports = range(6380, 6386)
