@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write whose client has left, and may resend it, is either dropped or counted. */
 @Tag("extended")
@@ -96,6 +97,34 @@ class AbandonedWriteTest implements GroupFixture {
 
     assertThat(staying.read(1_000)).isEqualTo(":1");
     assertThat(group.primary().call("GET", "n")).isEqualTo("0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"node-redis", "go-redis(,go1.22)"})
+  void aStoppingPrimaryForwardsNothingForALibraryThatIsLateToLeave(String library) {
+    RawClient events = new RawClient(scenario, replicas.getFirst());
+    events.send("SUBSCRIBE +switch-master").read(1_000);
+    RawClient writer = connect(primary);
+    RawClient worker = connect(primary);
+    RawClient other = connect(primary);
+    writer.call("CLIENT SETINFO LIB-NAME " + library);
+    worker.call("CLIENT SETINFO LIB-NAME " + library);
+    other.call("CLIENT SETINFO LIB-NAME jedis");
+    assertThat(worker.send("BLPOP jobs 0").read(100)).isEmpty();
+
+    new RawClient(scenario, primary).send("SHUTDOWN");
+    scenario.await("the hand-over", 5_000, () -> !primary.isPrimary());
+    writer.send("INCR n");
+    other.send("INCR other");
+    assertThat(events.read(100)).contains("+switch-master");
+    assertThat(new RawClient(scenario, group.primary()).call("RPUSH jobs one")).isEqualTo(":1");
+
+    assertThat(other.read(1_000)).isEqualTo(":1");
+    assertThat(writer.read(1_000)).isEmpty();
+    assertThat(worker.read(1_000)).isEmpty();
+    assertThat(List.of(writer, worker)).allMatch(RawClient::isClosed);
+    assertThat(new RawClient(scenario, group.primary()).call("GET n", "LLEN jobs"))
+        .isEqualTo("$1 0 :1");
   }
 
   @Test

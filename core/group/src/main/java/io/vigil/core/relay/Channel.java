@@ -316,6 +316,14 @@ public final class Channel implements Attachment, NearCache.Client {
     return followsWrite && session.client() == null;
   }
 
+  /** True if its library resends at {@code +switch-master}, and that would repeat nothing yet. */
+  boolean maySafelyResend() {
+    String library = String.valueOf(state.libraryName());
+    return (library.startsWith("node-redis") || library.startsWith("go-redis"))
+        && !hasSentCommand()
+        && !followsWrite();
+  }
+
   private long doubtEnd() {
     return harmful || hasStoppedPrimary() ? everSent : Math.min(everSent, writesEnd);
   }

@@ -755,9 +755,16 @@ public final class Relay implements CommandRunner {
     return nowMs() - heldSinceMs;
   }
 
+  /** A client that is late to leave would resend what runs now. A shutdown closes it anyway. */
   private void endHold() {
     heldSinceMs = NOT_HELD;
-    channels().stream().filter(channel -> channel.link == null).forEach(this::submit);
+    for (Channel channel : channels()) {
+      if (channel.link == null && channel.isFinishing() && channel.maySafelyResend()) {
+        close(channel, "shutdown");
+      } else if (channel.link == null) {
+        submit(channel);
+      }
+    }
   }
 
   public void onWelcome(Runnable listener) {
