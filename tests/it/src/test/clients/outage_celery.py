@@ -9,7 +9,8 @@ import traceback
 
 from celery import Celery
 from kombu.exceptions import KombuError
-from redis import RedisError
+from kombu.transport.redis import Channel, QoS
+from redis import Redis, RedisError
 
 role, client, ports = sys.argv[1:]
 # Two paths lead to the same group, so each has its own database.
@@ -36,10 +37,23 @@ def report_dropped_job(record: logging.LogRecord) -> bool:
     return True
 
 
+class ReportingQoS(QoS):
+    """A job that the worker cannot put back after a closed connection returns only after the visibility timeout of an hour."""
+
+    def restore_unacked(self, client: Redis | None = None) -> None:
+        try:
+            super().restore_unacked(client)
+        except RedisError as error:
+            for _ in self._delivered:
+                report("job-dropped", type(error).__name__)
+            raise
+
+
 task = app.task(work, name="work")
 
 if role == "worker":
     logging.getLogger("celery.worker.consumer.consumer").addFilter(report_dropped_job)
+    Channel.QoS = ReportingQoS
     app.worker_main(["worker"])
 else:
     for number in itertools.count(1):

@@ -5,9 +5,12 @@ import logging
 import os
 import sys
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 
 from redis import Redis, RedisError, Sentinel
 from rq import Queue, Worker
+from rq.job import Job
 
 role, client, ports = sys.argv[1:]
 
@@ -34,6 +37,28 @@ def report_fatal_error(record: logging.LogRecord) -> bool:
     return True
 
 
+@contextmanager
+def reporting_dropped_job() -> Iterator[None]:
+    """RQ sends several requests between the pop and the job's function, and fails the job if one of them fails."""
+    try:
+        yield
+    except RedisError as error:
+        report("job-dropped", type(error).__name__)
+        raise
+
+
+class ReportingJob(Job):
+    def perform(self) -> object:
+        with reporting_dropped_job():
+            return super().perform()
+
+
+class ReportingWorker(Worker):
+    def prepare_job_execution(self, job: Job, remove_from_intermediate_queue: bool = False) -> None:
+        with reporting_dropped_job():
+            super().prepare_job_execution(job, remove_from_intermediate_queue)
+
+
 def produce(queue: Queue) -> None:
     for number in itertools.count(1):
         try:
@@ -48,6 +73,6 @@ if __name__ == "__main__":
     queue = Queue(client, connection=connect())
     if role == "worker":
         logging.getLogger("rq.worker").addFilter(report_fatal_error)
-        Worker([queue]).work()
+        ReportingWorker([queue], job_class=ReportingJob).work()
     else:
         produce(queue)
