@@ -57,7 +57,12 @@ class Container:
         found = eventually(f"the start of {name}", lambda: children.read_text() or self.process.poll() is not None)
         self.pid = int(found) if isinstance(found, str) else None
         test.addCleanup(self.stop, signal.SIGKILL)
+        eventually(f"the mounts of {name}", self._is_set_up)
         return self
+
+    def _is_set_up(self) -> bool:
+        """A command that entered earlier could open a file for writing, and the read-only remount would then fail."""
+        return self.process.poll() is not None or self.root.samefile(f"/proc/{self.pid}/root")
 
     def execute(self, *command, status=0):
         return run(
