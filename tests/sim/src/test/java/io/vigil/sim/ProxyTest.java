@@ -168,7 +168,7 @@ class ProxyTest implements GroupFixture {
     SimMachine proxy = proxyFor(group.nodes());
     RawClient client = new RawClient(scenario, proxy);
     RawClient blocked = new RawClient(scenario, proxy);
-    blocked.call("BLPOP l 0");
+    blocked.call("XREAD BLOCK 0 STREAMS s $");
     primary.pause(300);
     client.send("INCR n", "INCR n").read(50);
     proxy.terminate();

@@ -70,6 +70,11 @@ public interface Attachment {
   /** The client has closed its sending side, and may have gone. */
   default void inputEnded() {}
 
+  /** A shutdown begins: a blocking pop should take nothing. True while its reply may still come. */
+  default boolean recallPop() {
+    return false;
+  }
+
   /** The process shuts down: a command that blocks elsewhere should be dropped. */
   default void finish() {}
 

@@ -397,6 +397,11 @@ public final class ClientInput {
     }
   }
 
+  /** True if the command that has been postponed is a blocking one, and a shutdown holds it. */
+  public boolean isStopped() {
+    return sessions.pause().hasStopped(session);
+  }
+
   /** Holds the client and {@code command}, a write, back until the open snapshot has room. */
   public void delay(Arguments command) {
     sessions.delayedWriters().add(session);

@@ -2,6 +2,7 @@ package io.vigil.core.session;
 
 import io.vigil.core.env.Clock;
 import io.vigil.core.env.Timers;
+import io.vigil.core.spec.CommandFlag;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class ClientPause {
   private Mode mode = Mode.OFF;
   private int holdCount;
   private int drains;
+  private boolean stopping;
   private Timers.Timer timer;
   private Runnable afterEnd = () -> {};
 
@@ -150,7 +152,31 @@ public final class ClientPause {
 
   /** True while blocking commands neither start nor are served. */
   public boolean isDraining() {
-    return drains > 0;
+    return drains > 0 || stopping;
+  }
+
+  /** Holds blocking commands from the start of a shutdown until it is given up. */
+  public void stopConsumers(boolean stops) {
+    boolean resumes = stopping && !stops;
+    stopping = stops;
+    if (resumes) {
+      releaseWaiting();
+      timers.schedule(0, afterEnd);
+    }
+  }
+
+  /** True while {@link #stopConsumers} holds. */
+  public boolean isStopping() {
+    return stopping;
+  }
+
+  /** True if a shutdown holds this client's blocking command, which has not begun. */
+  boolean hasStopped(Session session) {
+    return stopping
+        && session.blockedReason() == BlockedReason.POSTPONED
+        && session.lastCommand() != null
+        && session.lastCommand().spec().has(CommandFlag.BLOCKING)
+        && waiting.contains(session);
   }
 
   /** Ends the pause of one purpose. */

@@ -22,6 +22,7 @@ import io.vigil.core.propagation.Propagation;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.ConsumerDrain;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.EpochEnd;
 import io.vigil.core.relay.Greeting;
@@ -53,6 +54,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Stands between the sessions and the core of a group's node. A session's attachment says how its
@@ -94,6 +96,7 @@ public final class Forwarding
   final OwnClients own;
   final Watchers watchers;
   private final Settings settings;
+  private final ConsumerDrain consumers;
   private final LoadedScripts scripts;
   private final CachedPrefixes cached = new CachedPrefixes(this::nowMs);
 
@@ -132,6 +135,7 @@ public final class Forwarding
     services = parts.services;
     env = services.env();
     sessions = services.sessions();
+    consumers = new ConsumerDrain(env, sessions);
     config = parts.config;
     settings = config.settings();
     replication = parts.replication;
@@ -686,7 +690,11 @@ public final class Forwarding
   }
 
   /** Closes the clients between commands, and those of a router, and then runs {@code done}. */
-  public void drain(List<Session> routed, long timeoutMs, Runnable done) {
+  public void drain(Supplier<List<Session>> routed, long timeoutMs, Runnable done) {
+    consumers.start(timeoutMs, leftMs -> closeClients(routed.get(), leftMs, done));
+  }
+
+  private void closeClients(List<Session> routed, long timeoutMs, Runnable done) {
     draining = true;
     List<Session> clients = new ArrayList<>(routed);
     sessions.forEach(
@@ -711,6 +719,7 @@ public final class Forwarding
   /** The shutdown has been given up. */
   public void endDrain() {
     draining = false;
+    consumers.cancel();
   }
 
   /** Adds what this node has forwarded to INFO stats. */

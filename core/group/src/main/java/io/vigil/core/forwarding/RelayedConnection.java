@@ -551,7 +551,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     BlockedReason reason = session.blockedReason();
     boolean waits = reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
     if (waits && mustNotBlock) {
-      session.dismiss("its node shuts down");
+      session.dismiss(Relay.MUST_NOT_BLOCK);
     } else if (waits && unsent.isEmpty() && waitingAt != inputAt.done()) {
       ByteString resolved = Wait.resolvedCommandOf(session);
       if (resolved != null && output.isHeld()) {

@@ -7,6 +7,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.observe.ErrorStats;
 import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.ConsumerDrain;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
@@ -162,7 +163,17 @@ public final class Proxy implements Relay.Site, Router.Home {
   }
 
   /** Closes the clients between commands, and then runs {@code done}. */
-  public void drain(long timeoutMs, Runnable done) {
+  public void drain(long timeoutMs, Runnable stopListening, Runnable done) {
+    new ConsumerDrain(env, sessions)
+        .start(
+            timeoutMs,
+            leftMs -> {
+              stopListening.run();
+              closeClients(leftMs, done);
+            });
+  }
+
+  private void closeClients(long timeoutMs, Runnable done) {
     // The release of a lease is written when this turn of the event loop ends.
     Runnable end = memory.cache.isActive() ? () -> env.timers().schedule(1, done) : done;
     memory.cache.stop();
@@ -232,9 +243,10 @@ public final class Proxy implements Relay.Site, Router.Home {
   @Override
   public Route route(Session session, Arguments arguments) {
     if (session.client() != null) {
-      return router.route(arguments);
+      return router.route(session, arguments);
     }
     Command command = commands.find(arguments, 0);
+    session.lastCommand(command);
     if (command != null
         && command.routing().kind() == Routing.Kind.LOGIN
         && session.attachment() instanceof Channel channel) {

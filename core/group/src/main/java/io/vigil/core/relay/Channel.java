@@ -18,6 +18,7 @@ import io.vigil.core.session.Refusal;
 import io.vigil.core.session.RequestStream;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -447,6 +448,36 @@ public final class Channel implements Attachment, NearCache.Client {
     hold = Hold.NONE;
   }
 
+  /** Takes the pop back as soon as it is certain not to run; see {@link ConsumerDrain}. */
+  @Override
+  public boolean recallPop() {
+    if (!isBusy() || !ConsumerDrain.isPop(session.lastCommand())) {
+      return false;
+    }
+    if (link == null && !hasSentCommand() && mayTakePopBack()) {
+      takeBack();
+    } else {
+      finish();
+    }
+    return isBusy();
+  }
+
+  private boolean mayTakePopBack() {
+    if (!relay.sessions.pause().isStopping()
+        || !ConsumerDrain.isPop(session.lastCommand())
+        || !state.isPlain()
+        || !isWhole()
+        || isInReply()
+        || session.isBlocked()
+        || session.isClosing()
+        || session.input().hasEnded()) {
+      return false;
+    }
+    List<Long> ends = new ArrayList<>();
+    Outline.parse(input, done, (command, end) -> ends.add(end));
+    return ends.size() == 1;
+  }
+
   /** Puts {@code input} from {@code position} on before all that the session has yet to run. */
   public static boolean readAgain(Session session, ByteQueue input, long position) {
     if (session.input().postponed() != null) {
@@ -832,6 +863,12 @@ public final class Channel implements Attachment, NearCache.Client {
   private void closed(String reason, long ranEnd) {
     if (reason.equals(Relay.REPLY_LOST)) {
       relay.reopen(this, reason);
+      return;
+    }
+    if (reason.equals(Relay.MUST_NOT_BLOCK) && ranEnd <= done && mayTakePopBack()) {
+      everSent = done;
+      finishing = false;
+      takeBack();
       return;
     }
     boolean moved = reason.equals(NotRun.MOVED.text) && incomplete.end() == received;

@@ -80,7 +80,10 @@ public final class Drain {
   /** Drops a command that blocks, here or on the primary. */
   public static void hurry(Session session) {
     BlockedReason reason = session.blockedReason();
-    if (reason == BlockedReason.KEYS || reason == BlockedReason.WAIT) {
+    boolean owesReplies = session.attachment() != null && session.attachment().isBusy();
+    if (reason == BlockedReason.KEYS
+        || reason == BlockedReason.WAIT
+        || (!owesReplies && session.input().isStopped())) {
       session.dismiss("shutdown");
     } else if (session.attachment() != null) {
       session.attachment().finish();

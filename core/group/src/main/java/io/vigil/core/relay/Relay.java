@@ -45,6 +45,11 @@ public final class Relay implements CommandRunner {
   public static final String REPLY_LOST =
       "its command has been applied, but the reply was not recorded";
 
+  /**
+   * The reason in a {@link Frame#CLOSED} for a command that blocks after a {@link Frame#FINISH}.
+   */
+  public static final String MUST_NOT_BLOCK = "its node shuts down";
+
   /** For how long the primary keeps an absent relay's replies and messages, and a proxy waits. */
   public static final long RETENTION_MS = 300_000;
 
@@ -252,6 +257,10 @@ public final class Relay implements CommandRunner {
       return;
     }
     Route route = isSpool(session, command) ? Route.READ : site.route(session, command);
+    if (sessions.pause().isStopping() && ConsumerDrain.isPop(session.lastCommand())) {
+      session.input().postpone(command);
+      return;
+    }
     if (channel.awaitsDiagnostics() != (route == Route.DIAGNOSTIC) && channel.isBusy()) {
       // Diagnostics travel alone, so that they can be taken back. Earlier replies may also change
       // the client's name or user, and with them the route.
@@ -291,6 +300,7 @@ public final class Relay implements CommandRunner {
       Session session, byte[] commands, int offset, int length, int writesLength, int count) {
     if (!(session.attachment() instanceof Channel channel)
         || session.isBlocked()
+        || sessions.pause().isStopping()
         || session.parser().pendingBytes() > 0
         || session.needsAuthentication()
         || channel.isWindowFull()
@@ -759,7 +769,7 @@ public final class Relay implements CommandRunner {
   private void endHold() {
     heldSinceMs = NOT_HELD;
     for (Channel channel : channels()) {
-      if (channel.link == null && channel.isFinishing() && channel.maySafelyResend()) {
+      if (channel.link == null && sessions.pause().isStopping() && channel.maySafelyResend()) {
         close(channel, "shutdown");
       } else if (channel.link == null) {
         submit(channel);

@@ -95,7 +95,7 @@ final class Backend implements Relay.Site {
 
   @Override
   public Route route(Session session, Arguments arguments) {
-    return router.route(arguments);
+    return router.route(session, arguments);
   }
 
   @Override

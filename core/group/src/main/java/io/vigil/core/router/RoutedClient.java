@@ -8,6 +8,7 @@ import io.vigil.core.config.OutputLimits;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.Channel;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.ConsumerDrain;
 import io.vigil.core.relay.Drain;
 import io.vigil.core.relay.FlowControl;
 import io.vigil.core.relay.NearCache;
@@ -584,6 +585,15 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
   @Override
   public void inputEnded() {
     wakeSoon();
+  }
+
+  @Override
+  public boolean recallPop() {
+    boolean pending = false;
+    for (Lane lane : List.copyOf(lanes.all)) {
+      pending |= ConsumerDrain.recall(lane.session);
+    }
+    return pending;
   }
 
   @Override

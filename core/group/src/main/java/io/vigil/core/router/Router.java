@@ -344,9 +344,10 @@ public final class Router implements CommandRunner {
   }
 
   /** What a relay must know of a lane's command, which never runs in this process. */
-  public Route route(Arguments words) {
+  public Route route(Session lane, Arguments words) {
     boolean isPart = isOwnWord(words, LocalSlots.PART) && words.count() > 2;
     Command command = commands.find(words, isPart ? 2 : 0);
+    lane.lastCommand(command);
     if (command == null) {
       boolean harmless = isOwnWord(words, LocalSlots.SCRIPT) || isOwnWord(words, Relay.REFUSED);
       return harmless ? Route.READ : Route.WRITE;

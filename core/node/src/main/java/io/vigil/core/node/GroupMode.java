@@ -237,7 +237,7 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
 
   @Override
   public void drainClients(long timeoutMs, Runnable done) {
-    forwarding.drain(List.of(), timeoutMs, done);
+    forwarding.drain(List::of, timeoutMs, done);
   }
 
   @Override

@@ -157,6 +157,6 @@ final class ShardsMode extends GroupMode {
 
   @Override
   public void drainClients(long timeoutMs, Runnable done) {
-    forwarding.drain(router.drainable(), timeoutMs, done);
+    forwarding.drain(router::drainable, timeoutMs, done);
   }
 }

@@ -58,8 +58,7 @@ public final class ServedProxy implements Served {
         new ShutdownSequence.Departure() {
           @Override
           public void drainClients(long timeoutMs, Runnable done) {
-            stopListening.run();
-            proxy.drain(timeoutMs, done);
+            proxy.drain(timeoutMs, stopListening, done);
           }
         };
     return new DatalessEnd("The proxy", settings, null, departure, stopListening);

@@ -71,7 +71,7 @@ class HomeShardTest extends PrimaryFixture implements LocalSlots {
     assertThat(home.routes(own.session())).isTrue();
     own.session().clusterClient(true);
     assertThat(home.routes(own.session())).isFalse();
-    forwarding.drain(List.of(), 0, () -> {});
+    forwarding.drain(List::of, 0, () -> {});
     assertThat(home.routes(group.connect(node).session())).isFalse();
   }
 

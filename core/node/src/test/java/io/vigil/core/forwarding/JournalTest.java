@@ -159,7 +159,7 @@ class JournalTest extends PrimaryFixture {
     TestSocket quitting = group.connect(node);
     quitting.session().closeAfterReply("quit");
     List<String> events = new ArrayList<>();
-    forwarding.drain(List.of(), 5_000, () -> events.add("done"));
+    forwarding.drain(List::of, 5_000, () -> events.add("done"));
     advanceMs(250);
     assertThat(events).hasSize(1);
     assertThat(own.closeReason()).isEqualTo("shutdown");

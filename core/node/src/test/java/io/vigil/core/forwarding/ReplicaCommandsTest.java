@@ -153,7 +153,7 @@ class ReplicaCommandsTest extends FailoverFixture {
       }
     }
     TestSocket forwarded = group.connect(replica).send("BLPOP l 0");
-    forwarding.drain(List.of(), 1_000, () -> {});
+    forwarding.drain(List::of, 1_000, () -> {});
     assertThat(forwarding.stream(group.connect(replica).session(), set)).isNull();
     assertThat(forwarded.read()).isEmpty();
     assertThat(forwarded.closeReason()).contains("shuts down");

@@ -95,8 +95,12 @@ record Allowances(Fault fault, List<Harm> seen, Reports reports) {
         && harm.cases().stream().allMatch(cause -> cause.matches("(Connection|BusyLoading)Error"));
   }
 
+  /** A stopping node gives Celery time to record its jobs. An RQ job may outlast that time. */
   private boolean droppedByWorker(Harm harm) {
     Client client = harm.client();
+    if (client.equals(new Client("celery", Route.NODE)) && during(ROLLING_RESTART)) {
+      return false;
+    }
     return harm.cases().size() <= count(client, "job-dropped") + count(client, "worker-exit");
   }
 
