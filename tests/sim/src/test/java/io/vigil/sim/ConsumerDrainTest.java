@@ -63,6 +63,38 @@ class ConsumerDrainTest implements GroupFixture {
     assertThat(onPrimary("LLEN jobs")).isEqualTo(":1");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aWorkerThatHasGoneOnToOtherCommandsHasTimeToo(Entry entry) {
+    SimMachine machine = entry.of(scenario, group);
+    RawClient worker = connect(machine);
+    onPrimary("RPUSH jobs one two");
+    assertThat(worker.call("BLPOP jobs 0", "GET n")).contains("one");
+
+    machine.terminate();
+    scenario.run(400);
+
+    assertThat(worker.call("MULTI", "INCR n", "BLPOP other 0", "EXEC")).endsWith("*2 :1 *-1");
+    assertThat(worker.call("XREADGROUP GROUP g c STREAMS s >")).startsWith("-NOGROUP");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPopWithCommandsBehindItIsRecalledToo(Entry entry) {
+    SimMachine machine = entry.of(scenario, group);
+    RawClient popper = connect(machine);
+    assertThat(popper.call("BLPOP jobs 0", "BLPOP jobs 0", "INCR n")).isEmpty();
+
+    machine.terminate();
+    scenario.run(400);
+
+    assertThat(onPrimary("RPUSH jobs one")).isEqualTo(":1");
+    assertThat(popper.isClosed()).isFalse();
+    scenario.await("the exit", 3_000, () -> !machine.isAlive());
+    assertThat(popper.read(100)).isEmpty();
+    assertThat(onPrimary("LLEN jobs", "GET n")).isEqualTo(":1 $1 0");
+  }
+
   @Test
   void anAbortedShutdownServesThePopAgain() {
     SimMachine replica = Entry.REPLICA.of(scenario, group);

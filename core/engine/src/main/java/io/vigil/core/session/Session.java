@@ -8,6 +8,7 @@ import io.vigil.core.resp.ReplyWriter;
 import io.vigil.core.resp.RequestIndex;
 import io.vigil.core.resp.RequestParser;
 import io.vigil.core.spec.Command;
+import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Identity;
 import io.vigil.core.spec.Origin;
 
@@ -38,6 +39,7 @@ public final class Session extends ClientState implements ConnectionEvents {
   private final ClientOutput output;
 
   private Command lastCommand;
+  private boolean consumer;
 
   private Peer peer;
   private final boolean relayed;
@@ -469,7 +471,16 @@ public final class Session extends ClientState implements ConnectionEvents {
     // Most often it is the same, and a reference costs more to store than to compare.
     if (lastCommand != command) {
       lastCommand = command;
+      consumer |=
+          command != null
+              && command.spec().has(CommandFlag.BLOCKING)
+              && command.spec().has(CommandFlag.WRITE);
     }
+  }
+
+  /** True once it has sent a blocking pop, after which it may be working on a job. */
+  public boolean isConsumer() {
+    return consumer;
   }
 
   /** What becomes of its bytes; of a client that is yet to say something one that has none. */

@@ -448,10 +448,25 @@ public final class Channel implements Attachment, NearCache.Client {
     hold = Hold.NONE;
   }
 
-  /** Takes the pop back as soon as it is certain not to run; see {@link ConsumerDrain}. */
+  /** During a shutdown: true if it has held {@code command} back; see {@link ConsumerDrain}. */
+  boolean holdsPop(Arguments command) {
+    if (!session.isConsumer() || !ConsumerDrain.isPop(command)) {
+      return false;
+    }
+    if (isBusy()) {
+      hold(Hold.ANSWERS, command); // They show whether a transaction is open.
+    } else if (state.has(ConnectionState.IN_TRANSACTION)) {
+      return false;
+    } else {
+      session.input().postpone(command);
+    }
+    return true;
+  }
+
+  /** Takes the pop back as soon as it is certain not to run. */
   @Override
   public boolean recallPop() {
-    if (!isBusy() || !ConsumerDrain.isPop(session.lastCommand())) {
+    if (!isBusy() || (isWhole() && firstUnansweredPop() < 0)) {
       return false;
     }
     if (link == null && !hasSentCommand() && mayTakePopBack()) {
@@ -463,19 +478,20 @@ public final class Channel implements Attachment, NearCache.Client {
   }
 
   private boolean mayTakePopBack() {
-    if (!relay.sessions.pause().isStopping()
-        || !ConsumerDrain.isPop(session.lastCommand())
-        || !state.isPlain()
-        || !isWhole()
-        || isInReply()
-        || session.isBlocked()
-        || session.isClosing()
-        || session.input().hasEnded()) {
-      return false;
-    }
-    List<Long> ends = new ArrayList<>();
-    Outline.parse(input, done, (command, end) -> ends.add(end));
-    return ends.size() == 1;
+    return relay.sessions.pause().isStopping()
+        && state.isPlain()
+        && isWhole()
+        && !isInReply()
+        && !session.isClosing()
+        && !session.input().hasEnded()
+        && firstUnansweredPop() == 0;
+  }
+
+  /** Its index among the unanswered commands, or -1. Requires {@link #isWhole}. */
+  private int firstUnansweredPop() {
+    List<Boolean> pops = new ArrayList<>();
+    forEachUnanswered(command -> pops.add(ConsumerDrain.isPop(command)));
+    return pops.indexOf(true);
   }
 
   /** Puts {@code input} from {@code position} on before all that the session has yet to run. */

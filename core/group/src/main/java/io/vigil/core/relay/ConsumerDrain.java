@@ -1,14 +1,15 @@
 package io.vigil.core.relay;
 
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.Glob;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
-import io.vigil.core.spec.Command;
-import io.vigil.core.spec.CommandFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 
 /**
  * The step before a stopping process's {@link Drain}: blocking pops get no more jobs, while other
@@ -17,6 +18,7 @@ import java.util.function.LongConsumer;
  */
 public final class ConsumerDrain {
   private static final long POLL_MS = 10;
+  private static final int FIRST_GROUP_OPTION = 4;
 
   /** For how long workers may go on after the last pop's reply. RQ forks a process in that time. */
   private static final long GRACE_MS = 1_000;
@@ -40,7 +42,7 @@ public final class ConsumerDrain {
     List<Session> consumers = new ArrayList<>();
     sessions.forEach(
         session -> {
-          if (isPop(session.lastCommand()) && !session.isRelayed() && session.peer() == null) {
+          if (session.isConsumer() && !session.isRelayed() && session.peer() == null) {
             consumers.add(session);
           }
         });
@@ -58,10 +60,15 @@ public final class ConsumerDrain {
     sessions.pause().stopConsumers(false);
   }
 
-  static boolean isPop(Command command) {
-    return command != null
-        && command.spec().has(CommandFlag.BLOCKING)
-        && command.spec().has(CommandFlag.WRITE);
+  /** True for a command that waits for a job, unless it is part of a transaction. */
+  static boolean isPop(Arguments command) {
+    if (command.is(0, "XREADGROUP")) {
+      return IntStream.range(FIRST_GROUP_OPTION, command.count())
+          .takeWhile(i -> !command.is(i, "STREAMS"))
+          .anyMatch(i -> command.is(i, "BLOCK"));
+    }
+    String name = command.text(0, Byte.MAX_VALUE);
+    return Glob.matchesIgnoringCase("B*POP*", name) || Glob.matchesIgnoringCase("BLMOVE*", name);
   }
 
   private void awaitPops(List<Session> consumers, long deadlineMs, Runnable done) {

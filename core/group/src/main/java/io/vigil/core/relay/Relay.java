@@ -257,8 +257,7 @@ public final class Relay implements CommandRunner {
       return;
     }
     Route route = isSpool(session, command) ? Route.READ : site.route(session, command);
-    if (sessions.pause().isStopping() && ConsumerDrain.isPop(session.lastCommand())) {
-      session.input().postpone(command);
+    if (sessions.pause().isStopping() && channel.holdsPop(command)) {
       return;
     }
     if (channel.awaitsDiagnostics() != (route == Route.DIAGNOSTIC) && channel.isBusy()) {
