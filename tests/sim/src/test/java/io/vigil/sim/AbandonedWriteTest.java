@@ -6,8 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write whose client has left, and may resend it, is either dropped or counted. */
 @Tag("extended")
@@ -100,19 +100,30 @@ class AbandonedWriteTest implements GroupFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"node-redis", "go-redis(,go1.22)"})
-  void aStoppingPrimaryForwardsNothingForALibraryThatIsLateToLeave(String library) {
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "node-redis|SHUTDOWN",
+        "node-redis|SENTINEL FAILOVER mymaster",
+        "go-redis(,go1.22)|SHUTDOWN",
+        "go-redis(,go1.22)|SENTINEL FAILOVER mymaster"
+      })
+  void aFormerPrimaryForwardsNothingForALibraryThatIsLateToLeave(String library, String command) {
     RawClient events = new RawClient(scenario, replicas.getFirst());
+    events.call("CLIENT SETINFO LIB-NAME " + library);
     events.send("SUBSCRIBE +switch-master").read(1_000);
     RawClient writer = connect(primary);
     RawClient worker = connect(primary);
+    RawClient idle = connect(primary);
     RawClient other = connect(primary);
+    idle.call("CLIENT SETINFO LIB-NAME " + library);
     writer.call("CLIENT SETINFO LIB-NAME " + library);
     worker.call("CLIENT SETINFO LIB-NAME " + library);
-    other.call("CLIENT SETINFO LIB-NAME jedis");
+    other.call(
+        "CLIENT SETINFO LIB-NAME " + (library.equals("node-redis") ? "go-redis" : "node-redis"));
     assertThat(worker.send("BLPOP jobs 0").read(100)).isEmpty();
 
-    new RawClient(scenario, primary).send("SHUTDOWN");
+    new RawClient(scenario, primary).send(command);
     scenario.await("the hand-over", 5_000, () -> !primary.isPrimary());
     writer.send("INCR n");
     other.send("INCR other");
@@ -122,7 +133,7 @@ class AbandonedWriteTest implements GroupFixture {
     assertThat(other.read(1_000)).isEqualTo(":1");
     assertThat(writer.read(1_000)).isEmpty();
     assertThat(worker.read(1_000)).isEmpty();
-    assertThat(List.of(writer, worker)).allMatch(RawClient::isClosed);
+    assertThat(List.of(writer, worker, idle)).allMatch(RawClient::isClosed);
     assertThat(new RawClient(scenario, group.primary()).call("GET n", "LLEN jobs"))
         .isEqualTo("$1 0 :1");
   }

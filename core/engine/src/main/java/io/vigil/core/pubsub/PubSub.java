@@ -388,9 +388,9 @@ public final class PubSub {
     return sessions == null ? 0 : sessions.size();
   }
 
-  /** True if a subscriber of {@code channel} meets the condition. */
-  public boolean hasSubscriber(ByteString channel, Predicate<Session> condition) {
-    Listeners sessions = channels.get(channel);
+  /** True if a subscriber of {@code name} meets the condition. */
+  public boolean hasSubscriber(Kind kind, ByteString name, Predicate<Session> condition) {
+    Listeners sessions = listeners(kind).get(name);
     return sessions != null && sessions.all().stream().anyMatch(condition);
   }
 

@@ -156,7 +156,8 @@ final class OwnClients {
           }
         });
     listed.clear();
-    node.relay.awaitSwitch(node.group.health().hasSentinelClients());
+    node.relay.awaitSwitch(
+        node.group.health().hasSentinelClients(), node.group.health().resendingLibraries());
     node.replication.gate.forget(
         session -> session.attachment() instanceof Journal && !session.isClosing());
   }
@@ -267,7 +268,7 @@ final class OwnClients {
 
   /** Serves the clients that this node has forwarded, as another primary would resume them. */
   void adopt() {
-    node.relay.awaitSwitch(false);
+    node.relay.awaitSwitch(false, library -> false);
     node.relay.closeOutdated(node.lossEpoch());
     boolean known =
         node.relay.repliesAreKnown(node.table.has(node.relayId), node.table.generation());

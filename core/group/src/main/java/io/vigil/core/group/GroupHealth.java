@@ -3,10 +3,12 @@ package io.vigil.core.group;
 import static io.vigil.core.group.GroupSites.seconds;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.SteadyState;
 import io.vigil.core.consensus.View;
 import io.vigil.core.group.health.Defect;
+import io.vigil.core.group.health.ResendingLibrary;
 import io.vigil.core.group.health.SpareVerdict;
 import io.vigil.core.group.health.Vitals;
 import io.vigil.core.group.health.Voter;
@@ -15,8 +17,10 @@ import io.vigil.core.replication.InfoLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Takes the snapshot for the {@link SpareVerdict}, and reports what that says of this node. */
 public final class GroupHealth {
@@ -50,17 +54,27 @@ public final class GroupHealth {
     own.forwardingDelayMs = delayMs;
   }
 
-  /** Supplies whether a client subscribes to this node's Sentinel events. */
-  public void bindSentinelClients(BooleanSupplier present) {
-    own.hasSentinelClients = present;
+  /** Supplies the flags of {@link Vitals} that describe this node's Sentinel subscribers. */
+  public void bindSentinelClients(Supplier<String> flags) {
+    own.subscriberFlags = flags;
   }
 
   /** True if a client subscribes to the Sentinel events of any node. */
   public boolean hasSentinelClients() {
-    return own.hasSentinelClients.getAsBoolean()
+    return anyNodeHas(Vitals.SENTINEL_CLIENTS);
+  }
+
+  /** Tests a client's library name against the resending ones that now use a node as a Sentinel. */
+  public Predicate<ByteString> resendingLibraries() {
+    List<ResendingLibrary> inUse =
+        Stream.of(ResendingLibrary.values()).filter(each -> anyNodeHas(each.flag())).toList();
+    return name -> inUse.stream().anyMatch(library -> library.hasName(name));
+  }
+
+  private boolean anyNodeHas(char subscriberFlag) {
+    return own.subscriberFlags.get().indexOf(subscriberFlag) >= 0
         || group.roster.peers().stream()
-            .anyMatch(
-                peer -> peer.isMember() && peer.heartbeat().vitals().has(Vitals.SENTINEL_CLIENTS));
+            .anyMatch(peer -> peer.isMember() && peer.heartbeat().vitals().has(subscriberFlag));
   }
 
   /** Whether the group can lose a node, by all that this node knows now. */

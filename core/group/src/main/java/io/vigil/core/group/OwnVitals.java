@@ -11,8 +11,8 @@ import io.vigil.core.role.Fitness;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Runs this node's probes, and collects their results for its heartbeats. */
 final class OwnVitals {
@@ -26,7 +26,7 @@ final class OwnVitals {
 
   final SpeedMonitor speed;
   LongSupplier forwardingDelayMs = () -> 0;
-  BooleanSupplier hasSentinelClients = () -> false;
+  Supplier<String> subscriberFlags = () -> "";
   private final Group group;
   private final Fitness fitness;
   private final DiskProbe disk;
@@ -69,7 +69,7 @@ final class OwnVitals {
             + flag(Vitals.OCCUPIED, occupied)
             + flag(Vitals.PAUSED, fitness.isPaused())
             + flag(Vitals.QUARANTINED, group.sickPrimary.isQuarantined())
-            + flag(Vitals.SENTINEL_CLIENTS, hasSentinelClients.getAsBoolean())
+            + subscriberFlags.get()
             + flag(Vitals.SINGLE_COPY, leadership != null && leadership.hasSingleCopy())
             + flag(Vitals.STUCK, isStuck(leadership != null, commitDelayMs));
     Map<String, Path> paths = paths();

@@ -317,12 +317,14 @@ public final class Channel implements Attachment, NearCache.Client {
     return followsWrite && session.client() == null;
   }
 
-  /** True if its library resends at {@code +switch-master}, and that would repeat nothing yet. */
+  /**
+   * True if the client could be closed now, and resend its commands, without a loss or a repeat.
+   */
   boolean maySafelyResend() {
-    String library = String.valueOf(state.libraryName());
-    return (library.startsWith("node-redis") || library.startsWith("go-redis"))
-        && !hasSentCommand()
-        && !followsWrite();
+    return !hasSentCommand()
+        && !followsWrite()
+        && !subscribes()
+        && (session.client() == null || isBusy());
   }
 
   private long doubtEnd() {

@@ -4,6 +4,7 @@ import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
+import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
@@ -24,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Runs its clients' commands on the primary of a group, each exactly once and in order, through any
@@ -52,6 +54,8 @@ public final class Relay implements CommandRunner {
 
   /** For how long the primary keeps an absent relay's replies and messages, and a proxy waits. */
   public static final long RETENTION_MS = 300_000;
+
+  private static final String SWITCHES = "its library would resend its commands to the new primary";
 
   private static final long TICK_MS = 250;
   private static final long FIRST_REDIAL_MS = 5;
@@ -117,6 +121,8 @@ public final class Relay implements CommandRunner {
 
   /** The clients that had connected by then are held back; see {@link #awaitSwitch}. */
   private long heldSinceMs = NOT_HELD;
+
+  private Predicate<ByteString> resendsAtSwitch = library -> false;
 
   private long lastTickMs;
 
@@ -750,9 +756,12 @@ public final class Relay implements CommandRunner {
    * Holds back the commands of a former primary's clients until shortly after it has a successor.
    * At {@code +switch-master}, some libraries close their connections and resend what is
    * unanswered. Later connections are served, because those libraries look the successor up first.
+   *
+   * @param resends tells the names of those libraries, as far as they use the group's Sentinels
    */
-  public void awaitSwitch(boolean expected) {
+  public void awaitSwitch(boolean expected, Predicate<ByteString> resends) {
     heldSinceMs = expected ? nowMs() : NOT_HELD;
+    resendsAtSwitch = resends;
   }
 
   public boolean isHeld(Session session) {
@@ -764,15 +773,29 @@ public final class Relay implements CommandRunner {
     return nowMs() - heldSinceMs;
   }
 
-  /** A client that is late to leave would resend what runs now. A shutdown closes it anyway. */
+  /** A client that is late to leave would resend what runs now, so it is closed instead. */
   private void endHold() {
+    List<Session> late = new ArrayList<>();
+    sessions.forEach(
+        session -> {
+          if (isHeld(session) && resendsAtSwitch.test(session.libraryName())) {
+            late.add(session);
+          }
+        });
+    late.forEach(this::closeIfNothingRepeats);
     heldSinceMs = NOT_HELD;
-    for (Channel channel : channels()) {
-      if (channel.link == null && sessions.pause().isStopping() && channel.maySafelyResend()) {
-        close(channel, "shutdown");
-      } else if (channel.link == null) {
-        submit(channel);
-      }
+    channels().stream().filter(channel -> channel.link == null).forEach(this::submit);
+  }
+
+  /** A subscriber stays, because it would miss messages. */
+  private void closeIfNothingRepeats(Session session) {
+    if (session.isSubscribed() || session.isMonitor()) {
+      return;
+    }
+    if (session.attachment() == null && session.peer() == null) {
+      close(session, SWITCHES);
+    } else if (session.attachment() instanceof Channel channel && channel.maySafelyResend()) {
+      close(channel, SWITCHES);
     }
   }
 

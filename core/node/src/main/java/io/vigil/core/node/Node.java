@@ -453,7 +453,9 @@ public final class Node {
             services
                 .pubSub()
                 .hasSubscriber(
-                    StandaloneMode.HELLO_CHANNEL, each -> each.identity().mayActAsSentinel()));
+                    PubSub.Kind.CHANNEL,
+                    StandaloneMode.HELLO_CHANNEL,
+                    each -> each.identity().mayActAsSentinel()));
     lineage.recordWatched(loader.damagedFiles()::recordManaged);
     replica().rewind().bind(new AofTruncation(env, settings, aof, loader));
     // Hello messages move the offset; a primary that forgot them would seem to have lost data.

@@ -42,7 +42,7 @@ public record Vitals(
   /** Its commits are overdue or, on a replica, the primary's replies to what it forwards. */
   public static final char STUCK = 's';
 
-  /** It has clients that subscribe to its Sentinel events. */
+  /** It has clients that subscribe to its Sentinel events. See also {@link ResendingLibrary}. */
   public static final char SENTINEL_CLIENTS = 'c';
 
   /** It leads a group with a witness, in which no other data node is in sync. */

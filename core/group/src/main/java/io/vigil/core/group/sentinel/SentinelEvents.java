@@ -5,10 +5,13 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.group.Group;
 import io.vigil.core.group.GroupEvent;
 import io.vigil.core.group.Member;
+import io.vigil.core.group.health.ResendingLibrary;
+import io.vigil.core.group.health.Vitals;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.session.Session;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Publishes the Sentinel events on which clients act. Each node publishes to its own subscribers,
@@ -47,11 +50,24 @@ final class SentinelEvents {
     return session.isSubscribed() && session.subscriptions().channels().contains(SWITCH);
   }
 
-  /** True if a client of this node acts on a change of the primary. */
-  boolean hasSubscribers() {
+  /** The flags of {@link Vitals} for this node's clients that act on a change of the primary. */
+  String subscriberFlags() {
+    if (!hasSubscriber(session -> true)) {
+      return "";
+    }
+    StringBuilder flags = new StringBuilder().append(Vitals.SENTINEL_CLIENTS);
+    for (ResendingLibrary library : ResendingLibrary.values()) {
+      if (hasSubscriber(session -> library.hasName(session.libraryName()))) {
+        flags.append(library.flag());
+      }
+    }
+    return flags.toString();
+  }
+
+  private boolean hasSubscriber(Predicate<Session> condition) {
     for (ByteString name : TRIGGERS) {
-      if (pubSub.subscribers(PubSub.Kind.CHANNEL, name) > 0
-          || pubSub.subscribers(PubSub.Kind.PATTERN, name) > 0) {
+      if (pubSub.hasSubscriber(PubSub.Kind.CHANNEL, name, condition)
+          || pubSub.hasSubscriber(PubSub.Kind.PATTERN, name, condition)) {
         return true;
       }
     }

@@ -74,7 +74,7 @@ public final class SentinelFacade {
           events.primaryChanged(before, now);
         });
     group.onEvent(events::happened);
-    group.health().bindSentinelClients(events::hasSubscribers);
+    group.health().bindSentinelClients(events::subscriberFlags);
     services.access().openWithoutPassword(new OpenDiscovery(settings));
   }
 
