@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * How an outage must treat a client whose framework exits on an error reply, although it outlives a
- * wait or a closed connection. Celery and RQ announce only redis-py, whose other users may catch
- * MASTERDOWN, so the table tells them by their keys as well.
+ * How an outage must treat a client whose framework exits or spoils a job on an error reply,
+ * although it outlives a wait or a closed connection. Celery and RQ announce only redis-py, whose
+ * other users may catch MASTERDOWN, so the table tells them by their keys as well.
  */
 public enum Worker {
   /** Any other client. */
@@ -35,7 +35,7 @@ public enum Worker {
    * Other commands are known by their key, HSET also by its field, so that no value is taken for a
    * key.
    */
-  private static final List<String> LONG_COMMANDS = List.of("B*POP*", "XREAD*", "EVALSHA");
+  private static final List<String> LONG_COMMANDS = List.of("B*POP*", "XREAD*", "EVAL*");
 
   private static final String PYTHON = "redis-py* valkey-py*";
 
@@ -66,6 +66,9 @@ public enum Worker {
           new Row(NONE, ANY_PYTHON, "SADD rq:queues"), // An application enqueues a job.
           new Row(
               WAITS, ANY_PYTHON, "ZADD rq:wip:*, HSET last_heartbeat, WATCH rq:job:*:dependents"),
+          new Row(WAITS, ANY_PYTHON, "PERSIST rq:job:*"),
+          // BullMQ's worker, which runs a job again if the script that completes it gets an error
+          new Row(WAITS, "ioredis* iovalkey* unnamed", "EVAL* *:stalled"),
           // What both a worker and an application may send
           new Row(RECONNECTS, ANY_PYTHON, "* rq:*, S* *_kombu.binding.*, LLEN " + PRIORITY),
           new Row(

@@ -25,6 +25,10 @@ class WorkerTest {
           valkey-py,    BLMOVE rq:queue:a rq:queue:a:intermediate LEFT RIGHT 405,  WAITS
           redis-py,     MULTI;EXPIRE rq:worker:w 480;HSET rq:worker:w a b;EXEC,    WAITS
           redis-py,     MULTI;SADD rq:queues q;HSET rq:job:1 a b;EXEC,             NONE
+          redis-py,     PERSIST rq:job:1,                                          WAITS
+          ioredis,      evalsha 0a 5 q:wait q:active q:prio q:events q:stalled,    WAITS
+          ioredis,      eval return 5 q:wait q:active q:prio q:events q:stalled,   WAITS
+          ioredis,      evalsha 0b 5 q:wait q:paused q:meta q:id q:completed,      NONE
           redis-py,     HGETALL rq:job:1,                                          RECONNECTS
           redis-py,     WATCH rq:job:1:dependents,                                 WAITS
           redis-py,     SMEMBERS rq:job:1:dependents,                              RECONNECTS
