@@ -152,7 +152,7 @@ class ReplicaCommandsTest extends FailoverFixture {
             .isEqualTo(node == replica);
       }
     }
-    TestSocket forwarded = group.connect(replica).send("BLPOP l 0");
+    TestSocket forwarded = group.connect(replica).send("XREAD BLOCK 0 STREAMS s $");
     forwarding.drain(List::of, 1_000, () -> {});
     assertThat(forwarding.stream(group.connect(replica).session(), set)).isNull();
     assertThat(forwarded.read()).isEmpty();
