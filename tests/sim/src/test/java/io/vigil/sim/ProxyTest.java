@@ -164,6 +164,22 @@ class ProxyTest implements GroupFixture {
   }
 
   @Test
+  void inputForAClientThatThePrimaryIsClosingLeavesTheOtherClientsAlone() {
+    SimMachine proxy = proxyFor(group.nodes());
+    RawClient watcher = new RawClient(scenario, proxy);
+    RawClient leaving = new RawClient(scenario, proxy);
+    assertThat(watcher.call("WATCH w")).isEqualTo("+OK");
+    group.nodes().forEach(node -> node.slowFsync(200));
+
+    leaving.send("INCR n", "QUIT").read(20);
+    leaving.send("GET n").read(20);
+
+    assertThat(leaving.send("GET n").read(1_000)).isEqualTo(":1 +OK");
+    assertThat(leaving.isClosed()).isTrue();
+    assertThat(watcher.send("MULTI", "INCR w", "EXEC").read(1_000)).endsWith("*1 :1");
+  }
+
+  @Test
   void itAnswersWhatItHasReadBeforeItEnds() {
     SimMachine proxy = proxyFor(group.nodes());
     RawClient client = new RawClient(scenario, proxy);

@@ -203,6 +203,10 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     if (outputAt.owedBytes() < Frame.ACKNOWLEDGED_BYTES) {
       endPacing();
     }
+    if (closeReason != null) {
+      flush(); // The relay sends more until it hears of the end. The inbox no longer follows that.
+      return;
+    }
     long known = inbox.end() - in.number();
     if (known < 0 || inbox.size() + in.remaining() - known > Frame.INPUT_WINDOW_BYTES) {
       throw new Malformed("input lies outside the window");
@@ -211,7 +215,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     int length = in.remaining();
     int from = in.skip(length);
     flush();
-    if (length == 0 || closeReason != null) {
+    if (length == 0) {
       return;
     }
     active = true;
