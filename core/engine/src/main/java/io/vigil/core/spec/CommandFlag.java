@@ -53,6 +53,8 @@ public enum CommandFlag {
   /**
    * Tells of other connections: runs once what they sent before it, or that they ended, has been
    * read. The kernel does not say in which order the bytes of several connections have come.
+   *
+   * <p>A Sentinel's command runs at once, or its next PING would wait for every slow command.
    */
   TELLS_OF_INPUT(null),
   /**

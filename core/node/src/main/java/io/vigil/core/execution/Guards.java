@@ -196,7 +196,7 @@ public final class Guards implements Guard {
     if (refusal == null) {
       refusal = pause(in, flags);
     }
-    if (refusal == null && spec.has(TELLS_OF_INPUT)) {
+    if (refusal == null && spec.has(TELLS_OF_INPUT) && !in.session().isSentinel()) {
       refusal = in.mayBlock() && !in.session().input().isAfterInput() ? Refusal.AFTER_INPUT : null;
     }
     if (refusal == null && has(flags, SPANS_GROUP) && (in.mayBlock() || spec.has(RUNS_QUEUE))) {
