@@ -29,13 +29,13 @@ public enum Worker {
 
   private static final int MAX_COMMANDS = 32;
   private static final int MAX_ARGUMENTS = 8;
+
+  /** BullMQ's script that retries a job names the stalled set as its eleventh key. */
+  private static final int MAX_SCRIPT_ARGUMENTS = 14;
+
   private static final int MAX_NAME_BYTES = 256;
 
-  /**
-   * Other commands are known by their key, HSET also by its field, so that no value is taken for a
-   * key.
-   */
-  private static final List<String> LONG_COMMANDS = List.of("B*POP*", "XREAD*", "EVAL*");
+  private static final List<String> LONG_COMMANDS = List.of("B*POP*", "XREAD*");
 
   private static final String PYTHON = "redis-py* valkey-py*";
 
@@ -106,10 +106,17 @@ public enum Worker {
   /** Pairs the command's name with each argument that the table looks at. */
   private static List<String> phrases(Arguments command) {
     String name = command.text(0, MAX_NAME_BYTES);
-    int count = matches(LONG_COMMANDS, name) ? MAX_ARGUMENTS : command.is(0, "HSET") ? 3 : 2;
-    return IntStream.range(1, Math.min(command.count(), count))
+    return IntStream.range(1, Math.min(command.count(), tellingArguments(name)))
         .mapToObj(i -> name + " " + command.text(i, MAX_NAME_BYTES))
         .toList();
+  }
+
+  /** Most commands are known by their key, HSET also by its field, and never by a value. */
+  private static int tellingArguments(String name) {
+    if (Glob.matchesIgnoringCase("EVAL*", name)) {
+      return MAX_SCRIPT_ARGUMENTS;
+    }
+    return matches(LONG_COMMANDS, name) ? MAX_ARGUMENTS : name.equalsIgnoreCase("HSET") ? 3 : 2;
   }
 
   private static Worker of(String library, List<String> commands) {

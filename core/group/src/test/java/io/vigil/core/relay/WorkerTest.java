@@ -28,6 +28,7 @@ class WorkerTest {
           redis-py,     PERSIST rq:job:1,                                          WAITS
           ioredis,      evalsha 0a 5 q:wait q:active q:prio q:events q:stalled,    WAITS
           ioredis,      eval return 5 q:wait q:active q:prio q:events q:stalled,   WAITS
+          ioredis,      evalsha 0c 11 a b c d e f g h i j q:stalled,               WAITS
           ioredis,      evalsha 0b 5 q:wait q:paused q:meta q:id q:completed,      NONE
           redis-py,     HGETALL rq:job:1,                                          RECONNECTS
           redis-py,     WATCH rq:job:1:dependents,                                 WAITS
