@@ -96,6 +96,23 @@ class ConsumerDrainTest implements GroupFixture {
   }
 
   @Test
+  void aWorkerWhosePopWasServedDespiteItsRecallMayBlockAgain() {
+    SimMachine replica = Entry.REPLICA.of(scenario, group);
+    RawClient worker = connect(replica);
+    onPrimary("RPUSH jobs one");
+    group.primary().slowFsync(100);
+    group.others(group.primary()).forEach(node -> node.slowFsync(100));
+    assertThat(worker.send("BLPOP jobs 0").read(20)).isEmpty();
+    new RawClient(scenario, replica).send("SHUTDOWN");
+    assertThat(worker.read(400)).contains("one");
+
+    assertThat(worker.send("WAIT 9 50").read(300)).isEqualTo(":2");
+    assertThat(new RawClient(scenario, replica).call("SHUTDOWN ABORT")).isEqualTo("+OK");
+    assertThat(worker.send("BLPOP jobs 0.1").read(1_000)).isEqualTo("*-1");
+    assertThat(worker.isClosed()).isFalse();
+  }
+
+  @Test
   void anAbortedShutdownServesThePopAgain() {
     SimMachine replica = Entry.REPLICA.of(scenario, group);
     RawClient popper = connect(replica);

@@ -249,6 +249,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       channel.mustNotBlock(in.numberOr(Long.MAX_VALUE));
     } else if (frame == Frame.ACTIVE) {
       channel.session.input().noteInteraction();
+      if (in.numberOr(0) == 1) {
+        channel.mayBlockAgain();
+      }
     } else {
       channel.relayHasClosed();
     }

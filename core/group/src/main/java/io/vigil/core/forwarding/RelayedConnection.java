@@ -729,6 +729,11 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     flush();
   }
 
+  /** The relay's recall came too late for a pop, whose client now goes on. */
+  void mayBlockAgain() {
+    mustNotBlock = false;
+  }
+
   /** The client has gone; what it has sent still runs. */
   void relayHasClosed() {
     relayHasClosed = true;

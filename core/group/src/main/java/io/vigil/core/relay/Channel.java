@@ -151,6 +151,10 @@ public final class Channel implements Attachment, NearCache.Client {
 
   private Hold hold = Hold.NONE;
   private boolean finishing;
+
+  /** It is finishing only to recall a pop, and goes on if the primary serves that pop first. */
+  private boolean recalling;
+
   private boolean active;
   private NearCache.Permit permit;
 
@@ -468,19 +472,33 @@ public final class Channel implements Attachment, NearCache.Client {
   /** Takes the pop back as soon as it is certain not to run. */
   @Override
   public boolean recallPop() {
-    if (!isBusy() || (isWhole() && firstUnansweredPop() < 0)) {
+    if (!mayAwaitPop()) {
       return false;
     }
     if (link == null && !hasSentCommand() && mayTakePopBack()) {
       takeBack();
-    } else {
+    } else if (!finishing) {
       finish();
+      recalling = true;
     }
     return isBusy();
   }
 
+  private boolean mayAwaitPop() {
+    return isBusy() && (!isWhole() || firstUnansweredPop() >= 0);
+  }
+
+  private void endRecall() {
+    recalling = false;
+    finishing = false;
+    if (link != null) {
+      link.begin().number(number).number(1);
+      link.send(Frame.ACTIVE);
+    }
+  }
+
   private boolean mayTakePopBack() {
-    return relay.sessions.pause().isStopping()
+    return (recalling || relay.sessions.pause().isStopping())
         && state.isPlain()
         && isWhole()
         && !isInReply()
@@ -777,6 +795,7 @@ public final class Channel implements Attachment, NearCache.Client {
 
   @Override
   public void finish() {
+    recalling = false;
     if (!finishing) {
       finishing = true;
       if (link != null) {
@@ -794,6 +813,7 @@ public final class Channel implements Attachment, NearCache.Client {
     if (startDeadlineMs == NO_DEADLINE) {
       startDeadlineMs =
           waitingSinceMs == NOT_WAITING ? relay.startDeadlineMs(session) : waitingSinceMs - 1;
+      recalling = false;
       finishing = true;
       if (link != null) {
         sendFinish();
@@ -885,6 +905,7 @@ public final class Channel implements Attachment, NearCache.Client {
     }
     if (reason.equals(Relay.MUST_NOT_BLOCK) && ranEnd <= done && mayTakePopBack()) {
       everSent = done;
+      recalling = false;
       finishing = false;
       takeBack();
       return;
@@ -961,6 +982,9 @@ public final class Channel implements Attachment, NearCache.Client {
       }
       waitingSinceMs = NOT_WAITING;
       resolvedCommand = null;
+    }
+    if (recalling && !mayAwaitPop()) {
+      endRecall();
     }
     input.dropTo(keepFrom);
     sent = Math.max(sent, keepFrom);

@@ -27,7 +27,10 @@ public enum Frame {
   CLOSE(5),
   /** The link's age in the last PONG or WELCOME, and the length of the lease from then on. */
   PING(6),
-  /** Channel. Its client has run a command on the relay's node, so it is not idle. */
+  /**
+   * Channel. Its client has run a command on the relay's node, so it is not idle. If 1 follows, it
+   * also withdraws a {@link #FINISH}, which releases before 0.9.0 ignore.
+   */
   ACTIVE(7),
   /** The proxy's time, a {@link CachedRead#bucket}. The next read of such a key is to be cached. */
   CACHE_WANT(8),
