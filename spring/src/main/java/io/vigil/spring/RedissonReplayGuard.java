@@ -242,8 +242,11 @@ final class RedissonReplayGuard implements NettyHook {
     private void ended(ChannelHandlerContext context, Attempt attempt, Throwable failure) {
       unanswered.remove(attempt);
       if (failure == null) {
-        // A reply completes its command on the event loop, and a timer does not.
-        if (!context.executor().inEventLoop() && abandonedPoll(context) == attempt.request()) {
+        // A reply completes its command on the event loop, and a timer does not. The connection
+        // tells nothing here, since Redisson's own callback may already have replaced it.
+        if (!context.executor().inEventLoop()
+            && attempt.request() instanceof CommandData<?, ?> one
+            && one.isBlockingCommand()) {
           warnOfLatePoll(attempt.firstWrite());
         }
         return;

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -155,8 +154,9 @@ class ReplayTest {
   /** Redisson gives up a poll that is 3 s late, and closes its connection only afterwards. */
   @Test
   void aWorkerOfRedissonOutlastsALatePollWithAWarning() {
-    var log = new CopyOnWriteArrayList<String>();
-    logger.setFilter(entry -> log.add(entry.getMessage()));
+    var warning = new CompletableFuture<String>();
+    logger.setFilter(
+        entry -> !entry.getMessage().contains("given up") || warning.complete(entry.getMessage()));
     application("redisson", null)
         .run(
             context -> {
@@ -168,7 +168,7 @@ class ReplayTest {
                   jobs.pollAsync(1, TimeUnit.SECONDS)
                       .thenCompose(none -> jobs.pollAsync(50, TimeUnit.SECONDS));
               assertThat(next.toCompletableFuture().get()).isEqualTo("second");
-              assertThat(log).anyMatch(line -> line.contains("waiting for the reply to BLPOP"));
+              assertThat(warning.get()).contains("waiting for the reply to BLPOP");
             });
   }
 
