@@ -100,24 +100,16 @@ final class RedissonReplayGuard implements NettyHook {
   @SuppressWarnings("unchecked")
   private static <R> void endPoll(String command, CommandData<?, R> poll) {
     if (Replay.endsEmpty(command)) {
-      Replay.warnOfEmptyPoll();
       // Spring expects an empty list and RStream an empty map, which only the decoder knows.
       State outermost = new State();
       outermost.incLevel();
       var decoder = poll.getCommand().getReplayMultiDecoder();
-      poll.getPromise()
-          .complete(decoder == null ? null : (R) decoder.decode(new ArrayList<>(), outermost));
+      R empty = decoder == null ? null : (R) decoder.decode(new ArrayList<>(), outermost);
+      if (poll.getPromise().complete(empty)) {
+        Replay.warnOfEmptyPoll();
+      }
     } else {
       poll.getPromise().completeExceptionally(new RedisException(Replay.inDoubt(command)));
-    }
-  }
-
-  private static void warnOfLatePoll(String write) {
-    if (write != null) {
-      Log.warn(
-          "Redisson has given up waiting for the reply to "
-              + write
-              + ", and returns nothing. The command may have taken an element.");
     }
   }
 
@@ -199,7 +191,8 @@ final class RedissonReplayGuard implements NettyHook {
     public void write(ChannelHandlerContext context, Object message, ChannelPromise written) {
       Attempt attempt =
           switch (message) {
-            case CommandData<?, ?> one -> new Attempt(one, List.of(one), one.getPromise(), written);
+            case CommandData<?, ?> one ->
+                new Attempt(RedissonPollReply.watch(one), List.of(one), one.getPromise(), written);
             case CommandsData batch ->
                 new Attempt(batch, List.copyOf(batch.getCommands()), replyTo(batch), written);
             default -> null;
@@ -217,12 +210,12 @@ final class RedissonReplayGuard implements NettyHook {
           context.close(); // The write then fails, and Redisson retries it.
         }
         unanswered.add(attempt);
-        attempt.reply().whenComplete((unused, failure) -> ended(context, attempt, failure));
+        attempt.reply().whenComplete((unused, failure) -> ended(attempt, failure));
         if (attempt.commands().size() > 1 && context.channel().isActive()) {
           written.addListener(unused -> refuseIfPartlyWritten(attempt));
         }
       }
-      context.write(message, written);
+      context.write(attempt == null ? message : attempt.request(), written);
     }
 
     private String takeRefusal(Attempt attempt) {
@@ -239,16 +232,9 @@ final class RedissonReplayGuard implements NettyHook {
       return refusal;
     }
 
-    private void ended(ChannelHandlerContext context, Attempt attempt, Throwable failure) {
+    private void ended(Attempt attempt, Throwable failure) {
       unanswered.remove(attempt);
       if (failure == null) {
-        // A reply completes its command on the event loop, and a timer does not. The connection
-        // tells nothing here, since Redisson's own callback may already have replaced it.
-        if (!context.executor().inEventLoop()
-            && attempt.request() instanceof CommandData<?, ?> one
-            && one.isBlockingCommand()) {
-          warnOfLatePoll(attempt.firstWrite());
-        }
         return;
       }
       // Redisson cancels an attempt that has timed out, and then retries it.

@@ -7,10 +7,15 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.redisson.client.DefaultNettyHook;
+import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisException;
 import org.redisson.client.RedisTryAgainException;
 import org.redisson.client.handler.CommandsQueue;
@@ -81,6 +86,60 @@ class RedissonReplayGuardTest {
     assertThat(attempt(RedisCommands.MULTI, new Object[0])).isNotDone();
     discard();
     assertThat(reply).isNotDone();
+  }
+
+  private CompletableFuture<Object> poll(RedisCommand<?> command) {
+    new RedisConnection(null, channel, CompletableFuture.completedFuture(null));
+    return attempt(command, new Object[0]);
+  }
+
+  /** Completes the oldest command as Redisson's decoder does. */
+  private void decode(Object value) {
+    CommandData<?, Object> sent = channel.readOutbound();
+    sent.getPromise().complete(value);
+  }
+
+  /** In these races the loser acts before the guard's callback, since the newest one runs first. */
+  @Test
+  void anAbandonedPollWarnsAlthoughTheNextCommandClosesItsConnection() {
+    var result = poll(RedisCommands.BLPOP_VALUE);
+    result.thenRun(() -> attempt(RedisCommands.GET, new Object[0]));
+    result.complete(null);
+    assertThat(channel.isOpen()).isFalse();
+    assertThat(warnings.text()).containsOnlyOnce("given up waiting for the reply to BLPOP");
+  }
+
+  @Test
+  void anAbandonedPollWarnsAlthoughItsReplyIsBeingDecoded() {
+    var result = poll(RedisCommands.BLPOP_VALUE);
+    result.thenRun(() -> decode("job"));
+    result.complete(null);
+    assertThat(warnings.text()).containsOnlyOnce("given up waiting for the reply to BLPOP");
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "job")
+  void anAnsweredPollDoesNotWarnAlthoughTheTimerFires(String element) {
+    var result = poll(RedisCommands.BLPOP_VALUE);
+    result.thenRun(() -> CompletableFuture.runAsync(() -> result.complete(null)).join());
+    decode(element);
+    assertThat(result).isCompletedWithValue(element);
+    assertThat(warnings.text()).isEmpty();
+  }
+
+  @Test
+  void anAbandonedReadDoesNotWarn() {
+    poll(RedisCommands.XREAD_BLOCKING_SINGLE).complete(null);
+    assertThat(warnings.text()).isEmpty();
+  }
+
+  @Test
+  void aGroupReadThatLosesItsConnectionEndsEmptyWithOneWarning() {
+    var result = poll(RedisCommands.XREADGROUP_BLOCKING_SINGLE);
+    channel.close();
+    assertThat(result).isCompletedWithValue(Map.of());
+    assertThat(warnings.text().lines()).singleElement().asString().contains("returns no entries");
   }
 
   /** Ends a transaction whose MULTI went to an earlier channel. */
