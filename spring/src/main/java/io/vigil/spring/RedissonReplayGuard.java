@@ -108,8 +108,9 @@ final class RedissonReplayGuard implements NettyHook {
       if (poll.getPromise().complete(empty)) {
         Replay.warnOfEmptyPoll();
       }
-    } else {
-      poll.getPromise().completeExceptionally(new RedisException(Replay.inDoubt(command)));
+    } else if (poll.tryFailure(new RedisException(Replay.inDoubt(command)))) {
+      // Nobody sees that error after a cancellation, or in a listener of subscribeOnElements.
+      Log.warn("The connection closed during " + command + ", which may have taken an element.");
     }
   }
 

@@ -106,7 +106,7 @@ class RedissonReplayGuardTest {
     result.thenRun(() -> attempt(RedisCommands.GET, new Object[0]));
     result.complete(null);
     assertThat(channel.isOpen()).isFalse();
-    assertThat(warnings.text()).containsOnlyOnce("given up waiting for the reply to BLPOP");
+    assertThat(warnings.text().lines()).singleElement().asString().contains("given up waiting");
   }
 
   @Test
@@ -132,6 +132,14 @@ class RedissonReplayGuardTest {
   void anAbandonedReadDoesNotWarn() {
     poll(RedisCommands.XREAD_BLOCKING_SINGLE).complete(null);
     assertThat(warnings.text()).isEmpty();
+  }
+
+  @Test
+  void aPopThatLosesItsConnectionFailsWithOneWarning() {
+    var result = poll(RedisCommands.BLPOP_VALUE);
+    channel.close();
+    assertThat(result.exceptionNow()).hasMessageContaining("INDOUBT");
+    assertThat(warnings.text().lines()).singleElement().asString().contains("closed during BLPOP");
   }
 
   @Test
