@@ -3,7 +3,7 @@ package io.vigil.core.base;
 /** Who we are, and the Redis whose behaviour, formats and texts we answer with. */
 public final class Version {
   /** Our own version: {@code vigil_version} of INFO. */
-  public static final String VIGIL = "0.9.0";
+  public static final String VIGIL = "0.10.0";
 
   /** The release that INFO and HELLO report by default; see {@link RedisVersion}. */
   public static final String REDIS = "7.2.4";
