@@ -15,8 +15,8 @@ RUN groupadd --system --non-unique --gid 999 redis \
  && chmod 755 /usr/local/bin/* \
  && ln -s /opt/vigil-*/bin/vigil* /opt/vigil-*/bin/compat/* /usr/local/bin/
 
-# As in the official image: a container's port is reachable from outside only if it is published.
-ENV VIGIL_PROTECTED_MODE=no
+# Without a password, other containers can connect, as with the official image, but public addresses cannot.
+ENV VIGIL_PROTECTED_MODE=private
 ENV VIGIL_REDIS_VERSION=8
 # No USER: the entrypoint makes /data writable, then runs Vigil as user 999.
 VOLUME /data

@@ -2,10 +2,11 @@
 
 import argparse
 import signal
+import socket
 
 import redis
 from containers import DOCKER_RUN, arguments_of, check_health, entrypoint, from_image, image
-from support import InstallTest, certificate, connect, eventually
+from support import InstallTest, certificate, connect, eventually, run
 
 
 class ImageTest(InstallTest):
@@ -14,11 +15,15 @@ class ImageTest(InstallTest):
         container = from_image({"/data": (self.data, True)}, {"JDK_JAVA_OPTIONS": "-XX:AOTMode=on"}, user)
         return container.start(self, "server", *entrypoint(*command))
 
-    def test_the_default_command_serves_other_hosts_and_saves_on_sigterm(self):
+    def test_the_default_command_serves_private_networks_and_saves_on_sigterm(self):
         self.assertEqual((image()[0] / "data").stat().st_uid, 999)
         container = self.start(owner=0)
         connect(6379)
-        redis.Redis("198.18.0.1").set("key", "value")  # dev/isolate's address outside loopback
+        run("ip", "address", "add", "172.17.0.2/32", "dev", "lo")
+        self.addCleanup(run, "ip", "address", "delete", "172.17.0.2/32", "dev", "lo")
+        redis.Redis("172.17.0.2").set("key", "value")
+        with socket.create_connection(("198.18.0.1", 6379)) as stranger:  # dev/isolate's address, which is not private
+            self.assertEqual(stranger.recv(7), b"-DENIED")
         pid = connect(6379).info()["process_id"]
         self.assertEqual(container.execute("cat", f"/proc/{pid}/comm"), "redis-server\n")
         self.assertIn("PONG", container.execute("redis-cli", "ping"))

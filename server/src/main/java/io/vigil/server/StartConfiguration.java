@@ -48,9 +48,11 @@ final class StartConfiguration {
     if ("8".equals(System.getenv("VIGIL_REDIS_VERSION"))) {
       settings.vigilRedisVersion.defaultTo("8");
     }
-    if ("no".equals(System.getenv("VIGIL_PROTECTED_MODE"))) {
-      // Set by the container image, which has the same default as the official Redis image.
+    String protection = System.getenv("VIGIL_PROTECTED_MODE");
+    if ("no".equals(protection)) {
       settings.protectedMode.adjust(false);
+    } else if ("private".equals(protection)) {
+      settings.protectedMode.admitPrivateNetworks();
     }
     if (commandLine.configFile() != null) {
       file = loader.absolute(commandLine.configFile());

@@ -1,8 +1,25 @@
 package io.vigil.core.base;
 
+import java.util.regex.Pattern;
+
 /** Tells a numeric IPv4 or IPv6 address from a host name, without asking anyone. */
 public final class NumericAddress {
+  /**
+   * Loopback, link-local addresses, and the private ranges of RFC 1918, RFC 4193 and RFC 6598, the
+   * last of which clouds and VPNs use.
+   */
+  private static final Pattern NOT_PUBLIC =
+      Pattern.compile(
+          "(?i)(127|10|172\\.(1[6-9]|2\\d|3[01])|192\\.168|169\\.254"
+              + "|100\\.(6[4-9]|[7-9]\\d|1[01]\\d|12[0-7]))\\..*"
+              + "|[0:]*:0*1|(f[cd]..|fe[89ab].):.*");
+
   private NumericAddress() {}
+
+  /** True for a numeric address that is in no private network. */
+  public static boolean isPublic(String host) {
+    return isValid(host) && !NOT_PUBLIC.matcher(host).matches();
+  }
 
   /** True for a numeric address. */
   public static boolean isValid(String host) {

@@ -19,6 +19,7 @@ public abstract sealed class Directive
         NotifyEvents,
         NumberDirective,
         OutputLimits,
+        Protection,
         ReplicaOf,
         SavePoints,
         TextDirective,

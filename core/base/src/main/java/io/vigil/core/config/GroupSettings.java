@@ -282,7 +282,7 @@ final class GroupSettings {
         " Set the same requirepass on all nodes, or with ACL users masteruser and masterauth.";
     refuse(
         list,
-        () -> isOpen() && settings.protectedMode.get(),
+        () -> isOpen() && settings.protectedMode.splits(list),
         () ->
             "vigil-group lists addresses beyond loopback, which needs a password: without one,"
                 + " protected mode refuses the other nodes."
@@ -294,10 +294,10 @@ final class GroupSettings {
               + "' lets no other machine connect, but vigil-group lists "
               + first.joined()
               + ". Add this machine's address to bind, or remove the line.");
-    } else if (isOpen() && !settings.protectedMode.get()) {
+    } else if (isOpen() && !settings.protectedMode.splits(list)) {
       warnings.add(
-          "WARNING: this vigil-group has no password and protected mode is off, so anyone who can"
-              + " reach a node controls the group."
+          "WARNING: this vigil-group has no password and admits other machines, so any of their"
+              + " users controls the group."
               + remedy);
     }
   }

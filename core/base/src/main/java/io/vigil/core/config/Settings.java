@@ -45,7 +45,7 @@ public final class Settings {
   public final FlagDirective daemonize = with(flag("daemonize", false), IMMUTABLE);
   public final FlagDirective ioThreadsDoReads = with(flag("io-threads-do-reads", false), IMMUTABLE);
   public final FlagDirective alwaysShowLogo = with(flag("always-show-logo", false), IMMUTABLE);
-  public final FlagDirective protectedMode = flag("protected-mode", true);
+  public final Protection protectedMode = declare(new Protection("protected-mode"));
   public final FlagDirective rdbCompression =
       flag("rdbcompression", true).withWordsForYes("lzf", "lz4", "zstd");
   public final ChoiceDirective rdbVersionCheck =

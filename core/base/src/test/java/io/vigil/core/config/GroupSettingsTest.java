@@ -180,6 +180,29 @@ class GroupSettingsTest {
   }
 
   @Test
+  void wherePrivateNetworksAreAdmittedOnlyPublicAddressesNeedAPassword() throws ConfigError {
+    settings.protectedMode.admitPrivateNetworks();
+    assertThat(load("vigil-group 10.0.0.1:6379 b:6379 c:6379\n", ""))
+        .singleElement()
+        .asString()
+        .contains("has no password");
+    GroupSettingsTest exposed = new GroupSettingsTest();
+    exposed.settings.protectedMode.admitPrivateNetworks();
+    exposed.assertRefused("vigil-group a:6379 b:6379 192.0.2.1:6379\n", "", "needs a password");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"yes", "no"})
+  void aRewriteStoresOnlyAProtectedModeThatWasSet(String value) throws ConfigError, IOException {
+    settings.protectedMode.admitPrivateNetworks();
+    load("", "");
+    assertThat(set("protected-mode", value, "maxmemory", "much")).isNotNull();
+    assertThat(rewritten()).doesNotContain("protected-mode");
+    assertThat(set("protected-mode", value)).isNull();
+    assertThat(rewritten()).contains("protected-mode " + value);
+  }
+
+  @Test
   void reachableAddressesNeedAPassword() throws ConfigError {
     new GroupSettingsTest().assertRefused(REMOTE, "", "Set the same requirepass on all nodes");
     assertThat(new GroupSettingsTest().load(REMOTE, "protected-mode no"))

@@ -1,5 +1,6 @@
 package io.vigil.core.session;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Latin1;
 import io.vigil.core.base.MemoryBudget;
@@ -269,7 +270,11 @@ public final class Sessions {
   }
 
   private boolean isProtectedFrom(Connection connection) {
-    return settings.protectedMode.get() && defaultIdentity.hasNoPassword() && !isLocal(connection);
+    if (!defaultIdentity.hasNoPassword() || isLocal(connection)) {
+      return false;
+    }
+    return settings.protectedMode.refuses(Address.hostOf(connection.remoteAddress()))
+        || (connection.carrier() != null && isProtectedFrom(connection.carrier()));
   }
 
   /** True for a unix socket and for a connection over the loopback device. */

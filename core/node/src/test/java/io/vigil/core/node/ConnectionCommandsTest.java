@@ -154,6 +154,34 @@ class ConnectionCommandsTest {
   }
 
   @Test
+  void theImageAdmitsPrivateNetworksUntilProtectedModeIsSet() {
+    tester.node().sessions().settings().protectedMode.admitPrivateNetworks();
+    String admitted =
+        "127.0.0.1 10.1.2.3 172.16.0.1 172.31.255.254 192.168.1.1 169.254.0.9 100.64.0.1"
+            + " 100.127.0.1 [::1] [fd00::2] [fc00::2] [fe80::2]";
+    for (String host : admitted.split(" ", -1)) {
+      assertThat(tester.connectFrom(host + ":1").raw("PING")).as(host).isEqualTo("+PONG\r\n");
+    }
+    String refused =
+        "192.0.2.7 101.1.2.3 172.15.0.1 172.32.0.1 172.160.0.1 192.169.1.1 100.63.0.1 100.128.0.1"
+            + " [2001:db8::1] [fd::1] [fec0::1] [64:ff9b::a00:1]";
+    for (String host : refused.split(" ", -1)) {
+      assertThat(tester.connectFrom(host + ":1").takeText()).as(host).startsWith("-DENIED");
+    }
+    tester.configure("protected-mode", "yes");
+    assertThat(tester.connectFrom("10.1.2.3:2").takeText()).startsWith("-DENIED");
+    tester.configure("protected-mode", "no");
+    assertThat(tester.connectFrom("192.0.2.7:2").raw("PING")).isEqualTo("+PONG\r\n");
+  }
+
+  @Test
+  void theImageAdmitsPublicAddressesToAPassword() {
+    tester.node().sessions().settings().protectedMode.admitPrivateNetworks();
+    tester.configure("requirepass", "secret");
+    assertThat(tester.connectFrom("192.0.2.7:1").raw("PING")).startsWith("-NOAUTH");
+  }
+
+  @Test
   void browsersAreCut() {
     tester.client().sendRaw("POST / HTTP/1.1\r\n");
     assertThat(tester.client().takeText()).isEmpty();

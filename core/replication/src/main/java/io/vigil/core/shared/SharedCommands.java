@@ -220,8 +220,7 @@ final class SharedCommands {
           + "', which must stay on with +ping +psync +replconf. First set masteruser and"
           + " masterauth to another user on every node.";
     }
-    boolean isProtected =
-        config.settings().protectedMode.get() && config.settings().vigilGroup.isBeyondLoopback();
+    boolean isProtected = config.settings().protectedMode.splits(config.settings().vigilGroup);
     return isProtected && name.equals("default") && next != null && next.hasNoPassword()
         ? "The default user must keep a password: without one, protected mode refuses the"
             + " other nodes of the group."
