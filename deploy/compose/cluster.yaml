@@ -9,8 +9,8 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 1m
   environment:
-    VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
-    REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
+    VIGIL_PASSWORD: &password ${VIGIL_PASSWORD:?set it to a password of your own, in the environment or in deploy/compose/.env}
+    REDISCLI_AUTH: *password
 x-servers: &servers --servers=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003,127.0.0.1:7004,127.0.0.1:7005,127.0.0.1:7006
 
 services:

@@ -9,8 +9,8 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 1m
   environment:
-    VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
-    REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
+    VIGIL_PASSWORD: &password ${VIGIL_PASSWORD:?set it to a password of your own, in the environment or in deploy/compose/.env}
+    REDISCLI_AUTH: *password
 
 services:
   network:

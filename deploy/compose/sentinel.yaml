@@ -9,8 +9,8 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 1m
   environment:
-    VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
-    REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
+    VIGIL_PASSWORD: &password ${VIGIL_PASSWORD:?set it to a password of your own, in the environment or in deploy/compose/.env}
+    REDISCLI_AUTH: *password
 x-servers: &servers --servers=127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382
 x-sentinels: &sentinels --sentinels=127.0.0.1:26380,127.0.0.1:26381,127.0.0.1:26382
 

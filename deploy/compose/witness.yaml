@@ -10,10 +10,10 @@ x-node: &node
   restart: unless-stopped
   stop_grace_period: 1m
   environment:
-    VIGIL_PASSWORD: ${VIGIL_PASSWORD:-foobared}
+    VIGIL_PASSWORD: &password ${VIGIL_PASSWORD:?set it to a password of your own, in the environment or in deploy/compose/.env}
     # always (the default), everysec or memory
     VIGIL_DURABILITY: ${VIGIL_DURABILITY:-}
-    REDISCLI_AUTH: ${VIGIL_PASSWORD:-foobared}
+    REDISCLI_AUTH: *password
 # `vigil join group` starts the server with these addresses as its vigil-group, and VIGIL_PASSWORD as requirepass.
 x-servers: &servers --servers=127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382
 x-witness: &witness --witness=127.0.0.1:6382

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import os
 import signal
 from contextlib import closing
 from pathlib import Path
@@ -11,12 +12,14 @@ from containers import arguments_of, check_health, entrypoint, from_image, image
 from support import CLONE, InstallTest, await_shards, commands, connect, eventually, run
 from workload import Workload
 
-AUTH = {"password": "foobared", "socket_timeout": 5}
+PASSWORD = "chosen-by-the-user"
+AUTH = {"password": PASSWORD, "socket_timeout": 5}
+ENVIRONMENT = os.environ | {"VIGIL_PASSWORD": PASSWORD}
 PROXY_PORT, PROXY_HTTP_PORT = 6389, 9189
 
 
 def node(port):
-    return connect(port, password=AUTH["password"])
+    return connect(port, password=PASSWORD)
 
 
 def await_replicas(*ports):
@@ -28,7 +31,7 @@ class ComposeTest(InstallTest):
         return self.up_with(["-f", f"deploy/compose/{name}.yaml"], ports)
 
     def up_with(self, options, ports):
-        text = run("docker-compose", *options, "config", "--format=json", cwd=CLONE)
+        text = run("docker-compose", *options, "config", "--format=json", cwd=CLONE, env=ENVIRONMENT)
         self.services = json.loads(text)["services"]
         published = {int(port["published"]): port["target"] for port in self.services.pop("network")["ports"]}
         proxied = [PROXY_PORT, PROXY_HTTP_PORT] if "proxy" in self.services else []
@@ -46,6 +49,16 @@ class ComposeTest(InstallTest):
             source = Path(volume["source"]) if volume["type"] == "bind" else self.directory(volume["source"], 999)
             mounts[volume["target"]] = (source, not volume.get("read_only"))
         return from_image(mounts, service.get("environment")).start(self, name, *entrypoint(*service["command"]))
+
+    def test_every_file_requires_a_password(self) -> None:
+        files = list(CLONE.glob("deploy/compose/*.yaml"))
+        self.assertTrue(files)
+        for file in files:
+            config = ["docker-compose", "-f", file, "config", "--format=json"]
+            self.assertIn("a password of your own", run(*config, status=1, env=os.environ | {"VIGIL_PASSWORD": ""}))
+            for name, service in json.loads(run(*config, env=ENVIRONMENT))["services"].items():
+                if name not in ("network", "proxy"):
+                    self.assertEqual({service["environment"][key] for key in ("VIGIL_PASSWORD", "REDISCLI_AUTH")}, {PASSWORD})
 
     def test_replication(self):
         containers = self.up("replication", [6380, 6381, 6382])
@@ -66,7 +79,8 @@ class ComposeTest(InstallTest):
 
     def test_a_client_follows_a_group_failover(self) -> None:
         ports = [6380, 6381, 6382]
-        up, count, kill = commands("docs/containers.md#docker-compose")
+        choose, up, count, kill = commands("docs/containers.md#docker-compose")
+        self.assertRegex(run("sh", "-c", f"{choose}; printenv VIGIL_PASSWORD"), "^[0-9a-f]{48}$")
         *options, action, victim = arguments_of("docker compose", kill)
         self.assertEqual((arguments_of("docker compose", up), action), ([*options, "up", "--wait"], "kill"))
         containers = self.up_with(options, ports)
@@ -78,7 +92,7 @@ class ComposeTest(InstallTest):
         with closing(http.client.HTTPConnection("127.0.0.1", PROXY_HTTP_PORT)) as connection:
             connection.request("GET", "/health")
             self.assertEqual(connection.getresponse().status, 200)
-        terminal = from_image({})
+        terminal = from_image({}, {"VIGIL_PASSWORD": PASSWORD})
         self.assertEqual(terminal.run("sh", "-c", count), "1\n")
         containers[victim].stop(signal.SIGKILL)
         self.assertEqual(terminal.run("sh", "-c", count), "2\n")

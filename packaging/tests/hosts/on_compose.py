@@ -1,6 +1,7 @@
 """The Compose files under a Docker engine, with clients on their published ports. Runs in the guest."""
 
 import json
+import os
 import shutil
 import tempfile
 from pathlib import Path
@@ -10,7 +11,7 @@ from engine import IMAGE, build_image, docker
 from support import CLONE, InstallTest, await_shards, connect, eventually
 from workload import Workload
 
-PASSWORD = "foobared"
+PASSWORD = "chosen-by-the-user"
 AUTH = {"password": PASSWORD, "socket_timeout": 10}
 SERVERS, SENTINELS = [6380, 6381, 6382], [26380, 26381, 26382]
 
@@ -62,7 +63,7 @@ class ComposeTest(InstallTest):
         self.compose("up", "--detach")
 
     def compose(self, *arguments):
-        return docker("compose", *self.files, *arguments)
+        return docker("compose", *self.files, *arguments, env=os.environ | {"VIGIL_PASSWORD": PASSWORD})
 
     def keep_logs(self):
         with (self.scratch / "containers.log").open("a") as log:
