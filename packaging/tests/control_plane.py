@@ -15,6 +15,7 @@ SERVER = "127.0.0.1:6443"
 # Where the kinds outside the core API are listed.
 PATHS = {
     "statefulsets": "apis/apps/v1/namespaces/default",
+    "networkpolicies": "apis/networking.k8s.io/v1/namespaces/default",
     "jobs": "apis/batch/v1/namespaces/default",
     "validatingadmissionpolicybindings": "apis/admissionregistration.k8s.io/v1",
 }
@@ -65,6 +66,16 @@ class ControlPlane:
         options = "--kubeconfig=kubeconfig --leader-elect=false --secure-port=0"
         options += " --controllers=statefulset,job,garbagecollector"
         self.test.spawn("controller", "kube-controller-manager", *options.split(), cwd=self.test.scratch)
+
+    def start_scheduler(self) -> None:
+        options = "--kubeconfig=kubeconfig --leader-elect=false --secure-port=0"
+        self.test.spawn("scheduler", "kube-scheduler", *options.split(), cwd=self.test.scratch)
+
+    def add_machine(self, name: str) -> None:
+        metadata = {"name": name, "labels": {"kubernetes.io/hostname": name}}
+        status = {"allocatable": {"cpu": "64", "memory": "256Gi", "pods": "110"}}
+        self.kubectl("create", "-f-", input=json.dumps({"apiVersion": "v1", "kind": "Node", "metadata": metadata, "status": status}))
+        self.kubectl("taint", "node", name, "node.kubernetes.io/not-ready-")
 
     def kubectl(self, *arguments: str, **options: Any) -> str:
         return run("kubectl", *arguments, env=self.env, **options)

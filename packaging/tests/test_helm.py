@@ -126,6 +126,40 @@ class ManifestTest(InstallTest):
         self.assertEqual(own["from"], [{"podSelector": items["NetworkPolicy", "vigil"]["spec"]["podSelector"]}])
         self.assertEqual(clients, {"from": [{"podSelector": {}}], "ports": [{"port": "redis"}]})
 
+    def test_without_the_cluster_the_default_stays_sentinel(self) -> None:
+        for options in (), ("--is-upgrade",):
+            self.assertEqual(*(render("--set=auth.password=x", *options, *mode) for mode in ((), ("--set=mode=sentinel",))))
+
+    def test_no_machine_holds_every_copy(self) -> None:
+        for values, apart in (
+            ("mode=cluster", True),
+            ("mode=cluster,topologyKey=zone", True),
+            ("mode=sentinel,server.count=2", True),
+            (WITNESS, True),
+            ("mode=cluster,antiAffinity=soft", False),
+            ("mode=cluster,cluster.replicasPerShard=0", False),
+            ("mode=group", False),
+        ):
+            for (kind, name), item in render(f"--set={values}").items():
+                if kind == "StatefulSet":
+                    rules = item["spec"]["template"]["spec"]["affinity"]["podAntiAffinity"]
+                    term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": item["spec"]["selector"]}
+                    expected = [term] if apart and name == "vigil-server" else None
+                    self.assertEqual(rules.get("requiredDuringSchedulingIgnoredDuringExecution"), expected, values)
+
+    def test_only_the_releases_pods_reach_the_cluster_bus(self) -> None:
+        items = render("--set=mode=cluster")
+        policy = items["NetworkPolicy", "vigil"]["spec"]
+        self.assertEqual(policy["podSelector"], items["StatefulSet", "vigil-server"]["spec"]["selector"])
+        own, others = policy["ingress"]
+        release = {"app.kubernetes.io/name": "vigil", "app.kubernetes.io/instance": "vigil"}
+        self.assertEqual(own, {"from": [{"podSelector": {"matchLabels": release}}]})
+        self.assertNotIn("from", others)
+        admitted = {port for each in others["ports"] for port in range(each["port"], each.get("endPort", each["port"]) + 1)}
+        self.assertEqual(set(range(1, 65536)) - admitted, {16379})
+        for values in "mode=cluster,networkPolicy.enabled=false", "mode=group", "mode=sentinel":
+            self.assertNotIn(("NetworkPolicy", "vigil"), render(f"--set={values}"))
+
     def test_the_backup_pod_has_a_role_keys_and_probes(self):
         items = render(values=EXTRAS)
         annotations = items["ServiceAccount", "vigil-backup"]["metadata"]["annotations"]
@@ -202,7 +236,7 @@ class ManifestTest(InstallTest):
         await_replacement(down)
 
     def test_a_witness_is_small_and_leaves_the_data_pods_as_they_are(self) -> None:
-        options = "--set=group.readPort=6380"
+        options = "--set=group.readPort=6380,antiAffinity=soft"
         plain, items = (render(options, f"--set={each}", values=EXTRAS) for each in ("mode=group", WITNESS))
         servers, witness = (items["StatefulSet", f"vigil-{name}"]["spec"] for name in ("server", "witness"))
         self.assertEqual(servers["template"], plain["StatefulSet", "vigil-server"]["spec"]["template"])

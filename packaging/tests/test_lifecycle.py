@@ -1,5 +1,6 @@
 """How Helm, Argo CD and Flux change a release, against a real API server and its controllers."""
 
+import json
 import re
 import signal
 import subprocess
@@ -36,10 +37,10 @@ class LifecycleTest(InstallTest):
         sets = self.plane.objects("statefulsets")
         return {name.removeprefix("vigil-"): each["spec"]["replicas"] for name, each in sets.items()}
 
-    def previous_chart(self) -> Path:
-        archive = subprocess.check_output(["git", "archive", releases()["0.4.0"] + ":deploy/helm/vigil"], cwd=CLONE)
-        subprocess.run(["tar", "-x"], input=archive, cwd=self.directory("0.4.0"), check=True)
-        return self.directory("0.4.0")
+    def previous_chart(self, version: str = "0.4.0") -> Path:
+        archive = subprocess.check_output(["git", "archive", releases()[version] + ":deploy/helm/vigil"], cwd=CLONE)
+        subprocess.run(["tar", "-x"], input=archive, cwd=self.directory(version), check=True)
+        return self.directory(version)
 
     def await_size_guard(self) -> None:
         """The API server loads a new policy within about a second."""
@@ -59,7 +60,7 @@ class FixedValuesTest(LifecycleTest):
         for chart in self.previous_chart(), CHART:
             self.deploy(f"{GROUP},group.shards=1", chart=chart)
             for values, message in (
-                ("image.tag=next", "mode cannot change"),
+                ("mode=sentinel", "mode cannot change"),
                 ("mode=cluster", "mode cannot change"),
                 (GROUP, "cannot return to 0"),
                 (f"{GROUP},group.shards=1,storageClass=fast", "storageClass cannot change"),
@@ -105,6 +106,120 @@ class FixedValuesTest(LifecycleTest):
         self.hooks.sync(run("helm", "template", "vigil", self.previous_chart(), f"--set={GROUP}"))
         self.assertFalse(self.sync("mode=sentinel"))
         self.assertTrue(self.sync(GROUP))
+
+
+class DefaultsTest(LifecycleTest):
+    """What the chart chooses by looking at the cluster."""
+
+    def mode(self) -> str:
+        (container,) = self.plane.objects("statefulsets")["vigil-server"]["spec"]["template"]["spec"]["containers"]
+        return str(container["args"][0].replace("server", "sentinel"))
+
+    def preview(self, values: str, status: int = 0) -> str:
+        return self.deploy(values, "--dry-run=server", status=status)
+
+    def test_a_new_release_is_a_group_unless_its_values_fit_none(self) -> None:
+        for values, mode in (
+            ("image.tag=next", "group"),
+            ("server.count=5", "group"),
+            ("group.witness=true,server.count=2", "group"),
+            ("server.count=2", "sentinel"),
+            ("consistency=async", "sentinel"),
+            ("consistency=strong", "sentinel"),
+            ("sentinel.count=3", "sentinel"),
+            ("sentinel.resources.limits.memory=1Gi", "sentinel"),
+        ):
+            self.assertIn(f'mode: "{mode}"', self.preview(values), values)
+
+    def test_a_group_stays_one(self) -> None:
+        self.deploy("image.tag=first")
+        eventually("three pods", lambda: len(self.plane.pods()) == 3)
+        self.deploy("sentinel.count=3")
+        self.await_size_guard()
+        rendered = run("helm", "template", "vigil", CHART, "--no-hooks")
+        refusals = self.plane.kubectl("apply", "--dry-run=server", "-f-", input=rendered, status=1)
+        for name in 'configmaps "vigil-layout"', 'configmaps "vigil-server"', 'statefulsets.apps "vigil-server"':
+            self.assertRegex(refusals, f"{name} is forbidden.*Set mode=group")
+        self.assertEqual((self.mode(), self.sizes()), ("group", {"server": 3}))
+        self.uninstall()
+        self.assertIn('mode: "group"', self.preview("sentinel.count=3"))
+        self.plane.kubectl("delete", "configmap/vigil-layout")
+        self.assertIn("no record of their mode", self.preview("image.tag=next", status=1))
+
+    def test_the_sentinels_of_an_earlier_chart_stay(self) -> None:
+        self.deploy("image.tag=first", chart=self.previous_chart("0.9.0"))
+        eventually("six pods", lambda: len(self.plane.pods()) == 6)
+        for option in "--reuse-values", "--reset-then-reuse-values", "--reset-values":
+            self.assertIn('mode: "sentinel"', self.deploy("image.tag=next", option, "--dry-run=server"))
+        self.plane.kubectl(*re.findall("`kubectl (.*?)`", self.deploy("server.storage=9Gi", status=1))[0].split())
+        self.deploy("server.storage=9Gi", "--no-hooks")
+        self.assertEqual(self.mode(), "sentinel")
+        self.uninstall()
+        self.plane.kubectl("delete", "configmap/vigil-layout")
+        self.assertIn('mode: "sentinel"', self.preview("image.tag=next"))
+
+    def machines(self, pods: int) -> list[str]:
+        """Of the data pods, once the scheduler has considered each. A pod without one has an empty name."""
+
+        def considered() -> list[str]:
+            found = self.plane.objects("pods", "app.kubernetes.io/component=server").values()
+            names = [pod["spec"].get("nodeName", "") for pod in found if pod["status"].get("conditions")]
+            return sorted(names) if len(names) == pods else []
+
+        return list(eventually("the scheduler", considered))
+
+    def start_scheduler(self, *machines: str) -> None:
+        for name in machines:
+            self.plane.add_machine(name)
+        # No controller binds claims here, and the scheduler waits for that.
+        for number in range(2):
+            name, size = f"data-vigil-server-{number}", {"storage": "8Gi"}
+            volume = {"accessModes": ["ReadWriteOnce"], "capacity": size, "hostPath": {"path": f"/{name}"}}
+            claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": size}, "volumeName": name}
+            metadata = {"name": name, "annotations": {"pv.kubernetes.io/bind-completed": "yes"}}
+            for kind, spec in ("PersistentVolume", volume), ("PersistentVolumeClaim", claim):
+                item = {"apiVersion": "v1", "kind": kind, "metadata": metadata, "spec": spec}
+                self.plane.kubectl("create", "-f-", input=json.dumps(item))
+        self.plane.start_scheduler()
+
+    def test_an_only_replica_waits_for_a_second_machine(self) -> None:
+        self.start_scheduler("one")
+        self.assertIn("a machine of its own", self.deploy(WITNESS))
+        self.assertEqual(self.machines(2), ["", "one"])
+        self.plane.add_machine("two")
+        eventually("the second pod", lambda: self.machines(2) == ["one", "two"])
+
+    def test_an_upgrade_refuses_copies_that_share_a_machine(self) -> None:
+        self.start_scheduler("one")
+        self.deploy(WITNESS, chart=self.previous_chart("0.9.0"))
+        self.assertEqual(self.machines(2), ["one", "one"])
+        self.assertIn("share the machine one", self.deploy(WITNESS, status=1))
+        self.deploy(f"{WITNESS},antiAffinity=soft")
+
+    def test_gaining_a_witness_changes_no_pod(self) -> None:
+        self.deploy(GROUP)
+        before = self.plane.objects("statefulsets")["vigil-server"]["spec"]["template"]
+        self.plane.kubectl("delete", "secret", "vigil-drained")
+        self.deploy(f"{GROUP},{WITNESS}", "--no-hooks")
+        self.assertEqual(self.plane.objects("statefulsets")["vigil-server"]["spec"]["template"], before)
+        self.assertIn("a machine of its own", self.deploy(f"{GROUP},{WITNESS}"))
+
+    def test_the_policy_for_the_bus_opens_nothing_that_another_has_closed(self) -> None:
+        self.deploy("mode=cluster")
+        name = "app.kubernetes.io/name"
+        for selector, direction, needed in (
+            ({}, "Ingress", False),
+            ({}, "Egress", True),
+            ({"matchLabels": {name: "vigil"}}, "Ingress", False),
+            ({"matchLabels": {name: "shop"}}, "Ingress", True),
+            ({"matchExpressions": [{"key": name, "operator": "NotIn", "values": ["shop"]}]}, "Ingress", False),
+            ({"matchExpressions": [{"key": name, "operator": "DoesNotExist"}]}, "Ingress", True),
+        ):
+            head = {"apiVersion": "networking.k8s.io/v1", "kind": "NetworkPolicy", "metadata": {"name": "own"}}
+            policy = head | {"spec": {"podSelector": selector, "policyTypes": [direction]}}
+            self.plane.kubectl("apply", "-f-", input=json.dumps(policy))
+            self.deploy("mode=cluster")
+            self.assertEqual("vigil" in self.plane.objects("networkpolicies"), needed, policy)
 
 
 class SilentNodesTest(LifecycleTest):
@@ -331,7 +446,7 @@ class DrainTest(LifecycleTest):
         workload.verify()
 
     def test_sentinels_get_a_primary_that_stays(self) -> None:
-        self.deploy("server.count=3")
+        self.deploy("mode=sentinel,server.count=3")
         self.start_pods()
         self.make_primary(2)
         self.client(2).set("key", "kept")

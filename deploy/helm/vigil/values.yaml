@@ -1,10 +1,12 @@
-# sentinel: one primary, its replicas and Sentinels. group: data nodes that elect their primary without Sentinels.
-# cluster: sharded. Fixed after installation.
-mode: sentinel
+# group: data nodes that elect their primary. sentinel: one primary, its replicas and Sentinels. cluster: a Redis Cluster.
+# Fixed after installation. If it is empty, a release keeps its mode, and a new one is a group, with two exceptions that
+# get sentinel: values that fit no group (consistency, any of sentinel, or server.count=2 without a witness), and
+# Argo CD or `helm template`, which cannot see whether the release is new.
+mode: ""
 
-# async: as Redis. strong: linearizable, with appendfsync always. It needs three data nodes per group or shard.
-# The mode group is always strong.
-consistency: async
+# For sentinel and cluster; a group is always strong. async, the default: reads are as in Redis.
+# strong: linearizable, with appendfsync always. It needs three data nodes per shard.
+consistency: ""
 
 image:
   # Required: where you pushed the image built from the Dockerfile.
@@ -51,16 +53,17 @@ server:
     requests: {cpu: 250m, memory: 2Gi}
     limits: {memory: 2Gi}
 
+# The comments show the defaults.
 sentinel:
-  count: 3
-  # Fixed after installation.
-  masterName: mymaster
-  downAfterMilliseconds: 5000
-  failoverTimeoutMilliseconds: 15000
-  config: ""
-  # As server.usersSecret.
-  usersSecret: ""
-  storage: 1Gi
+  # count: 3
+  # Fixed after installation:
+  # masterName: mymaster
+  # downAfterMilliseconds: 5000
+  # failoverTimeoutMilliseconds: 15000
+  # As in server:
+  # config: ""
+  # usersSecret: ""
+  # storage: 1Gi
   resources:
     requests: {cpu: 50m, memory: 256Mi}
     limits: {memory: 256Mi}
@@ -124,9 +127,12 @@ backup:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 256Mi}
 
-# Admits only the release's own pods and the peers below. Needs a network plugin that enforces policies.
+# Needs a network plugin that enforces policies.
 networkPolicy:
-  enabled: false
+  # true admits only the release's own pods and the peers below, and false creates no policy.
+  # auto closes only a cluster's bus to other pods, and admits everybody to the other ports. It does nothing if a policy of
+  # yours covers the pods. Argo CD and `helm template` cannot see yours, so set true or false there if you have one.
+  enabled: auto
   # Lists of NetworkPolicy peers. An empty list admits nobody; the default is every pod of this namespace.
   clients: [{podSelector: {}}]
   # Who may reach metrics and the console.
@@ -146,8 +152,8 @@ serviceMonitor:
   tlsConfig: {}
 
 # soft prefers, and hard requires, a separate topology domain for each pod of a StatefulSet.
-# In cluster mode only hard keeps a primary and its replica apart; it needs as many domains as pods.
-antiAffinity: soft
+# auto is soft, but requires a separate machine for each data pod if there are only two, and in a cluster with replicas.
+antiAffinity: auto
 topologyKey: kubernetes.io/hostname
 # A constraint without a labelSelector gets that of its StatefulSet.
 topologySpreadConstraints: []

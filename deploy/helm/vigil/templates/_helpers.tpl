@@ -27,10 +27,10 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* The StatefulSets of the release, by component, as YAML. The first shard is "server", and the others "shard-N". */}}
 {{- define "vigil.components" -}}
-{{- $counts := dict "server" .Values.server.count "sentinel" .Values.sentinel.count }}
-{{- if eq .Values.mode "cluster" }}
+{{- $counts := dict "server" .Values.server.count "sentinel" (include "vigil.sentinel.values" . | fromJson).count }}
+{{- if eq (include "vigil.mode" .) "cluster" }}
 {{- $counts = dict "server" (mul .Values.cluster.shards (add1 .Values.cluster.replicasPerShard)) }}
-{{- else if eq .Values.mode "group" }}
+{{- else if eq (include "vigil.mode" .) "group" }}
 {{- $counts = dict "server" .Values.server.count }}
 {{- range untilStep 1 (include "vigil.shards" . | int) 1 }}{{ $_ := set $counts (print "shard-" .) $.Values.server.count }}{{ end }}
 {{- if include "vigil.witness" . }}{{ $_ := set $counts "witness" 1 }}{{ end }}
@@ -63,7 +63,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{/* The component that clients dial. */}}
 {{- define "vigil.entry" -}}
-{{ get (include "vigil.components" . | fromYaml) (ternary "sentinel" "server" (eq .Values.mode "sentinel")) | toYaml }}
+{{ get (include "vigil.components" . | fromYaml) (ternary "sentinel" "server" (eq (include "vigil.mode" .) "sentinel")) | toYaml }}
 {{- end }}
 
 {{/*
@@ -105,7 +105,7 @@ vigil-http-tls yes
 {{- $durability := (.Values.group).durability | default "always" }}
 {{- if eq $durability "always" }}
 appendonly yes
-{{- else if eq .Values.mode "group" }}
+{{- else if eq (include "vigil.mode" .) "group" }}
 vigil-group-durability {{ $durability }}
 {{- else }}
 {{- fail "group.durability needs mode=group" }}
@@ -113,27 +113,27 @@ vigil-group-durability {{ $durability }}
 repl-diskless-sync-delay 0
 vigil-hand-over-at-shutdown yes
 shutdown-timeout 30
-{{- if eq .Values.mode "group" }}
+{{- if eq (include "vigil.mode" .) "group" }}
 {{- if lt (include "vigil.members" . | fromJsonArray | len) 3 }}{{ fail "mode=group needs server.count >= 3, or 2 with group.witness" }}{{ end }}
 vigil-group-timeout {{ int .Values.group.timeoutMilliseconds }}
 {{- else if eq .Values.consistency "strong" }}
-{{- if lt (ternary (add1 .Values.cluster.replicasPerShard) .Values.server.count (eq .Values.mode "cluster") | int) 3 }}
+{{- if lt (ternary (add1 .Values.cluster.replicasPerShard) .Values.server.count (eq (include "vigil.mode" .) "cluster") | int) 3 }}
 {{- fail "consistency=strong needs server.count >= 3, or in cluster mode cluster.replicasPerShard >= 2" }}
 {{- end }}
 vigil-consistency strong
 appendfsync always
 {{- end }}
 {{- if include "vigil.shards" . | int }}
-{{- if ne .Values.mode "group" }}{{ fail "group.shards needs mode=group" }}{{ end }}
+{{- if ne (include "vigil.mode" .) "group" }}{{ fail "group.shards needs mode=group" }}{{ end }}
 {{- /* Only three, so that a change of server.count restarts no pod. */}}
 vigil-shards {{ slice (include "vigil.members" . | fromJsonArray) 0 3 | join " " }}
 {{- end }}
 {{- with include "vigil.readPort" . }}
-{{- if ne $.Values.mode "group" }}{{ fail "group.readPort needs mode=group" }}{{ end }}
+{{- if ne (include "vigil.mode" $) "group" }}{{ fail "group.readPort needs mode=group" }}{{ end }}
 {{- if has . (list "6379" "9121") }}{{ fail "group.readPort must differ from 6379 and 9121, which the pods use already" }}{{ end }}
 vigil-group-read-port {{ . }}
 {{- end }}
-{{- if eq .Values.mode "cluster" }}
+{{- if eq (include "vigil.mode" .) "cluster" }}
 cluster-node-timeout {{ int .Values.cluster.nodeTimeoutMilliseconds }}
 cluster-preferred-endpoint-type hostname
 tls-cluster {{ ternary "yes" "no" .Values.tls.enabled }}
@@ -146,7 +146,7 @@ include /etc/vigil-users/users.acl
 
 {{- define "vigil.config.sentinel" -}}
 {{ include "vigil.config.common" . }}
-{{- with .Values.sentinel }}
+{{- with include "vigil.sentinel.values" . | fromJson }}
 sentinel down-after-milliseconds {{ .masterName }} {{ int .downAfterMilliseconds }}
 sentinel failover-timeout {{ .masterName }} {{ int .failoverTimeoutMilliseconds }}
 {{- if .usersSecret }}

@@ -1,25 +1,26 @@
 {{/* The values that the volumes depend on, as a JSON list of [name, value, remedy]. A count has no remedy: see check.sh. */}}
 {{- define "vigil.layout" -}}
 {{- $migrate := "Set it back, or install a second release and move the data there." }}
-{{- $layout := list (list "mode" .Values.mode $migrate) (list "storageClass" (.Values.storageClass | default "") $migrate) }}
+{{- $layout := list (list "mode" (include "vigil.mode" .) $migrate) (list "storageClass" (.Values.storageClass | default "") $migrate) }}
 {{- $sets := list }}
 {{- range include "vigil.components" . | fromYaml }}{{ $sets = append $sets (print "statefulset/" .name) }}{{ end }}
 {{- $expand := printf "Set it back, or expand each PersistentVolumeClaim, run `kubectl -n %s delete --ignore-not-found --cascade=orphan %s configmap/%s-layout`, which stops no pod, and try again." .Release.Namespace (join " " $sets) (include "vigil.name" .) }}
 {{- $layout = append $layout (list "server.storage" (toString .Values.server.storage) $expand) }}
-{{- if eq .Values.mode "cluster" }}
+{{- if eq (include "vigil.mode" .) "cluster" }}
 {{- $layout = append $layout (list "cluster.replicasPerShard" (toString .Values.cluster.replicasPerShard) $migrate) }}
 {{- $layout = append $layout (list "cluster.shards" (toString .Values.cluster.shards) "") }}
 {{- else }}
 {{- $layout = append $layout (list "server.count" (toString .Values.server.count) "") }}
 {{- end }}
-{{- if eq .Values.mode "group" }}
+{{- if eq (include "vigil.mode" .) "group" }}
 {{- $layout = append $layout (list "group.shards" (include "vigil.shards" .) "") }}
 {{- if include "vigil.witness" . }}
 {{- $layout = append $layout (list "witness.storage" (toString (include "vigil.witness.values" . | fromJson).storage) $expand) }}
 {{- end }}
-{{- else if eq .Values.mode "sentinel" }}
-{{- $layout = append $layout (list "sentinel.masterName" .Values.sentinel.masterName $migrate) }}
-{{- $layout = append $layout (list "sentinel.storage" (toString .Values.sentinel.storage) $expand) }}
+{{- else if eq (include "vigil.mode" .) "sentinel" }}
+{{- $sentinel := include "vigil.sentinel.values" . | fromJson }}
+{{- $layout = append $layout (list "sentinel.masterName" $sentinel.masterName $migrate) }}
+{{- $layout = append $layout (list "sentinel.storage" (toString $sentinel.storage) $expand) }}
 {{- end }}
 {{- toJson $layout }}
 {{- end }}
@@ -35,6 +36,14 @@ vigil.io/spent-receipt: {{ lookup "v1" "Secret" .Release.Namespace (print (inclu
 To discard the data instead, uninstall the release and run `kubectl -n {{ .Release.Namespace }} delete pvc,configmap,secret -l app.kubernetes.io/name=vigil,app.kubernetes.io/instance={{ .Release.Name }}`.
 {{- end }}
 
+{{/* Takes the root context and a component. "true" if that one's first pod has a volume. */}}
+{{- define "vigil.claimed" -}}
+{{- $root := first . }}
+{{- with lookup "v1" "PersistentVolumeClaim" $root.Release.Namespace (printf "data-%s-%s-0" (include "vigil.name" $root) (last .)) }}
+{{- if not .metadata.deletionTimestamp }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/*
 The installed layout by name, as JSON; empty under `helm template`. The StatefulSets have it even if an earlier chart made
 them. The record outlasts them, and counts as long as the volumes do.
@@ -42,9 +51,12 @@ them. The record outlasts them, and counts as long as the volumes do.
 {{- define "vigil.layout.installed" -}}
 {{- $name := include "vigil.name" . }}
 {{- $was := dict }}
-{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-server-0" $name) }}
-{{- if and $claim (not $claim.metadata.deletionTimestamp) }}
+{{- if include "vigil.claimed" (list . "server") }}
 {{- $was = dig "data" dict (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-layout")) }}
+{{- end }}
+{{- /* While the volumes are expanded, only the configuration is left. */}}
+{{- with and (not $was) (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-server") | dig "data" "vigil.conf" "") }}
+{{- $_ := set $was "mode" (ternary "group" (ternary "cluster" "sentinel" (contains "\ncluster-node-timeout " .)) (contains "\nvigil-group-timeout " .)) }}
 {{- end }}
 {{- range $kind := list "sentinel" "witness" "server" }}
 {{- with lookup "apps/v1" "StatefulSet" $.Release.Namespace (print $name "-" $kind) }}

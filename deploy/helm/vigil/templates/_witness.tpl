@@ -30,7 +30,7 @@ vigil-group-witness {{ first (include "vigil.components" . | fromYaml).witness.a
 {{- $witness := include "vigil.witness" . }}
 {{- $count := int .Values.server.count }}
 {{- if $witness }}
-{{- if ne .Values.mode "group" }}{{ fail "group.witness needs mode=group" }}{{ end }}
+{{- if ne (include "vigil.mode" .) "group" }}{{ fail "group.witness needs mode=group" }}{{ end }}
 {{- if include "vigil.shards" . | int }}{{ fail "group.witness cannot be combined with group.shards" }}{{ end }}
 {{- if regexMatch "(?im)^\\s*vigil-(group-site|group-witness|shards)\\s" .Values.server.config }}
 {{- fail "group.witness cannot be combined with vigil-group-site, vigil-group-witness or vigil-shards in server.config" }}
@@ -40,7 +40,7 @@ vigil-group-witness {{ first (include "vigil.components" . | fromYaml).witness.a
 {{- $name := include "vigil.name" . }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace (print $name "-server") }}
 {{- $had := lookup "v1" "ConfigMap" .Release.Namespace (print $name "-witness") }}
-{{- if and $running (eq .Values.mode "group") (ne (empty $witness) (empty $had)) }}
+{{- if and $running (eq (include "vigil.mode" .) "group") (ne (empty $witness) (empty $had)) }}
 {{- $pod := $running.spec.template }}
 {{- $image := (include "vigil.pod.container" . | fromYaml).image }}
 {{- if or (ne (first $pod.spec.containers).image $image) (ne (get $pod.metadata.annotations "checksum/config") (include "vigil.config.server" . | sha256sum)) }}

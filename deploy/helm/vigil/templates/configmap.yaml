@@ -7,6 +7,7 @@ metadata:
   name: {{ $set.name }}
   labels: {{- include "vigil.labels" $ | nindent 4 }}
   annotations: {{- include "vigil.size" $ | nindent 4 }}
+    vigil.io/mode: {{ include "vigil.mode" $ }}
     {{- if include "vigil.guarded" $ }}
     vigil.io/update-guard: "true"
     {{- end }}
@@ -17,7 +18,7 @@ data:
   data-addresses: {{ join "," $components.server.addresses }}
   {{- else }}
   vigil.conf: | {{- include (print "vigil.config." $set.kind) $ | nindent 4 }}
-  {{- range $listed, $other := ternary (dict "server" $set) $components (eq $.Values.mode "group") }}
+  {{- range $listed, $other := ternary (dict "server" $set) $components (eq (include "vigil.mode" $) "group") }}
   {{ $listed }}-addresses: {{ join "," $other.addresses }}
   {{- end }}
   {{- end }}

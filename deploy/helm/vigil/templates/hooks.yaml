@@ -57,7 +57,7 @@ spec:
             {{- if $drain }}
             - {name: NAME, value: {{ quote $name }}}
             - {name: DOMAIN, value: {{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}}
-            - {name: MODE, value: {{ $.Values.mode }}}
+            - {name: MODE, value: {{ include "vigil.mode" $ }}}
             - {name: SHARDS, value: {{ quote $shards }}}
             - {name: PODS, value: {{ quote $pods }}}
             - {name: SHARDED, value: {{ contains "vigil-shards " (include "vigil.config.server" $) | ternary "yes" "no" | quote }}}
@@ -86,7 +86,7 @@ spec:
                   items: [{key: vigil.conf, path: server}, {key: {{ if include "vigil.witness" $ }}data{{ else }}server{{ end }}-addresses, path: server-addresses}]
               {{- if not $drain }}
               - configMap: {name: {{ $name }}-layout, optional: true}
-              {{- else if eq $.Values.mode "group" }}
+              {{- else if eq (include "vigil.mode" $) "group" }}
               {{- range untilStep 1 16 1 }}
               - configMap: {name: {{ $name }}-shard-{{ . }}, optional: true, items: [{key: vigil.conf, path: shard-{{ . }}}]}
               {{- end }}

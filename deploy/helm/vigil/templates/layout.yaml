@@ -31,6 +31,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
     {{- include "vigil.size" . | nindent 4 }}
+    vigil.io/mode: {{ include "vigil.mode" . }}
 data:
   {{- range $layout }}
   {{ index . 0 }}: {{ index . 1 | quote }}

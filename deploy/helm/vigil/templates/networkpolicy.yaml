@@ -1,4 +1,6 @@
-{{- if (.Values.networkPolicy).enabled }}
+{{- $choice := (.Values.networkPolicy).enabled | toString }}
+{{- $busOnly := and (eq $choice "auto") (eq (include "vigil.mode" .) "cluster") (not (include "vigil.isolated" .)) }}
+{{- if or $busOnly (eq $choice "true") }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -7,12 +9,19 @@ metadata:
 spec:
   podSelector:
     matchLabels: {{- include "vigil.selector" . | nindent 6 }}
+      {{- if $busOnly }}
+      app.kubernetes.io/component: server
+      {{- end }}
   policyTypes: [Ingress]
   # A rule with an empty `from` would admit everyone, so an empty list leaves its rule out.
   ingress:
     - from:
         - podSelector:
             matchLabels: {{- include "vigil.selector" . | nindent 14 }}
+    {{- if $busOnly }}
+    # Everybody, on every port but the cluster bus. The ranges are for sidecars; not every network plugin supports them.
+    - ports: [{port: 6379}, {port: 9121}, {port: 1, endPort: 16378}, {port: 16380, endPort: 65535}]
+    {{- else }}
     {{- with .Values.networkPolicy.clients }}
     - from: {{ toJson . }}
       ports: [{port: redis}{{ if include "vigil.readPort" $ }}, {port: redis-read}{{ end }}]
@@ -20,5 +29,6 @@ spec:
     {{- with .Values.networkPolicy.monitoring }}
     - from: {{ toJson . }}
       ports: [{port: http}, {port: metrics}]
+    {{- end }}
     {{- end }}
 {{- end }}

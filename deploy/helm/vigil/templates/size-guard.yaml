@@ -1,6 +1,7 @@
 {{- /*
 Refuses an upgrade, rollback or sync that would remove pods without having run the drain hook, as with --no-hooks or a
-revision of an earlier chart. Helm deletes nothing once an update has failed.
+revision of an earlier chart. Helm deletes nothing once an update has failed. It also refuses another mode, which
+`helm template` renders for a group whose values name none.
 
 The last hook leaves a receipt with the size that was drained to. It is a Secret because the API server always watches those.
 */}}
@@ -50,6 +51,10 @@ spec:
         variables.annotated ? int(object.metadata.annotations['vigil.io/shards']) :
         variables.set || object.data['vigil.conf'].contains('vigil-shards ') ? int(variables.old['vigil.io/shards']) : 1
   validations:
+    - expression: >-
+        !('vigil.io/mode' in variables.old) || !has(object.metadata.annotations) ||
+        !('vigil.io/mode' in object.metadata.annotations) || object.metadata.annotations['vigil.io/mode'] == variables.old['vigil.io/mode']
+      message: the mode cannot change. Set mode={{ include "vigil.mode" . }}
     - expression: >-
         variables.pods >= (variables.set ? int(oldObject.spec.replicas) : int(variables.old['vigil.io/pods'])) &&
         variables.shards >= int(variables.old['vigil.io/shards']) ||

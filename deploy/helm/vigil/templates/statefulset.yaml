@@ -8,13 +8,15 @@ kind: StatefulSet
 metadata:
   name: {{ $set.name }}
   labels: {{- include "vigil.labels" $ | nindent 4 }}
-  {{- if include "vigil.guarded" $ }}
   annotations:
+    vigil.io/mode: {{ include "vigil.mode" $ }}
+    {{- if include "vigil.guarded" $ }}
     vigil.io/update-guard: "true"
     {{- if eq $set.kind "server" }}{{ include "vigil.size" $ | nindent 4 }}{{ end }}
-  {{- end }}
+    {{- end }}
 {{- $isWitness := eq $set.kind "witness" }}
-{{- $values := ternary (include "vigil.witness.values" $ | fromJson) (get $.Values $set.kind) $isWitness }}
+{{- $values := $.Values.server }}
+{{- if ne $set.kind "server" }}{{ $values = include (printf "vigil.%s.values" $set.kind) $ | fromJson }}{{ end }}
 {{- $peers := ternary (include "vigil.witness.voters" $ | fromJson) (dict "matchLabels" $set.selector) $isWitness }}
 spec:
   serviceName: {{ $set.name }}
@@ -50,6 +52,9 @@ spec:
           requiredDuringSchedulingIgnoredDuringExecution: {{- list $term | toYaml | nindent 12 }}
           {{- else }}
           {{- $preferred = list $term }}
+          {{- if and (eq $set.kind "server") (include "vigil.apart" $) }}
+          requiredDuringSchedulingIgnoredDuringExecution: {{- dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $peers | list | toYaml | nindent 12 }}
+          {{- end }}
           {{- end }}
           {{- /* The scheduler applies the witness's anti-affinity to data nodes too, but not its spread constraints. */}}
           {{- if $isWitness }}
@@ -67,15 +72,15 @@ spec:
           workingDir: /data
           command: [docker-entrypoint.sh, vigil, join]
           args:
-            {{- if eq $.Values.mode "cluster" }}
+            {{- if eq (include "vigil.mode" $) "cluster" }}
             - cluster
             - --replicas={{ $.Values.cluster.replicasPerShard }}
-            {{- else if eq $.Values.mode "group" }}
+            {{- else if eq (include "vigil.mode" $) "group" }}
             - group
             - --name={{ $.Values.group.name }}
             {{- else }}
             - {{ $component }}
-            - --name={{ $.Values.sentinel.masterName }}
+            - --name={{ (include "vigil.sentinel.values" $ | fromJson).masterName }}
             - --sentinels=$(SENTINEL_ADDRESSES)
             {{- end }}
             - --servers=$(SERVER_ADDRESSES)
@@ -86,7 +91,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
             # From the ConfigMap, because a list in this template would restart every pod when it changes.
-            {{- range $listed, $_ := ternary (dict "server" $set) $components (eq $.Values.mode "group") }}
+            {{- range $listed, $_ := ternary (dict "server" $set) $components (eq (include "vigil.mode" $) "group") }}
             - name: {{ upper $listed }}_ADDRESSES
               valueFrom:
                 configMapKeyRef: {name: {{ $set.name }}, key: {{ $listed }}-addresses}
@@ -106,7 +111,7 @@ spec:
             {{- else }}
             {{- indent 12 $env }}
             {{- end }}
-          {{- if and (eq $.Values.mode "group") (not $isWitness) }}
+          {{- if and (eq (include "vigil.mode" $) "group") (not $isWitness) }}
           # Until the Service has dropped this pod, new connections still arrive.
           lifecycle:
             preStop:
@@ -118,7 +123,7 @@ spec:
             {{- with and (not $isWitness) (include "vigil.readPort" $) }}
             - {name: redis-read, containerPort: {{ . }}}
             {{- end }}
-            {{- if eq $.Values.mode "cluster" }}
+            {{- if eq (include "vigil.mode" $) "cluster" }}
             - {name: bus, containerPort: 16379}
             {{- end }}
           startupProbe:
