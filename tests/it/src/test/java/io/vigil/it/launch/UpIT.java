@@ -50,7 +50,7 @@ class UpIT {
   @Test
   void saysWhoIsWhoAndReplicates() throws Exception {
     int port = Ports.block(3);
-    try (RunningUp up = up("up.log", "--port", Integer.toString(port))) {
+    try (RunningUp up = up("up.log", "--sentinels=3", "--port=" + port)) {
       List<RunningUp.Row> rows = up.awaitTable(MEMBERS);
       assertThat(rows)
           .extracting(RunningUp.Row::role)
@@ -60,7 +60,7 @@ class UpIT {
           .containsExactly(port, port + 1, port + 2, port + 20_000, port + 20_001, port + 20_002);
       keepPrimary(port);
       assertThat(rows).allSatisfy(row -> assertThat(row.folder()).isDirectory());
-      assertThat(up.output()).containsOnlyOnce("a failover can lose");
+      assertThat(Resp.info(port, "aof_enabled")).isEqualTo("1");
       for (RunningUp.Row row : rows.subList(0, 3)) {
         assertThat(Resp.info(row.port(), "process_id")).isEqualTo(Long.toString(row.pid()));
       }
@@ -117,7 +117,7 @@ class UpIT {
 
   @Test
   void aSelfManagedGroupReportsAFailoverAndResumes() throws Exception {
-    try (RunningUp up = up("up.log", "--group", "--port", Integer.toString(Ports.block(3)))) {
+    try (RunningUp up = up("up.log", "--port", Integer.toString(Ports.block(3)))) {
       RunningUp.Row primary = primaryOf(up.awaitTable(3));
       assertThat(Resp.text(primary.port(), "SET", "name", "vigil")).isEqualTo("OK");
       ProcessHandle.of(primary.pid()).orElseThrow().destroyForcibly();
@@ -292,7 +292,7 @@ class UpIT {
   @Test
   void killedPrimaryIsReplacedAndComesBackAsReplica() throws Exception {
     int port = Ports.block(3);
-    try (RunningUp up = up("up.log", "--port", Integer.toString(port))) {
+    try (RunningUp up = up("up.log", "--sentinels=3", "--port=" + port)) {
       List<RunningUp.Row> rows = up.awaitTable(MEMBERS);
       awaitReplicas(port);
       setEverywhere(port, "before", "1");
@@ -340,7 +340,7 @@ class UpIT {
   @Test
   void aPrimaryThatDiesAtOnceIsReplaced() throws Exception {
     int port = Ports.block(3);
-    try (RunningUp up = up("up.log", "--port", Integer.toString(port))) {
+    try (RunningUp up = up("up.log", "--sentinels=3", "--port=" + port)) {
       ProcessHandle.of(rowOf(up.awaitTable(MEMBERS), port).pid()).orElseThrow().destroyForcibly();
       up.awaitLine("\\+switch-master +\\d+ is the primary now, " + port + " was");
       int primary = primaryPort(port);
@@ -355,7 +355,7 @@ class UpIT {
   void secondUpGoesOnWhereTheFirstStopped() throws Exception {
     int port = Ports.block(3);
     int primary;
-    try (RunningUp up = up("first.log", "--port", Integer.toString(port))) {
+    try (RunningUp up = up("first.log", "--sentinels=3", "--port=" + port)) {
       List<RunningUp.Row> rows = up.awaitTable(MEMBERS);
       awaitReplicas(port);
       setEverywhere(port, "name", "yingges");
@@ -470,7 +470,7 @@ class UpIT {
   void namesATakenPortBeforeAnythingStarts() throws Exception {
     int port = Ports.block(3);
     try (ServerSocket other = new ServerSocket(port + 20_001, 1, InetAddress.getLoopbackAddress());
-        RunningUp up = up("taken.log", "--port", Integer.toString(port))) {
+        RunningUp up = up("taken.log", "--sentinels=3", "--port=" + port)) {
       assertThat(other.isBound()).isTrue();
       assertThat(up.awaitEnd()).isEqualTo(1);
       assertThat(up.output())
@@ -497,7 +497,7 @@ class UpIT {
   void passwordGuardsEveryMemberAndFailoverWorksWithIt() throws Exception {
     int port = Ports.block(3);
     String password = "s3cret \"quoted\" \\ x";
-    try (RunningUp up = up("up.log", "--port", Integer.toString(port), "--password", password)) {
+    try (RunningUp up = up("up.log", "--sentinels=3", "--port=" + port, "--password", password)) {
       List<RunningUp.Row> rows = up.awaitTable(MEMBERS);
       up.awaitStep("node +" + (port + 1) + " +full resynchronisation");
       up.awaitStep("node +" + (port + 2) + " +full resynchronisation");

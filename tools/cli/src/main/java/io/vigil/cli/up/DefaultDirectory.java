@@ -23,10 +23,19 @@ final class DefaultDirectory {
       return forGroup(base.resolve(port + "-group"), port + "-shards-", shards);
     }
     Path byPort = base.resolve(Integer.toString(port));
-    // Version 0.1.0 stored clusters by port alone, and their data must still be found.
-    return cluster < 0 || hasProperty(byPort, "cluster=" + cluster)
+    // Sentinel deployments before 0.10.0, and clusters of 0.1.0, are stored by port alone.
+    if (cluster < 0) {
+      return isUsed(byPort) ? byPort : base.resolve(port + "-sentinel");
+    }
+    return hasProperty(byPort, "cluster=" + cluster)
         ? byPort
         : base.resolve(port + "-cluster-" + cluster);
+  }
+
+  /** For options that name no mode: the group's, unless an earlier release has stored data. */
+  static Path forAnyMode(Path base, int port) {
+    Path byPort = base.resolve(Integer.toString(port));
+    return isUsed(byPort) ? byPort : base.resolve(port + "-group");
   }
 
   static Path forWitness(Path base, int port) {

@@ -89,7 +89,7 @@ final class GroupFolder implements Closeable {
     Path file = directory.resolve("group.properties");
     this.isNew = !Files.exists(file);
     if (isNew) {
-      this.selfManaged = options.selfManaged();
+      this.selfManaged = !options.classic();
       this.witness = options.witness();
       this.strong = selfManaged || "strong".equals(options.consistency());
       this.layout = newLayout(options, strong);
@@ -134,11 +134,11 @@ final class GroupFolder implements Closeable {
     if (cluster && options.sentinels() > 0) {
       throw new UpException("A cluster does not use Sentinels: omit --sentinels.");
     }
-    if (strong && !cluster && !options.selfManaged() && options.sentinels() == 0) {
+    if (strong && !cluster && options.classic() && options.sentinels() == 0) {
       throw new UpException("--consistency strong needs Sentinels, --group or --cluster.");
     }
     int usualReplicas = cluster && !strong ? 1 : 2;
-    int usualSentinels = cluster || options.selfManaged() ? 0 : 3;
+    int usualSentinels = cluster || !options.classic() ? 0 : 3;
     return new GroupLayout(
         options.directory(),
         options.port() < 0 ? UpOptions.DEFAULT_PORT : options.port(),
@@ -185,7 +185,8 @@ final class GroupFolder implements Closeable {
     if (options.selfManaged() && !selfManaged) {
       throw new UpException(
           directory
-              + " was created without --group. Omit it, or choose another directory with --dir.");
+              + " holds no group, and keeps its mode. For a group, choose another directory with"
+              + " --dir.");
     }
     if (options.witness() && !witness) {
       throw new UpException(
@@ -563,8 +564,9 @@ final class GroupFolder implements Closeable {
       if (durability != null) {
         text.append("vigil-group-durability ").append(durability).append('\n');
       }
-    } else if (strong) {
-      text.append("vigil-consistency strong\nappendonly yes\nappendfsync always\n");
+    } else {
+      text.append("appendonly yes\n");
+      text.append(strong ? "vigil-consistency strong\nappendfsync always\n" : "");
     }
     if (layout.isCluster()) {
       text.append("cluster-enabled yes\n");

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.jline.utils.Signals;
 
-/**
- * {@code vigil up}: a primary, its replicas and Sentinels on one machine, in processes of their
- * own, looked after.
- */
+/** {@code vigil up}: a group or another deployment on one machine, as supervised processes. */
 public final class UpMain {
   private static final int FAILURE = 1;
   private static final int BAD_USAGE = 2;
@@ -94,11 +91,7 @@ public final class UpMain {
   }
 
   private static void explainDefaults(GroupFolder folder, Announcer announcer) {
-    if (!folder.isStrong() && !folder.layout().sentinels().isEmpty()) {
-      announcer.plain(
-          "With Sentinel, a failover can lose the last acknowledged writes. `vigil up --group`"
-              + " starts a group, which loses none.");
-    } else if (folder.isNew() && folder.layout().isSharded()) {
+    if (folder.isNew() && folder.layout().isSharded()) {
       announcer.plain(
           "These shards start empty. To grow an existing group, name its directory with --dir.");
     }

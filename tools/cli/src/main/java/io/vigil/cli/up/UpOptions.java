@@ -6,11 +6,13 @@ import io.vigil.core.router.ShardMap;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What {@code vigil up} was asked for.
  *
- * @param selfManaged whether {@code --group} was given
+ * @param selfManaged whether {@code --group}, or an option that only a group has, was given
+ * @param classic whether the options fit only Sentinel, plain replication or a cluster
  * @param witness whether {@code --witness} was given
  * @param shards number of groups that share the keys, or -1 if not said
  * @param cluster number of primaries of a cluster, or -1 if not said
@@ -27,6 +29,7 @@ import java.util.List;
  */
 record UpOptions(
     boolean selfManaged,
+    boolean classic,
     boolean witness,
     int shards,
     int cluster,
@@ -48,33 +51,35 @@ record UpOptions(
   static final String USAGE =
       """
       Usage: vigil up [OPTIONS]
-        Starts a primary, its replicas and Sentinels on this machine, as separate processes. Reports failover events
-        and restarts processes that die. Ctrl-C stops everything.
+        Starts a group of three nodes on this machine, as separate processes, or resumes what its directory holds.
+        Reports failover events and restarts processes that die. Ctrl-C stops everything.
 
-        --group         start a group (recommended): three nodes with strong consistency, and no Sentinels
-        --witness       with --group: two data nodes and a witness, which votes but stores no data;
+        --group         start a group even if the port has a Sentinel deployment from a release before 0.10.0
+        --witness       a group of two data nodes and a witness, which votes but stores no data;
                         --replicas counts only data nodes, and is 1 by default
-        --shards N      with --group: start N groups (1 to 16) that share the keys, and serve as one;
+        --shards N      start N groups (1 to 16) that share the keys, and serve as one;
                         existing shards, or the group in --dir, grow or are drained to N,
                         and drained nodes' folders are deleted
-        --standby N     with --group: the nodes form the site east, and N more (usually 3 or 1) the standby site west
+        --standby N     the group's nodes form the site east, and N more (usually 3 or 1) the standby site west
         --durability L  of a new group: always (default) fsyncs each write, everysec once a second, memory has no data files
-        --cluster N     start a cluster of N primaries (3 to 33) with their replicas, and no Sentinels
-        --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1)
-        --sentinels N   Sentinels (0 to 99, default 3); at least 3 are needed to tolerate the loss of one
+        --sentinels N   instead of a group, start a primary, its replicas and N Sentinels (0 to 99);
+                        at least 3 are needed to tolerate the loss of one
+        --cluster N     instead of a group, start a cluster of N primaries (3 to 33) with their replicas
+        --replicas N    replicas of each primary (0 to 99, default 2, in a cluster 1);
+                        0 and 1 are too few for a group, and imply --sentinels 3
         --port P        nodes listen on P, P+1, ..., Sentinels on P+20000, ... (default 6379)
-        --dir PATH      directory for data, configuration and logs; an existing group is resumed
-                        (default: P, P-group, P-witness, P-sites, P-shards-N or P-cluster-N
-                        under ~/.local/state/vigil, or a clone's .vigil)
+        --dir PATH      directory for data, configuration and logs
+                        (default: P-group, P-witness, P-sites, P-shards-N, P-sentinel or P-cluster-N,
+                        or an earlier release's P, under ~/.local/state/vigil, or a clone's .vigil)
         --password X    password of every node and Sentinel
-        --consistency M async (default) or strong: linearizable, with an AOF that is fsynced before each reply;
-                        a strong cluster has 2 replicas per primary by default
+        --consistency M of a cluster, or else of Sentinels, which it implies: async (default) or strong, which is
+                        linearizable and fsyncs before each reply; a strong cluster has 2 replicas per primary by default
         --help          this help
       """;
 
   UpOptions {
     if (selfManaged && cluster > 0) {
-      throw new UpException("--group and --cluster exclude each other: omit one.");
+      throw new UpException("A group and --cluster exclude each other: omit the options of one.");
     }
     if (selfManaged && sentinels > 0) {
       throw new UpException("A group does not use Sentinels: omit --sentinels.");
@@ -82,21 +87,9 @@ record UpOptions(
     if (selfManaged && "async".equals(consistency)) {
       throw new UpException("A group is always strong: omit --consistency.");
     }
-    if (shards > 0 && !selfManaged) {
-      throw new UpException("--shards needs --group. For a Redis Cluster, use --cluster.");
-    }
-    if (standby > 0 && !selfManaged) {
-      throw new UpException("--standby needs --group.");
-    }
-    if (durability != null && !selfManaged) {
-      throw new UpException("--durability needs --group.");
-    }
     if (durability != null && !durability.matches("always|everysec|memory")) {
       throw new UpException(
           "--durability must be always, everysec or memory, not '" + durability + "'.");
-    }
-    if (witness && !selfManaged) {
-      throw new UpException("--witness needs --group.");
     }
     if (witness && (shards > 0 || standby > 0)) {
       throw new UpException(
@@ -108,7 +101,7 @@ record UpOptions(
     }
     if (selfManaged && !witness && replicas >= 0 && replicas < 2) {
       throw new UpException(
-          "--group needs at least 2 replicas to fail over, not %d. With --witness, 1 is enough."
+          "A group needs at least 2 replicas to fail over, not %d. With --witness, 1 is enough."
               .formatted(replicas));
     }
   }
@@ -146,16 +139,26 @@ record UpOptions(
     int cluster = given.number("--cluster", 3, MAX_MEMBERS / 3, -1);
     int shards = given.number("--shards", 1, ShardMap.MAX_SHARDS, -1);
     int port = given.number("--port", 1, 65_535, -1);
+    int replicas = given.number("--replicas", 0, MAX_MEMBERS - 1, -1);
+    boolean selfManaged =
+        Stream.of("--group", "--witness", "--shards", "--standby", "--durability")
+            .anyMatch(given::has);
+    boolean classic =
+        !selfManaged
+            && (Stream.of("--sentinels", "--cluster", "--consistency").anyMatch(given::has)
+                || replicas == 0
+                || replicas == 1);
     return new UpOptions(
-        given.has("--group"),
+        selfManaged,
+        classic,
         given.has("--witness"),
         shards,
         cluster,
-        given.number("--replicas", 0, MAX_MEMBERS - 1, -1),
+        replicas,
         given.number("--standby", 1, MAX_MEMBERS / 2, -1),
         given.number("--sentinels", 0, MAX_MEMBERS - 1, -1),
         port,
-        directory(given, port < 0 ? DEFAULT_PORT : port, cluster, shards),
+        directory(given, port < 0 ? DEFAULT_PORT : port, cluster, shards, selfManaged, classic),
         given.text("--password"),
         given.has("--consistency")
             ? consistency("--consistency", given.text("--consistency"))
@@ -165,7 +168,8 @@ record UpOptions(
         words(given.text("--sentinel-command"), "sentinel"));
   }
 
-  private static Path directory(Options given, int port, int cluster, int shards) {
+  private static Path directory(
+      Options given, int port, int cluster, int shards, boolean selfManaged, boolean classic) {
     if (given.has("--dir")) {
       return Path.of(given.text("--dir")).toAbsolutePath().normalize();
     }
@@ -173,15 +177,19 @@ record UpOptions(
     if (given.has("--witness")) {
       return DefaultDirectory.forWitness(base, port);
     }
-    return given.has("--standby")
-        ? DefaultDirectory.forSites(base, port, shards)
-        : DefaultDirectory.choose(base, port, cluster, shards, given.has("--group"));
+    if (given.has("--standby")) {
+      return DefaultDirectory.forSites(base, port, shards);
+    }
+    return selfManaged || classic
+        ? DefaultDirectory.choose(base, port, cluster, shards, selfManaged)
+        : DefaultDirectory.forAnyMode(base, port);
   }
 
   /** The same options without shards, for the group in that directory. */
   UpOptions forPlainGroup(Path plain) {
     return new UpOptions(
         selfManaged,
+        classic,
         witness,
         -1,
         cluster,

@@ -47,6 +47,16 @@ class DefaultDirectoryTest {
   }
 
   @Test
+  void theDefaultIsTheGroupUnlessAnEarlierReleaseHasUsedThePort() throws IOException {
+    assertThat(DefaultDirectory.choose(base, 6379, -1, -1, false)).hasFileName("6379-sentinel");
+    storeGroup("6379-sentinel");
+    assertThat(DefaultDirectory.forAnyMode(base, 6379)).hasFileName("6379-group");
+    storeGroup("6379-group");
+    storeByPort(1);
+    assertThat(DefaultDirectory.forAnyMode(base, 6379)).hasFileName("6379");
+  }
+
+  @Test
   void aSelfManagedGroupHasItsOwnDirectory() {
     assertThat(DefaultDirectory.choose(base, 6379, -1, -1, true)).hasFileName("6379-group");
     assertThat(DefaultDirectory.choose(base, 6379, -1, 2, true)).hasFileName("6379-shards-2");

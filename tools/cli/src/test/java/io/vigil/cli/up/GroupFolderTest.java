@@ -36,6 +36,40 @@ class GroupFolderTest {
     return directory.resolve("sentinel-" + port).resolve("sentinel.conf");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--port 7000, true, 3, 0",
+    "--replicas 4, true, 5, 0",
+    "--shards 2, true, 6, 0",
+    "--standby 1, true, 4, 0",
+    "--witness --replicas 1, true, 3, 0",
+    "--durability everysec, true, 3, 0",
+    "--sentinels 3, false, 3, 3",
+    "--sentinels 0, false, 3, 0",
+    "--replicas 0, false, 1, 3",
+    "--replicas 1, false, 2, 3",
+    "--consistency async, false, 3, 3",
+    "--consistency strong, false, 3, 3",
+    "--cluster 3, false, 6, 0"
+  })
+  void aNewFolderIsAGroupUnlessItsOptionsFitNoneAndKeepsItsMode(
+      String options, boolean group, int nodes, int sentinels) throws IOException {
+    for (String[] run : List.of(options.split(" ", -1), new String[0])) {
+      try (GroupFolder folder = open(run)) {
+        folder.prepare();
+        assertThat(folder.isSelfManaged()).isEqualTo(group);
+        assertThat(folder.layout().nodes()).hasSize(nodes);
+        assertThat(folder.layout().sentinels()).hasSize(sentinels);
+        for (Member node : folder.layout().nodes()) {
+          assertThat(node.configuration())
+              .content()
+              .contains(group ? "vigil-group " : "appendonly yes\n")
+              .doesNotContain("vigil-min-");
+        }
+      }
+    }
+  }
+
   @Test
   void aSelfManagedGroupIsResumedWithoutRoles() throws IOException {
     try (GroupFolder folder = open("--group", "--port", "7000", "--password", "secret")) {
@@ -73,8 +107,8 @@ class GroupFolderTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--group, --witness, needs --group",
-    "--group, --witness --cluster 3, needs --group",
+    "--group, --witness, created without --witness",
+    "--group, --witness --cluster 3, exclude each other",
     "--group, --group --witness --sentinels 3, does not use Sentinels",
     "--group, --group --witness --shards 2, --witness and --shards",
     "--group, --group --witness --standby 1, --witness and --standby",
@@ -96,7 +130,6 @@ class GroupFolderTest {
 
   @Test
   void eachShardListsBothSites() throws IOException {
-    assertThatThrownBy(() -> open("--standby", "1")).hasMessageContaining("needs --group");
     assertThatThrownBy(() -> open("--group", "--standby", "4")).hasMessageContaining("3 nodes");
     try (GroupFolder folder = open("--group", "--standby", "1", "--port", "7000")) {
       folder.prepare();
@@ -112,7 +145,6 @@ class GroupFolderTest {
 
   @Test
   void eachShardIsAGroupThatNamesTheFirst() throws IOException {
-    assertThatThrownBy(() -> open("--shards", "2")).hasMessageContaining("needs --group");
     try (GroupFolder folder = open("--group", "--shards", "2", "--port", "7000")) {
       folder.prepare();
     }
@@ -193,7 +225,6 @@ class GroupFolderTest {
 
   @Test
   void theDurabilityLevelIsThatOfANewGroup() throws IOException {
-    assertThatThrownBy(() -> open("--durability", "memory")).hasMessageContaining("needs --group");
     assertThatThrownBy(() -> open("--group", "--durability", "no")).hasMessageContaining("must be");
     try (GroupFolder folder = open("--group", "--port", "7000", "--durability", "memory")) {
       folder.prepare();
@@ -211,7 +242,8 @@ class GroupFolderTest {
   void theFolderOfAnEarlierReleaseStaysASentinelGroup() throws IOException {
     Files.writeString(
         directory.resolve("group.properties"), "port=6379\nreplicas=2\nsentinels=3\n");
-    assertThatThrownBy(() -> open("--group")).hasMessageContaining("created without --group");
+    assertThatThrownBy(() -> open("--group")).hasMessageContaining("holds no group");
+    assertThatThrownBy(() -> open("--shards", "2")).hasMessageContaining("holds no group");
     try (GroupFolder folder = open()) {
       assertThat(folder.isSelfManaged()).isFalse();
       assertThat(folder.layout().sentinels()).hasSize(3);
@@ -241,7 +273,7 @@ class GroupFolderTest {
         .hasMessage("--consistency must be async or strong, not 'yes'.");
     assertThatThrownBy(() -> open("--consistency", "strong", "--sentinels", "0"))
         .hasMessageContaining("needs Sentinels");
-    try (GroupFolder folder = open()) {
+    try (GroupFolder folder = open("--sentinels", "3")) {
       folder.prepare();
     }
     assertThatThrownBy(() -> open("--consistency", "strong"))
@@ -269,7 +301,7 @@ class GroupFolderTest {
 
   @Test
   void aClusterIsRefusedInTheDirectoryOfASentinelGroup() throws IOException {
-    try (GroupFolder folder = open()) {
+    try (GroupFolder folder = open("--sentinels", "3")) {
       folder.prepare();
     }
     assertThatThrownBy(() -> open("--cluster", "3"))
@@ -278,7 +310,7 @@ class GroupFolderTest {
 
   @Test
   void aNewSentinelIsToldOfTheReplicasAndTheOthers() throws IOException {
-    try (GroupFolder folder = open("--port", "7000")) {
+    try (GroupFolder folder = open("--port", "7000", "--sentinels", "3")) {
       folder.prepare();
     }
     assertThat(sentinel(27001))
@@ -320,7 +352,7 @@ class GroupFolderTest {
 
   @Test
   void theSentinelWithTheNewestEpochSaysWhoIsPrimary() throws IOException {
-    try (GroupFolder folder = open("--port", "7000")) {
+    try (GroupFolder folder = open("--port", "7000", "--sentinels", "3")) {
       folder.prepare();
     }
     rewrite(sentinel(27000), 7000, 3);
@@ -337,7 +369,7 @@ class GroupFolderTest {
 
   @Test
   void includedFilesCountAndInvalidLinesDoNot() throws IOException {
-    try (GroupFolder folder = open("--port", "7000")) {
+    try (GroupFolder folder = open("--port", "7000", "--sentinels", "3")) {
       folder.prepare();
     }
     rewrite(sentinel(27001).resolveSibling("state.conf"), 7002, 4);
