@@ -16,8 +16,11 @@ function verdictOf({ mode, doctor, nodes }) {
   return verdict === "ok" && outdated ? undefined : verdict;
 }
 
-function consistencyBadge({ consensus, shards }) {
-  if (!consensus) return el("span.badge", "Asynchronous replication");
+function consistencyBadge({ consensus, shards, nodes }) {
+  if (!consensus) {
+    const waits = nodes.some((node) => node.inSyncReplicas !== undefined);
+    return waits ? el("span.badge.info", "Synchronous replication") : el("span.badge", "Asynchronous replication");
+  }
   const { voters, online } = shards ? {} : consensus;
   const detail = voters ? ` · ${online === undefined ? "" : `${online} of `}${voters} voters` : "";
   return el(`span.badge.${online < voters ? "warn" : "info"}`, `Strong consistency${detail}`);

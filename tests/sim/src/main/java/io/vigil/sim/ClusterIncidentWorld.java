@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>The cluster heals by itself, and every node knows every address.
- *   <li>With {@code vigil-min-replicas-to-answer}, no acknowledged write is lost.
- *   <li>Without it, no write is lost that had reached the replicas before the incident.
+ *   <li>No acknowledged write is lost, unless {@code vigil-min-replicas-to-answer} is 0.
+ *   <li>Even then, no write is lost that had reached the replicas before the incident.
  *   <li>A planned failover loses nothing, and clients see no error but MOVED.
  * </ul>
  */
@@ -92,7 +92,7 @@ final class ClusterIncidentWorld implements Workload.Listener {
             draw("appendonly yes", "appendonly no"),
             draw("cluster-announce-hostname %s", "cluster-announce-ip %s"),
             "cluster-replica-validity-factor " + draw(0, 10),
-            "vigil-min-replicas-to-answer " + (waitsForReplicas ? 1 : 0));
+            "vigil-min-replicas-to-answer " + (waitsForReplicas ? draw("auto", "auto", "1") : "0"));
     scenario.print("config", cluster.primary().config());
     ClusterIncidents incidents = new ClusterIncidents(scenario, cluster);
     SimMachine[] nodes = cluster.nodes().toArray(SimMachine[]::new);

@@ -24,16 +24,25 @@ record Deployment(
     }
   }
 
-  /** Which of the {@code vigil-min-*} settings are on. */
+  /** The {@code vigil-min-*} settings. */
   enum Safety {
     DEFAULT(""),
-    LEASE("vigil-min-sentinels-to-write 2"),
+    ASYNCHRONOUS("vigil-min-sentinels-to-write 0\nvigil-min-replicas-to-answer 0"),
+    LEASE("vigil-min-sentinels-to-write 2\nvigil-min-replicas-to-answer 0"),
     LEASE_AND_ACK("vigil-min-sentinels-to-write 2\nvigil-min-replicas-to-answer 1");
 
     private final String config;
 
     Safety(String config) {
       this.config = config;
+    }
+
+    boolean needsLease() {
+      return this == LEASE || this == LEASE_AND_ACK;
+    }
+
+    boolean waitsForReplicas() {
+      return this == DEFAULT || this == LEASE_AND_ACK;
     }
   }
 

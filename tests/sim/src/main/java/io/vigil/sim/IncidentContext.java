@@ -53,7 +53,8 @@ final class IncidentContext {
    * this primary that no replica has yet may be lost. Without this call no write may be.
    */
   void primaryFailsNow() {
-    if (deployment.safety() == Safety.LEASE_AND_ACK) {
+    if (deployment.safety().waitsForReplicas()) {
+      primaryRestarts();
       return;
     }
     Node process = primary.node();

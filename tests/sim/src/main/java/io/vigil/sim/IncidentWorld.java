@@ -1,15 +1,14 @@
 package io.vigil.sim;
 
 import io.vigil.core.base.Rng;
-import io.vigil.sim.Deployment.Safety;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
  * A Sentinel group under load that goes through {@link Incident}s one at a time. Because failures
  * do not overlap as they do in {@link World}, the full guarantees apply after each one: the group
- * recovers, takes writes, and has lost at most the unreplicated tail of a failed primary. With both
- * {@code vigil-min-*} settings it has lost nothing.
+ * recovers, takes writes, and has lost at most the unreplicated tail of a failed primary. Where
+ * replies wait for replicas, as they do by default, it has lost nothing.
  */
 final class IncidentWorld {
   private static final int INCIDENTS_PER_SEED = 3;
@@ -58,7 +57,7 @@ final class IncidentWorld {
             deployment.sentinelConfig());
     GroupInvariants invariants =
         new GroupInvariants(scenario, group, new Watcher(scenario.totals, scenario::nowMs));
-    invariants.start(deployment.safety() != Safety.DEFAULT);
+    invariants.start(deployment.safety().needsLease());
     workload = new Workload(scenario.clients, scenario.rng("load"), "a", group::locate, history);
     workload.pace(200);
     group.awaitHealthy();

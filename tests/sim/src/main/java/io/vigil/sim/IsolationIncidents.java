@@ -90,7 +90,7 @@ final class IsolationIncidents {
     first.close();
     String second = in.group.awaitHealthy().primary().call("SET", lock, "second", "NX");
     Violation.check(
-        in.deployment.safety() == Safety.DEFAULT || !(granted && second.equals("OK")),
+        in.deployment.safety() == Safety.ASYNCHRONOUS || !(granted && second.equals("OK")),
         "Two clients hold one lock");
   }
 }

@@ -44,6 +44,7 @@ final class World {
   private Writer writer;
   private Workload workload;
   private boolean losesNothing;
+  private boolean usesDefaults;
   private boolean diskLost;
 
   World(long seed, boolean loud) {
@@ -61,8 +62,9 @@ final class World {
     history = new WriteHistory(scenario);
   }
 
-  /** Has primaries write only while Sentinels let them, and answer once a replica has it. */
-  World losingNothing() {
+  /** Allows no loss: with default settings, or with a lease and one acknowledgement. */
+  World losingNothing(boolean byDefault) {
+    usesDefaults = byDefault;
     losesNothing = true;
     ledger.losesNothing(true);
     return this;
@@ -88,7 +90,7 @@ final class World {
   private void form() {
     Rng rng = scenario.rng("configuration");
     boolean bounded = rng.nextInt(2) == 0;
-    boolean leased = losesNothing || rng.nextInt(3) == 0;
+    boolean leased = losesNothing ? !usesDefaults : rng.nextInt(3) == 0;
     ledger.boundsLoss(bounded);
     ledger.isLeased(leased);
     String config =
@@ -100,7 +102,7 @@ final class World {
             bounded ? "min-replicas-to-write 1\nmin-replicas-max-lag 2" : "",
             rng.nextInt(3) == 0 ? "appendonly yes\nauto-aof-rewrite-min-size 4kb" : "",
             leased ? "vigil-min-sentinels-to-write 2" : "",
-            losesNothing || rng.nextInt(4) == 0 ? "vigil-min-replicas-to-answer 1" : "");
+            "vigil-min-replicas-to-answer " + drawAcknowledgements(rng));
     String scripts =
         "sentinel notification-script mymaster %s\nsentinel client-reconfig-script mymaster %s"
             .formatted(SimScripts.NOTIFICATION, SimScripts.RECONFIGURATION);
@@ -117,6 +119,13 @@ final class World {
           Node node = nodes.get(machine);
           scenario.after(0, () -> ledger.promoted(machine, node)); // once the command has ended
         });
+  }
+
+  private String drawAcknowledgements(Rng rng) {
+    if (losesNothing) {
+      return usesDefaults ? "auto" : "1";
+    }
+    return Deployment.oneOf(rng, new String[] {"1", "0", "auto", "auto"});
   }
 
   private void saveEverywhere() {

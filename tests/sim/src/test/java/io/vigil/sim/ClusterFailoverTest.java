@@ -208,6 +208,7 @@ final class ClusterFailoverTest {
   @Test
   void aPausedReplicaAppliesItsStreamBeforeItReplacesAHungPrimary() {
     form(1);
+    expectOk(primary, "CONFIG", "SET", "vigil-min-replicas-to-answer", "0");
     expectOk(replica, "CLIENT", "PAUSE", "60000", "ALL");
     write("new");
     primary.pause(60_000);

@@ -60,11 +60,13 @@ class ControlRightsTest {
     Supplier<String> quorum = () -> group.sentinel(0).call("SENTINEL", "CKQUORUM", "mymaster");
     assertThat(quorum.get()).startsWith("OK");
 
-    group.servers().forEach(each -> each.require("ACL", "SETUSER", "sentinel", "-replconf"));
+    group
+        .servers()
+        .forEach(each -> each.require("ACL", "SETUSER", "sentinel", "-replicaof", "-slaveof"));
     scenario.run(11_000);
     assertThat(quorum.get()).startsWith("NOGOODSLAVE No replica accepts REPLCONF NOMINATE");
 
-    group.servers().forEach(each -> each.require("ACL", "SETUSER", "sentinel", "+replconf"));
+    group.servers().forEach(each -> each.require("ACL", "SETUSER", "sentinel", "+slaveof"));
     scenario.run(11_000);
     assertThat(quorum.get()).startsWith("OK");
   }
@@ -84,7 +86,8 @@ class ControlRightsTest {
   void eachMessageHasItsSenders() {
     SimMachine node = scenario.server("10.0.0.1", USERS);
     for (String message : "GROUP LEASE FENCE UNFENCE catchup Promote PEERS NOMINATE".split(" ")) {
-      assertThat(allowedUsers(node, "REPLCONF " + message + " 1")).containsExactly("sentinel");
+      assertThat(allowedUsers(node, "REPLCONF " + message + " 1"))
+          .containsExactly("redis-sentinel", "sentinel");
     }
     for (String command : List.of("REPLCONF VOTER x", "PSYNC id 1 FAILOVER")) {
       assertThat(allowedUsers(node, command)).containsExactly("replica");

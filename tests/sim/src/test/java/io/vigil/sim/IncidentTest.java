@@ -21,7 +21,7 @@ final class IncidentTest {
       List.of(
           new Deployment(2, Storage.NONE, Safety.LEASE_AND_ACK, Addressing.MIXED, 1_000),
           new Deployment(2, Storage.AOF, Safety.DEFAULT, Addressing.HOSTNAMES, 3_000),
-          new Deployment(2, Storage.AOF_ALWAYS, Safety.DEFAULT, Addressing.IP, 1_000),
+          new Deployment(2, Storage.AOF_ALWAYS, Safety.ASYNCHRONOUS, Addressing.IP, 1_000),
           new Deployment(3, Storage.NONE, Safety.DEFAULT, Addressing.IP, 3_000),
           new Deployment(3, Storage.RDB, Safety.LEASE, Addressing.HOSTNAMES, 1_000),
           new Deployment(3, Storage.RDB, Safety.LEASE_AND_ACK, Addressing.IP, 3_000),

@@ -250,7 +250,8 @@ class SentinelMembersTest {
     group.kill(2);
     group.run(25_000);
     assertThat(group.list(11, "SENTINEL REPLICAS g")).isEmpty();
-    assertThat(group.file(11)).doesNotContain("10.0.0.2");
+    // An idle primary has no reason to remove it from its in-sync set.
+    assertThat(group.file(11).replaceAll("in-sync=\\S+", "")).doesNotContain("10.0.0.2");
     group.start(2, SERVER);
     group.run(20_000);
     assertThat(role(2)).isEqualTo("master");

@@ -18,7 +18,8 @@ final class SentinelShutdownTest {
   void itStaysUntilEverySentinelNamesItsSuccessor(int delayMs) {
     scenario.delay(group.sentinels(), group.servers(), delayMs, 10_000);
     old.terminate();
-    scenario.await("the exit", 2_500, () -> !old.isAlive());
+    // Every message takes that delay in turn. It would give up on the Sentinels after 3.2 s.
+    scenario.await("the exit", 3_000, () -> !old.isAlive());
     assertThat(group.primary()).isNotNull().isNotSameAs(old);
   }
 

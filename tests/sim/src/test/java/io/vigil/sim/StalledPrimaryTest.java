@@ -120,7 +120,8 @@ class StalledPrimaryTest {
 
   @Test
   void aReplyThatWasProducedBeforeTheStallIsNotSent() {
-    SimMachine primary = start(2, "appendonly yes\nappendfsync always", "");
+    SimMachine primary =
+        start(2, "appendonly yes\nappendfsync always\nvigil-min-replicas-to-answer 0", "");
     SimClient client = connect(primary);
 
     primary.slowFsync(4_000);

@@ -181,7 +181,7 @@ final class UnfitPrimaryTest {
 
   @Test
   void aLongLoadIsAwaitedIfItHoldsWritesThatTheReplicasLack() {
-    SentinelGroup group = group(ALWAYS);
+    SentinelGroup group = group(ALWAYS + "\nvigil-min-replicas-to-answer 0");
     SimMachine primary = group.server(0);
     fill(primary);
     scenario.run(100);

@@ -19,6 +19,8 @@ public final class NumberDirective extends Directive {
     OCTAL
   }
 
+  private static final String AUTO = "auto";
+
   private final Form form;
   private final long low;
   private final long high;
@@ -32,6 +34,8 @@ public final class NumberDirective extends Directive {
 
   /** Whether it has ever been automatic, so that no value can stand for the default. */
   private boolean lacksDefault;
+
+  private boolean acceptsAuto;
 
   private record Automatic(long value) {}
 
@@ -80,6 +84,13 @@ public final class NumberDirective extends Directive {
     lacksDefault = true;
   }
 
+  /** Makes {@code auto} a value, and the default. The number is then the initial one. */
+  NumberDirective orAuto() {
+    acceptsAuto = true;
+    automate();
+    return this;
+  }
+
   public boolean isAutomatic() {
     return automatic;
   }
@@ -91,6 +102,9 @@ public final class NumberDirective extends Directive {
 
   @Override
   public String text() {
+    if (acceptsAuto && automatic) {
+      return AUTO;
+    }
     return switch (form) {
       case INTEGER, MODULE_INTEGER -> Long.toString(value);
       case MEMORY -> bound(value);
@@ -105,7 +119,8 @@ public final class NumberDirective extends Directive {
       return "size or percentage";
     }
     long top = Math.min(unsigned && high < 0 ? Long.MAX_VALUE : high, most);
-    return readable(Math.max(low, least))
+    return (acceptsAuto ? AUTO + ", or " : "")
+        + readable(Math.max(low, least))
         + (top == Long.MAX_VALUE ? " or more" : " to " + readable(top));
   }
 
@@ -128,6 +143,11 @@ public final class NumberDirective extends Directive {
   }
 
   private String assign(String word) {
+    if (acceptsAuto && word.equalsIgnoreCase(AUTO)) {
+      value = initial;
+      automatic = true;
+      return null;
+    }
     OptionalLong parsed = parse(word);
     if (parsed.isEmpty()) {
       return switch (form) {

@@ -516,10 +516,11 @@ public final class Settings {
   public final FlagDirective vigilHandOverAtShutdown = flag("vigil-hand-over-at-shutdown", false);
 
   /**
-   * Replicas that must acknowledge a write before the client gets its reply. 0 replies immediately.
+   * Replicas that must acknowledge a write before the client gets its reply. {@code auto} waits for
+   * all that are in sync, under Vigil's Sentinels or in a cluster of Vigil nodes. 0 waits for none.
    */
   public final NumberDirective vigilMinReplicasToAnswer =
-      number("vigil-min-replicas-to-answer", 0, INT_MAX, 0);
+      number("vigil-min-replicas-to-answer", 0, INT_MAX, 0).orAuto();
 
   /**
    * With strong, commands on the primary are linearizable and a write is acknowledged only once a
@@ -677,11 +678,11 @@ public final class Settings {
       groupWide(choice("vigil-redis-version", "7", "7", "8"));
 
   /**
-   * The number of Sentinels that must grant a primary a lease before it accepts writes. A majority
-   * prevents split brain. 0 disables leases. Cluster mode does not allow them.
+   * Sentinels that must grant a primary a lease before it accepts writes. {@code auto} needs a
+   * majority only to go on without a replica. 0 needs none. Cluster mode allows no leases.
    */
   public final NumberDirective vigilMinSentinelsToWrite =
-      number("vigil-min-sentinels-to-write", 0, 1000, 0);
+      number("vigil-min-sentinels-to-write", 0, 1000, 0).orAuto();
 
   /**
    * Memory that a snapshot may use for old versions of changed records, as a percentage of the

@@ -29,6 +29,9 @@ public final class NodeStatus {
     } else if (info.has("master_link_status")) {
       node.put("link", info.is("master_link_status", "up") ? "up" : "down");
     }
+    if (info.has("vigil_in_sync_replicas")) {
+      node.put("inSyncReplicas", info.number("vigil_in_sync_replicas"));
+    }
     return node.put("voter", info.is("vigil_is_voter", "1"));
   }
 

@@ -374,6 +374,11 @@ public final class Cluster implements DebugCommands.Bus {
     failover.verifySyncSource(peerAddress, sync);
   }
 
+  /** Sends this primary's in-sync set to the voters. */
+  public void announceInSyncSet() {
+    failover.announceInSyncSet();
+  }
+
   /** Sends a message of a client of this node to the clients of others. */
   public void publish(byte[] channel, byte[] message, boolean toShard) {
     membership.outbox().publish(channel, message, toShard);

@@ -79,6 +79,7 @@ record MessageDispatcher(
     Header header = message.header();
     if (isOther(sender)) {
       sender.position(greeting.extensions().position());
+      failover.greeted(sender, header, greeting.extensions());
       if (type == Type.PING && !context.server().isOccupied()) {
         failover.pinged(sender, header);
       }

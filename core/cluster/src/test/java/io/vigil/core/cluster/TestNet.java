@@ -18,6 +18,7 @@ import io.vigil.core.env.Timers;
 import io.vigil.core.keyspace.SlotWalk;
 import io.vigil.core.node.ManualEnv;
 import io.vigil.core.node.MemoryDisk;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.session.ClientPause.Purpose;
 import io.vigil.core.session.Session;
@@ -512,7 +513,21 @@ final class TestNet {
     }
 
     @Override
-    public boolean repliesAwaitFsync() {
+    public InSyncSet inSyncSet() {
+      return InSyncSet.NONE;
+    }
+
+    @Override
+    public void inSyncSetObserved(boolean value) {}
+
+    @Override
+    public void inSyncSetSeen(long version) {}
+
+    @Override
+    public void inSyncSetRecorded(long version) {}
+
+    @Override
+    public boolean holdsReplies() {
       return false;
     }
 

@@ -47,6 +47,16 @@ final class ControlMessages {
     };
   }
 
+  /** A Sentinel's verbs need no right to REPLCONF, which Redis's manual does not give it. */
+  static boolean isSentinelOrder(
+      Identity user, ReplconfVerbs verbs, Command command, Arguments words, int base) {
+    if (words.count() < base + 2 || !command.fullName().equals("replconf")) {
+      return false;
+    }
+    Verb verb = verbs.find(words, base + 1);
+    return verb != null && verb.right() == Right.SENTINEL && mayActAsSentinel(user);
+  }
+
   /** The command itself refuses a verb that is not listed. */
   private static Denial checkReplconf(Identity user, Verb verb) {
     return switch (verb == null ? Right.NONE : verb.right()) {

@@ -205,7 +205,9 @@ public final class User implements Identity {
       }
       telling = denial.outranks(telling) ? denial : telling;
     }
-    return telling;
+    return ControlMessages.isSentinelOrder(this, table.verbs, command, words, base)
+        ? null
+        : telling;
   }
 
   @Override

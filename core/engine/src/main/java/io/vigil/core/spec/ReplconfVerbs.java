@@ -12,7 +12,7 @@ public final class ReplconfVerbs {
     NONE,
     /** PSYNC. */
     REPLICA,
-    /** REPLICAOF or SLAVEOF. */
+    /** REPLICAOF or SLAVEOF, which is also enough by itself. */
     SENTINEL,
     /** ACL SETUSER, ACL DELUSER and CONFIG SET. */
     ADMIN

@@ -11,6 +11,7 @@ import io.vigil.core.config.ChoiceDirective;
 import io.vigil.core.execution.CommandCore;
 import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.observe.Observations;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.pubsub.PubSub;
 import io.vigil.core.replication.ReplicaFormats;
@@ -52,6 +53,8 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
     this.cluster = new Cluster(node.env, node.settings, this);
     this.routing = cluster.newRouting(keyspace);
     keyspace.unservedSlots(cluster.unservedSlots());
+    replication.links.clusterNodeId = cluster::nodeId;
+    replication.inSync.onAnnounce(cluster::announceInSyncSet);
     replica.syncPermit(cluster::verifySyncSource);
     replica.onFullSync(facts -> cluster.marks().allReceived(facts.openSlots()));
     pubSub.relay(cluster::publish);
@@ -182,6 +185,26 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
     replication.member.leadAgain(epoch);
   }
 
+  @Override
+  public InSyncSet inSyncSet() {
+    return replication.inSync.published();
+  }
+
+  @Override
+  public void inSyncSetObserved(boolean value) {
+    replication.inSync.managed(value);
+  }
+
+  @Override
+  public void inSyncSetSeen(long version) {
+    replication.inSync.seen(version);
+  }
+
+  @Override
+  public void inSyncSetRecorded(long version) {
+    replication.inSync.recorded(version);
+  }
+
   // ---- data
 
   @Override
@@ -243,6 +266,9 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
 
   @Override
   public void pauseWrites(ClientPause.Purpose purpose, long forMs) {
+    if (purpose == ClientPause.Purpose.FAILOVER && !isHandingOver() && holdsReplies()) {
+      primary.askReplicasNow(); // Nothing enters the stream afterwards.
+    }
     pause.pause(purpose, ClientPause.Mode.WRITE, forMs);
   }
 
@@ -262,8 +288,8 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
   }
 
   @Override
-  public boolean repliesAwaitFsync() {
-    return replication.repliesAwaitFsync();
+  public boolean holdsReplies() {
+    return replication.holdsReplies();
   }
 
   @Override

@@ -32,6 +32,7 @@ final class NodeSettings {
     node.loading.youngBytes(settings.loadingProcessEventsIntervalBytes.get());
     node.primary().refreshRequiredReplicas();
     node.replication.lease.needed(settings.vigilMinSentinelsToWrite.getInt());
+    node.replication.inSync.refresh();
     node.services.tracking().maxKeys(settings.trackingTableMaxKeys.get());
     node.roleEffects.apply();
   }

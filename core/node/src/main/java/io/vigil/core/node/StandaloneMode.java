@@ -28,6 +28,11 @@ final class StandaloneMode extends NodeMode {
   void bind(ConsensusLog log) {
     ConsensusWiring.bind(node, log, log.sentinels());
     bindHellos(node);
+    node.replication.inSync.onAnnounce(
+        () -> {
+          tell(LeavingMessage.IN_SYNC_SET_CHANGED);
+          node.replication.sentinels.announced();
+        });
   }
 
   static void bindHellos(Node node) {

@@ -5,6 +5,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.Prover;
+import java.util.function.Supplier;
 
 /** How this node connects and logs in to other data nodes. */
 public final class NodeLinks {
@@ -13,6 +14,9 @@ public final class NodeLinks {
 
   /** Null unless the nodes share state. */
   public String nodeKey;
+
+  /** Null outside a cluster. */
+  public Supplier<String> clusterNodeId;
 
   private final Env env;
   private final Settings settings;

@@ -24,6 +24,9 @@ public record SyncOffer(Position start, String previousId, String voter) {
   /** Asks for keepalives. Its token is the same on all links of one replica process. */
   public static final String LINK_CAPABILITY = "vigil-link=";
 
+  /** The replica's id in its cluster. */
+  public static final String NODE_CAPABILITY = "vigil-node=";
+
   /** The replica knows another replica from which it could take a full sync. */
   public static final String DONOR_CAPABILITY = "vigil-donor";
 

@@ -9,8 +9,8 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 
 /**
- * The asynchronous commit rule: writes wait for the lease and the configured replicas. If the fsync
- * of {@code appendfsync always} runs meanwhile, all output that shows data waits for that too.
+ * The asynchronous commit rule: writes wait for the lease and for replicas. If the fsync of {@code
+ * appendfsync always} runs meanwhile, all output that shows data waits for that too.
  */
 final class AcknowledgedRule implements CommitRule {
   private static final long MAY_WRITE = CommandFlag.WRITE.mask() | CommandFlag.MAY_REPLICATE.mask();
@@ -56,10 +56,9 @@ final class AcknowledgedRule implements CommitRule {
 
   @Override
   public long requiredOffset(Dependency total, long startOffset, long nowMs, boolean abandoned) {
-    if (total == Dependency.WRITE
-        && node.settings.vigilMinReplicasToAnswer.getInt() > 0
-        && !abandoned) {
+    if (total == Dependency.WRITE && node.waitsForReplicas() && !abandoned) {
       uncommittedWriteOffset = node.stream.offset();
+      node.inSync.wrote(uncommittedWriteOffset, nowMs);
     }
     return total.compareTo(Dependency.READ) <= 0 ? NO_OFFSET : uncommittedWriteOffset;
   }
@@ -89,7 +88,10 @@ final class AcknowledgedRule implements CommitRule {
 
   boolean isCommitted(long offset) {
     int replicas = node.settings.vigilMinReplicasToAnswer.getInt();
-    return offset == NO_OFFSET || replicas == 0 || node.primary.acknowledgedBy(offset) >= replicas;
+    return offset == NO_OFFSET
+        || (replicas == 0
+            ? node.inSync.allHave(offset)
+            : node.primary.acknowledgedBy(offset) >= replicas);
   }
 
   /** Forgets the last write once it has committed, or if nothing can wait for it any more. */

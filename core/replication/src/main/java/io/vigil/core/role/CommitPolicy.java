@@ -43,8 +43,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   @Override
   public boolean holdsOutput() {
-    boolean configured =
-        node.settings.vigilMinReplicasToAnswer.getInt() > 0 || node.lease.needed() > 0;
+    boolean configured = node.waitsForReplicas() || node.lease.needed() > 0;
     return (configured && !node.role.isReplica())
         || leadership() != null
         || fsync == Fsync.BEFORE_REPLY;
@@ -164,8 +163,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
     if (node.safeguards().commitsByMajority()) {
       return Fsync.BEFORE_ACKNOWLEDGEMENT;
     }
-    boolean waitsForReplicas =
-        node.settings.vigilMinReplicasToAnswer.getInt() > 0 && !node.role.isReplica();
+    boolean waitsForReplicas = node.waitsForReplicas() && !node.role.isReplica();
     return waitsForReplicas && node.aof.isComplete() ? Fsync.BEFORE_REPLY : Fsync.ON_LOOP;
   }
 
@@ -178,6 +176,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
   @Override
   public void acknowledged(boolean first) {
     node.consensus().acknowledged(first);
+    node.inSync.acknowledged();
     node.gate.release();
     node.handOver.check();
   }

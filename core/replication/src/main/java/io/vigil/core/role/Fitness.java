@@ -217,7 +217,7 @@ public final class Fitness {
     loopLag = new ObservedDelay();
     Timer.cancelIfSet(lagTimer);
     lagTimer = null;
-    if (next == Trouble.SLOW_DISK && node.settings.vigilMinReplicasToAnswer.getInt() > 0) {
+    if (next == Trouble.SLOW_DISK && node.waitsForReplicas()) {
       measureLag();
     }
   }

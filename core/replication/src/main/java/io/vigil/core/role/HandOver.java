@@ -271,7 +271,7 @@ public final class HandOver {
     boolean settled =
         leadership == null
             || (leadership.committedOffset() == node.stream.offset() && !leadership.isLending());
-    boolean idle = !isObstructed() && !node.repliesAwaitFsync();
+    boolean idle = !isObstructed() && !node.holdsReplies();
     Replica level = settled && idle ? levelReplica() : null;
     if (level == null) {
       timer = node.env.timers().schedule(CHECK_MS, this::check);

@@ -173,6 +173,8 @@ public final class NodeRole implements Role {
   private void announce() {
     node.lease.roleChanged();
     node.gate.abandon("the role changed before its writes were acknowledged");
+    node.sentinels.roleChanged();
+    node.inSync.roleChanged();
     node.stall.end();
     listener.run();
     node.consensus().roleChanged();

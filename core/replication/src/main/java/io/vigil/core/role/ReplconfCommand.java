@@ -7,8 +7,10 @@ import static io.vigil.core.spec.CommandFlag.NOSCRIPT;
 import static io.vigil.core.spec.CommandFlag.STALE;
 import static io.vigil.core.spec.CommandSpec.command;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.consensus.ConsensusRequests;
+import io.vigil.core.consensus.ReplconfArguments;
 import io.vigil.core.replication.primary.PrimarySide;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.ReplyWriter;
@@ -188,23 +190,29 @@ final class ReplconfCommand {
   }
 
   /**
-   * {@code REPLCONF LEASE sentinel [RUN run-id SINCE ms] [FOR ms]}: a Sentinel lends the right to
-   * write, or takes it back, and is told the moment from which it may lend it next.
+   * {@code REPLCONF LEASE sentinel [RUN run-id SINCE ms] [FOR ms] [AT address NEEDED n [HAS
+   * version]] [LEFT 1]}: a Sentinel grants or revokes its lease, and is told the moment from which
+   * it may grant the next. With AT, it makes a {@link SentinelQuorum.Statement}, and also gets the
+   * in-sync set.
    */
   private void lease(Invocation in) {
     String sentinel = in.text(2);
     String run = "";
     long sinceMs = 0;
     long forMs = -1;
+    Address address = null;
+    long needed = 0;
+    long version = -1;
     for (int i = 3; i < in.count(); i += 2) {
-      if (in.is(i, "RUN")) {
-        run = in.text(i + 1);
-      } else if (in.is(i, "SINCE")) {
-        sinceMs = in.integer(i + 1);
-      } else if (in.is(i, "FOR")) {
-        forMs = in.integer(i + 1);
-      } else {
-        throw new CommandError("ERR Unrecognized REPLCONF LEASE option: " + in.text(i));
+      switch (in.text(i).toUpperCase(Locale.ROOT)) {
+        case "RUN" -> run = in.text(i + 1);
+        case "SINCE" -> sinceMs = in.integer(i + 1);
+        case "FOR" -> forMs = in.integer(i + 1);
+        case "AT" -> address = Address.parse(in.text(i + 1));
+        case "NEEDED" -> needed = ReplconfArguments.number(in.text(i + 1));
+        case "HAS" -> version = ReplconfArguments.number(in.text(i + 1));
+        case "LEFT" -> node.sentinels.left(sentinel);
+        default -> throw new CommandError("ERR Unrecognized REPLCONF LEASE option: " + in.text(i));
       }
     }
     if (forMs == 0) {
@@ -212,9 +220,17 @@ final class ReplconfCommand {
     } else if (forMs > 0) {
       node.lease.lend(sentinel, run, sinceMs, forMs);
     }
+    boolean states = address != null && !node.lineage.isClustered();
+    if (states) {
+      node.sentinels.heard(
+          in.session(), new SentinelQuorum.Statement(sentinel, address, needed, version));
+    }
     ReplyWriter reply = in.reply();
-    reply.array(2);
+    reply.array(states ? 3 : 2);
     reply.bulk(node.lease.runId());
     reply.integer(node.lease.nowMs());
+    if (states) {
+      reply.bulk(node.inSync.published().encode());
+    }
   }
 }

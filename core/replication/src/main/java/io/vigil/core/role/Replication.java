@@ -43,6 +43,8 @@ public final class Replication {
   public final GroupMember member = new GroupMember(this);
   public final Fitness fitness = new Fitness(this);
   public final StallCheck stall = new StallCheck(this);
+  public final InSyncReplicas inSync = new InSyncReplicas(this);
+  public final SentinelQuorum sentinels = new SentinelQuorum(this);
   public final ReplicaSide replica;
   public final PrimarySide primary;
   public final Lineage lineage;
@@ -284,9 +286,14 @@ public final class Replication {
     consensus.steady.disturb();
   }
 
-  /** True while replies may still wait for this node's fsync, and would be lost with its role. */
-  public boolean repliesAwaitFsync() {
-    return gate.heldCount() > 0 && aof.owesSync(aof.mark());
+  /** True while replies wait for this node's fsync or its in-sync replicas, and need its role. */
+  public boolean holdsReplies() {
+    return gate.heldCount() > 0 && (inSync.isActive() || aof.owesSync(aof.mark()));
+  }
+
+  /** True if this primary's replies to writes wait for replicas, outside strong mode. */
+  boolean waitsForReplicas() {
+    return inSync.isActive() || settings.vigilMinReplicasToAnswer.getInt() > 0;
   }
 
   /**

@@ -134,6 +134,7 @@ public final class ReplicationCommands {
     }
     primary.psync(in.session(), in.text(1), in.integer(2));
     node.restart.replicaAttached();
+    node.inSync.attached(primary.of(in.session()));
   }
 
   /** In strong mode the request waits until the primary says that it has stepped down. */

@@ -81,7 +81,13 @@ public final class ReplicationInfo {
       out.field("vigil_lending_sentinels", lease.lenders());
       out.field("vigil_outlived_leases", node.gate.expiredLeases());
     }
-    if (settings.vigilMinReplicasToAnswer.getInt() > 0) {
+    if (node.inSync.isAutomatic()) {
+      out.field("vigil_min_replicas_to_answer", "auto");
+    }
+    if (node.inSync.isActive()) {
+      out.field("vigil_in_sync_replicas", node.inSync.count());
+    }
+    if (node.waitsForReplicas()) {
       out.field("vigil_held_answers", node.gate.heldCount());
       out.field("vigil_unanswered_writes", node.gate.timeouts());
     }

@@ -205,7 +205,8 @@ public final class ServiceState implements Obstacle.Source {
       // A local write would become part of the data if a voter were elected.
       case READ_ONLY ->
           node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
-      case NO_LEASE -> !node.lease.isHeld() && !node.role.isReplica();
+      case NO_LEASE ->
+          (!node.lease.isHeld() || node.sentinels.isCutOff()) && !node.role.isReplica();
       case UNCONFIRMED -> node.stall.isChecking();
       case TOO_FEW_REPLICAS -> !node.primary.hasEnoughReplicas();
       case CLUSTER_DOWN -> !clusterIsUp.getAsBoolean();

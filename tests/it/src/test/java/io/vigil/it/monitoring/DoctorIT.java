@@ -63,7 +63,7 @@ class DoctorIT {
     assertThat(expect(replica))
         .isEqualTo(report)
         .contains(group.sentinelAddresses())
-        .contains("split brain")
+        .contains("Synchronous replication")
         .endsWith("about one second of writes.\n");
     assertThat(InfoFields.parse(Resp.text(primary, "INFO", "commandstats")).all().keySet())
         .allMatch(

@@ -182,12 +182,6 @@ record AccessChecks(Group group, Report report) {
       rights(node, user, TRANSACTION, candidate && stockSentinel, "Sentinels");
     }
     if (node.isVigil() && group.watches().stream().anyMatch(each -> each.sentinel().isVigil())) {
-      rights(
-          node,
-          user,
-          List.of("REPLCONF"),
-          group.isStrong() || node.config.number("vigil-min-sentinels-to-write") > 0,
-          "Fences, leases and elections");
       rights(node, user, List.of("FAILOVER"), false, "Planned failovers");
     }
   }

@@ -78,8 +78,11 @@ record DurabilityChecks(Group group, Report report) {
   private void safeguards(Member node) {
     Member primary = group.primary();
     for (String directive : SAFEGUARDS) {
-      if (node.config.has("save")
-          && node.config.number(directive) < primary.config.number(directive)) {
+      boolean turnsOff = primary.config.is(directive, "auto") && node.config.is(directive, "0");
+      boolean isLower =
+          !node.config.is(directive, "auto")
+              && node.config.number(directive) < primary.config.number(directive);
+      if (node.config.has("save") && (turnsOff || isLower)) {
         report.warning(
             Check.SETTINGS_DIFFER,
             node,

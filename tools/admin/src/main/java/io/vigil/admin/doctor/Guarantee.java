@@ -45,6 +45,12 @@ final class Guarantee {
     if (group.replicas().isEmpty()) {
       return "One copy: losing this node's disk loses everything.";
     }
+    if (group.primary().info.has("vigil_in_sync_replicas")) {
+      return "Synchronous replication: no acknowledged write is lost in a failover, because only a"
+          + " replica that has them all is promoted. Replicas in sync: "
+          + group.primary().info.text("vigil_in_sync_replicas")
+          + ". Reads can be stale.";
+    }
     boolean leases =
         !group.watches().isEmpty()
             && 2 * group.weakest("vigil-min-sentinels-to-write") > group.knownSentinels();

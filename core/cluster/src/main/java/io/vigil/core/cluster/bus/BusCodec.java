@@ -9,6 +9,7 @@ import io.vigil.core.cluster.bus.BusMessage.Failure;
 import io.vigil.core.cluster.bus.BusMessage.Forgotten;
 import io.vigil.core.cluster.bus.BusMessage.Greeting;
 import io.vigil.core.cluster.bus.BusMessage.Header;
+import io.vigil.core.cluster.bus.BusMessage.InSyncReport;
 import io.vigil.core.cluster.bus.BusMessage.Plain;
 import io.vigil.core.cluster.bus.BusMessage.Publication;
 import io.vigil.core.cluster.bus.BusMessage.Rumour;
@@ -74,6 +75,8 @@ public final class BusCodec {
 
   /** Vigil's own, far from the numbers that Redis and Valkey assign. */
   private static final int POSITION = 0x5601;
+
+  private static final int IN_SYNC = 0x5610;
 
   private BusCodec() {}
 
@@ -165,6 +168,7 @@ public final class BusCodec {
     bytes += textExtensionBytes(portBytes(client.tlsPort()));
     bytes += textExtensionBytes(client.zone());
     bytes += textExtensionBytes(positionText(extensions));
+    bytes += textExtensionBytes(inSyncText(extensions));
     bytes += extensions.shardId() == null ? 0 : EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH;
     int forgotten = EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH + Long.BYTES;
     return bytes + forgotten * extensions.forgotten().size();
@@ -177,6 +181,10 @@ public final class BusCodec {
 
   private static String positionText(Extensions extensions) {
     return extensions.position() == null ? "" : extensions.position().encode();
+  }
+
+  private static String inSyncText(Extensions extensions) {
+    return extensions.inSync() == null ? "" : extensions.inSync().encode();
   }
 
   private static int textExtensionBytes(String text) {
@@ -210,6 +218,7 @@ public final class BusCodec {
       count++;
     }
     count += putTextExtension(out, POSITION, positionText(extensions));
+    count += putTextExtension(out, IN_SYNC, inSyncText(extensions));
     out.putShort(EXTENSIONS_AT, (short) count);
   }
 
@@ -377,6 +386,7 @@ public final class BusCodec {
     int tlsPort = 0;
     String shardId = null;
     Position position = null;
+    InSyncReport inSync = null;
     List<Forgotten> forgotten = new ArrayList<>();
     int count = in.getShort(EXTENSIONS_AT) & 0xffff;
     for (int i = 0; i < count; i++) {
@@ -401,6 +411,7 @@ public final class BusCodec {
         case FORGOTTEN -> forgotten.add(forgotten(in, type, data));
         case SHARD_ID -> shardId = text(data, in);
         case POSITION -> position = Position.parse(text(data, in));
+        case IN_SYNC -> inSync = InSyncReport.parse(text(data, in));
         default -> {} // Of a version still newer.
       }
       in.position(end);
@@ -411,7 +422,8 @@ public final class BusCodec {
         shardId,
         forgotten,
         position,
-        new ClientEndpoint(ipv4, ipv6, port, tlsPort, zone));
+        new ClientEndpoint(ipv4, ipv6, port, tlsPort, zone),
+        inSync);
   }
 
   private static String ipAddress(int length, ByteBuffer in) {

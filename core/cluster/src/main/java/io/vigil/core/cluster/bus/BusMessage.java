@@ -3,6 +3,7 @@ package io.vigil.core.cluster.bus;
 import io.vigil.core.cluster.topology.ClientEndpoint;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeAddress;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.propagation.Position;
 import java.util.BitSet;
 import java.util.List;
@@ -162,6 +163,7 @@ public record BusMessage(Type type, Header header, Body body) {
    * @param shardId null where it is not told
    * @param forgotten nodes that are not to be let in again for a while
    * @param position the sender's replication position; null unless both are Vigil nodes of a shard
+   * @param inSync null unless both are Vigil nodes, and the sender observes in-sync sets
    */
   public record Extensions(
       String hostname,
@@ -169,12 +171,27 @@ public record BusMessage(Type type, Header header, Body body) {
       String shardId,
       List<Forgotten> forgotten,
       Position position,
-      ClientEndpoint clientEndpoint) {
+      ClientEndpoint clientEndpoint,
+      InSyncReport inSync) {
     public static final Extensions NONE = new Extensions("", "", null, List.of());
 
     public Extensions(
         String hostname, String humanName, String shardId, List<Forgotten> forgotten) {
-      this(hostname, humanName, shardId, forgotten, null, ClientEndpoint.NONE);
+      this(hostname, humanName, shardId, forgotten, null, ClientEndpoint.NONE, null);
+    }
+  }
+
+  /** The sender's own in-sync set, and the version of the receiver's set that it has recorded. */
+  public record InSyncReport(InSyncSet own, long recorded) {
+    String encode() {
+      return recorded + " " + own.encode();
+    }
+
+    static InSyncReport parse(String text) {
+      String[] words = text.split(" ", -1);
+      return words.length < 2
+          ? null
+          : new InSyncReport(InSyncSet.parse(words[1]), Position.number(words[0]));
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * <pre>
  *   Voting, Candidacy, Handover                who replaces a primary
  *   Fencing, ReplicaFence, PendingElections    that the successor has every acknowledged write
+ *   InSyncSets                                 which replicas have them without a fence
  *   RestartRecovery                            a primary that restarted with less data
  *   Upstream, ReplicaMigration                 which node a replica syncs from
  * </pre>
@@ -45,6 +46,7 @@ public final class Failover implements MembershipListener {
   final FailoverRecorder recorder;
 
   private final ClusterContext context;
+  private final InSyncSets inSync;
   private final Voting voting;
   private final ReplicaMigration migration;
 
@@ -71,6 +73,7 @@ public final class Failover implements MembershipListener {
     this.elections = new PendingElections(context, this);
     this.recovery = new RestartRecovery(context, this);
     this.recorder = new FailoverRecorder(context, this);
+    this.inSync = new InSyncSets(context, this);
     this.voting = new Voting(context, this);
     this.migration = new ReplicaMigration(context, this);
   }
@@ -86,6 +89,7 @@ public final class Failover implements MembershipListener {
 
   public void tick() {
     recovery.tick();
+    inSync.review();
     elections.tick();
     fence.tick();
     fencing.tick();
@@ -165,6 +169,15 @@ public final class Failover implements MembershipListener {
     }
   }
 
+  /** Called for each greeting of a peer, before the reply. */
+  public void greeted(ClusterNode sender, Header header, BusMessage.Extensions extensions) {
+    inSync.heard(sender, header, extensions);
+  }
+
+  public void announceInSyncSet() {
+    inSync.announce();
+  }
+
   public void pinged(ClusterNode sender, Header header) {
     fence.pinged(sender, header);
   }
@@ -208,6 +221,11 @@ public final class Failover implements MembershipListener {
   @Override
   public boolean isFencedFor(ClusterNode candidate) {
     return fence.holdsFor(candidate);
+  }
+
+  @Override
+  public BusMessage.InSyncReport inSyncFor(ClusterNode receiver) {
+    return inSync.reportFor(receiver);
   }
 
   @Override

@@ -215,6 +215,10 @@ final class Handover {
     successor = replica;
     successorFailed = false;
     successorYields = yields;
+    if (hasInSyncSet()) {
+      // It may get votes unnoticed, and its voters then record no set until this node's next epoch.
+      failover.elections.presume(replica, endMs);
+    }
     context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     context.log().warning("Manual failover requested by replica " + replica + ".");
     if (hasPaused()) {
@@ -222,6 +226,10 @@ final class Handover {
     } else {
       announceOncePaused(replica);
     }
+  }
+
+  private boolean hasInSyncSet() {
+    return !context.server().inSyncSet().isAsynchronous();
   }
 
   /** The other primaries then ping this shard's nodes more often. */
@@ -241,9 +249,7 @@ final class Handover {
 
   /** True once the successor may go ahead without costing a client its reply. */
   boolean hasPaused() {
-    return isActive()
-        && !failover.elections.isAnnouncing()
-        && !context.server().repliesAwaitFsync();
+    return isActive() && !failover.elections.isAnnouncing() && !context.server().holdsReplies();
   }
 
   private void announceOncePaused(ClusterNode replica) {
@@ -307,7 +313,8 @@ final class Handover {
       return;
     }
     // The successor requested votes and may have won: what this node wrote now would be lost.
-    long graceMs = LIMIT_MS + (context.waitsForReplicas() ? failover.fence.expiryMs() : 0);
+    boolean lossless = context.waitsForReplicas() || hasInSyncSet();
+    long graceMs = LIMIT_MS + (lossless ? failover.fence.expiryMs() : 0);
     if (failover.elections.includes(successor) && context.nowMs() < endMs + graceMs) {
       context.server().pauseWrites(Purpose.FAILOVER, PAUSE_MS);
     } else {

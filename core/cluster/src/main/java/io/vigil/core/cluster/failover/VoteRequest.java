@@ -14,6 +14,7 @@ import java.util.OptionalInt;
  * @param admitted see {@link ElectionPolicy#admits}
  * @param steppingDown whether the voter is that replica's primary, and waits to be replaced
  * @param recentMs a vote about that shard after this time rules out its other replicas
+ * @param acceptsStaleData whether {@code cluster-replica-validity-factor} is 0
  */
 record VoteRequest(
     ClusterMap map,
@@ -21,7 +22,8 @@ record VoteRequest(
     Header request,
     boolean admitted,
     boolean steppingDown,
-    long recentMs) {
+    long recentMs,
+    boolean acceptsStaleData) {
   enum Answer {
     GRANT,
     OLD_EPOCH,
@@ -32,6 +34,7 @@ record VoteRequest(
     PRIMARY_IS_UP,
     TOO_SOON,
     OTHER_SHARD,
+    NOT_IN_SYNC,
     OUTDATED_SLOTS
   }
 
@@ -63,6 +66,9 @@ record VoteRequest(
       if (isStray()) {
         return Answer.OTHER_SHARD;
       }
+      if (!acceptsStaleData && lacksAcknowledgedWrites()) {
+        return Answer.NOT_IN_SYNC;
+      }
     }
     return takenSlot().isPresent() ? Answer.OUTDATED_SLOTS : Answer.GRANT;
   }
@@ -78,6 +84,13 @@ record VoteRequest(
         && BusMessage.mayBeVigil(primary)
         && !primary.shardId().isEmpty()
         && !primary.shardId().equals(candidate.shardId());
+  }
+
+  /** A primary that steps down has restarted with less data, and has none to wait for. */
+  private boolean lacksAcknowledgedWrites() {
+    ClusterNode primary = candidate.primary();
+    return !primary.has(BusMessage.STEPPING_DOWN)
+        && !primary.inSync().admits(candidate.id()::equals, request.offset());
   }
 
   /** The candidate must know of everybody who has taken one of its slots since. */
@@ -98,6 +111,9 @@ record VoteRequest(
       case NOT_STRONG -> "its shard is strongly consistent and it is not";
       case PRIMARY_IS_UP -> "its master is up";
       case OTHER_SHARD -> "it has the data of a shard that its master has left";
+      case NOT_IN_SYNC ->
+          "it lacks writes that its master has acknowledged. Start that master again, or give"
+              + " them up with CLUSTER FAILOVER FORCE on the replica";
       case TOO_SOON ->
           "can't vote about this master before "
               + (candidate.primary().votedMs() - recentMs)

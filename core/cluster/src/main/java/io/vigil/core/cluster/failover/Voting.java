@@ -39,7 +39,8 @@ final class Voting {
             request,
             primary == null || failover.policy.admits(primary, request),
             primary == self && failover.recovery.isSteppingDown(),
-            context.nowMs() - PATIENCE_TIMEOUTS * context.timeoutMs());
+            context.nowMs() - PATIENCE_TIMEOUTS * context.timeoutMs(),
+            context.settings().clusterReplicaValidityFactor.get() == 0);
     Log log = context.log();
     if (asked.answer() != VoteRequest.Answer.GRANT) {
       log.warning("Failover auth denied to " + candidate + ": " + asked.objection());

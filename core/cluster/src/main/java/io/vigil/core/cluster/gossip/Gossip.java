@@ -171,7 +171,8 @@ public final class Gossip {
             self.shardId(),
             forgotten.list(context.nowMs()),
             positionFor(receiver),
-            self.clientEndpoint())
+            self.clientEndpoint(),
+            receiver.has(BusMessage.READS_POSITION) ? listener.get().inSyncFor(receiver) : null)
         : new Extensions(self.hostname(), "", null, List.of());
   }
 

@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.gossip;
 
+import io.vigil.core.cluster.bus.BusMessage.InSyncReport;
 import io.vigil.core.cluster.topology.ClusterNode;
 
 /** What gossip and failure detection need from failover, and report to it. */
@@ -12,6 +13,8 @@ public interface MembershipListener {
 
   /** True if {@code replica} must be pinged on every tick, as it waits for the final offset. */
   boolean awaitsOffset(ClusterNode replica);
+
+  InSyncReport inSyncFor(ClusterNode receiver);
 
   /** True while this primary waits to be replaced. */
   boolean isSteppingDown();

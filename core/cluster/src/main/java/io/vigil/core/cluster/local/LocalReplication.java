@@ -1,5 +1,6 @@
 package io.vigil.core.cluster.local;
 
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.propagation.Position;
 
 /** The replication state that failovers depend on to keep data. */
@@ -45,4 +46,16 @@ public interface LocalReplication {
 
   /** Lets this restarted primary overwrite replicas that are ahead of it. */
   void acceptLoss();
+
+  /** The replicas that may replace this primary. */
+  InSyncSet inSyncSet();
+
+  /** Says whether this node has slots, in a cluster whose nodes all observe such sets. */
+  void inSyncSetObserved(boolean value);
+
+  /** Another node has this version of that set. */
+  void inSyncSetSeen(long version);
+
+  /** Every majority includes a voter that has at least this version. */
+  void inSyncSetRecorded(long version);
 }

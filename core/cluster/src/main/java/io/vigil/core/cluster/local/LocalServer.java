@@ -75,8 +75,8 @@ public interface LocalServer extends LocalReplication, SlotData {
   /** True while keys are on their way to another server, here no more and there not yet. */
   boolean isMovingKeys();
 
-  /** True while replies may still wait for this node's fsync, and would be lost with its role. */
-  boolean repliesAwaitFsync();
+  /** True while replies wait for this node's fsync or its in-sync replicas, and need its role. */
+  boolean holdsReplies();
 
   /** Hands a message of another node to the clients that listen here. */
   void deliver(byte[] channel, byte[] message, boolean toShard);

@@ -2,6 +2,7 @@ package io.vigil.core.cluster.topology;
 
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.observe.NodeStatus;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.propagation.Position;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -81,6 +82,9 @@ public final class ClusterNode {
   /** Its last reported position; null unless it is a Vigil node of this node's shard. */
   Position position;
 
+  /** The replicas that may replace it. Saved in nodes.conf. */
+  InSyncSet inSync = InSyncSet.NONE;
+
   /** The marks in the header of its last message. */
   int marks;
 
@@ -100,6 +104,14 @@ public final class ClusterNode {
     this.id = id;
     this.flags = flags;
     this.createdMs = nowMs;
+  }
+
+  public InSyncSet inSync() {
+    return inSync;
+  }
+
+  public void inSync(InSyncSet set) {
+    inSync = set;
   }
 
   /** True for what can be an id. */

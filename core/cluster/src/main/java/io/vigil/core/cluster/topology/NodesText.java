@@ -5,6 +5,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.base.SplitArguments;
+import io.vigil.core.propagation.InSyncSet;
 import java.util.BitSet;
 import java.util.List;
 import java.util.StringJoiner;
@@ -22,7 +23,8 @@ import java.util.StringJoiner;
  * keys leave, and {@code [slot-<-id]} for those whose keys come. In the file further names follow
  * the hostname: {@code ,shard-id=...}; and slots may follow the epochs whose keys are yet to be
  * deleted here, as others serve them: {@code leftovers 12-15,20-20}. A replica may add {@code
- * fences id:epoch,...} and {@code formerGroup id}. Redis skips variables that it lacks.
+ * fences id:epoch,...}, {@code inSync-id set} and {@code formerGroup id}. Redis skips variables
+ * that it lacks.
  */
 public final class NodesText {
   private static final String SHARD_ID = "shard-id=";
@@ -31,6 +33,7 @@ public final class NodesText {
   private static final String TLS_PORT = "tls-port=";
   private static final String LEFTOVERS = "leftovers";
   private static final String FENCES = "fences";
+  private static final String IN_SYNC = "inSync-";
   private static final String FORMER_GROUP = "formerGroup";
 
   private final ClusterMap map;
@@ -84,6 +87,7 @@ public final class NodesText {
         .append(Long.toUnsignedString(map.lastVoteEpoch))
         .append(leftovers())
         .append(fences())
+        .append(inSyncSets())
         .append(map.formerGroup.isEmpty() ? "" : " " + FORMER_GROUP + " " + map.formerGroup)
         .append('\n')
         .toString();
@@ -95,6 +99,16 @@ public final class NodesText {
         map.unserved,
         (first, last) -> text.append(text.isEmpty() ? "" : ",").append(first + "-" + last));
     return text.isEmpty() ? "" : " " + LEFTOVERS + " " + text;
+  }
+
+  private String inSyncSets() {
+    StringBuilder text = new StringBuilder();
+    for (ClusterNode node : map.nodes()) {
+      if (node.slotCount > 0 && !node.inSync.isAsynchronous()) {
+        text.append(" " + IN_SYNC + node.id + " " + node.inSync.encode());
+      }
+    }
+    return text.toString();
   }
 
   private String fences() {
@@ -228,6 +242,11 @@ public final class NodesText {
         readFences(value);
       } else if (words.get(i).equals(FORMER_GROUP)) {
         map.formerGroup = id(value);
+      } else if (words.get(i).startsWith(IN_SYNC)) {
+        ClusterNode primary = map.find(words.get(i).substring(IN_SYNC.length()));
+        if (primary != null) {
+          primary.inSync = InSyncSet.parse(value);
+        }
       }
     }
   }

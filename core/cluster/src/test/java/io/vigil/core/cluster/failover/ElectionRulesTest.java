@@ -9,6 +9,7 @@ import io.vigil.core.cluster.topology.ClusterMap;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeAddress;
 import io.vigil.core.cluster.topology.NodeFlag;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.propagation.Position;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,10 @@ class ElectionRulesTest {
           5, 3, recent, true,  GRANT
           5, 3, recent for it, false, GRANT
           5, 2, failed, true,  OUTDATED_SLOTS
+          5, 3, in sync, false, GRANT
+          5, 3, out of sync, false, NOT_IN_SYNC
+          5, 3, out of sync, true,  GRANT
+          5, 3, out of sync with factor 0, false, GRANT
           """)
   void aPrimaryVotesOnceForACurrentReplica(
       long epoch, long slotEpoch, String situation, boolean forced, VoteRequest.Answer expected) {
@@ -62,9 +67,21 @@ class ElectionRulesTest {
     if (situation.equals("voted")) {
       map.recordVote();
     }
+    if (situation.contains("sync")) {
+      primary.inSync(
+          new InSyncSet(1, Map.of(candidate.id(), situation.equals("in sync") ? 0L : 1)));
+    }
     int marks = forced ? BusMessage.FORCED : 0;
     Header header = new Header("", epoch, slotEpoch, 0, primary.slots(), "", null, 0, false, marks);
-    var request = new VoteRequest(map, candidate, header, !situation.equals("strong"), false, 0);
+    var request =
+        new VoteRequest(
+            map,
+            candidate,
+            header,
+            !situation.equals("strong"),
+            false,
+            0,
+            situation.endsWith("factor 0"));
     assertThat(request.answer()).isEqualTo(expected);
   }
 

@@ -282,6 +282,8 @@ public final class PrimarySide {
       of(session).branch = capability.substring(SyncOffer.REWIND_CAPABILITY.length());
     } else if (capability.startsWith(SyncOffer.LINK_CAPABILITY)) {
       of(session).linkToken = capability.substring(SyncOffer.LINK_CAPABILITY.length());
+    } else if (capability.startsWith(SyncOffer.NODE_CAPABILITY)) {
+      of(session).clusterNodeId = capability.substring(SyncOffer.NODE_CAPABILITY.length());
     } else if (capability.startsWith(SyncOffer.VOTER_CAPABILITY)) {
       of(session).voter = capability.substring(SyncOffer.VOTER_CAPABILITY.length());
     } else {

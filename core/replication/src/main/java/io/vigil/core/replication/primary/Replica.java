@@ -38,6 +38,9 @@ public final class Replica implements Peer {
   /** The argument of {@link SyncOffer#LINK_CAPABILITY}; null if it takes no keepalives. */
   String linkToken;
 
+  /** The argument of {@link SyncOffer#NODE_CAPABILITY}; null if it has sent none. */
+  String clusterNodeId;
+
   long keepaliveMs = Long.MIN_VALUE / 2;
 
   /** See {@link SyncOffer#OBSERVER_CAPABILITY}. */
@@ -166,6 +169,10 @@ public final class Replica implements Peer {
 
   public String voter() {
     return voter;
+  }
+
+  public String clusterNodeId() {
+    return clusterNodeId;
   }
 
   public String stateName() {

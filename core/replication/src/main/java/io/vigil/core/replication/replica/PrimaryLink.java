@@ -354,6 +354,9 @@ final class PrimaryLink extends Link implements SyncSource {
                 "capa",
                 SyncOffer.CAPABILITY + side.claim().encode()));
     command.addAll(List.of("capa", SyncOffer.LINK_CAPABILITY + side.linkToken()));
+    if (side.links.clusterNodeId != null) {
+      command.addAll(List.of("capa", SyncOffer.NODE_CAPABILITY + side.links.clusterNodeId.get()));
+    }
     String voter = side.group.voterStatus();
     if (voter != null) {
       command.addAll(List.of("capa", SyncOffer.VOTER_CAPABILITY + voter));

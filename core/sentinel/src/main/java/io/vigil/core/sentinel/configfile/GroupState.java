@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.configfile;
 
 import io.vigil.core.env.Log;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.sentinel.config.StateFields;
 import io.vigil.core.sentinel.group.Group;
 import io.vigil.core.sentinel.group.Groups;
@@ -24,6 +25,7 @@ public final class GroupState {
     out.put("group-id", primary.groupId());
     group.mode().write(out);
     out.put("primary", primary.currentAddress().spaced());
+    out.put("in-sync", primary.inSync().isAsynchronous() ? null : primary.inSync().encode());
     group.members().write(out);
     primary.formerPrimaries().write(out);
     return out.encode();
@@ -62,6 +64,7 @@ public final class GroupState {
       return;
     }
     group.mode().read(in);
+    in.all("in-sync").forEach(text -> primary.inSync(InSyncSet.parse(text)));
     if (in.has("group-id")) {
       if (!in.text("group-id").matches("[0-9a-fA-F]{40}")) {
         throw new IllegalArgumentException("'group-id' must be 40 hex digits");

@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.failover;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.resp.Phrase;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.members.Membership;
@@ -231,6 +232,16 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   @Override
+  public boolean mayBePromoting(long nowMs) {
+    boolean anotherLeads =
+        nowMs - lastVoteMs < ABANDONED_FENCE_MS + allowanceMs()
+            && !leader.isLost()
+            && !members.hasEndedFailover(voter.leader(), voter.epoch());
+    return state.compareTo(FailoverState.RECONFIGURE_REPLICAS) < 0
+        && (inProgress() || anotherLeads || primary.hasUnresolvedFence(0, nowMs));
+  }
+
+  @Override
   public MonitoredReplica promoted() {
     return promoted;
   }
@@ -246,8 +257,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   }
 
   /**
-   * True if a vote for {@code candidate} could make it a second leader beside one who is at work. A
-   * stock Sentinel is never refused for that, as it would not ask again for minutes.
+   * True if a vote for {@code candidate} could make it a second leader beside one who is at work,
+   * or one with an outdated in-sync set. A stock Sentinel is never refused for that, as it would
+   * not ask again for minutes.
    */
   private boolean wouldDisrupt(String candidate) {
     if (primary.findSentinel(candidate) == null || members.isStock(candidate)) {
@@ -255,7 +267,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     }
     long sinceMs = sentinel.nowMs() - UNDISTURBED_MS - allowanceMs();
     boolean leads = state.compareTo(FailoverState.WAIT_START) > 0 && electedMs > sinceMs;
-    return leads || (lastVoteMs > sinceMs && !candidate.equals(voter.leader()));
+    return leads
+        || (lastVoteMs > sinceMs && !candidate.equals(voter.leader()))
+        || members.lacksInSyncSet(candidate);
   }
 
   /** What slow disks and CPUs add to a step: it may wait for a save, need one, and reply late. */
@@ -568,14 +582,30 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
         primary.sendReplicaOf(null);
         keepAddress(nowMs);
       }
-      case PROMOTE_PREFERRED, NO_REPLICA -> select(preferred, nowMs);
+      case PROMOTE_PREFERRED, NO_REPLICA -> selectIfInSync(candidates, preferred, nowMs);
       case CATCH_UP_FIRST -> {
         if (!fencing.catchesUp(preferred, candidates.newest(), nowMs, deadline)) {
-          select(
-              fencing.isCatchingUp(preferred) ? candidates.newestPromotable() : preferred, nowMs);
+          boolean failed = fencing.isCatchingUp(preferred);
+          selectIfInSync(candidates, failed ? candidates.newestPromotable() : preferred, nowMs);
         }
       }
     }
+  }
+
+  /** Only an operator's order may give up acknowledged writes. */
+  private void selectIfInSync(Candidates candidates, MonitoredReplica best, long nowMs) {
+    MonitoredReplica safe = best == null ? null : candidates.withAcknowledgedWrites(best);
+    if (best != null && safe == null) {
+      String remedy = " Start that primary again, or give them up with SENTINEL FAILOVER.";
+      sentinel
+          .log()
+          .warning(
+              "No available replica has all writes that "
+                  + primary.describe()
+                  + " has acknowledged."
+                  + (forced ? " Promoting one by order." : remedy));
+    }
+    select(safe == null && forced ? best : safe, nowMs);
   }
 
   /** A replica has granted this epoch to another leader, who may still be at work. */
@@ -792,6 +822,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
     handoverEndsMs = 0;
     promoted = null;
     enter(FailoverState.NONE, nowMs);
+    primary.sentinels().forEach(other -> other.exchange().sendNow());
   }
 
   /**
@@ -801,6 +832,7 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private void promotionSeen() {
     long nowMs = sentinel.nowMs();
     primary.configEpoch(epoch);
+    primary.inSync(InSyncSet.NONE);
     enter(FailoverState.RECONFIGURE_REPLICAS, nowMs);
     sentinel.saveConfiguration();
     sentinel.events().warning("+promoted-slave", promoted, "");

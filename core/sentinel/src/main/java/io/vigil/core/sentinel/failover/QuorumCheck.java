@@ -102,8 +102,7 @@ public final class QuorumCheck {
 
   /** The reply stays OK, since readiness probes that use it run before the replicas are up. */
   private boolean lacksCandidate() {
-    return !group.replicas().isEmpty()
-        && mode.policy().candidates(group.sentinel().nowMs()).isEmpty();
+    return !group.replicas().isEmpty() && !mode.policy().hasCandidate(group.sentinel().nowMs());
   }
 
   private List<String> obstacles(Set<String> usable) {
@@ -152,7 +151,7 @@ public final class QuorumCheck {
     if (group.sentinel().saveFailure() != null) {
       return new Result(false, Phrase.SENTINEL_CANNOT_SAVE.text);
     }
-    if (mode.policy().candidates(nowMs).isEmpty()) {
+    if (!mode.policy().hasCandidate(nowMs)) {
       return new Result(false, "No replica can be promoted");
     }
     return mode.voters(nowMs).canElect()

@@ -45,6 +45,8 @@ public final class Groups {
 
   public void remove(Group group) {
     groups.remove(group.primary().name());
+    group.primary().lease().leave();
+    group.primary().replicas().forEach(replica -> replica.lease().leave());
     group.primary().release();
   }
 

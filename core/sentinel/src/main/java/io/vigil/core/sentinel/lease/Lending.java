@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.lease;
 
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.sentinel.monitor.DataNode;
 import io.vigil.core.sentinel.monitor.Deadline;
@@ -8,6 +9,7 @@ import io.vigil.core.sentinel.net.Replies;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * The part of this Sentinel in one node's right to write, where the group asks for that: lends it
@@ -17,10 +19,13 @@ import java.util.List;
  * <p>The node counts a loan from a moment that it has named, this Sentinel from the moment at which
  * it heard of that, which is later, and for a tenth longer: so here the loan never ends first. The
  * words are those of {@code WriteLease} in {@code replication}.
+ *
+ * <p>The same messages fetch the primary's {@link InSyncSet}, and confirm that it is recorded.
  */
 public final class Lending implements DataNode.LeaseRenewal {
   private final DataNode node;
   private final WriteLoans loans;
+  private final BooleanSupplier allKeepInSyncSets;
 
   /** The life of the node that named {@link #namedMs}; null before it has named one. */
   private String run;
@@ -35,7 +40,13 @@ public final class Lending implements DataNode.LeaseRenewal {
   private boolean hasLent;
   private boolean refusalTold;
 
-  public Lending(DataNode node, WriteLoans loans) {
+  // What the node was last told of the quorum and the set, and on which connection.
+  private long toldVersion;
+  private long toldNeeded;
+  private long toldOn = -1;
+
+  public Lending(DataNode node, WriteLoans loans, BooleanSupplier allKeepInSyncSets) {
+    this.allKeepInSyncSets = allKeepInSyncSets;
     this.loans = loans;
     this.node = node;
   }
@@ -45,7 +56,19 @@ public final class Lending implements DataNode.LeaseRenewal {
   public void act(long nowMs, Deadline deadline) {
     MonitoredPrimary group = node.primary();
     boolean lends = group.writer() == node;
-    if (!group.lendsWrites() || !lends && !loans.isHeldBy(node.address(), nowMs)) {
+    boolean publishes = node.report().publishesInSyncSet();
+    if (lends && node.report().isPrimary() && !publishes && !group.inSync().isAsynchronous()) {
+      group.learn(InSyncSet.asynchronous(group.inSync().version() + 1));
+    }
+    if (!group.lendsWrites()) {
+      return;
+    }
+    if (!lends && !loans.isHeldBy(node.address(), nowMs)) {
+      // A replica must know the quorum before it is promoted.
+      boolean told = toldOn == node.link().connectionCount() && toldNeeded == needed();
+      if (publishes && !told && node.link().canSend()) {
+        send(List.of(), false);
+      }
       return;
     }
     DataNode writer = group.writer();
@@ -72,6 +95,47 @@ public final class Lending implements DataNode.LeaseRenewal {
     deadline.at(freeMs > nowMs ? Math.min(dueMs, freeMs) : dueMs);
   }
 
+  @Override
+  public void renewNow() {
+    lastSentMs = Long.MIN_VALUE / 2;
+    node.step();
+  }
+
+  @Override
+  public void leave() {
+    if (node.report().publishesInSyncSet() && node.link().canSend()) {
+      String id = node.sentinel().myId();
+      node.link().sendOrder(reply -> {}, node.command("REPLCONF"), "LEASE", id, "LEFT", "1");
+    }
+  }
+
+  /** How many Sentinels share one with every electing majority; 0 beside a stock node. */
+  private long needed() {
+    MonitoredPrimary group = node.primary();
+    boolean stock =
+        group.report().isStock()
+            || group.replicas().stream().anyMatch(each -> each.report().isStock());
+    return stock || !allKeepInSyncSets.getAsBoolean()
+        ? 0
+        : Math.max(1, group.sentinels().size() + 2 - group.votesNeeded());
+  }
+
+  private List<String> statement() {
+    MonitoredPrimary group = node.primary();
+    toldNeeded = needed();
+    toldVersion = group.inSync().version();
+    toldOn = node.link().connectionCount();
+    List<String> words = new ArrayList<>();
+    Collections.addAll(words, "AT", group.ownAddress(), "NEEDED", Long.toString(toldNeeded));
+    if (group.writer() == node) {
+      boolean withheld =
+          group.failover().mayBePromoting(node.sentinel().nowMs())
+              && !group.replicas().stream().allMatch(each -> each.isInSync(Long.MAX_VALUE));
+      Collections.addAll(words, "HAS", Long.toString(withheld ? 0 : toldVersion));
+    }
+    return words;
+  }
+
   private List<String> loan(MonitoredPrimary group) {
     hasLent = true;
     loans.lent(node.address(), heardMs + group.downAfterMs());
@@ -83,6 +147,9 @@ public final class Lending implements DataNode.LeaseRenewal {
     List<String> words = new ArrayList<>();
     Collections.addAll(words, node.command("REPLCONF"), "LEASE", node.sentinel().myId());
     words.addAll(options);
+    if (node.report().publishesInSyncSet()) {
+      words.addAll(statement());
+    }
     node.link().send(reply -> answered(reply, takesBack), words.toArray(String[]::new));
   }
 
@@ -95,7 +162,7 @@ public final class Lending implements DataNode.LeaseRenewal {
       return;
     }
     if (!(reply instanceof Reply.Array array)
-        || array.elements().size() != 2
+        || array.elements().size() < 2
         || !(array.elements().get(1) instanceof Reply.Int moment)) {
       return;
     }
@@ -109,6 +176,13 @@ public final class Lending implements DataNode.LeaseRenewal {
     } else if (isAnother || !hasLent) {
       hasLent = false; // What was lent to an earlier life is lost with it.
       node.step();
+    }
+    if (array.elements().size() > 2 && node.primary().writer() == node) {
+      InSyncSet published = InSyncSet.parse(array.elements().get(2).asText());
+      node.primary().learn(published);
+      if (published.version() > toldVersion && node.report().publishesInSyncSet()) {
+        renewNow();
+      }
     }
   }
 
@@ -131,7 +205,7 @@ public final class Lending implements DataNode.LeaseRenewal {
           .log()
           .warning(
               node.describe()
-                  + " requires a write lease but rejected the grant: "
+                  + " refuses the write lease, which keeps a failover from losing writes: "
                   + failure.text());
     }
   }

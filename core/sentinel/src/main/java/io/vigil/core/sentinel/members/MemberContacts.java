@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.members;
 
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.OtherSentinel;
 import java.util.Collection;
@@ -56,6 +57,18 @@ final class MemberContacts {
   MemberAgreement agreement(String id) {
     MemberReport report = of(id).report;
     return report == null ? null : report.agreement();
+  }
+
+  /** The in-sync set that a Sentinel last reported; null if it is of a release that keeps none. */
+  InSyncSet inSync(String id) {
+    MemberReport report = of(id).report;
+    return report == null ? InSyncSet.NONE : report.inSync();
+  }
+
+  /** 0 if that Sentinel has another configuration, which its failover may have brought. */
+  long idleIn(String id) {
+    MemberReport report = of(id).report;
+    return report == null || report.configEpoch() != group.configEpoch() ? 0 : report.idleIn();
   }
 
   boolean canSave(String id) {

@@ -1,5 +1,6 @@
 package io.vigil.core.sentinel.members;
 
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.sentinel.config.StateFields;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,14 +12,29 @@ import java.util.Map;
  * @param canSave false while the sender cannot save its configuration, and so cannot vote
  * @param agreement the sender's durable state; null before it has a member list
  * @param standIns by voter, the new Sentinel that took over its address
+ * @param inSync the in-sync set of the primary of {@code configEpoch}; null if it keeps none
+ * @param idleIn the sender leads no failover in this or an earlier epoch
  */
 public record MemberReport(
-    String sender, boolean canSave, MemberAgreement agreement, Map<String, String> standIns) {
+    String sender,
+    boolean canSave,
+    MemberAgreement agreement,
+    Map<String, String> standIns,
+    long configEpoch,
+    InSyncSet inSync,
+    long idleIn) {
 
   public static MemberReport parse(String text) {
     StateFields in = StateFields.parse(text);
+    boolean hasSet = in.has("in-sync");
     return new MemberReport(
-        in.text("id"), in.counter("can-save") != 0, MemberAgreement.read(in), readStandIns(in));
+        in.text("id"),
+        in.counter("can-save") != 0,
+        MemberAgreement.read(in),
+        readStandIns(in),
+        hasSet ? Long.parseUnsignedLong(in.text("config-epoch")) : 0,
+        hasSet ? InSyncSet.parse(in.text("in-sync")) : null,
+        hasSet ? Long.parseUnsignedLong(in.text("idle-in")) : 0);
   }
 
   public String encode() {
@@ -29,6 +45,11 @@ public record MemberReport(
       agreement.write(out);
     }
     writeStandIns(out, standIns);
+    if (inSync != null) {
+      out.put("config-epoch", Long.toUnsignedString(configEpoch));
+      out.put("in-sync", inSync.encode());
+      out.put("idle-in", Long.toUnsignedString(idleIn));
+    }
     return out.encode();
   }
 

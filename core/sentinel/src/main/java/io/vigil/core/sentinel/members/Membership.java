@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.members;
 
 import io.vigil.core.base.Invariant;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.sentinel.config.StateFields;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
@@ -136,6 +137,24 @@ public final class Membership {
     return stock.contains(id);
   }
 
+  /** False if any known Sentinel would promote a replica that is not in sync. */
+  public boolean allKeepInSyncSets() {
+    return group.sentinelIds().stream().noneMatch(id -> isStock(id) || contacts.inSync(id) == null);
+  }
+
+  /** True until a Sentinel has reported an in-sync set that is as new as this one's. */
+  public boolean lacksInSyncSet(String id) {
+    InSyncSet theirs = contacts.inSync(id);
+    return theirs != null
+        && !group.inSync().isAsynchronous()
+        && theirs.version() < group.inSync().version();
+  }
+
+  /** True once a Sentinel has reported that its failover in {@code epoch} has ended. */
+  public boolean hasEndedFailover(String id, long epoch) {
+    return id != null && Long.compareUnsigned(contacts.idleIn(id), epoch) >= 0;
+  }
+
   void markStock(String id) {
     if (stock.add(id)) {
       sentinel.saveConfiguration();
@@ -183,7 +202,10 @@ public final class Membership {
   // ---- agreement
 
   public MemberReport report() {
-    return new MemberReport(sentinel.myId(), sentinel.saveFailure() == null, durable, standIns);
+    boolean canSave = sentinel.saveFailure() == null;
+    long idleIn = group.failover().inProgress() ? 0 : sentinel.currentEpoch();
+    return new MemberReport(
+        sentinel.myId(), canSave, durable, standIns, group.configEpoch(), group.inSync(), idleIn);
   }
 
   public void receive(MemberReport report) {
@@ -193,6 +215,9 @@ public final class Membership {
     contacts.reported(report);
     if (stock.remove(report.sender())) {
       sentinel.saveConfiguration();
+    }
+    if (report.inSync() != null && report.configEpoch() == group.configEpoch()) {
+      group.learn(report.inSync());
     }
     MemberAgreement theirs = report.agreement();
     if (theirs != null) {

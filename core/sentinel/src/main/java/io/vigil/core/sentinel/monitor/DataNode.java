@@ -10,6 +10,11 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
   /** Grants, renews and revokes a node's write lease. */
   public interface LeaseRenewal {
     void act(long nowMs, Deadline deadline);
+
+    void renewNow();
+
+    /** This Sentinel stops monitoring the group. */
+    void leave();
   }
 
   /** How often INFO is asked of a node that has just started, and for how long. */
@@ -140,11 +145,15 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
       publishWhenDue(nowMs, deadline);
     }
     if (identity.isMember()) {
-      if (lease == null) {
-        lease = primary().leaseRenewals.apply(this);
-      }
-      lease.act(nowMs, deadline);
+      lease().act(nowMs, deadline);
     }
+  }
+
+  public final LeaseRenewal lease() {
+    if (lease == null) {
+      lease = primary().leaseRenewals.apply(this);
+    }
+    return lease;
   }
 
   private void infoWhenDue(long nowMs, Deadline deadline) {
@@ -220,7 +229,7 @@ public abstract sealed class DataNode extends Instance permits MonitoredPrimary,
       String role = report.isPrimary ? "master" : "slave";
       sentinel.events().verbose(event, this, " new reported role is " + role);
     }
-    primary().lendsWrites |= report.needsLease;
+    primary().lendsWrites |= report.needsLease || report.publishesInSyncSet();
     takeReport(report, roleChanged, nowMs);
     if (!isReleased()) {
       primary().failover.reported(this);

@@ -25,6 +25,9 @@ public interface FailoverControl {
   /** True for a while if the leader of the latest failover has stopped, perhaps halfway. */
   boolean isLeaderless();
 
+  /** True while a leader may be promoting a replica that it has chosen by an older in-sync set. */
+  boolean mayBePromoting(long nowMs);
+
   /** True when {@code replica}'s next INFO decides the next step. */
   boolean isAwaiting(MonitoredReplica replica);
 

@@ -32,6 +32,8 @@ public final class InfoReport {
   /** As a primary it holds replies until replicas acknowledge. */
   private boolean holdsReplies;
 
+  private boolean publishesInSyncSet;
+
   /** Only a Sentinel's user may publish a hello there. */
   boolean guardsHellos;
 
@@ -172,6 +174,7 @@ public final class InfoReport {
       case "vigil_min_sentinels_to_write" -> needsLease = true;
       case "vigil_version" -> guardsHellos = !value.equals("0.1.0"); // 0.2.0 reports that too
       case "vigil_held_answers" -> holdsReplies = true;
+      case "vigil_min_replicas_to_answer" -> publishesInSyncSet = value.equals("auto");
       case "master_replid" -> replicationId = value;
       case "master_repl_offset" -> streamOffset = Numbers.longOr(value, 0);
       case "vigil_group_id" -> groupId = Position.isId(value) ? value : null;
@@ -226,6 +229,16 @@ public final class InfoReport {
 
   public boolean holdsReplies() {
     return holdsReplies;
+  }
+
+  /** True if, as a primary, it says which replicas may take over. */
+  public boolean publishesInSyncSet() {
+    return publishesInSyncSet;
+  }
+
+  /** True for Redis and Valkey. */
+  public boolean isStock() {
+    return roleKnown && !knowsPositions();
   }
 
   public boolean isPrimary() {

@@ -222,7 +222,7 @@ public final class InstanceLink {
   }
 
   /** As {@link #send}, but the command is delivered even if the link is released meanwhile. */
-  void sendOrder(RespLink.ReplyHandler handler, String... arguments) {
+  public void sendOrder(RespLink.ReplyHandler handler, String... arguments) {
     pendingOrders++;
     commands.send(
         reply -> {
@@ -344,6 +344,9 @@ public final class InstanceLink {
       }
       if (channel.equals(HelloMessage.CHANNEL) && opener instanceof DataNode node) {
         node.hellos.received(payload);
+      } else if (payload.equals(LeavingMessage.IN_SYNC_SET_CHANGED)
+          && opener instanceof DataNode node) {
+        node.lease().renewNow();
       } else if (channel.equals(LeavingMessage.CHANNEL)
           && opener instanceof MonitoredPrimary primary
           && primary.report.knowsPositions()) { // Redis lets any application publish there.

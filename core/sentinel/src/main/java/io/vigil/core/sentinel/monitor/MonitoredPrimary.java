@@ -1,6 +1,7 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.propagation.InSyncSet;
 import io.vigil.core.sentinel.config.GroupOptions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,6 +46,9 @@ public final class MonitoredPrimary extends DataNode {
   /** Identifies the group's data: 40 hex digits, or null while unknown. Persisted. */
   String groupId;
 
+  /** The latest that the current primary is known to have published. Persisted. */
+  private InSyncSet inSync = InSyncSet.NONE;
+
   final FormerPrimaries formerPrimaries = new FormerPrimaries(this);
   private final UnfitPrimary unfit = new UnfitPrimary(this);
   FailoverControl failover;
@@ -81,6 +85,34 @@ public final class MonitoredPrimary extends DataNode {
 
   public String groupId() {
     return groupId;
+  }
+
+  public InSyncSet inSync() {
+    return inSync;
+  }
+
+  public void inSync(InSyncSet set) {
+    inSync = set;
+  }
+
+  /** Adopts a set from the primary or another Sentinel, if it is newer. */
+  public void learn(InSyncSet set) {
+    if (set.version() <= inSync.version()) {
+      return;
+    }
+    inSync = set;
+    sentinel.saveConfiguration();
+    sentinels.values().forEach(other -> other.exchange().sendNow());
+    if (!set.isAsynchronous()
+        && set.members().keySet().stream().anyMatch(name -> replicaNamed(name) == null)) {
+      requestInfo();
+    }
+  }
+
+  /** The replica that has this name in an in-sync set, or null. */
+  MonitoredReplica replicaNamed(String name) {
+    Address named = Address.parse(name);
+    return named == null ? null : findReplica(named);
   }
 
   public FormerPrimaries formerPrimaries() {
@@ -494,6 +526,7 @@ public final class MonitoredPrimary extends DataNode {
   public void restart(Address newAddress, List<Address> addresses) {
     MonitoredReplica successor = findReplica(newAddress);
     boolean wasPromoted = successor != null && successor.isPromoted();
+    inSync = wasPromoted && hasSwitched() ? inSync : InSyncSet.NONE;
     replicas.values().forEach(Instance::release);
     replicas.clear();
     link.release(this);

@@ -156,6 +156,11 @@ public final class MonitoredReplica extends DataNode {
     }
   }
 
+  /** True if the primary's in-sync set lets it take over, provided that it has this offset. */
+  public boolean isInSync(long dataOffset) {
+    return primary.inSync().admits(name -> primary.replicaNamed(name) == this, dataOffset);
+  }
+
   public boolean isPromoted() {
     return primary.failover.promoted() == this;
   }

@@ -7,5 +7,8 @@ package io.vigil.core.sentinel.net;
 public final class LeavingMessage {
   public static final String CHANNEL = "__sentinel__:leaving";
 
+  /** On the same channel: asks the Sentinels to renew their leases, and so to fetch the new set. */
+  public static final String IN_SYNC_SET_CHANGED = "in-sync-set";
+
   private LeavingMessage() {}
 }

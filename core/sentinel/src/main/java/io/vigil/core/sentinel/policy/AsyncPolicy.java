@@ -20,6 +20,11 @@ final class AsyncPolicy extends FailoverPolicy {
   }
 
   @Override
+  public boolean hasCandidate(long nowMs) {
+    return super.hasCandidate(nowMs) && new Candidates(group, nowMs).includeMemberInSync();
+  }
+
+  @Override
   public void selectReplica(Leader leader, long startedMs, long nowMs, Deadline deadline) {
     leader.selectUnderFence(nowMs, deadline);
   }

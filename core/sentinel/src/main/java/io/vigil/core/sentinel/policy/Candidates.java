@@ -52,6 +52,33 @@ public final class Candidates {
     return first(promotable(), Contender.NEWEST_PREFERRED);
   }
 
+  /**
+   * {@code wanted} if it has every acknowledged write, else a promotable replica that has, or null.
+   * Any member of the in-sync set has them, and so has a replica that is at least as far.
+   */
+  public MonitoredReplica withAcknowledgedWrites(MonitoredReplica wanted) {
+    long needed =
+        holders.stream()
+            .filter(each -> isInSync(each, each.report().dataOffset()))
+            .mapToLong(each -> each.report().dataOffset())
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return Stream.of(wanted, newestPromotable())
+        .filter(each -> each.report().dataOffset() >= needed)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** As that would find, but before the offsets are fresh. */
+  boolean includeMemberInSync() {
+    return holders.stream().anyMatch(each -> isInSync(each, Long.MAX_VALUE));
+  }
+
+  /** A primary that has restarted with less data has no writes that are worth waiting for. */
+  private boolean isInSync(MonitoredReplica replica, long offset) {
+    return group.report().isBehind() || replica.isInSync(offset);
+  }
+
   private Stream<MonitoredReplica> promotable() {
     return holders.stream()
         .filter(each -> each.priority() != 0 && each.identity().orderRefusal().isEmpty());

@@ -32,6 +32,11 @@ public abstract sealed class FailoverPolicy permits AsyncPolicy, StrongPolicy {
   /** The replicas that could replace the primary now, best first. */
   public abstract List<MonitoredReplica> candidates(long nowMs);
 
+  /** True if a replica would be promoted now without an operator's order. */
+  public boolean hasCandidate(long nowMs) {
+    return !candidates(nowMs).isEmpty();
+  }
+
   /** The first of the candidates, or null. */
   public final MonitoredReplica best(long nowMs) {
     return candidates(nowMs).stream()

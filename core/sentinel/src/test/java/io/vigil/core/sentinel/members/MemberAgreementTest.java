@@ -51,7 +51,7 @@ class MemberAgreementTest {
       } else {
         committed.add(next.list());
       }
-      sent.add(new MemberReport(id, true, view.get(id), Map.of()));
+      sent.add(new MemberReport(id, true, view.get(id), Map.of(), 0, null, 0));
     }
     return committed;
   }
