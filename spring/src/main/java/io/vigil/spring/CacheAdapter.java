@@ -1,14 +1,21 @@
 package io.vigil.spring;
 
 import io.netty.util.concurrent.FastThreadLocalThread;
-import java.util.List;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.cache.CacheManager;
-import org.springframework.cache.support.CompositeCacheManager;
+import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.data.redis.cache.RedisCacheManager;
+import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -27,22 +34,36 @@ final class CacheAdapter {
 
   private CacheAdapter() {}
 
-  /** The Redis managers that a bean is, or that it holds in one of Spring's two wrappers. */
-  static List<RedisCacheManager> managers(Object bean) {
-    if (bean instanceof RedisCacheManager manager) {
-      return List.of(manager);
+  /** Guards the Redis managers that a bean is, or that it holds as a manager or cache resolver. */
+  static void guardAll(Object bean, Supplier<Endpoint> vigil) {
+    if (bean instanceof CacheManager || bean instanceof CacheResolver) {
+      visit(bean, Collections.newSetFromMap(new IdentityHashMap<>()), vigil);
     }
-    if (bean instanceof CompositeCacheManager
-        && Internals.get(bean, "cacheManagers") instanceof List<?> parts) {
-      return parts.stream().flatMap(part -> managers(part).stream()).toList();
-    }
-    return bean instanceof CacheManager
-        ? managers(Internals.get(bean, "targetCacheManager")) // TransactionAwareCacheManagerProxy
-        : List.of();
   }
 
-  /** A hand-written manager keeps its background writes, with a warning. */
-  static void guard(RedisCacheManager manager, String name, boolean handWritten, Endpoint vigil) {
+  private static void visit(Object holder, Set<Object> seen, Supplier<Endpoint> vigil) {
+    if (!(holder instanceof CacheManager || holder instanceof CacheResolver) || !seen.add(holder)) {
+      return;
+    }
+    if (holder instanceof RedisCacheManager manager) {
+      guard(manager, vigil.get());
+      return;
+    }
+    ReflectionUtils.doWithFields(
+        holder.getClass(),
+        field -> {
+          Object value = field.get(holder);
+          Object parts = value instanceof Map<?, ?> map ? map.values() : value;
+          if (parts instanceof Collection<?> all) {
+            all.forEach(part -> visit(part, seen, vigil));
+          } else {
+            visit(parts, seen, vigil);
+          }
+        },
+        Field::trySetAccessible);
+  }
+
+  private static void guard(RedisCacheManager manager, Endpoint vigil) {
     if (!Internals.has(SINCE_4)) {
       return;
     }
@@ -54,13 +75,6 @@ final class CacheAdapter {
         || (destination != null && !destination.isAt(vigil))) {
       return;
     }
-    if (handWritten) {
-      Log.warn(
-          "The cache manager '"
-              + name
-              + "' returns before a put or an eviction is applied, so an old value can remain."
-              + " Build it from RedisCacheWriter.create(factory, it -> it.immediateWrites()).");
-    }
     ProxyFactory view = new ProxyFactory(Internals.get(writer, "asyncCacheWriter"));
     view.addAdvice(
         (MethodInterceptor)
@@ -68,7 +82,7 @@ final class CacheAdapter {
               Object result = call.proceed();
               if (result instanceof CompletableFuture<?> reply
                   && !call.getMethod().getName().equals("retrieve")) {
-                follow(reply, call.getArguments()[0], !handWritten);
+                follow(reply, call.getArguments()[0]);
               }
               return result;
             });
@@ -76,9 +90,8 @@ final class CacheAdapter {
   }
 
   /** Throws a write's error if this thread may wait for it, and otherwise logs it. */
-  static void follow(CompletableFuture<?> reply, Object cache, boolean waits) {
-    if (waits
-        && !Schedulers.isInNonBlockingThread()
+  static void follow(CompletableFuture<?> reply, Object cache) {
+    if (!Schedulers.isInNonBlockingThread()
         && !(Thread.currentThread() instanceof FastThreadLocalThread)) {
       Mono.fromFuture(reply, true).block();
       return;

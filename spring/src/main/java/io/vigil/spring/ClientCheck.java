@@ -3,7 +3,6 @@ package io.vigil.spring;
 import static java.util.function.Predicate.not;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -103,11 +102,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     if (client instanceof LettuceConnectionFactory factory
         && destination.isAt(context.getBean(Endpoint.class))
         && !LettuceAdapter.guards(factory)) {
-      Log.warn(
-          "The bean '"
-              + name
-              + "' can send a write twice after a restart of the proxy. Return its"
-              + " LettuceConnectionFactory from a @Bean method that no post-processor depends on.");
+      context.getBean(ClientPatcher.class).patch(factory, name).optimize();
     }
     return bean;
   }
@@ -148,22 +143,15 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     }
     if (destination.isAt(endpoint)) {
       reached = true;
-      if (destination.mode() == Destination.Mode.DISCOVERY) {
-        Log.warn(
-            "The "
-                + client
-                + "sets readFrom, so its reads can bypass the proxy. Remove that setting.");
-      }
       if (wiring.isHandWritten(name)) {
         endpoint.warnIfShort("The timeout of bean '" + name + "'", destination.timeoutMs());
       }
-    } else if (!Collections.disjoint(nodes, destination.addresses())) {
-      if (isTest) {
-        throw refusal(client + "connects to the real vigil.nodes");
-      }
-      reached = true;
-      Log.warn(
-          "The " + client + "bypasses the proxy, so a failover can fail or repeat its commands.");
+    } else if (destination.includesAny(nodes)) {
+      throw refusal(
+          client
+              + (isTest
+                  ? "connects to the real vigil.nodes"
+                  : "bypasses the proxy, so a failover could fail or repeat its commands"));
     } else {
       elsewhere.put(name, destination);
       if (!reached && elsewhere.keySet().containsAll(clients) && !mayHaveOtherClient()) {

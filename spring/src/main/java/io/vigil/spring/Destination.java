@@ -1,6 +1,9 @@
 package io.vigil.spring;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisNode;
@@ -84,11 +87,35 @@ record Destination(Mode mode, List<String> addresses, boolean tls, long timeoutM
         && List.of(endpoint.address(), "localhost:" + endpoint.port()).containsAll(addresses);
   }
 
+  /** True if it has one of these addresses, also under another name. */
+  boolean includesAny(List<String> nodes) {
+    return addresses.stream().anyMatch(own -> nodes.stream().anyMatch(node -> isSame(own, node)));
+  }
+
+  private static boolean isSame(String one, String other) {
+    int colon = one.lastIndexOf(':');
+    if (one.equalsIgnoreCase(other) || colon < 0 || !other.endsWith(one.substring(colon))) {
+      return one.equalsIgnoreCase(other);
+    }
+    return !Collections.disjoint(resolve(one), resolve(other));
+  }
+
+  private static List<InetAddress> resolve(String address) {
+    try {
+      return List.of(InetAddress.getAllByName(address.substring(0, address.lastIndexOf(':'))));
+    } catch (UnknownHostException unknown) {
+      return List.of(); // The application may start before its servers have names.
+    }
+  }
+
   /** Why a client that has got all or part of the endpoint's address cannot use it, or null. */
   String mismatch(Endpoint endpoint) {
     if (isAt(endpoint)) {
       if (mode == Mode.SENTINEL || mode == Mode.CLUSTER) {
         return "is configured for " + (mode == Mode.SENTINEL ? "sentinel" : "cluster") + " mode";
+      }
+      if (mode == Mode.DISCOVERY) {
+        return "sets readFrom, so it would bypass the proxy";
       }
       return tls
           ? "uses TLS on loopback, although spring.data.redis.ssl.* secures the links to the nodes"

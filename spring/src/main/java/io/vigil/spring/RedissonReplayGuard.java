@@ -15,7 +15,6 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.redisson.client.NettyHook;
 import org.redisson.client.RedisConnection;
 import org.redisson.client.RedisConnectionException;
@@ -34,13 +33,15 @@ import org.springframework.core.NestedExceptionUtils;
  * retryAttempts} to 0 would also end the safe retries, and options of an object override it.
  */
 final class RedissonReplayGuard implements NettyHook {
+  private static final String NO_WATCH =
+      "WATCH is refused, because Redisson may send EXEC on another connection, where the"
+          + " transaction would run unprotected. Use a script, or Lettuce or Jedis.";
+
   private final NettyHook application;
   private final boolean hasClientTimeout;
 
   /** The error for a command's next attempt. All attempts share one array of arguments. */
   private final Map<Object, String> refusals = Collections.synchronizedMap(new WeakHashMap<>());
-
-  private final AtomicBoolean hasWarnedOfWatch = new AtomicBoolean();
 
   /** With {@code hasClientTimeout}, MASTERDOWN is not retried either. */
   RedissonReplayGuard(NettyHook application, boolean hasClientTimeout) {
@@ -111,15 +112,6 @@ final class RedissonReplayGuard implements NettyHook {
     } else if (poll.tryFailure(new RedisException(Replay.inDoubt(command)))) {
       // Nobody sees that error after a cancellation, or in a listener of subscribeOnElements.
       Log.warn("The connection closed during " + command + ", which may have taken an element.");
-    }
-  }
-
-  /** Nothing links a WATCH to its MULTI here, so a lost one cannot be detected. */
-  private void warnOfWatch(String command) {
-    if (command.equals("WATCH") && !hasWarnedOfWatch.getAndSet(true)) {
-      Log.warn(
-          "Redisson may send WATCH and EXEC on different connections, and the transaction then"
-              + " runs unprotected. Use a script, or Lettuce or Jedis.");
     }
   }
 
@@ -225,7 +217,7 @@ final class RedissonReplayGuard implements NettyHook {
         String own = refusals.remove(command.getParams());
         refusal = own != null ? own : refusal;
         sawMulti |= command.getCommand().getName().equals("MULTI");
-        warnOfWatch(command.getCommand().getName());
+        refusal = command.getCommand().getName().equals("WATCH") ? NO_WATCH : refusal;
       }
       if (refusal == null && attempt.isInTransaction() && !sawMulti) {
         return Replay.DISCARDED; // The rest of it would run singly.

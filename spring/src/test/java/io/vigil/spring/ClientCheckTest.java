@@ -99,20 +99,21 @@ class ClientCheckTest {
   }
 
   @Test
-  void onlyProductionMayConnectToANode() {
-    assertWarns(application(at(NODE)), "bypasses the proxy");
+  void noClientMayBypassTheProxy() {
+    assertFails(application(at(NODE)), "bypasses the proxy");
+    assertFails(
+        application(at(PROXY), new LettuceConnectionFactory("localhost", NODE)),
+        "'f1' bypasses the proxy");
+    var readsReplicas = LettuceClientConfiguration.builder().readFrom(ReadFrom.REPLICA).build();
+    assertFails(application(atProxy(readsReplicas)), "sets readFrom");
     assertFails(
         application(at(NODE)).withBean(TestDeployment.BEAN, Object.class), "real vigil.nodes");
   }
 
   @Test
-  void riskyOptionsAreReported() {
-    var options =
-        LettuceClientConfiguration.builder()
-            .readFrom(ReadFrom.REPLICA)
-            .commandTimeout(Duration.ofSeconds(5));
-    assertWarns(application(atProxy(options.build())), "sets readFrom");
-    assertThat(warnings.text()).contains("The timeout of bean 'f0' should exceed");
+  void aShortTimeoutIsReported() {
+    var options = LettuceClientConfiguration.builder().commandTimeout(Duration.ofSeconds(5));
+    assertWarns(application(atProxy(options.build())), "The timeout of bean 'f0' should exceed");
   }
 
   @Test

@@ -226,6 +226,11 @@ class HandWrittenTest {
     }
   }
 
+  private static LettuceConnectionFactory started(LettuceConnectionFactory factory) {
+    factory.start();
+    return factory;
+  }
+
   static class FromFactoryBean extends FromProperties {
     @Bean
     FactoryBean<LettuceConnectionFactory> own() {
@@ -237,7 +242,7 @@ class HandWrittenTest {
 
         @Override
         protected LettuceConnectionFactory createInstance() {
-          return new LettuceConnectionFactory(host, port);
+          return started(new LettuceConnectionFactory(host, port));
         }
       };
     }
@@ -246,7 +251,7 @@ class HandWrittenTest {
   static class BehindProxy extends FromProperties {
     @Bean
     RedisConnectionFactory own() {
-      var target = new SingletonTargetSource(new LettuceConnectionFactory(host, port));
+      var target = new SingletonTargetSource(started(new LettuceConnectionFactory(host, port)));
       return ProxyFactory.getProxy(RedisConnectionFactory.class, target);
     }
   }
@@ -378,11 +383,9 @@ class HandWrittenTest {
   }
 
   @Test
-  void onlyProductionMayConnectToANode() {
+  void noClientMayConnectToANode() {
     String port = "own.port=" + group.primary().port();
-    production(OwnLettuce.class)
-        .withPropertyValues(port)
-        .run(context -> assertThat(increment(context)).isOne());
+    assertFails(production(OwnLettuce.class).withPropertyValues(port), "bypasses the proxy");
     test(OwnLettuce.class, MainFromProperties.class)
         .withPropertyValues(port)
         .run(
@@ -442,16 +445,11 @@ class HandWrittenTest {
   void aClientThatCannotUseTheProxyFailsTheStart() {
     assertFails(production(WithTls.class), "'own' uses TLS on loopback");
     assertFails(production(WithOldReplica.class), "'own' mixes Vigil with other servers");
+    assertFails(production(WithReadFrom.class), "'own' sets readFrom");
   }
 
   private static void assertFails(ApplicationContextRunner application, String reason) {
     application.run(context -> assertThat(context).getFailure().hasStackTraceContaining(reason));
-  }
-
-  @Test
-  void readingFromReplicasIsReported() {
-    production(WithReadFrom.class).run(HandWrittenTest::increment);
-    assertThat(log).contains("'own' sets readFrom");
   }
 
   @Test
@@ -462,7 +460,6 @@ class HandWrittenTest {
     }
     assertThat(log)
         .containsOnlyOnce("'template' connects to " + old.address())
-        .containsOnlyOnce("'own' can send a write twice")
         .containsOnlyOnce("cannot tell whether the beans [own]");
   }
 
@@ -545,7 +542,9 @@ class HandWrittenTest {
         OwnRedisson.class,
         OwnRedissonFactory.class,
         StaticPrimary.class,
-        NeededByPostProcessor.class
+        NeededByPostProcessor.class,
+        FromFactoryBean.class,
+        BehindProxy.class
       })
   void aWriteIsNotSentTwice(Class<?> configuration) throws IOException {
     try (ReplyDropper network = new ReplyDropper(old.port())) {

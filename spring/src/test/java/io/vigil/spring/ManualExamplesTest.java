@@ -1,7 +1,6 @@
 package io.vigil.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.vigil.embed.VigilGroup;
 import io.vigil.embed.VigilServer;
@@ -94,17 +93,6 @@ class ManualExamplesTest {
               });
     }
     assertThat(warnings.text()).contains("'legacy' connects to").hasLineCount(1);
-  }
-
-  @Test
-  void aHandWrittenCacheManagerGetsNoWarning() throws Exception {
-    assumeFalse(BOOT_3, "The example is for Boot 4.");
-    try (var group = VigilGroup.builder().selfManaged().start()) {
-      compile("docs/spring-boot.md#caching")
-          .withPropertyValues("vigil.nodes=" + String.join(",", group.sentinelAddresses()))
-          .run(context -> assertClears(context.getBean(CacheManager.class).getCache("prices")));
-    }
-    assertThat(warnings.text()).isEmpty();
   }
 
   @Test

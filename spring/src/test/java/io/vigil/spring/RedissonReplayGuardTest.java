@@ -77,12 +77,9 @@ class RedissonReplayGuardTest {
   }
 
   @Test
-  void aWatchGetsOneWarningAndItsLossFailsNoOtherTransaction() {
-    attempt(RedisCommands.WATCH, new Object[0]).complete(null);
-    attempt(RedisCommands.WATCH, new Object[0]).complete(null);
-    assertThat(warnings.text()).containsOnlyOnce("runs unprotected");
-    channel.close();
-    channel = connect();
+  void aWatchIsRefusedAndFailsNoOtherTransaction() {
+    var watch = attempt(RedisCommands.WATCH, new Object[0]);
+    assertThatThrownBy(() -> watch.getNow(null)).hasMessageContaining("WATCH is refused");
     assertThat(attempt(RedisCommands.MULTI, new Object[0])).isNotDone();
     discard();
     assertThat(reply).isNotDone();

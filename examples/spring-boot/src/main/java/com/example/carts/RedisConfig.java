@@ -1,8 +1,6 @@
 package com.example.carts;
 
 import java.time.Duration;
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cache.annotation.EnableCaching;
@@ -39,10 +37,6 @@ class RedisConfig {
   @Bean
   RedisCacheManager cacheManager(RedisConnectionFactory factory) {
     var defaults = RedisCacheConfiguration.defaultCacheConfig().entryTtl(Duration.ofMinutes(10));
-    // With a reactive factory, Boot 4 would return from a put before it is stored. This view works
-    // on both versions; on 4 alone, use a RedisCacheWriter with immediateWrites().
-    var blocking =
-        ProxyFactory.getProxy(RedisConnectionFactory.class, new SingletonTargetSource(factory));
-    return RedisCacheManager.builder(blocking).cacheDefaults(defaults).build();
+    return RedisCacheManager.builder(factory).cacheDefaults(defaults).build();
   }
 }

@@ -13,11 +13,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.support.CompositeCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
@@ -70,14 +74,32 @@ class CacheWritesTest {
     }
   }
 
+  static class Configured extends Caching implements CachingConfigurer {
+    @Autowired ObjectProvider<RedisConnectionFactory> factory;
+
+    @Override
+    public CacheManager cacheManager() {
+      return RedisCacheManager.create(factory.getObject());
+    }
+  }
+
+  static class Prices {
+    @CacheEvict(cacheNames = "prices", key = "'tea'")
+    public void change() {}
+  }
+
   private static void run(Class<?> configuration, Consumer<Cache> test) {
+    application(configuration)
+        .run(context -> test.accept(context.getBean(CacheManager.class).getCache("prices")));
+  }
+
+  private static ApplicationContextRunner application(Class<?> configuration) {
     var settings = new RedisSettings(null, null, 0, null, null);
-    new ApplicationContextRunner()
+    return new ApplicationContextRunner()
         .withUserConfiguration(ClientPatcher.class, configuration)
         .withPropertyValues("spring.cache.type=redis")
         .withConfiguration(AutoConfigurations.of(CacheAutoConfiguration.class))
-        .withBean(Endpoint.class, () -> Endpoint.of(SERVER, settings))
-        .run(context -> test.accept(context.getBean(CacheManager.class).getCache("prices")));
+        .withBean(Endpoint.class, () -> Endpoint.of(SERVER, settings));
   }
 
   private void awaitLoggedFailure() {
@@ -87,10 +109,11 @@ class CacheWritesTest {
     }
   }
 
-  @Test
-  void aFailedWriteOfBootsManagerThrows() {
+  @ParameterizedTest
+  @ValueSource(classes = {Caching.class, HandWritten.class, Wrapped.class, WrappedBean.class})
+  void aFailedWriteThrows(Class<?> configuration) {
     run(
-        Caching.class,
+        configuration,
         cache -> {
           assertThatThrownBy(() -> cache.put("tea", 1)).hasStackTraceContaining("NOPERM");
           assertThatThrownBy(() -> cache.evict("tea")).hasStackTraceContaining("NOPERM");
@@ -113,17 +136,13 @@ class CacheWritesTest {
         });
   }
 
-  @ParameterizedTest
-  @ValueSource(classes = {HandWritten.class, Wrapped.class, WrappedBean.class})
-  void aHandWrittenManagerGetsAWarningAndItsFailuresAreLogged(Class<?> configuration) {
-    run(
-        configuration,
-        cache -> {
-          assertThat(warnings.text())
-              .contains("'own' returns before", "immediateWrites()")
-              .hasLineCount(1);
-          cache.evict("tea");
-          awaitLoggedFailure();
-        });
+  @Test
+  void aFailedEvictionThrowsIfTheManagerIsNoBean() {
+    application(Configured.class)
+        .withBean(Prices.class)
+        .run(
+            context ->
+                assertThatThrownBy(context.getBean(Prices.class)::change)
+                    .hasStackTraceContaining("NOPERM"));
   }
 }
