@@ -52,6 +52,7 @@ final class BackupOptions extends Options {
         --dbfilename NAME         with --dir, that server's dbfilename (dump.rdb)
         --with LIST               also restore users, scripts or settings, such as users,scripts
         --include-discarded       also restore writes that a failover has or may have discarded
+        --allow LIST              go on despite a loss: missing-shards, omissions, eviction or open-target
         --yes                     do not ask
 
       run, verify and restore:
@@ -92,7 +93,7 @@ final class BackupOptions extends Options {
           case "list" -> "--from";
           case "verify" -> "--(from|at|identity|spool)";
           case "restore" ->
-              "--(from|at|before|identity|rdb|dir|dbfilename|with|keys|spool|name)|"
+              "--(from|at|before|identity|rdb|dir|dbfilename|with|allow|keys|spool|name)|"
                   + ConnectionOptions.VALUED;
           default ->
               throw mistake("unknown command '" + command + "'; use run, list, verify or restore");
@@ -100,7 +101,9 @@ final class BackupOptions extends Options {
     return new Syntax(
         flags,
         valued,
-        command.equals("restore") ? "--(from|identity)" : "--(recipient|recipients-file|identity)",
+        command.equals("restore")
+            ? "--(from|identity|allow)"
+            : "--(recipient|recipients-file|identity)",
         false,
         word -> command + " has no option '" + word + "'");
   }

@@ -11,6 +11,7 @@ import io.vigil.admin.tool.ConnectionOptions;
 import io.vigil.admin.tool.Environment;
 import io.vigil.admin.tool.Options;
 import io.vigil.backup.importer.Importer;
+import io.vigil.backup.restore.Losses;
 import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.resp.Reply;
 import io.vigil.transport.ProcessList;
@@ -48,6 +49,7 @@ public final class ImportMain {
         --abort              empty and reopen a target that was not cut over, and reopen the source
         --rdb-version-check relaxed
                              also read RDB versions newer than Vigil knows, if it knows all they hold
+        --allow LIST         go on despite a loss: missing-shards or omissions
         --name NAME          the master name, if the Sentinel watches several
         --spool DIR          where to keep temporary files ($TMPDIR, or /var/tmp)
 
@@ -63,7 +65,7 @@ public final class ImportMain {
   private static final Options.Syntax SYNTAX =
       new Options.Syntax(
           "--(check|scan|writers-stopped|abort|(from|to)-insecure)",
-          "--(with|rdb-version-check|cutover-when|name|spool|(from|to)(-(user|cacert|cacertdir|cert|key|sni))?)",
+          "--(with|allow|rdb-version-check|cutover-when|name|spool|(from|to)(-(user|cacert|cacertdir|cert|key|sni))?)",
           "--from",
           true,
           word -> "unknown option '" + word.replaceFirst("//.*@", "//") + "'");
@@ -162,7 +164,8 @@ public final class ImportMain {
         options.has("--check"),
         options.has("--cutover-when") ? Path.of(options.text("--cutover-when")) : null,
         context.spool(options),
-        VersionCheck.of(versionCheck));
+        VersionCheck.of(versionCheck),
+        Losses.allowedBy(options, Losses.Kind.MISSING_SHARDS, Losses.Kind.OMISSIONS));
   }
 
   /** Neither side is sent the other's password, or one that is meant for vigil-cli. */

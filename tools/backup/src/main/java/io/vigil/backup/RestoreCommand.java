@@ -8,6 +8,7 @@ import io.vigil.backup.archive.Source;
 import io.vigil.backup.archive.Units;
 import io.vigil.backup.restore.DataDirectory;
 import io.vigil.backup.restore.Dataset;
+import io.vigil.backup.restore.Losses;
 import io.vigil.backup.restore.Moment;
 import io.vigil.backup.restore.Progress;
 import io.vigil.backup.restore.RdbFile;
@@ -30,6 +31,7 @@ final class RestoreCommand {
   private final Moment moment;
   private final Progress progress;
   private final List<String> with;
+  private final Losses losses;
   private final SharedValues shared = new SharedValues();
   private String stateAfterFailure = "Nothing was changed.";
 
@@ -39,6 +41,7 @@ final class RestoreCommand {
     this.context = context;
     this.moment = options.moment();
     this.progress = context.progress();
+    losses = new Losses(Losses.allowedBy(options, Losses.Kind.values()), context.out()::println);
     with = options.has("--with") ? List.of(options.text("--with").split(",", -1)) : List.of();
     if (!List.of("users", "scripts", "settings").containsAll(with)) {
       throw BackupOptions.mistake("--with takes users, scripts and settings, separated by commas");
@@ -110,7 +113,7 @@ final class RestoreCommand {
 
   private void toServer(Restoration restoration) throws IOException {
     try (ServerTarget target =
-        new ServerTarget(context.connector(options), options.text("--name"), this::say)) {
+        new ServerTarget(context.connector(options), options.text("--name"), losses, this::say)) {
       target.discover();
       build(restoration, target.isValkey());
       Dataset dataset = restoration.dataset();
@@ -119,11 +122,7 @@ final class RestoreCommand {
         requireOwnData(restoration, target.identity());
       }
       boolean all = !options.has("--keys");
-      // An archive must also restore into Redis, and with the rights that 0.7.0 documents.
-      target.check(dataset, shared, all, store != null);
-      if (all && restoration.mayLackShard()) {
-        target.requireKeysForEachShard(dataset);
-      }
+      target.check(dataset, shared, all);
       confirm(
           all
               ? "This deletes %s and all functions on %s, and restores %s."
@@ -143,7 +142,7 @@ final class RestoreCommand {
       long evicted = target.evicted();
       if (evicted > 0) {
         String loss = target.name() + " evicted " + count(evicted, "key") + " to make room";
-        if (all && !target.closes() && !target.fills()) {
+        if (!target.closes() && !losses.allows(Losses.Kind.EVICTION)) {
           throw new IOException(loss + "; raise maxmemory");
         }
         say("Warning: " + loss + ".");
@@ -165,6 +164,7 @@ final class RestoreCommand {
       restoration.build(store, request);
     }
     restoration.notes().forEach(this::say);
+    restoration.requireWhole(losses);
     chooseShared(restoration.dataset().shared);
     boolean empty = restoration.dataset().keys() == 0 && !options.has("--keys");
     for (NewHistory each : restoration.newHistories().reversed()) {

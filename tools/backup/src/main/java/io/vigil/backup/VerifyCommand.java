@@ -5,6 +5,7 @@ import io.vigil.backup.archive.DamagedArchiveException;
 import io.vigil.backup.archive.Segment;
 import io.vigil.backup.archive.Snapshot;
 import io.vigil.backup.archive.Units;
+import io.vigil.backup.restore.Losses;
 import io.vigil.backup.restore.Moment;
 import io.vigil.backup.restore.Progress;
 import io.vigil.backup.restore.RdbFile;
@@ -50,6 +51,7 @@ final class VerifyCommand {
           restoration.directory().resolve("dump.rdb"),
           progress);
       restoration.notes().forEach(context.out()::println);
+      restoration.requireWhole(new Losses(Set.of(Losses.Kind.OMISSIONS), context.out()::println));
       context.out().println("Every checksum matches, in " + Units.size(bytes) + ".");
       context.out().println("Restored and checked " + RestoreCommand.describe(restoration) + ".");
     }

@@ -7,7 +7,9 @@ import io.vigil.admin.client.RedisConnection;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.backup.capture.Recording;
 import io.vigil.core.acl.PortableUsers;
+import io.vigil.core.base.Arguments;
 import io.vigil.core.base.IndexRecord;
+import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.config.ConfigError;
 import io.vigil.core.observe.InfoFields;
@@ -117,12 +119,15 @@ class ServerRestoreTest {
   }
 
   @Test
-  void anArchiveIsRestoredWithoutTheRightToClose() throws IOException {
+  void aTargetThatCannotBeClosedIsRestoredOnlyOnRequest() throws IOException {
     client.call("SET", "other", "1");
     client.call(
         "ACL SETUSER u on nopass ~* +info +select +restore +flushall +function|restore".split(" "));
-    String[] login = {"--user", "u", "-a", "x", "--no-auth-warning", "--yes"};
-    assertThat(restore(login)).as(tool.output).isZero();
+    String login = "--user u -a x --no-auth-warning --yes";
+    assertThat(restore(login.split(" "))).isOne();
+    assertThat(tool.output).contains("--allow open-target", "Nothing was changed.");
+    assertThat(restore((login + " --allow everything").split(" "))).isEqualTo(2);
+    assertThat(restore((login + " --allow open-target").split(" "))).as(tool.output).isZero();
     assertThat(client.call("KEYS", "*").elements()).map(Reply::utf8).containsExactly("old");
   }
 
@@ -160,7 +165,7 @@ class ServerRestoreTest {
     "volatile-lru, --yes, 90",
     "allkeys-lfu, --yes, 90",
     "noeviction, --yes, 100",
-    "volatile-lru, --yes --keys *, 90"
+    "volatile-lru, --yes --keys * --allow eviction, 90"
   })
   void aFullServerAcceptsItsOwnFile(String policy, String options, int percent) throws IOException {
     client.call("CONFIG", "SET", "maxmemory-policy", policy);
@@ -171,7 +176,8 @@ class ServerRestoreTest {
     long keys = ((Reply.Int) client.call("DBSIZE")).value();
     saveAs("full.rdb");
     client.call("FLUSHALL");
-    assertThat(restoreFile(0, options.split(" "))).contains("the data fill the memory");
+    assertThat(restoreFile(0, options.split(" ")))
+        .containsPattern("the data fill the memory|would evict keys");
     assertThat(((Reply.Int) client.call("DBSIZE")).value()).isBetween(keys * percent / 100, keys);
   }
 
@@ -184,12 +190,16 @@ class ServerRestoreTest {
     limitMemory(200_000);
     client.call("CONFIG", "SET", "maxmemory-policy", "volatile-lru");
     client.call("ACL", "SETUSER", "default", "-import-run");
-    assertThat(restore("--yes")).as(tool.output).isOne();
+    assertThat(restore("--yes", "--allow", "open-target,eviction")).as(tool.output).isOne();
     assertThat(tool.output).contains("the restore needs", "Nothing was changed.");
 
     client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
-    assertThat(restore("--yes")).as(tool.output).isZero();
-    assertThat(tool.output).contains("cannot be closed", "may evict");
+    assertThat(restore("--yes", "--allow", "open-target")).as(tool.output).isOne();
+    assertThat(tool.output).contains("--allow eviction", "Nothing was changed.");
+    assertThat(restore("--yes", "--allow", "open-target", "--allow", "eviction"))
+        .as(tool.output)
+        .isZero();
+    assertThat(tool.output).contains("cannot be closed", "would evict");
   }
 
   @Test
@@ -231,6 +241,40 @@ class ServerRestoreTest {
 
     client.call("RENAME", "other", "big");
     assertThat(restore("--yes", "--keys", "big")).as(tool.output).isZero();
+  }
+
+  @Test
+  void chosenKeysEvictOthersOnlyOnRequest() throws IOException {
+    for (int i = 0; i < 60; i++) {
+      feed.write("SETRANGE saved" + i + " 100000 x");
+      client.call("SETRANGE", "live" + i, "100000", "x");
+    }
+    client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+    limitMemory(3_000_000);
+    assertThat(restore("--yes", "--keys", "saved*")).as(tool.output).isOne();
+    assertThat(tool.output).contains("--allow eviction", "Nothing was changed.");
+    assertThat(client.call("DBSIZE")).isEqualTo(new Reply.Int(60));
+
+    assertThat(restore("--yes", "--keys", "saved1")).as(tool.output).isZero();
+    assertThat(restore("--yes", "--keys", "saved*", "--allow", "eviction"))
+        .as(tool.output)
+        .isZero();
+    assertThat(tool.output).contains("to make room");
+  }
+
+  @Test
+  void aFileWithAPartOfTheSlotsIsRestoredOnlyOnRequest() throws IOException {
+    for (int i = 0; i < 300; i++) {
+      if (KeySlot.of(Arguments.of("k" + i), 0) < KeySlot.COUNT / 2) {
+        client.call("SET", "k" + i, "v");
+      }
+    }
+    saveAs("shard.rdb");
+    client.call("FLUSHALL");
+    assertThat(restoreFile(1, "--yes")).contains("the slots", "--allow missing-shards");
+    assertThat(tool.refusal("latest")).contains("--allow missing-shards");
+    assertThat(client.call("DBSIZE")).isEqualTo(new Reply.Int(0));
+    assertThat(restoreFile(0, "--yes", "--allow", "missing-shards")).contains("Warning: no file");
   }
 
   /** Saves the node's data, and makes that file the tool's source. */
@@ -284,7 +328,8 @@ class ServerRestoreTest {
     assertThat(client.call("XINFO", "STREAM", "s").elements()).contains(new Reply.Int(5000));
 
     client.call("ACL", "SETUSER", "default", "-restore-note");
-    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(restore("--yes")).as(tool.output).isOne();
+    assertThat(restore("--yes", "--allow", "omissions")).as(tool.output).isZero();
     assertThat(tool.output).containsOnlyOnce("IDMP").contains("2 streams", "NOPERM");
     assertThat(client.call("XLEN", "s")).isEqualTo(new Reply.Int(1));
   }
@@ -303,7 +348,8 @@ class ServerRestoreTest {
     }
     writer.finish();
     tool = new Restores(folder, Files.write(folder.resolve("redis.rdb"), file.toByteArray()));
-    assertThat(tool.restore()).containsExactly("a", "b");
+    assertThat(tool.run("restore", "--rdb", tool.rdb.toString())).isEqualTo(seconds == 100 ? 0 : 1);
+    assertThat(tool.restore("--allow", "omissions")).containsExactly("a", "b");
     assertThat(tool.output.lines().filter(line -> line.contains("IDMP")))
         .hasSize(seconds == 100 ? 0 : 1);
   }
@@ -491,7 +537,7 @@ class ServerRestoreTest {
     feed.write("SET big " + noise(new Random(1), 1_500_000));
     client.call(
         "ACL SETUSER u on nopass ~* +info +select +restore +flushall +function|restore".split(" "));
-    String[] login = {"--user", "u", "-a", "x", "--no-auth-warning", "--yes"};
+    String[] login = "--user u -a x --no-auth-warning --yes --allow open-target".split(" ");
     assertThat(restore(login)).as(tool.output).isZero();
     assertThat(client.call("STRLEN", "big")).isEqualTo(new Reply.Int(1_500_000));
 
@@ -583,9 +629,11 @@ class ServerRestoreTest {
     assertThat(nearest(probes)).isEqualTo(expected);
 
     client.call("ACL", "SETUSER", "default", "-ft._restore");
-    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(restore("--yes")).as(tool.output).isOne();
+    assertThat(nearest(probes)).isEqualTo(expected);
+    assertThat(restore("--yes", "--allow", "omissions")).as(tool.output).isZero();
     assertThat(tool.output)
-        .contains("will not be restored", "FT.CREATE i ON HASH", "FT.ALIASADD a i");
+        .contains("cannot be restored", "FT.CREATE i ON HASH", "FT.ALIASADD a i");
 
     assertThat(tool.run("restore", "--at", "latest", "--yes", "--rdb", folder + "/dump.rdb"))
         .isZero();
@@ -596,7 +644,8 @@ class ServerRestoreTest {
   @Test
   void anUnsupportedIndexOfRedisIsReportedAndItsKeysReturn() throws IOException {
     feed.write("FT._CREATEIFNX odd LANGUAGE german SCHEMA t TEXT", "HSET a t x");
-    assertThat(restore("--yes")).as(tool.output).isZero();
+    assertThat(restore("--yes")).as(tool.output).isOne();
+    assertThat(restore("--yes", "--allow", "omissions")).as(tool.output).isZero();
     assertThat(tool.output).contains("index \"odd\": LANGUAGE german is not supported");
     assertThat(client.call("HGET", "a", "t").asText()).isEqualTo("x");
   }

@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,8 +58,9 @@ class BackupRestoreIT {
     }
   }
 
-  private BackupTool.Result restoreLatest(int port) {
-    return tool.call("restore", "--at", "latest", "-p", port, "--yes");
+  private BackupTool.Result restoreLatest(int port, String... options) {
+    Stream<Object> usual = Stream.of("--at", "latest", "-p", port, "--yes");
+    return tool.call("restore", Stream.concat(usual, Stream.of(options)).toArray());
   }
 
   private void archiveOnce(int port) {
@@ -103,16 +105,17 @@ class BackupRestoreIT {
       source.call("DEBUG", "POPULATE", "100000");
       source.call("EVAL", "for i = 1, 100000 do redis.call('ZADD', 'z', i, 'm' .. i) end", "0");
       archiveOnce(source.port());
-      restoreLatest(redis.port()).expect(0);
+      restoreLatest(redis.port(), "--allow", "open-target").expect(0);
       long used = Long.parseLong(redis.info("used_memory"));
       redis.call("FLUSHALL");
       redis.call("SET", "own", "1");
 
       redis.call("CONFIG", "SET", "maxmemory", "" + used * 9 / 10);
-      assertThat(restoreLatest(redis.port()).expect(1)).contains("needs", "Nothing was changed");
+      assertThat(restoreLatest(redis.port(), "--allow", "open-target").expect(1))
+          .contains("needs", "Nothing was changed");
       assertThat(redis.call("DBSIZE")).isEqualTo("1");
       redis.call("CONFIG", "SET", "maxmemory", "" + used * 12 / 10);
-      restoreLatest(redis.port()).expect(0);
+      restoreLatest(redis.port(), "--allow", "open-target").expect(0);
       assertThat(redis.call("ZCARD", "z")).isEqualTo("100000");
     }
   }

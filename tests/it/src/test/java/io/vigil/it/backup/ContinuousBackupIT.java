@@ -59,7 +59,17 @@ class ContinuousBackupIT {
       String event = tool.call("list").expect(0).replaceAll("(?s).* (\\S+)  FLUSHALL.*", "$1");
 
       send(redis, "SET own 1");
-      assertThat(tool.call("restore", "--before", event, "-p", redis.port(), "--yes").expect(1))
+      assertThat(
+              tool.call(
+                      "restore",
+                      "--before",
+                      event,
+                      "-p",
+                      redis.port(),
+                      "--yes",
+                      "--allow",
+                      "open-target")
+                  .expect(1))
           .contains("would refuse the key", "Nothing was changed");
       assertThat(redis.call("DBSIZE")).isEqualTo("1");
       assertThat(tool.answering("no\n", "restore", "--before", event, "-p", node.port()).expect(1))
@@ -110,7 +120,8 @@ class ContinuousBackupIT {
   }
 
   private static List<String> keys(BackupTool tool, String at, DataNode target) throws IOException {
-    tool.call("restore", "--at", at, "-p", target.port(), "--yes").expect(0);
+    tool.call("restore", "--at", at, "-p", target.port(), "--yes", "--allow", "open-target")
+        .expect(0);
     return Resp.ask(target.port(), "KEYS", "*").elements().stream()
         .map(k -> k.utf8())
         .sorted()
@@ -154,14 +165,25 @@ class ContinuousBackupIT {
       send(cluster.node(1), "CLUSTER SETSLOT " + slot + " IMPORTING " + TestCluster.id(first));
       send(first, "CLUSTER SETSLOT " + slot + " MIGRATING " + TestCluster.id(cluster.node(1)));
       tool.call("run", "--once", "-p", node.port()).expect(0);
-      tool.call("restore", "--at", "latest", "-p", first.port(), "--yes").expect(0);
+      tool.call("restore", "--at", "latest", "-p", first.port(), "--yes", "--allow", "open-target")
+          .expect(0);
       assertThat(
               Long.parseLong(first.call("DBSIZE")) + Long.parseLong(cluster.node(1).call("DBSIZE")))
           .isEqualTo(5000);
 
       send(node, "COPY key:0 other DB 1");
       tool.call("run", "--once", "-p", node.port()).expect(0);
-      assertThat(tool.call("restore", "--at", "latest", "-p", first.port(), "--yes").expect(1))
+      assertThat(
+              tool.call(
+                      "restore",
+                      "--at",
+                      "latest",
+                      "-p",
+                      first.port(),
+                      "--yes",
+                      "--allow",
+                      "open-target")
+                  .expect(1))
           .contains("refuses SELECT", "Nothing was changed");
     }
   }

@@ -211,7 +211,7 @@ class FileRestoreIT {
             Files.copy(each.folder().resolve("dump.rdb"), folder.resolve(each.port() + ".rdb")));
       }
       assertThat(restore(1, port, files.getFirst()))
-          .contains("no file has a key", "Nothing was changed");
+          .contains("--allow missing-shards", "Nothing was changed");
       assertThat(restore(0, port, files.toArray(Path[]::new)))
           .contains("deletes 30,000 keys", "Restored 30,000 keys");
     }

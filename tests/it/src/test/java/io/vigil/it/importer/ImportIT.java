@@ -3,6 +3,8 @@ package io.vigil.it.importer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.vigil.core.base.Arguments;
+import io.vigil.core.base.KeySlot;
 import io.vigil.it.Await;
 import io.vigil.it.Certificates;
 import io.vigil.it.Client;
@@ -383,6 +385,18 @@ class ImportIT {
   }
 
   @Test
+  void filesMustCoverAllSlots() throws IOException {
+    write("FLUSHALL");
+    for (int i = 0; i < 300; i++) {
+      if (KeySlot.of(Arguments.of("k" + i), 0) < KeySlot.COUNT / 2) {
+        source.call("SET", "k" + i, "v");
+      }
+    }
+    assertThat(tool.expect(1, export())).contains("--allow missing-shards", "Nothing was written");
+    tool.expect(0, export(), "--allow", "missing-shards");
+  }
+
+  @Test
   void filesOfTheLatestReleasesAreImported() throws IOException {
     String end = "\377" + "\0".repeat(8);
     String longValue = "\200\0\5\0\0" + "x".repeat(5 << 16);
@@ -426,7 +440,7 @@ class ImportIT {
           tree.filter(each -> each.toString().matches(".*/src/test/resources/.*\\.rdb")).toList();
       assertThat(files).hasSizeGreaterThan(5);
       for (Path file : files) {
-        tool.expect(0, file);
+        tool.expect(0, file, "--allow", "omissions");
         resetTarget();
       }
     }
@@ -518,7 +532,7 @@ class ImportIT {
               }
             })
         .at("Verified", () -> write(writes.replace("#", "3") + "DEBUG SET-ACTIVE-EXPIRE 1"))
-        .expect(0, source);
+        .expect(0, source, "--allow", "omissions");
     ImportLoad.assertSameData(List.of(source), port);
     for (String key :
         peer == Peer.REDIS_8
@@ -529,7 +543,10 @@ class ImportIT {
           .containsExactly(vector(source.port(), key), within(1e-5));
     }
     resetTarget();
-    tool.expect(0, source, "--scan", "--writers-stopped");
+    if (peer == Peer.REDIS_8) {
+      assertThat(tool.expect(1, source)).contains("IDMP", "--allow omissions");
+    }
+    tool.expect(0, source, "--scan", "--writers-stopped", "--allow", "omissions");
     ImportLoad.assertSameData(List.of(source), port);
   }
 

@@ -5,6 +5,7 @@ import io.vigil.admin.client.Pause;
 import io.vigil.admin.discovery.Connector;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Units;
+import io.vigil.backup.restore.Losses;
 import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.shared.ImportState.Phase;
 import java.io.IOException;
@@ -54,7 +55,8 @@ public final class Importer implements AutoCloseable {
       boolean checksOnly,
       Path cutoverFile,
       Path spool,
-      VersionCheck versionCheck) {
+      VersionCheck versionCheck,
+      Set<Losses.Kind> allowed) {
     boolean isLive() {
       return from != null && !scans;
     }

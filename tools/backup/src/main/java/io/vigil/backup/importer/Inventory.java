@@ -2,6 +2,7 @@ package io.vigil.backup.importer;
 
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.restore.ExportedFile;
+import io.vigil.backup.restore.SlotCoverage;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.rdb.ModuleId;
@@ -14,8 +15,9 @@ import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.ValueVisitor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Reads the source's images before the target is changed, to learn what they need. */
@@ -30,7 +32,8 @@ final class Inventory implements RdbVisitor, ValueVisitor {
 
   private final Map<Integer, long[]> bytesByDatabase = new TreeMap<>();
   private final long[] largestBySlot = new long[KeySlot.COUNT];
-  final BitSet usedSlots = new BitSet();
+  final SlotCoverage coverage = new SlotCoverage();
+  final Set<String> omissions = new LinkedHashSet<>();
   private final Source source;
   private final Report report;
   private Image image;
@@ -58,8 +61,9 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   @Override
   public void aux(String name, String value) {
     origin.aux(name, value);
+    coverage.aux(name, value);
     try {
-      ExportedFile.checkField(image.name, name, value, report::sayOnce);
+      ExportedFile.checkField(image.name, name, value, omissions::add);
     } catch (IOException e) {
       throw new UncheckedIOException(new Refused(e.getMessage()));
     }
@@ -94,7 +98,7 @@ final class Inventory implements RdbVisitor, ValueVisitor {
       report.sayOnce("Warning: the key " + Report.key(entry.key()) + RdbEntry.LOSES_PROTECTION);
     }
     keys++;
-    usedSlots.set(slot);
+    coverage.keyIn(slot);
     lastDatabase = Math.max(lastDatabase, entry.database());
     slotBytes[slot] += KEY_BYTES + entry.keyLength();
     if (entry.value() instanceof RdbValue.Text text) {
@@ -139,6 +143,9 @@ final class Inventory implements RdbVisitor, ValueVisitor {
 
   @Override
   public void elementsEnd() {
+    if (current.value() instanceof RdbValue.Elements read && read.omission() != null) {
+      omissions.add("the copy would lack Redis's " + read.omission() + ".");
+    }
     long serialized = image.position() - current.valueOffset();
     slotBytes[slot] += Math.max(serialized, elementBytes);
     if (current.type() != RdbFormat.TYPE_STRING) {

@@ -2,7 +2,7 @@ package io.vigil.backup.importer;
 
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Units;
-import io.vigil.backup.restore.ExportedFile;
+import io.vigil.backup.restore.Losses;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.persist.store.DataOrigin;
 import java.io.IOException;
@@ -124,8 +124,16 @@ final class Preflight {
     target.check(inventory, findings);
     targetRights.check(inventory.definitions);
     findings.check(() -> target.requireNoLastCopy(images, inventory.keys));
+    Losses losses = new Losses(request.allowed(), report::sayOnce);
     if (primaries.isEmpty()) {
-      ExportedFile.missingShard(inventory.usedSlots).ifPresent(report::sayOnce);
+      inventory
+          .coverage
+          .gap()
+          .flatMap(gap -> losses.objection(Losses.Kind.MISSING_SHARDS, gap))
+          .ifPresent(findings::add);
+    }
+    for (String omission : inventory.omissions) {
+      losses.objection(Losses.Kind.OMISSIONS, omission).ifPresent(findings::add);
     }
     return inventory;
   }

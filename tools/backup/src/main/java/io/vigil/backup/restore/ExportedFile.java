@@ -3,7 +3,6 @@ package io.vigil.backup.restore;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.vigil.backup.capture.Spool;
-import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.rdb.CompressedFile;
 import io.vigil.core.rdb.RdbException;
@@ -19,14 +18,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.BitSet;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /** The forms in which tools and services hand out an RDB file. */
@@ -36,9 +34,6 @@ public final class ExportedFile {
 
   private static final Pattern AOF_PART =
       Pattern.compile("(?s)(.*)\\.\\d+\\.(base\\.(rdb|aof)|incr\\.aof)(\\.gz)?");
-
-  /** Chance leaves no run of empty slots that is this many times the mean distance. */
-  private static final int GAP_FACTOR = 20;
 
   private ExportedFile() {}
 
@@ -126,22 +121,25 @@ public final class ExportedFile {
 
   /** An AOF's base file has all data only while the incremental files beside it have no writes. */
   private static void requireNoLaterWrites(Path path) throws IOException {
+    for (Path each : incrementsBeside(path)) {
+      if (hasWrites(each)) {
+        throw new IOException(
+            path
+                + " is only one part of an AOF, and is incomplete without the others. Start a"
+                + " server on a copy of the whole directory, and use the file that its SAVE"
+                + " writes");
+      }
+    }
+  }
+
+  private static List<Path> incrementsBeside(Path path) throws IOException {
     Matcher name = AOF_PART.matcher(path.getFileName().toString());
     if (!name.matches()) {
-      return;
+      return List.of();
     }
     String increment = Pattern.quote(name.group(1)) + "\\.\\d+\\.incr\\.aof(\\.gz)?";
-    try (DirectoryStream<Path> siblings =
-        Files.newDirectoryStream(path.toAbsolutePath().getParent())) {
-      for (Path each : siblings) {
-        if (each.getFileName().toString().matches(increment) && hasWrites(each)) {
-          throw new IOException(
-              path
-                  + " is only one part of an AOF, and is incomplete without the others. Start a"
-                  + " server on a copy of the whole directory, and use the file that its SAVE"
-                  + " writes");
-        }
-      }
+    try (Stream<Path> siblings = Files.list(path.toAbsolutePath().getParent())) {
+      return siblings.filter(each -> each.getFileName().toString().matches(increment)).toList();
     }
   }
 
@@ -162,37 +160,21 @@ public final class ExportedFile {
   }
 
   /**
-   * Throws if an auxiliary field shows that the data are incomplete, and warns if they may be. A
-   * replica can reuse the RDB file of a full sync as its base, which only the file's name shows.
+   * Throws if an auxiliary field shows that the data are incomplete, and reports an omission if
+   * they may be. A replica can reuse the RDB file of a full sync as its base, which only the file's
+   * name shows.
    */
-  public static void checkField(String file, String name, String value, Consumer<String> warnings)
+  public static void checkField(String file, String name, String value, Consumer<String> omissions)
       throws IOException {
     if (ImportState.marksRestore(SharedRecord.ofField(name, value))) {
       throw new IOException(file + ImportState.INCOMPLETE_FILE);
     }
-    if (name.equals("aof-base") && (value.equals("1") || AOF_PART.matcher(file).matches())) {
-      warnings.accept(
-          "Warning: "
-              + file
+    if (name.equals("aof-base")
+        && (value.equals("1") || AOF_PART.matcher(file).matches())
+        && incrementsBeside(Path.of(file)).isEmpty()) {
+      omissions.accept(
+          file
               + " is the base file of an AOF. It lacks any writes that followed the last rewrite.");
     }
-  }
-
-  /** A warning if a range of empty slots suggests that a shard's file is missing. */
-  public static Optional<String> missingShard(BitSet usedSlots) {
-    int from = 0;
-    while (from < KeySlot.COUNT) {
-      int next = usedSlots.nextSetBit(from) < 0 ? KeySlot.COUNT : usedSlots.nextSetBit(from);
-      if ((next - from) * usedSlots.cardinality() >= GAP_FACTOR * KeySlot.COUNT) {
-        return Optional.of(
-            "Warning: no key is in the slots "
-                + from
-                + "-"
-                + (next - 1)
-                + ". Is a shard's file missing?");
-      }
-      from = next + 1;
-    }
-    return Optional.empty();
   }
 }

@@ -42,7 +42,6 @@ final class Fit {
   private final List<Transfer> transfers;
   private final boolean replacesAll;
   private final boolean closes;
-  private boolean fills;
 
   /** What the user should know. */
   final List<String> notes = new ArrayList<>();
@@ -60,28 +59,36 @@ final class Fit {
     this.closes = closes;
   }
 
-  void check() throws IOException {
+  void check(Losses losses) throws IOException {
     for (Primary primary : router.primaries()) {
       InfoFields memory = router.info(primary.address(), "memory");
       long limit = limit(memory);
       boolean vigil = memory.has("vigil_maxmemory_effective");
       double ratio = vigil || need(primary, SAFE_RATIO) < free(memory) ? 1 : ratio(primary, memory);
       long need = need(primary, ratio);
-      // With an eviction policy, the keys that stay make way.
-      boolean keeps = !replacesAll && !evicts(memory);
-      long kept = keeps ? memory.number("used_memory_dataset") : 0;
-      if (keeps && need + kept > room(primary, memory, need)) {
+      long kept = replacesAll ? 0 : memory.number("used_memory_dataset");
+      long room = room(primary, memory, need);
+      if (kept > 0 && need + kept > room) {
         kept = Math.max(0, kept - replacedBytes(primary));
       }
-      long room = room(primary, memory, need) - kept;
-      if (need > room && need <= fullBytes(memory) && takesExcess(primary, memory, need - room)) {
-        fills = true;
+      // With an eviction policy, the keys that should stay would make way.
+      boolean displaces = need > 0 && kept > 0 && need + kept > room && evicts(memory);
+      kept = evicts(memory) ? 0 : kept;
+      room -= kept;
+      boolean fills =
+          need > room && need <= fullBytes(memory) && takesExcess(primary, memory, need - room);
+      if (!fills) {
+        require(primary.sample(), need, room, limit);
+      }
+      if (displaces || (fills && !closes)) {
+        losses.require(
+            Losses.Kind.EVICTION,
+            primary.address() + " would evict keys to make room. Raise maxmemory or the heap.");
+      } else if (fills) {
         notes.add(
             "Warning: the data fill the memory of %s, so it may %s."
                 .formatted(
                     primary.address(), evicts(memory) ? "evict some keys" : "refuse writes"));
-      } else {
-        require(primary.sample(), need, room, limit);
       }
       for (Sample replica : primary.members()) {
         if (replica.info().has("vigil_version")
@@ -91,11 +98,6 @@ final class Fit {
         }
       }
     }
-  }
-
-  /** True if the data have passed the check only as those of a full node. */
-  boolean fills() {
-    return fills;
   }
 
   /** The most that the node's own backup can need. */

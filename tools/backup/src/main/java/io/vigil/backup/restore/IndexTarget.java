@@ -11,7 +11,6 @@ import io.vigil.core.search.schema.RedisDefinitions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Restores the search indexes of a dataset around its keys, or says how to create them. */
@@ -23,8 +22,8 @@ final class IndexTarget {
     this.router = router;
   }
 
-  /** Changes nothing. A target without search still gets the keys. */
-  void check(Dataset dataset, Consumer<String> notes) throws IOException {
+  /** Changes nothing. If that is allowed, a target without search still gets the keys. */
+  void check(Dataset dataset, Losses losses) throws IOException {
     List<String> commands = new ArrayList<>();
     dataset.forEachIndexRecord(record -> describe(record, commands));
     if (commands.isEmpty()) {
@@ -40,8 +39,12 @@ final class IndexTarget {
     if (!isAccepted && new Connector.Refusal(refusal).isPassing()) {
       throw new Connector.Refusal(refusal);
     } else if (!isAccepted) {
-      notes.accept("Warning: the search indexes will not be restored: " + refusal);
-      notes.accept("These commands create them:\n" + String.join("\n", commands));
+      losses.require(
+          Losses.Kind.OMISSIONS,
+          "the search indexes cannot be restored: "
+              + refusal
+              + "\nThese commands create them:\n"
+              + String.join("\n", commands));
     }
   }
 

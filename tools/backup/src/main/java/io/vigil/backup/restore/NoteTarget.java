@@ -8,7 +8,6 @@ import io.vigil.backup.archive.Units;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Restores the {@link io.vigil.core.rdb.ValueNote}s of keys, if the target takes them. */
 final class NoteTarget {
@@ -19,15 +18,16 @@ final class NoteTarget {
     this.router = router;
   }
 
-  /** Changes nothing. A target that refuses the notes still gets the keys. */
-  void check(Dataset dataset, Consumer<String> warnings) throws IOException {
+  /** Changes nothing. If that is allowed, a target that refuses the notes still gets the keys. */
+  void check(Dataset dataset, Losses losses) throws IOException {
     String obstacle = dataset.keysWithNotes() == 0 ? null : obstacle();
     isAccepted = obstacle == null;
     if (!isAccepted) {
-      warnings.accept(
-          "Warning: the IDMP state and XCFGSET settings of "
+      losses.require(
+          Losses.Kind.OMISSIONS,
+          "the IDMP state and XCFGSET settings of "
               + Units.count(dataset.keysWithNotes(), "stream")
-              + " will be left out, so a retried XADD may add a duplicate: "
+              + " cannot be restored, so a retried XADD may add a duplicate: "
               + obstacle);
     }
   }

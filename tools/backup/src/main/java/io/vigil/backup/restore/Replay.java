@@ -97,7 +97,7 @@ final class Replay implements Closeable {
       problem = warning;
     }
     if (warning.startsWith(Omission.WARNING) || warning.startsWith(DataSet.OMISSION_WARNING)) {
-      omissions.add("Warning: " + warning);
+      omissions.add(warning);
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -47,9 +48,10 @@ public final class Restoration implements Closeable {
   private final Dataset dataset;
   private final Thread cleaner = new Thread(this::cleanUpAtExit);
   private final List<String> notes = new ArrayList<>();
+  private final Set<String> omissions = new LinkedHashSet<>();
+  private final SlotCoverage coverage = new SlotCoverage();
   private long atMs;
   private String origin;
-  private boolean mayLackShard;
 
   /** Null for RDB files. */
   private Plan plan;
@@ -89,10 +91,9 @@ public final class Restoration implements Closeable {
   /** Reads and loads RDB files, one for each shard of their source. Throws if one is damaged. */
   public void build(List<Path> files, Request request) throws IOException {
     origin = files.stream().map(Path::toString).collect(Collectors.joining(", "));
-    BitSet slots = new BitSet();
     for (Path path : files) {
       progress.begin("Checking " + path, 1);
-      SourceFile file = new SourceFile(path, notes::add);
+      SourceFile file = new SourceFile(path, omissions::add, coverage);
       Replay.Input input = file.copyTo(Files.createDirectory(directory.resolve("r")));
       atMs = Math.max(atMs, file.savedMs);
       dataset.shared.merge(file.shared);
@@ -101,7 +102,7 @@ public final class Restoration implements Closeable {
           input,
           request,
           entry -> {
-            slots.set(entry.slot());
+            coverage.keyIn(entry.slot());
             dataset.add(entry);
           });
     }
@@ -109,9 +110,6 @@ public final class Restoration implements Closeable {
     if (files.size() > 1) {
       requireDistinctKeys();
     }
-    Optional<String> gap = ExportedFile.missingShard(slots);
-    gap.ifPresent(notes::add);
-    mayLackShard = gap.isPresent();
   }
 
   /** Holds only the keys whose hashes collide, since all of them may not fit in memory. */
@@ -144,7 +142,7 @@ public final class Restoration implements Closeable {
     try (Replay replay = Replay.load(input, atMs, request.forValkey, directory)) {
       replay.libraries().forEach(dataset::addLibrary);
       replay.exportIndexes(dataset);
-      replay.omissions.stream().filter(each -> !notes.contains(each)).forEach(notes::add);
+      omissions.addAll(replay.omissions);
       replay.export(request.pattern, sink, progress);
       replay.noteOverhead(dataset, Arrays.equals(request.pattern, new byte[] {'*'}));
     }
@@ -207,9 +205,15 @@ public final class Restoration implements Closeable {
     return origin;
   }
 
-  /** True if the files have keys in only a part of the slots. */
-  public boolean mayLackShard() {
-    return mayLackShard;
+  /** Throws if the dataset lacks a part of its source, unless that is allowed. */
+  public void requireWhole(Losses losses) throws IOException {
+    Optional<String> gap = coverage.gap();
+    if (gap.isPresent()) {
+      losses.require(Losses.Kind.MISSING_SHARDS, gap.get());
+    }
+    if (!omissions.isEmpty()) {
+      losses.require(Losses.Kind.OMISSIONS, String.join("\n", omissions));
+    }
   }
 
   /** Only for an archive. */

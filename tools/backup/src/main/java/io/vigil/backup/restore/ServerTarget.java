@@ -32,6 +32,7 @@ public final class ServerTarget implements AutoCloseable {
 
   private final Router router;
   private final Sources sources;
+  private final Losses losses;
   private final Consumer<String> notes;
   private final SharedTarget shared;
   private final IndexTarget indexes;
@@ -44,13 +45,13 @@ public final class ServerTarget implements AutoCloseable {
 
   private List<Transfer> transfers;
   private boolean closes;
-  private boolean fills;
   private long expired;
   private long evicted;
 
   /** {@code notes} gets what the user should know. */
-  public ServerTarget(Connector connector, String groupName, Consumer<String> notes)
+  public ServerTarget(Connector connector, String groupName, Losses losses, Consumer<String> notes)
       throws IOException {
+    this.losses = losses;
     this.notes = notes;
     sources = new Sources(connector);
     router = new Router(connector, groupName);
@@ -97,10 +98,8 @@ public final class ServerTarget implements AutoCloseable {
    * Throws if the restore would be refused or not fit. Changes nothing.
    *
    * @param replacesAll whether all keys and functions are to be deleted first
-   * @param mayStayOpen whether to replace all data even of a target that cannot be closed
    */
-  public void check(Dataset dataset, SharedValues values, boolean replacesAll, boolean mayStayOpen)
-      throws IOException {
+  public void check(Dataset dataset, SharedValues values, boolean replacesAll) throws IOException {
     if (closure.isUnfinished() && !replacesAll) {
       throw new IOException(
           "the target has an unfinished restore. Repeat that first, without --keys");
@@ -112,26 +111,25 @@ public final class ServerTarget implements AutoCloseable {
           .ifPresent(notes);
     }
     if (replacesAll) {
-      router.retry(() -> closes = canClose(mayStayOpen));
+      router.retry(() -> closes = canClose());
     }
     router.retry(
         () -> {
           Preflight preflight = new Preflight(router);
           transfers = preflight.check(dataset);
           Fit fit = new Fit(router, dataset, transfers, replacesAll, closes);
-          fit.check();
-          fills = fit.fills();
+          fit.check(losses);
           shared.check(values);
           if (replacesAll) {
-            indexes.check(dataset, notes);
+            indexes.check(dataset, losses);
           }
           router.fence();
-          valueNotes.check(dataset, notes);
+          valueNotes.check(dataset, losses);
           fit.notes.forEach(notes);
         });
   }
 
-  private boolean canClose(boolean mayStayOpen) throws IOException {
+  private boolean canClose() throws IOException {
     String obstacle = closure.obstacle();
     if (obstacle == null) {
       return true;
@@ -140,34 +138,12 @@ public final class ServerTarget implements AutoCloseable {
     if (closure.isUnfinished()) {
       throw new Router.Failure(problem);
     }
-    if (!mayStayOpen) {
-      throw new Router.Failure(
-          problem + ". To write the keys over the present ones instead, add --keys '*'");
-    }
-    notes.accept(
-        "Warning: "
-            + problem
-            + ". It will serve half-restored data, also after an interruption, so keep clients away"
-            + " until the restore has finished.");
+    losses.require(
+        Losses.Kind.OPEN_TARGET,
+        problem
+            + ". It would serve half-restored data, also after an interruption, so keep clients"
+            + " away until the restore has finished.");
     return false;
-  }
-
-  /** Throws if a shard would lose its keys and get none. */
-  public void requireKeysForEachShard(Dataset dataset) throws IOException {
-    router.retry(
-        () -> {
-          for (Primary primary : router.primaries()) {
-            if (router.primaries().size() > 1
-                && dataset.memoryBytes(primary) == 0
-                && Replay.keyCount(router.info(primary.address(), "keyspace")) > 0) {
-              throw new Router.Failure(
-                  "no file has a key for the shard of "
-                      + primary.address()
-                      + ". Repeat --from for each shard's file, or add --keys '*' to delete"
-                      + " nothing. If that shard should be empty, flush it first");
-            }
-          }
-        });
   }
 
   /** Copies those of the files that a node would overwrite during the restore. */
@@ -178,11 +154,6 @@ public final class ServerTarget implements AutoCloseable {
   /** True if clients are kept away during {@link #write}. */
   public boolean closes() {
     return closes;
-  }
-
-  /** True if {@link #check} has announced that the data fill the target. */
-  public boolean fills() {
-    return fills;
   }
 
   /** Throws if a primary denies or lacks a command that deletes. */

@@ -22,15 +22,17 @@ import java.util.function.Consumer;
 /** Checks a user's RDB file while it copies it to where a {@link Replay} loads it. */
 final class SourceFile implements RdbVisitor {
   private final Path path;
-  private final Consumer<String> notes;
+  private final Consumer<String> omissions;
+  private final SlotCoverage coverage;
   final SharedValues shared = new SharedValues();
   final DataOrigin origin = new DataOrigin();
   long savedMs;
   private int databases = 1;
 
-  SourceFile(Path path, Consumer<String> notes) {
+  SourceFile(Path path, Consumer<String> omissions, SlotCoverage coverage) {
     this.path = path;
-    this.notes = notes;
+    this.omissions = omissions;
+    this.coverage = coverage;
   }
 
   Replay.Input copyTo(Path directory) throws IOException {
@@ -74,8 +76,9 @@ final class SourceFile implements RdbVisitor {
   @Override
   public void aux(String name, String value) {
     origin.aux(name, value);
+    coverage.aux(name, value);
     try {
-      ExportedFile.checkField(path.toString(), name, value, notes);
+      ExportedFile.checkField(path.toString(), name, value, omissions);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

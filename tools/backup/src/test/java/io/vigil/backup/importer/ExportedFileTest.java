@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.rdb.VersionCheck;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +22,7 @@ class ExportedFileTest {
   private static final String RDB = "REDIS0015" + KEY_AND_END;
 
   @TempDir Path folder;
-  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+  private Set<String> omissions;
 
   private long keysIn(String name, String content) throws IOException {
     Path file = folder.resolve(name);
@@ -33,8 +33,10 @@ class ExportedFileTest {
     try (Source source = new Source.Exports(List.of(file), folder);
         Images images = new Images(VersionCheck.STRICT)) {
       source.read(images);
-      return new Inventory(source, images, new Report(new PrintStream(output, false, UTF_8), false))
-          .keys;
+      PrintStream out = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+      Inventory inventory = new Inventory(source, images, new Report(out, false));
+      omissions = inventory.omissions;
+      return inventory.keys;
     }
   }
 
@@ -59,11 +61,13 @@ class ExportedFileTest {
   @Test
   void theBaseOfAnAofIsRefusedOnlyIfWritesFollowIt() throws IOException {
     assertThat(keysIn("renamed.rdb", "REDIS0010\372\10aof-base\300\1" + KEY_AND_END)).isOne();
-    assertThat(output.toString(UTF_8)).contains("Warning", "base file of an AOF");
+    assertThat(omissions).singleElement().asString().contains("base file of an AOF");
     Path increment = folder.resolve("appendonly.aof.2.incr.aof");
     String noWrites = "#TS:1\r\n*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n";
     Files.writeString(increment, noWrites);
-    assertThat(keysIn("appendonly.aof.2.base.rdb", RDB)).isOne();
+    assertThat(keysIn("appendonly.aof.2.base.rdb", "REDIS0010\372\10aof-base\300\1" + KEY_AND_END))
+        .isOne();
+    assertThat(omissions).isEmpty();
     Files.writeString(increment, noWrites + "*2\r\n$3\r\nDEL\r\n$1\r\nk\r\n");
     assertThatThrownBy(() -> keysIn("appendonly.aof.2.base.rdb", RDB))
         .hasMessageContaining("incomplete");
