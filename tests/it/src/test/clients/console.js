@@ -211,6 +211,7 @@ async function shards(page) {
 
   // Slow snapshots make the drain outlast the doctor's period.
   await openNode(page, first);
+  ok(first, "config", "set", "vigil-shards-split-mset", "yes");
   cli(first, "mset", ...Array.from({ length: 2000 }, (_, i) => [`secret${i}`, i]).flat());
   for (let i = 3; i < 6; i++) ok(first + i, "config", "set", "rdb-key-save-delay", "30000");
   ok(first, "shards", "remove", `127.0.0.1:${first + 3}`);

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
  */
 final class ShardedGroups {
   static final int NODES = 3;
+  static final String SPLIT_MSET = "vigil-shards-split-mset yes";
   private static final long RECOVERY_MS = 60_000;
   private static final long STATUS_MS = 20_000;
   private static final long CHECK_MS = 200;
@@ -27,7 +28,8 @@ final class ShardedGroups {
   /** Without a shard yet; every node gets these further config lines. */
   ShardedGroups(Scenario scenario, String... config) {
     this.scenario = scenario;
-    this.config = String.join("\n", config);
+    // Most scenarios write to several shards with one MSET.
+    this.config = SPLIT_MSET + "\n" + String.join("\n", config);
   }
 
   /** Starts {@code count} shards, and waits until each has its share. */

@@ -48,6 +48,43 @@ class RouterTest extends ShardFixture {
   }
 
   @ParameterizedTest
+  @EnumSource
+  void anMsetSpansShardsOnlyIfThatIsAllowed(Entry entry) {
+    start(2, "vigil-shards-split-mset no");
+    RawClient client = connect(at(entry));
+    assertThat(call(client, "MSET A 1 B 2", "EXISTS A B"))
+        .matches("-CROSSSLOT .* vigil-shards-split-mset yes :0");
+    assertThat(call(client, "MSET A 1 {A}2 2", "SELECT 1", "MSET A 1 B 2", "SELECT 0"))
+        .isEqualTo("+OK +OK +OK +OK");
+    assertThat(call(client, "CONFIG SET vigil-shards-split-mset yes", "MSET A 3 B 4", "MGET A B"))
+        .isEqualTo("+OK +OK *2 $1 3 $1 4");
+    assertThat(call(client, "CONFIG SET vigil-shards-split-mset no", "MSET B 5 A 6", "MGET A B"))
+        .matches("\\+OK -CROSSSLOT .* \\*2 \\$1 3 \\$1 4");
+    assertThat(call(client, "BGSAVE")).contains("only one shard");
+  }
+
+  /** The shards lack these scripts, so NOSCRIPT shows that a call was split. */
+  @Test
+  void onlyAWellFormedRenewalOfRedissonIsSplit() {
+    start(2);
+    RawClient client = connect(replica(1));
+    String locks = "EVALSHA 6a3d31570dc6f4b0bd32bcdc8e75667747c6f635 ";
+    String readLocks = "EVALSHA 38d2b478dfbe264ab67c221b7e4be62245f00ba0 4 A {A} B {B} 9000 ";
+    for (String renewal : List.of(locks + "2 A B 9000 x y", readLocks + "2 x y 1 z")) {
+      assertThat(call(client, renewal)).as(renewal).startsWith("-NOSCRIPT");
+    }
+    for (String other :
+        List.of(
+            locks + "2 A B",
+            locks + "2 A B 9000 x",
+            locks.replace("635", "636") + "2 A B 9000 x y",
+            readLocks + "2 x y 2 z",
+            readLocks + "-1 1 z")) {
+      assertThat(call(client, other)).as(other).startsWith("-CROSSSLOT");
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"GET", "REPLCONF"})
   void aLoginThatOnlyAnOutdatedReplicaHasCheckedGrantsNothing(String first) {
     start(1, "vigil-group-client-timeout 300");

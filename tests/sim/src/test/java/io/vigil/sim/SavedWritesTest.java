@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 /** Replays what two shards' old site has saved after a forced switch. */
 @Tag("extended")
 class SavedWritesTest {
-  private static final String LINE = "vigil-shards " + TwoSites.addresses(0, 2);
+  private static final String LINE =
+      ShardedGroups.SPLIT_MSET + "\nvigil-shards " + TwoSites.addresses(0, 2);
 
   private final Scenario scenario = new Scenario(1);
   private final TwoSites first;

@@ -167,7 +167,7 @@ class ShardGuardTest {
     assertThat(eval(client, probe, "test1", "test2")).isEqualTo("$-1");
     groups.add();
     scenario.run(5_000);
-    assertThat(groups.status()).contains("state:waiting", "spread:0", "lockWatchdogBatchSize");
+    assertThat(groups.status()).contains("state:waiting", "spread:0", "locks work on shards");
     groups.primary(0).require("SHARDS", "SPREAD");
     groups.awaitBalanced(2);
     assertThat(eval(client, probe, "test1", "test2")).startsWith("-CROSSSLOT");
@@ -177,7 +177,6 @@ class ShardGuardTest {
 
   @ParameterizedTest
   @CsvSource({
-    "EVAL return 2 a redisson_lock__channel:{a}, redisson",
     "SET :1:page 5, django",
     "SET shop:1:page \u0080N., django",
     "SET {shop}:1:page \u0080N., ''",

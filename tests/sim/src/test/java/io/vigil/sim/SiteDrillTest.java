@@ -35,7 +35,7 @@ class SiteDrillTest {
 
   /** Returns the second shard, whose sites have that many nodes each. */
   private TwoSites startShards(int size) {
-    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    String line = ShardedGroups.SPLIT_MSET + "\nvigil-shards " + TwoSites.addresses(0, 2);
     start(1, 1, line);
     primary.require("MSET", "a", "1", "b", "2");
     TwoSites second = TwoSites.start(scenario, 1, size, size, line);

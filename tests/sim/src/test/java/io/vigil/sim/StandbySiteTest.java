@@ -134,7 +134,7 @@ class StandbySiteTest {
 
   @Test
   void slotsStayWhereTheyHaveAStandby() {
-    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    String line = ShardedGroups.SPLIT_MSET + "\nvigil-shards " + TwoSites.addresses(0, 2);
     SimMachine primary = start(1, 1, line);
     TwoSites.start(scenario, 1, 2, 0, line);
     scenario.run(5_000);
@@ -364,7 +364,7 @@ class StandbySiteTest {
   @Test
   @Tag("slow")
   void oneCommandSwitchesAllShards() {
-    String line = "vigil-shards " + TwoSites.addresses(0, 6);
+    String line = ShardedGroups.SPLIT_MSET + "\nvigil-shards " + TwoSites.addresses(0, 6);
     start(3, 3, line).require("MSET", "a", "1", "b", "2");
     TwoSites second = TwoSites.start(scenario, 1, 3, 3, line).apart(40);
     scenario.awaitLog("Slot migration: ", 20_000);
@@ -390,7 +390,7 @@ class StandbySiteTest {
 
   @Test
   void aNewShardFollowsTheActiveSite() {
-    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    String line = ShardedGroups.SPLIT_MSET + "\nvigil-shards " + TwoSites.addresses(0, 2);
     start(1, 1, line).require("CONSISTENCY", "SWITCH", WEST);
     sites.primary().require("MSET", "a", "1", "b", "2");
 
@@ -404,7 +404,7 @@ class StandbySiteTest {
 
   @Test
   void forceReachesAShardWhoseJoinTheFirstStandbyMissed() {
-    String line = "vigil-shards " + TwoSites.addresses(0, 2);
+    String line = ShardedGroups.SPLIT_MSET + "\nvigil-shards " + TwoSites.addresses(0, 2);
     SimMachine first = start(1, 1, line);
     first.require("MSET", "a", "1", "b", "2");
     TwoSites second = TwoSites.start(scenario, 1, 1, 1, line);

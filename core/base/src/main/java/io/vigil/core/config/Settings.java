@@ -549,6 +549,10 @@ public final class Settings {
   public final NumberDirective vigilShardsClusterPort =
       with(number("vigil-shards-cluster-port", 0, 65535, 0), IMMUTABLE, HIDDEN);
 
+  /** Whether an MSET may span shards. Readers can then see half of it, which suits only caches. */
+  public final FlagDirective vigilShardsSplitMset =
+      groupWide(flag("vigil-shards-split-mset", false));
+
   /**
    * A second port, on which a group's replica answers reads from its own data, which may be stale.
    * Sentinel lookups name it for replicas. 0 disables it.

@@ -106,7 +106,12 @@ final class Watchers {
       String map = open && !sharding.map().equals(sentMap) ? sharding.map() : "";
       sentMap = open ? sharding.map() : "";
       return new NodeReport.Sharding(
-          sharding.slots(), sharding.clusterPort(), map, sharding.first(), sharding.promotions());
+          sharding.slots(),
+          sharding.clusterPort(),
+          map,
+          sharding.first(),
+          sharding.promotions(),
+          sharding.splitsMset());
     }
 
     @Override

@@ -41,9 +41,15 @@ public record NodeReport(
    * @param map the shard map; empty if it has none, has sent it before, or keeps addresses private
    * @param first false if its group is not the first; release 0.4.0 does not say
    * @param promotions the epoch of each shard's latest forced promotion, by its id
+   * @param splitsMset {@code vigil-shards-split-mset}; true up to release 0.9.0, which always did
    */
   public record Sharding(
-      String slots, int clusterPort, String map, boolean first, Map<String, Long> promotions) {
+      String slots,
+      int clusterPort,
+      String map,
+      boolean first,
+      Map<String, Long> promotions,
+      boolean splitsMset) {
     private static Sharding of(Reply reply) {
       return reply instanceof Reply.Array(List<Reply> fields)
               && fields.size() >= 3
@@ -55,7 +61,8 @@ public record NodeReport(
               (int) port.value(),
               map.text(),
               fields.size() == 3 || !fields.get(3).equals(new Reply.Int(0)),
-              promotionsIn(fields))
+              promotionsIn(fields),
+              fields.size() <= 5 || !fields.get(5).equals(new Reply.Int(0)))
           : null;
     }
 
@@ -87,7 +94,13 @@ public record NodeReport(
     Sharding rest =
         sharding == null
             ? null
-            : new Sharding("", sharding.clusterPort, "", sharding.first, sharding.promotions);
+            : new Sharding(
+                "",
+                sharding.clusterPort,
+                "",
+                sharding.first,
+                sharding.promotions,
+                sharding.splitsMset);
     return new NodeReport(group, epoch, nodes, busy, rest, lossEpoch, promised);
   }
 
@@ -100,7 +113,7 @@ public record NodeReport(
     nodes.forEach(node -> out.bulk(node.joined()));
     if (sharding != null) {
       out.integer(0);
-      out.array(5);
+      out.array(6);
       out.bulk(sharding.slots);
       out.integer(sharding.clusterPort);
       out.bulk(sharding.map);
@@ -111,6 +124,7 @@ public record NodeReport(
             out.bulk(id);
             out.integer(forced);
           });
+      out.integer(sharding.splitsMset ? 1 : 0);
     } else if (hasEpochs) {
       out.integer(0);
       out.emptyArray();

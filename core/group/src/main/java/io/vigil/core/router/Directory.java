@@ -161,6 +161,9 @@ public final class Directory {
     // A replica's word serves only until a primary has been heard.
     boolean isOwn = news.first() || !shard.finder.seeksFirstGroup;
     boolean counts = isPrimary || (isOwn && shard.claimedAt == 0 && !news.slots().isEmpty());
+    if (counts) {
+      shard.splitsMset = news.splitsMset();
+    }
     BitSet slots =
         counts && !news.slots().equals(shard.slotsText) ? SlotRanges.parse(news.slots()) : null;
     if (slots != null) {

@@ -191,7 +191,7 @@ final class Dispatch {
     if (hasStalled(request)) {
       return giveUp(request);
     }
-    if (request.kind == Kind.KEYED) {
+    if (request.kind == Kind.KEYED && !request.renewsLocks) {
       return sendTo(router.ownerOf(request.slot), request);
     }
     if (request.kind.order.compareTo(Kind.Order.ALONE) >= 0 && inFlight > 0) {
@@ -219,14 +219,20 @@ final class Dispatch {
   /** Shards count the router's CROSSSLOT errors too, because a proxy has no statistics. */
   static void countIfCrossSlot(Request request, Supplier<Lane> lane) {
     if (request.replacement.startsWith("-CROSSSLOT")) {
-      lane.get()
-          .send(new Exchange.Part(null), Arguments.of(Relay.REFUSED, LocalSlots.CROSS_SLOT, ""));
+      countCrossSlot(lane.get());
     }
+  }
+
+  static void countCrossSlot(Lane lane) {
+    lane.send(new Exchange.Part(null), Arguments.of(Relay.REFUSED, LocalSlots.CROSS_SLOT, ""));
   }
 
   /** Null if one lane can answer it. */
   private Fanout fanoutOf(Request request) {
     boolean spread = router.isSpread();
+    if (request.renewsLocks) {
+      return spread ? LockRenewal.of(client, request, queue.words(request)) : null;
+    }
     return switch (request.kind) {
       case MGET, MSET, COUNTING ->
           spread && request.slot >= 0 && KeySplit.isNeeded(router, request, queue.words(request))

@@ -296,6 +296,11 @@ final class Intake {
     } else if (first > 0) {
       long database = transaction == null ? session.database() : transaction.database;
       request.slot = database == router.database ? KeySlot.of(words, first) : Request.FIRST;
+      request.renewsLocks =
+          request.slot >= 0
+              && request.streamed == null
+              && request.command.spec().name().startsWith("eval")
+              && LockRenewal.isKnown(words);
     } else if (request.kind == Kind.SCRIPT_DEBUG && !words.is(2, "NO")) {
       request.replacement =
           Replies.error("ERR The Lua debugger needs a server without vigil-shards");

@@ -2,6 +2,7 @@ package io.vigil.core.router;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.KeySlot;
+import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.ReplyScanner;
 import io.vigil.core.spec.CommandFlag;
@@ -9,9 +10,17 @@ import io.vigil.core.spec.Routing.Kind;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
-/** MGET, MSET, DEL, UNLINK, EXISTS or TOUCH with keys on several shards. */
+/**
+ * MGET, MSET, DEL, UNLINK, EXISTS or TOUCH with keys on several shards. The parts are not atomic
+ * together, so MSET is refused unless the operator allows it.
+ */
 final class KeySplit extends Fanout {
+  private static final String MSET_REFUSED =
+      "CROSSSLOT MSET is not atomic across shards: give its keys one hash tag, as in {user:1}:name."
+          + " For a cache, where readers may see half of it, set vigil-shards-split-mset yes";
+
   private final int step;
   private final int keys;
   private final BitSet unanswered = new BitSet();
@@ -59,8 +68,19 @@ final class KeySplit extends Fanout {
       }
       parts.computeIfAbsent(owner, unused -> new BitSet()).set(key);
     }
+    if (request.kind == Kind.MSET && parts.size() > 1 && !succeeded && !maySplit(parts.keySet())) {
+      error = MSET_REFUSED;
+      Dispatch.countCrossSlot(client.lanes.to(client.router.anyUp()));
+      return true;
+    }
     parts.forEach((backend, chosen) -> sendPart(client.lanes.to(backend), words, chosen));
     return true;
+  }
+
+  /** An import writes to a target that is closed to readers. */
+  private boolean maySplit(Set<Backend> owners) {
+    return client.lanes.state.has(ConnectionState.IMPORT_SOURCE)
+        || owners.stream().allMatch(each -> each.shard.splitsMset);
   }
 
   private void sendPart(Lane lane, Arguments words, BitSet chosen) {

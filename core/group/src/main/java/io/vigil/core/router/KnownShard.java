@@ -17,6 +17,9 @@ public final class KnownShard {
   /** Orders the claims: a later one wins while the report of the former owner is on its way. */
   long claimedAt;
 
+  /** Its {@code vigil-shards-split-mset}. A proxy has no settings, so all routers use this. */
+  boolean splitsMset;
+
   KnownShard(Shard listed) {
     this.listed = listed;
   }

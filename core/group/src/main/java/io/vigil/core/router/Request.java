@@ -42,6 +42,9 @@ final class Request extends Exchange {
   /** WAIT concerns it. */
   boolean replicates;
 
+  /** It runs a script of {@link LockRenewal} in the spread database. */
+  boolean renewsLocks;
+
   Kind kind;
   int slot = NONE;
   Request next;

@@ -293,6 +293,9 @@ final class Admission {
               + seen
               + ")."
               + Library.adviceFor(seen)
+              + (List.of(seen.split(" ", -1)).contains("mset")
+                  ? " For a cache, vigil-shards-split-mset yes allows MSET."
+                  : "")
               + " Give keys that are used together a hash tag or another database, then run SHARDS"
               + " SPREAD");
     }

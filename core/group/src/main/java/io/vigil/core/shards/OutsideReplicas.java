@@ -4,17 +4,38 @@ import io.vigil.core.command.common.Invocation;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.spec.CommandError;
 import io.vigil.core.spec.CommandSpec;
+import java.util.List;
 
-/** Keeps a replica or tool from taking one shard's keys for all keys. */
+/** Keeps a replica, tool or backup script from taking one shard's keys for all keys. */
 record OutsideReplicas(Shards node) {
   private static final String REASON =
       "this node has the keys of only one shard. Copy all shards with vigil backup, or this one"
           + " through its vigil-shards-cluster-port";
 
   CommandSpec adapt(CommandSpec spec) {
-    if (!spec.name().equals("sync") && !spec.name().equals("psync")) {
-      return spec;
-    }
+    return switch (spec.name()) {
+      case "sync", "psync" -> guardSync(spec);
+      case "save", "bgsave" -> guardSave(spec);
+      case "backup" ->
+          spec.withSubcommands(
+              each -> List.of("start", "seal").contains(each.name()) ? guardSave(each) : each);
+      default -> spec;
+    };
+  }
+
+  private CommandSpec guardSave(CommandSpec spec) {
+    return spec.withHandler(
+        context -> {
+          Invocation in = (Invocation) context;
+          boolean cancels = in.count() == 2 && in.is(1, "CANCEL");
+          if (isOneOfSeveral() && !in.session().isClusterClient() && !cancels) {
+            throw new CommandError("ERR Can't save: " + REASON);
+          }
+          spec.handler().run(context);
+        });
+  }
+
+  private CommandSpec guardSync(CommandSpec spec) {
     return spec.withHandler(
         context -> {
           if (isOneOfSeveral()

@@ -335,7 +335,12 @@ public final class Shards {
     int port = settings.vigilShardsClusterPort.getInt();
     parts.announce.accept(
         new NodeReport.Sharding(
-            announcedSlots, port, offers ? mapText : "", isFirst(), generations.promotions()));
+            announcedSlots,
+            port,
+            offers ? mapText : "",
+            isFirst(),
+            generations.promotions(),
+            settings.vigilShardsSplitMset.get()));
     Membership membership = standing.review();
     if (membership != null) {
       parts.membership.accept(membership);

@@ -216,7 +216,9 @@ class WireFormatTest {
       throws ReplyReader.MalformedReply {
     for (NodeReport.Sharding sharding :
         Arrays.asList(
-            null, new NodeReport.Sharding("0-9", 7, "map", epoch == 0, Map.of("a", 1L, "b", 2L)))) {
+            null,
+            new NodeReport.Sharding(
+                "0-9", 7, "map", epoch == 0, Map.of("a", 1L, "b", 2L), lossEpoch == 0))) {
       NodeReport sent = new NodeReport("g", epoch, NODES, false, sharding, lossEpoch, promised);
       OutputBuffer output = new OutputBuffer();
       sent.write(new ReplyWriter(output));
@@ -230,7 +232,8 @@ class WireFormatTest {
           .isEqualTo(
               sharding == null
                   ? null
-                  : new NodeReport.Sharding("", 7, "", sharding.first(), sharding.promotions()));
+                  : new NodeReport.Sharding(
+                      "", 7, "", sharding.first(), sharding.promotions(), sharding.splitsMset()));
     }
   }
 
@@ -271,6 +274,6 @@ class WireFormatTest {
   void aShardThatSaysNoMoreCountsAsTheFirstWithoutPromotions(String sharding)
       throws ReplyReader.MalformedReply {
     assertThat(report("*5 $1 g :1 *0 :0 " + sharding).sharding())
-        .isEqualTo(new NodeReport.Sharding("s", 7, "m", true, Map.of()));
+        .isEqualTo(new NodeReport.Sharding("s", 7, "m", true, Map.of(), true));
   }
 }

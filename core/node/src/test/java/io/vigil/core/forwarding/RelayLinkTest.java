@@ -347,7 +347,8 @@ class RelayLinkTest extends PrimaryFixture {
         group.connect(node).write(TestClient.encode("AUTH", Greeting.USER, NodeReport.REQUEST));
     assertThat(proxy.read()).startsWith("*3").contains("127.0.0.1:7000");
     assertThat(proxy.busyMessage(false)).isNotEmpty();
-    NodeReport.Sharding sharding = new NodeReport.Sharding("0-9", 0, "the-map", true, Map.of());
+    NodeReport.Sharding sharding =
+        new NodeReport.Sharding("0-9", 0, "the-map", true, Map.of(), false);
     forwarding.announce(sharding);
     assertThat(proxy.read()).contains("the-map");
     forwarding.announce(sharding);
@@ -361,7 +362,8 @@ class RelayLinkTest extends PrimaryFixture {
     node.configure("vigil-group-open-discovery", "yes");
     assertThat(stranger.write("?").read()).contains(":7000", "the-map");
     proxy.reads(false);
-    forwarding.announce(new NodeReport.Sharding("", 0, "x".repeat(32 * KIB), true, Map.of()));
+    forwarding.announce(
+        new NodeReport.Sharding("", 0, "x".repeat(32 * KIB), true, Map.of(), false));
     assertThat(proxy.write("?").closeReason()).isEqualTo("the proxy does not read");
   }
 }

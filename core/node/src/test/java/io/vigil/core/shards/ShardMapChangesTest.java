@@ -60,7 +60,7 @@ class ShardMapChangesTest {
   @Test
   void anEmptyGroupGetsHalfTheSlotsAndTheirKeys() {
     ShardNode first = net.start("a").alone();
-    first.call("MSET a 1 b 2");
+    first.call("SET a 1", "SET b 2");
     PlayedShard joiner = newGroup("c");
     joiner.stop();
     assertThat(joiner.join(first)).isEqualTo("OK");
@@ -287,7 +287,7 @@ class ShardMapChangesTest {
   @Test
   void aLostMapIsTakenBackAndNoSlotIsServedUntilAllShardsHaveReplied() {
     ShardNode first = net.start("a").alone();
-    first.call("MSET a 1 b 2");
+    first.call("SET a 1", "SET b 2");
     second.stop();
     second.map = new ShardMap(5, 0, true, List.of(first.listed(), second.listed())).encode();
     assertThat(second.join(first)).isEqualTo("OK");

@@ -242,6 +242,9 @@ final class FileEdits {
       if (Kind.SETTING.id(name).equals(settings.vigilGroupNearCache.name())) {
         return value != null && !value.isEmpty();
       }
+      if (Kind.SETTING.id(name).equals(settings.vigilShardsSplitMset.name())) {
+        return "yes".equals(value);
+      }
       return Kind.SETTING.id(name).equals(settings.vigilGroupDurability.name())
           && settings.durability() != Durability.ALWAYS;
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ class ShardBackupIT {
   private static void fill(int port, String value) {
     for (int database = 0; database <= 1; database++) {
       try (Jedis client = connect(port, database)) {
+        client.configSet("vigil-shards-split-mset", "yes");
         client.mset(
             IntStream.range(0, 2 * KEYS)
                 .mapToObj(i -> i % 2 == 0 ? "k" + i / 2 : value)
@@ -127,7 +129,7 @@ class ShardBackupIT {
             .start()) {
       VigilServer entry = target.replicas().getLast();
       try (Jedis client = connect(entry.port(), 0)) {
-        client.mset("a", "stale", "b", "stale", "c", "stale");
+        Stream.of("a", "b", "c").forEach(key -> client.set(key, "stale"));
       }
       backup.call("restore", "--at", at, "-p", entry.port(), "--yes").expect(0);
       assertFilled(entry.port(), value);

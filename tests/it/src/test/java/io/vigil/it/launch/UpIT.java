@@ -197,7 +197,8 @@ class UpIT {
           "balanced shards",
           Await.PATIENCE,
           () -> Resp.text(port, "SHARDS", "STATUS").matches("(?s)state:balanced.*shards:2.*"));
-      assertThat(Resp.text(port + 5, "MSET", "a", "1", "b", "2")).isEqualTo("OK");
+      assertThat(Resp.text(port + 5, "SET", "a", "1")).isEqualTo("OK");
+      assertThat(Resp.text(port + 5, "SET", "b", "2")).isEqualTo("OK");
     }
     try (RunningUp up = up("again.log")) {
       up.awaitTable(6);

@@ -158,7 +158,8 @@ class StatusIT {
       for (VigilServer primary : group.primaries()) {
         assertThat(Resp.info(primary.port(), "vigil_group_standby_lag_seconds")).matches("[\\d.]+");
       }
-      Diagnosis.ok(port, "MSET a 1 b 2");
+      Diagnosis.ok(port, "SET a 1");
+      Diagnosis.ok(port, "SET b 2");
       Diagnosis.ok(port, "CONSISTENCY SWITCH west");
       assertThat(group.primaries()).isSubsetOf(group.site("west"));
       Diagnosis.expect(port);
@@ -265,7 +266,8 @@ class StatusIT {
     try (VigilGroup group =
         VigilGroup.builder().shards(1).downAfterMs(TestGroup.DOWN_AFTER_MS).start()) {
       int port = group.replicas().getFirst().port();
-      Diagnosis.ok(port, "MSET a 1 c 2");
+      Diagnosis.ok(port, "SET a 1");
+      Diagnosis.ok(port, "SET c 2");
       Diagnosis.expect(port);
       Diagnosis.ok(port, "RENAME a b");
       assertThat(Diagnosis.expect(port, "WARNING cross-slot-commands")).contains(": rename.");

@@ -96,6 +96,7 @@ class ShardLinksIT {
   }
 
   private static void join(GroupProcesses group, GroupProcesses first) throws IOException {
+    group.with("--vigil-shards-split-mset", "yes");
     group.with("--vigil-shards", "127.0.0.1:" + portOf(first)).start(portOf(group));
   }
 

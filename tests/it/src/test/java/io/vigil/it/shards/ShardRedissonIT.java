@@ -2,7 +2,6 @@ package io.vigil.it.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.observe.InfoFields;
 import io.vigil.it.Await;
 import io.vigil.it.GroupProcesses;
 import io.vigil.it.ShardProcesses;
@@ -19,82 +18,55 @@ import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** Redisson holds the first move, and keeps its locks with each remedy of the manual. */
+/** Redisson, which renews many locks in one script, keeps them on shards. */
 @Tag("slow")
 class ShardRedissonIT {
-  private static final long LEASE_MS = 9_000;
-
-  /** By this the server recognizes an application whose start it has not seen. */
-  private static final String RENEWAL_SHA1 = "6a3d31570dc6f4b0bd32bcdc8e75667747c6f635";
+  private static final long LEASE_MS = 6_000;
 
   private final List<RedissonClient> clients = new ArrayList<>();
 
   @TempDir Path folder;
 
   @Test
-  void theOperatorIsWarnedBeforeLocksExpire() throws IOException {
+  void locksStayHeldOnANewDeployment() throws IOException {
     try (ShardProcesses shards = new ShardProcesses(folder)) {
       shards.start();
+      shards.add();
+      shards.awaitBalanced(2);
       try {
-        grow(shards);
+        lock(shards);
       } finally {
         clients.forEach(client -> client.shutdown(0, 2, TimeUnit.SECONDS));
       }
     }
   }
 
-  private void grow(ShardProcesses shards) throws IOException {
-    RedissonClient unchanged = connect(shards.entry, 0, new Config());
-    shards.add();
-    InfoFields held =
-        shards.await("the hold", status -> status.text("waiting_for").contains("Redisson"));
-    assertThat(held.text("cross_slot_commands")).contains("redisson");
-    assertThat(held.number("spread")).isZero();
+  private void lock(ShardProcesses shards) throws IOException {
+    RedissonClient client = connect(shards.entry);
+    List<RLock> locks = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      locks.add(client.getLock("order:" + i));
+      locks.add(client.getReadWriteLock("page:" + i).readLock());
+    }
+    locks.forEach(RLock::lock);
+    // Its renewal reports that it is gone, which must end no other lock's renewals.
+    GroupProcesses.ask(shards.entry, "DEL", locks.remove(2).getName());
 
-    List<RLock> kept = new ArrayList<>(lockTwo(connect(shards.entry, 1, new Config()), "whole"));
-    kept.addAll(
-        lockTwo(connect(shards.entry, 0, new Config().setLockWatchdogBatchSize(1)), "single"));
-    assertThat(GroupProcesses.ask(shards.entry, "SHARDS", "SPREAD").utf8()).isEqualTo("OK");
-    shards.awaitBalanced(2);
-    assertThat(crossSlotErrors(shards)).isZero();
-
-    // These are younger than the others, which therefore outlast them only by being renewed.
-    List<RLock> lost = lockTwo(unchanged, "batch");
-    Await.until(
-        () -> "the locks to expire",
-        Await.PATIENCE,
-        () -> lost.stream().anyMatch(lock -> !lock.isLocked()));
-    assertThat(crossSlotErrors(shards)).isPositive();
-    assertThat(kept).allMatch(RLock::isHeldByCurrentThread);
-    assertThat(unchanged.getScript().scriptExists(RENEWAL_SHA1)).containsExactly(true);
+    RLock clock = client.getLock("clock");
+    clock.lock(2 * LEASE_MS, TimeUnit.MILLISECONDS);
+    Await.until("two leases to pass", Await.PATIENCE, () -> !clock.isLocked());
+    assertThat(locks).allMatch(RLock::isHeldByCurrentThread);
+    locks.forEach(RLock::unlock);
   }
 
-  private RedissonClient connect(int port, int database, Config config) {
+  private RedissonClient connect(int port) {
+    Config config = new Config();
     config.setPassword(GroupProcesses.PASSWORD).setLockWatchdogTimeout(LEASE_MS);
     config
         .useSingleServer()
         .setAddress("redis://127.0.0.1:" + port)
-        .setDatabase(database)
         .setConnectionMinimumIdleSize(2);
     clients.add(Redisson.create(config));
     return clients.getLast();
-  }
-
-  private static List<RLock> lockTwo(RedissonClient client, String prefix) {
-    List<RLock> locks = List.of(client.getLock(prefix + ":1"), client.getLock(prefix + ":2"));
-    locks.forEach(RLock::lock);
-    return locks;
-  }
-
-  private static long crossSlotErrors(ShardProcesses shards) throws IOException {
-    long errors = 0;
-    for (GroupProcesses shard : List.of(shards.shard(0), shards.shard(1))) {
-      for (int port : shard.ports) {
-        errors +=
-            InfoFields.parse(GroupProcesses.ask(port, "INFO").utf8())
-                .number("vigil_shards_cross_slot_errors");
-      }
-    }
-    return errors;
   }
 }

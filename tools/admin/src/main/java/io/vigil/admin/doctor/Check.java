@@ -159,7 +159,7 @@ enum Check {
           + " that rarely change. Its cache returns by itself."),
   CROSS_SLOT_COMMANDS(
       "Give their keys one hash tag, or move them to a database that is not spread. Then run SHARDS"
-          + " SPREAD. docs/shards.md has the remedies for Redisson and Django."),
+          + " SPREAD. docs/shards.md has the remedies for MSET and for libraries."),
   SHARD_WAITING("Provide what it waits for. SHARDS STATUS and its log have the details."),
   SHARD_UNBALANCED(
       "Keys with one hash tag stay on one shard. Use more tags or smaller keys, or give that shard"

@@ -1,6 +1,7 @@
 package io.vigil.core.shards.guard;
 
 import io.vigil.core.base.Arguments;
+import io.vigil.core.router.LockRenewal;
 import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
@@ -9,25 +10,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Client libraries that combine slots only now and then, so that a trial run may not show it. They
- * are recognized by their everyday commands.
+ * Client libraries whose use of several slots needs an explanation. Django combines slots only now
+ * and then, so it is recognized by its everyday commands.
  */
 public enum Library {
   REDISSON(
-      "Redisson renews all its locks in one script, so they would expire while held: give it a"
-          + " database that is not spread, or set its lockWatchdogBatchSize to 1"),
+      "Redisson's probe at startup and its lock renewals are scripts over several slots, but its"
+          + " locks work on shards"),
   DJANGO("Django's cache would fail in set_many: give it a database that is not spread");
 
   private static final String REDISSON_PROBE =
       "redis.call('get', KEYS[1]) redis.call('get', KEYS[2])";
-  private static final String REDISSON_RENEWAL =
-      "local result = {} for i = 1, #KEYS, 1 do if (redis.call('hexists', KEYS[i]";
-
-  /** The digest of that script in Redisson 4.7. */
-  private static final String REDISSON_RENEWAL_SHA1 = "6a3d31570dc6f4b0bd32bcdc8e75667747c6f635";
-
-  /** As in {@code redisson_lock__channel:{name}}, the second key when a lock is released. */
-  private static final String REDISSON_KEY = "redisson_";
 
   /** Django's keys are {@code prefix:version:name}, by default with no prefix and version 1. */
   private static final String DJANGO_VERSION = ":1:";
@@ -59,7 +52,9 @@ public enum Library {
   /** The one that has evidently sent this command, or null. */
   static Library of(CommandSpec spec, Arguments arguments) {
     if (spec.has(CommandFlag.RUNS_SCRIPT)) {
-      return isRedissonScript(arguments) ? REDISSON : null;
+      return startsWith(arguments, 1, REDISSON_PROBE) || LockRenewal.isKnown(arguments)
+          ? REDISSON
+          : null;
     }
     return isDjangoSet(arguments) ? DJANGO : null;
   }
@@ -67,14 +62,6 @@ public enum Library {
   /** True for the commands that {@link #of} takes. */
   static boolean mayShowIn(CommandSpec spec) {
     return spec.name().equals("set") || spec.name().startsWith("eval");
-  }
-
-  /** An application that started before the group had the line has sent its probe unnoticed. */
-  private static boolean isRedissonScript(Arguments eval) {
-    return startsWith(eval, 1, REDISSON_PROBE)
-        || startsWith(eval, 1, REDISSON_RENEWAL)
-        || startsWith(eval, 1, REDISSON_RENEWAL_SHA1)
-        || (eval.count() > 4 && startsWith(eval, 4, REDISSON_KEY));
   }
 
   private static boolean isDjangoSet(Arguments set) {

@@ -122,6 +122,9 @@ public final class SlotGuard {
       return checkKeyspace(in);
     }
     if (kind.splitsByKey() && place == SEVERAL_SLOTS && (!session.isClusterClient() || isAlone())) {
+      if (kind == Kind.MSET && isAlone() && !maySplitMset(session)) {
+        slots.sawCrossSlot(in.command().fullName());
+      }
       place =
           unserved.isEmpty() ? NOWHERE : placement.anyIn(unserved, in.command(), in.arguments());
     } else if (kind == Kind.WATCH) {
@@ -131,6 +134,13 @@ public final class SlotGuard {
       return slots.held().isEmpty() ? admit(in, KeySlot.of(in.arguments(), 1)) : await(in);
     }
     return requests.onlyCaches() ? null : admit(in, place);
+  }
+
+  /** Cluster clients split it themselves once there are several shards. */
+  private boolean maySplitMset(Session session) {
+    return services.sessions().settings().vigilShardsSplitMset.get()
+        || session.isImportSource()
+        || session.isClusterClient();
   }
 
   /** A lane's transaction is placed at EXEC: no shard would take it if it has several slots. */

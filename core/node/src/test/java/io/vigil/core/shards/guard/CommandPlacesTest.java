@@ -69,10 +69,8 @@ class CommandPlacesTest {
           """
           REDISSON | EVAL; redis.call('get', KEYS[1]) redis.call('get', KEYS[2]); 2; a; b
                    | EVAL; redis.call('get', KEYS[1]); 1; a
-          REDISSON | EVAL; local result = {} for i = 1, #KEYS, 1 do if (redis.call('hexists', KEYS[i], x); 0
           REDISSON | EVALSHA; 6a3d31570dc6f4b0bd32bcdc8e75667747c6f635; 1; lock
-          REDISSON | EVAL; return; 2; a; redisson_lock__channel:{a}
-                   | EVAL; return; 2; a; another_long_name
+                   | EVAL; return; 2; a; redisson_lock__channel:{a}
           DJANGO   | SET; :1:page; 5
           DJANGO   | SET; shop:1:page; \u0080N.
                    | SET; {shop}:1:page; \u0080N.

@@ -119,7 +119,10 @@ class SlotGuardTest {
     assertThat(onLane("FT.SEARCH index *")).isEqualTo("-" + BundledModule.SEARCH_IS_SPREAD);
     assertThat(onLane(script(null, "incr "))).contains("declares none");
     assertThat(onLane(script("b", "flushdb"))).contains("outside MULTI and scripts");
-    onLane("EVAL return 2 b redisson_lock", "EVAL return 2 b c", "RENAME :1:page c");
+    onLane(
+        "EVAL \"redis.call('get', KEYS[1]) redis.call('get', KEYS[2])\" 2 b c",
+        "EVAL return 2 b c",
+        "RENAME :1:page c");
     assertThat(node.timesLogged("'eval' spans slots")).isEqualTo(2);
     assertThat(node.timesLogged("refused. Redisson")).isEqualTo(1);
     assertThat(node.timesLogged("Django")).isZero();
@@ -187,6 +190,27 @@ class SlotGuardTest {
     assertThat(onLane("MULTI", "DBSIZE", "GET b", "EXEC")).isEqualTo("*2 :2 $1 1");
     assertThat(noted()).isEqualTo("dbsize django eval exec rename");
     assertThat(node.timesLogged("spans slots")).isZero();
+  }
+
+  @Test
+  void anMsetOverSeveralSlotsIsNotedUnlessItMayBeSplit() {
+    node = net.start("a").alone();
+    onLane("MSET b 1 {b}2 2", "MGET a b", "DEL a b", "SELECT 1", "MSET a 1 b 2");
+    onLane("CONFIG SET vigil-shards-split-mset yes", "MSET a 1 b 2");
+    assertThat(noted()).isEmpty();
+    assertThat(onLane("CONFIG SET vigil-shards-split-mset no", "MSET a 1 b 2")).isEqualTo("+OK");
+    assertThat(noted()).isEqualTo("mset");
+  }
+
+  @Test
+  void onlyTheClusterPortSavesOneOfSeveralShards() {
+    startFirst();
+    for (String command :
+        List.of("SAVE", "BGSAVE", "BGSAVE SCHEDULE", "BACKUP START", "BACKUP SEAL")) {
+      assertThat(onLane(command)).as(command).contains("-ERR", "only one shard", "vigil backup");
+    }
+    assertThat(onLane("BGSAVE CANCEL")).contains("not in progress");
+    assertThat(onPort("SAVE")).isEqualTo("+OK");
   }
 
   @Test
