@@ -3,12 +3,14 @@ package io.vigil.server;
 import io.vigil.core.env.Log;
 import io.vigil.core.env.Timers;
 import io.vigil.core.observe.FailoverTimeline;
+import io.vigil.transport.PrivateFiles;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -236,6 +238,7 @@ final class ProcessLog implements Log {
   }
 
   private void appendToFile(byte[] lines) throws IOException {
+    PrivateFiles.createIfMissing(Path.of(file)); // After a rotation.
     try (OutputStream out = new FileOutputStream(file, true)) {
       out.write(lines);
     }

@@ -19,8 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /**
  * Rewrites files that an operator installed, keeping their mode, owner and links. A rename is
@@ -56,14 +54,13 @@ final class ConfigFiles {
 
   static void replacePrivate(Path path, Path temporary, FileContent content) throws IOException {
     Files.deleteIfExists(temporary);
-    try (FileChannel channel =
-        isUnix(path) ? createPrivate(temporary) : FileChannel.open(temporary, CREATE_NEW, WRITE)) {
+    try (FileChannel channel = PrivateFiles.open(temporary, CREATE_NEW, WRITE)) {
       OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
       content.writeTo(out::write);
       out.flush();
       channel.force(true);
     }
-    Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+    PrivateFiles.rename(temporary, path);
     DirectorySync.sync(path.toAbsolutePath().getParent());
   }
 
@@ -99,8 +96,7 @@ final class ConfigFiles {
     boolean inherits = isUnix(file) && Files.exists(file);
     Files.deleteIfExists(temporary);
     try {
-      try (FileChannel channel =
-          inherits ? createPrivate(temporary) : FileChannel.open(temporary, CREATE_NEW, WRITE)) {
+      try (FileChannel channel = PrivateFiles.open(temporary, CREATE_NEW, WRITE)) {
         if (inherits) {
           copyAttributes(file, temporary, needsOwner);
         }
@@ -115,13 +111,6 @@ final class ConfigFiles {
       }
       throw e;
     }
-  }
-
-  private static FileChannel createPrivate(Path file) throws IOException {
-    return FileChannel.open(
-        file,
-        Set.of(CREATE_NEW, WRITE),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }
 
   private static void copyAttributes(Path from, Path to, boolean needsOwner) throws IOException {

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -82,7 +81,7 @@ public final class SystemDisk implements Disk, Closeable {
 
   private DiskFile open(String path, OpenOption... options) throws IOException {
     try {
-      FileChannel channel = FileChannel.open(path(path), options);
+      FileChannel channel = PrivateFiles.open(path(path), options);
       open.add(channel);
       return new ChannelFile(channel);
     } catch (IOException e) {
@@ -133,15 +132,7 @@ public final class SystemDisk implements Disk, Closeable {
   @Override
   public void rename(String from, String to) throws IOException {
     try {
-      change(
-          from,
-          null,
-          () ->
-              Files.move(
-                  path(from),
-                  path(to),
-                  StandardCopyOption.ATOMIC_MOVE,
-                  StandardCopyOption.REPLACE_EXISTING));
+      change(from, null, () -> PrivateFiles.rename(path(from), path(to)));
     } catch (IOException e) {
       throw SystemErrors.plain(e);
     }
@@ -200,7 +191,7 @@ public final class SystemDisk implements Disk, Closeable {
   public void lock(String path) throws IOException {
     try {
       FileChannel channel =
-          FileChannel.open(
+          PrivateFiles.open(
               path(path),
               StandardOpenOption.CREATE,
               StandardOpenOption.READ,
@@ -243,7 +234,7 @@ public final class SystemDisk implements Disk, Closeable {
 
   private void makeDirectory(String path, boolean syncs) throws IOException {
     try {
-      Path made = Files.createDirectory(path(path));
+      Path made = PrivateFiles.createDirectory(path(path));
       if (syncs) {
         DirectorySync.sync(made.toAbsolutePath().getParent());
       }

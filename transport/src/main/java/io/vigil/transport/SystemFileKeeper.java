@@ -173,7 +173,8 @@ final class SystemFileKeeper implements FileKeeper {
         file.name,
         "replaced, with the file that is now in " + aside + ",",
         () -> {
-          Files.copy(path, Files.createDirectories(disk.path(aside)).resolve(path.getFileName()));
+          disk.createUnsyncedDirectory(aside);
+          Files.copy(path, disk.path(aside).resolve(path.getFileName()));
           restore(path, file, owners);
         });
   }

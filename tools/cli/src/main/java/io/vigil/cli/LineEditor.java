@@ -1,5 +1,6 @@
 package io.vigil.cli;
 
+import io.vigil.transport.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -120,6 +121,7 @@ final class LineEditor implements Shell.LineSource {
     history.remember(new String(line, StandardCharsets.UTF_8));
     if (keepsHistory) {
       try {
+        PrivateFiles.createIfMissing((Path) reader.getVariable(LineReader.HISTORY_FILE));
         history.save();
       } catch (IOException e) {
         terminal.writer().println("The history cannot be saved: " + e.getMessage());

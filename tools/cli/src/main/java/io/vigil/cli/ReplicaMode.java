@@ -5,11 +5,15 @@ import io.vigil.admin.discovery.NodeView;
 import io.vigil.admin.tool.CliExit;
 import io.vigil.core.base.Ascii;
 import io.vigil.core.resp.Reply;
+import io.vigil.transport.PrivateFiles;
+import io.vigil.transport.SystemErrors;
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -32,12 +36,20 @@ record ReplicaMode(CliOptions options, CliSession session, OutputStream out, Pri
     if (options.file.equals("-")) {
       connection.copyPayload(header, out);
     } else {
-      try (OutputStream file = new FileOutputStream(options.file)) {
+      try (OutputStream file = open(options.file)) {
         connection.copyPayload(header, file);
       }
     }
     err.println("Transfer finished with success.");
     return 0;
+  }
+
+  private static OutputStream open(String file) throws IOException {
+    try {
+      return new FileOutputStream(PrivateFiles.createIfMissing(Path.of(file)).toFile());
+    } catch (FileSystemException e) {
+      throw new IOException(file + " (" + SystemErrors.reason(e) + ")", e);
+    }
   }
 
   /** Shows what the primary tells its replicas, until the connection ends. */

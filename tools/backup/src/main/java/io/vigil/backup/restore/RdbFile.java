@@ -10,12 +10,12 @@ import io.vigil.core.rdb.ValueNote;
 import io.vigil.core.rdb.ValueVisitor;
 import io.vigil.core.shared.SharedValues;
 import io.vigil.core.type.builtin.BuiltinTypes;
+import io.vigil.transport.PrivateFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -53,7 +53,7 @@ public final class RdbFile {
       rdb.writer.finish();
       out.getFD().sync();
       rdb.check(temporary, dataset.keys());
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.rename(temporary, file);
     } finally {
       progress.end();
       Files.deleteIfExists(temporary);

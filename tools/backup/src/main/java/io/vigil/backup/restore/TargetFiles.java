@@ -9,9 +9,9 @@ import io.vigil.admin.discovery.Sample;
 import io.vigil.core.observe.InfoFields;
 import io.vigil.core.resp.Reply;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -26,7 +26,9 @@ record TargetFiles(Router router, Consumer<String> notes) {
       for (Path source : sources) {
         if (Files.isRegularFile(own) && Files.isSameFile(own, source)) {
           Path copy = Files.createTempFile(own.getParent(), "restored-", ".rdb");
-          Files.copy(source, copy, StandardCopyOption.REPLACE_EXISTING);
+          try (OutputStream out = Files.newOutputStream(copy)) { // It stays private.
+            Files.copy(source, out);
+          }
           notes.accept(
               "%s will overwrite %s. To repeat this restore, use the copy %s."
                   .formatted(node.address(), source, copy));

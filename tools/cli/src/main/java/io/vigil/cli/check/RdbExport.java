@@ -69,8 +69,7 @@ final class RdbExport {
     if (Files.exists(output)) {
       throw new IOException("the output file exists");
     }
-    Path temporary =
-        Files.createFile(output.resolveSibling("temp-" + ProcessHandle.current().pid() + ".rdb"));
+    Path temporary = Files.createTempFile(output.toAbsolutePath().getParent(), "temp-", ".rdb");
     try {
       convert(input, temporary);
       if (unsupported > 0 && !mayDrop) {

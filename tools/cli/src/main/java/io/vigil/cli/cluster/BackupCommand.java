@@ -1,12 +1,15 @@
 package io.vigil.cli.cluster;
 
 import io.vigil.admin.client.RedisConnection;
-import java.io.FileNotFoundException;
-import java.io.FileOutputStream;
+import io.vigil.transport.PrivateFiles;
+import io.vigil.transport.SystemErrors;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -67,21 +70,23 @@ final class BackupCommand {
         .around
         .err()
         .println("SYNC sent to master, writing " + length + " bytes to '" + file + "'");
-    try (FileOutputStream out = open(file)) {
-      connection.copyRaw(length, out);
+    try (FileChannel out = open(file)) {
+      connection.copyRaw(length, Channels.newOutputStream(out));
       manager.around.err().println("Transfer finished with success.");
-      out.getFD().sync();
+      out.force(true);
     }
     connection.close(); // else the node goes on and sends its commands
   }
 
-  private static FileOutputStream open(String file) {
+  private static FileChannel open(String file) {
     try {
-      return new FileOutputStream(file);
-    } catch (FileNotFoundException e) {
-      // The message is the name and, in parentheses, what the system says.
-      String reason = e.getMessage().substring(file.length() + 2, e.getMessage().length() - 1);
-      throw new CommandEnd("Error opening '" + file + "': " + reason);
+      return PrivateFiles.open(
+          Path.of(file),
+          StandardOpenOption.CREATE,
+          StandardOpenOption.TRUNCATE_EXISTING,
+          StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      throw new CommandEnd("Error opening '" + file + "': " + SystemErrors.reason(e));
     }
   }
 

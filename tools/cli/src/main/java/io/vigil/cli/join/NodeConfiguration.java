@@ -11,14 +11,12 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Host;
 import io.vigil.core.env.Log;
-import io.vigil.transport.Platform;
 import io.vigil.transport.SystemDisk;
 import io.vigil.transport.SystemHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -145,12 +143,6 @@ final class NodeConfiguration {
       addServer(primary);
     }
     previous.stream().filter(line -> STATE.matcher(line).lookingAt()).forEach(lines::add);
-    Path file = directory.resolve(fileName());
-    if (Platform.POSIX && !Files.exists(file)) {
-      // The file holds the password, and a replacement keeps its mode.
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    }
     disk.replace(
         fileName(),
         fileName() + ".new",

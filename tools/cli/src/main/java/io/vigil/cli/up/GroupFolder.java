@@ -4,6 +4,7 @@ import io.vigil.cli.Quoting;
 import io.vigil.core.env.Entropy;
 import io.vigil.core.sentinel.NewGroup;
 import io.vigil.transport.Platform;
+import io.vigil.transport.PrivateFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -629,12 +630,7 @@ final class GroupFolder implements Closeable {
   private static void write(Path file, byte[] content) throws IOException {
     Path beside = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(beside);
-    if (Platform.POSIX) {
-      Files.createFile(
-          beside,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    }
-    Files.write(beside, content);
+    Files.write(PrivateFiles.createIfMissing(beside), content);
     Files.move(
         beside,
         file,

@@ -1,6 +1,7 @@
 package io.vigil.cli.up;
 
 import io.vigil.core.observe.FailoverTimeline;
+import io.vigil.transport.PrivateFiles;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class LogPump implements Runnable {
 
   private OutputStream open() {
     try {
-      return Files.newOutputStream(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      return Files.newOutputStream(PrivateFiles.createIfMissing(log), StandardOpenOption.APPEND);
     } catch (IOException e) {
       return withoutLog(e);
     }
