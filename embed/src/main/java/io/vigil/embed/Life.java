@@ -9,6 +9,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.persist.store.DataOrigin;
+import io.vigil.core.proxy.ProxyConfig;
 import io.vigil.core.relay.NearCache;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.Served;
@@ -241,6 +242,9 @@ final class Life {
     Disk disk = overlay == null ? real : overlay;
     String file = blueprint.disk() == null ? null : Blueprint.FILE;
     ConfigRegistry registry = new ConfigRegistry(new Settings(host));
+    if (blueprint.proxy() != null) {
+      ProxyConfig.prepare(registry.settings());
+    }
     ConfigLoader loader = new ConfigLoader(registry, disk, host, log, blueprint.sentinel());
     loader.load(file, null, file == null ? String.join("\n", blueprint.lines()) : "");
     Settings settings = registry.settings();

@@ -293,6 +293,11 @@ class VigilProxyTest {
                 .set("tls-auth-clients", "no")
                 .start();
         VigilProxy byFile =
+            VigilProxy.builder(node)
+                .set("tls-ca-cert-file", certificate.toString())
+                .set("tls-expected-peer-name", "localhost")
+                .start();
+        VigilProxy unnamed =
             VigilProxy.builder(node).set("tls-ca-cert-file", certificate.toString()).start();
         VigilProxy byContext = VigilProxy.builder("localhost:" + port).tls(context).start();
         VigilProxy wrongName = VigilProxy.builder(node).tls(context).start()) {
@@ -304,6 +309,8 @@ class VigilProxyTest {
       }
       assertThatThrownBy(() -> wrongName.awaitPrimaries(Duration.ofSeconds(1)))
           .isInstanceOf(VigilException.class);
+      assertThatThrownBy(() -> unnamed.awaitPrimaries(Duration.ofSeconds(1)))
+          .hasMessageContaining("the certificate is for localhost, not for 127.0.0.1");
     }
   }
 

@@ -7,6 +7,7 @@ import io.vigil.core.config.ConfigError;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.proxy.ProxyConfig;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.ProxyMetrics;
 import io.vigil.core.service.ServedProxy;
@@ -49,6 +50,7 @@ public final class ProxyMain {
     EpollProvider.prepare();
     Failure.watchAllThreads(log);
     SerialHeap.keepSmall();
+    ProxyConfig.prepare(configuration.settings);
     configuration.load(CommandLine.parse(options.directives().toArray(String[]::new)), log);
     log.takeOverStandardError();
     Settings settings = configuration.settings;

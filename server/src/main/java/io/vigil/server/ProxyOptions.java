@@ -28,6 +28,8 @@ record ProxyOptions(List<Address> nodes, List<String> directives, boolean hasBin
         --bind ADDRESS...          Default 127.0.0.1 and ::1
         --unixsocket PATH          Also listen on a Unix socket
         --tls-ca-cert-file FILE    Connect to the group with TLS, and trust this CA
+        --tls-expected-peer-name NAME
+                                   Also accept nodes whose certificates have this name
         --tls-cert-file FILE       The proxy's certificate, for --tls-port or if the group asks for one
         --tls-key-file FILE        Its key
         --tls-port PORT            Accept clients with TLS

@@ -41,6 +41,12 @@ final class CertificateNames {
     return alternatives(certificate, List.of(DNS_TYPE, IP_TYPE));
   }
 
+  /** The hosts that a server's certificate names, or else its CN. */
+  static List<String> servers(X509Certificate certificate) throws IOException {
+    List<String> hosts = hosts(certificate);
+    return hosts.isEmpty() ? of(certificate, "CN") : hosts;
+  }
+
   /** Only the first CN counts. */
   private static List<String> commonName(X509Certificate certificate) throws NamingException {
     for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {

@@ -60,6 +60,7 @@ final class SocketNetwork implements Network {
 
   private int nextLoop;
   private TlsProvider tls;
+  private PeerNames peerNames;
   private volatile WatchedTlsFiles tlsFiles;
   private final HandshakeLog handshakes;
 
@@ -112,6 +113,11 @@ final class SocketNetwork implements Network {
     TlsContexts contexts = files.contexts;
     tls = TlsProvider.choose(contexts, nativeAllowed, log);
     tlsFiles = files;
+    List<String> given = contexts.options.peerNames();
+    peerNames =
+        given == null
+            ? null
+            : new PeerNames(given, false, name -> "set tls-expected-peer-name to '" + name + "'");
     if (contexts.options.authorityDirectory() != null
         && contexts.trust.getAcceptedIssuers().length == 0) {
       log.warning("No peer's certificate is trusted: " + TlsFiles.NO_HASHED_FILES + ".");
@@ -367,7 +373,7 @@ final class SocketNetwork implements Network {
         connection.close("TLS is not configured");
         return;
       }
-      connection.secureOnceConnected(() -> tls, target.host());
+      connection.secureOnceConnected(() -> tls, target.host(), peerNames);
       connection.onTlsFailure(
           cause ->
               handshakes.failed(

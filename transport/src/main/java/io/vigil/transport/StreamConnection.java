@@ -100,6 +100,10 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   private Supplier<TlsProvider> pendingTls;
 
   private String tlsPeer;
+
+  /** Null if the dialed peer's certificate may have any name. */
+  private PeerNames peerNames;
+
   private int reportedTlsBytes;
 
   /** True once the core knows that hands are shaken. */
@@ -172,7 +176,8 @@ final class StreamConnection implements Connection, EventLoop.Ready {
   }
 
   /** An outgoing connection is to be encrypted. */
-  void secureOnceConnected(Supplier<TlsProvider> provider, String peer) {
+  void secureOnceConnected(Supplier<TlsProvider> provider, String peer, PeerNames names) {
+    peerNames = names;
     pendingTls = provider;
     tlsPeer = peer;
   }
@@ -355,6 +360,14 @@ final class StreamConnection implements Connection, EventLoop.Ready {
       tls.workBegins();
       loop.handshakes.submit(
           this::work, tls.hasWorked() || state == State.CONNECTING, () -> state == State.CLOSED);
+    }
+    if (peerNames != null && tls.isEstablished()) {
+      try {
+        peerNames.check(tlsPeer, tls.peerCertificate());
+      } catch (IOException e) {
+        fail(e);
+        return;
+      }
     }
     handshaken = tls.isEstablished();
     if (handshaken && state == State.OPEN && events != null) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
@@ -23,10 +24,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/**
- * Puts TLS over the blocking connections of a tool. As with redis-cli, who signed the server's
- * certificate decides, and not the name in it.
- */
+/** Puts TLS over the blocking connections of a tool. */
 public final class TlsClient {
   private static final int ALERT_RECORD = 21;
   private static final int HANDSHAKE_RECORD = 22;
@@ -59,13 +57,21 @@ public final class TlsClient {
   private final ClientKeys keys;
   private final String[] ciphers;
   private final List<SNIServerName> names;
+  private final PeerNames peerNames;
+
+  /** As the links between nodes, this client accepts a certificate with any name. */
+  public TlsClient(Options options) throws IOException {
+    this(options, null);
+  }
 
   /**
    * Reads the files.
    *
+   * @param peerNames what {@link #verifyName} accepts; null for any name
    * @throws IOException saying what cannot be used
    */
-  public TlsClient(Options options) throws IOException {
+  public TlsClient(Options options, PeerNames peerNames) throws IOException {
+    this.peerNames = peerNames;
     TlsFiles files = new TlsFiles(Path::of);
     keys =
         new ClientKeys(
@@ -78,6 +84,19 @@ public final class TlsClient {
           options.serverName() == null ? List.of() : List.of(new SNIHostName(options.serverName()));
     } catch (IllegalArgumentException e) {
       throw new IOException("no host name: " + options.serverName(), e);
+    }
+  }
+
+  /** The hosts that the certificate of this pair names. */
+  public static List<String> namesOf(TlsOptions.KeyPair pair) throws IOException {
+    return CertificateNames.servers(new TlsFiles(Path::of).identity(pair).chain().get(0));
+  }
+
+  /** Throws if the server at a socket from {@link #over} is not certified as {@code host}. */
+  public void verifyName(Socket socket, String host) throws IOException {
+    if (peerNames != null) {
+      peerNames.check(
+          host, (X509Certificate) ((SSLSocket) socket).getSession().getPeerCertificates()[0]);
     }
   }
 

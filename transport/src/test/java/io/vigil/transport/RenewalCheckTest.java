@@ -67,7 +67,8 @@ class RenewalCheckTest {
             TlsOptions.Clients.MUST_SHOW_ONE,
             false,
             1,
-            1);
+            1,
+            null);
     loaded = new WatchedTlsFiles(options, new SystemHost(code -> {}), next -> loaded = next);
   }
 

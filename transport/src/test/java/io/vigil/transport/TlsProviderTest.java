@@ -157,7 +157,8 @@ class TlsProviderTest {
             clients,
             serverOrder,
             cachedSessions,
-            300);
+            300,
+            null);
     inCore(
         () -> {
           transport.env().network().secure(options);
@@ -574,7 +575,8 @@ class TlsProviderTest {
             clients,
             false,
             100,
-            300);
+            300,
+            null);
     return inCore(
         () -> {
           transport.env().network().secure(options);

@@ -894,7 +894,8 @@ class TransportTest {
             TlsOptions.Clients.NEED_NONE,
             false,
             -1,
-            0);
+            0,
+            null);
     return inCore(
         network -> {
           network.secure(options);

@@ -205,6 +205,7 @@ public final class ImportMain {
         !given.text(option).matches(".*%(?!\\p{XDigit}{2}).*@.*"),
         "in " + option + ", write a % in the password as %25");
     ConnectionOptions options = new ConnectionOptions();
+    options.optionPrefix = option + "-";
     options.flag("--no-auth-warning");
     options.option("-u", given.bytes(option));
     Options.require(options.port > 0 && options.port <= 65_535, option + " has an invalid port");

@@ -86,6 +86,11 @@ public abstract sealed class Directive
     unavailable = check;
   }
 
+  /** For a kind of process that supports what a server does not. */
+  public void makeAvailable() {
+    unavailable = () -> null;
+  }
+
   /** As {@link #setUnavailable}, after the checks that the directive already has. */
   void addUnavailable(Supplier<String> check) {
     Supplier<String> earlier = unavailable;

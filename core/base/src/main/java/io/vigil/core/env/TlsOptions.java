@@ -1,5 +1,7 @@
 package io.vigil.core.env;
 
+import java.util.List;
+
 /**
  * What connections over TLS are made with. Files are PEM; what is not wanted is null.
  *
@@ -16,6 +18,8 @@ package io.vigil.core.env;
  * @param prefersOwnOrder the first of our ciphers that both know is taken, not of the peer's
  * @param cachedSessions sessions kept so that their peers come back quickly; -1 for none
  * @param cacheSeconds how long they are kept
+ * @param peerNames what a dialed peer's certificate may name instead of its address; null if it may
+ *     have any name
  */
 public record TlsOptions(
     KeyPair own,
@@ -29,7 +33,8 @@ public record TlsOptions(
     Clients clients,
     boolean prefersOwnOrder,
     int cachedSessions,
-    int cacheSeconds) {
+    int cacheSeconds,
+    List<String> peerNames) {
   /** Whether who connects must show a certificate. */
   public enum Clients {
     NEED_NONE,

@@ -2,6 +2,8 @@ package io.vigil.core.proxy;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.config.ConfigError;
+import io.vigil.core.config.Settings;
+import io.vigil.core.config.TextDirective;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +20,20 @@ public final class ProxyConfig {
   private static final int DEFAULT_PORT = 6379;
 
   private ProxyConfig() {}
+
+  /** Allows what only a proxy supports. Call it before the configuration is loaded. */
+  public static void prepare(Settings settings) {
+    expectedPeerName(settings).makeAvailable();
+  }
+
+  /** A name that the nodes' certificates may have instead of their addresses. */
+  public static TextDirective expectedPeerName(Settings settings) {
+    return (TextDirective)
+        settings.all().stream()
+            .filter(each -> each.name().equals("tls-expected-peer-name"))
+            .findFirst()
+            .orElseThrow();
+  }
 
   /** Parses addresses that are separated by commas or spaces. */
   public static List<Address> nodes(String list) throws ConfigError {

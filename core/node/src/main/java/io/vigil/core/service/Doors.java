@@ -55,7 +55,8 @@ public final class Doors {
       }
     }
     tlsReload = new TlsReload(env, settings, served);
-    tls = new TlsSetup(settings, env, tlsReload, served instanceof ServedProxy);
+    tls =
+        new TlsSetup(settings, env, tlsReload, served instanceof ServedProxy proxy ? proxy : null);
   }
 
   /**

@@ -38,15 +38,18 @@ final class TlsSetup {
   private final Network network;
   private final Log log;
   private final TlsReload reload;
-  private final boolean isProxy;
+
+  /** Null unless this process is a proxy. */
+  private final ServedProxy proxy;
+
   private boolean done;
 
-  TlsSetup(Settings settings, Env env, TlsReload reload, boolean isProxy) {
+  TlsSetup(Settings settings, Env env, TlsReload reload, ServedProxy proxy) {
     this.settings = settings;
     this.network = env.network();
     this.log = env.log();
     this.reload = reload;
-    this.isProxy = isProxy;
+    this.proxy = proxy;
   }
 
   /** True when the configuration asks for TLS anywhere. */
@@ -85,7 +88,7 @@ final class TlsSetup {
 
   /** A proxy that accepts no TLS needs a certificate only if the group asks for one. */
   private boolean hasIdentity() {
-    return !isProxy
+    return proxy == null
         || settings.tlsPort.getInt() != 0
         || settings.vigilHttpTls.get()
         || settings.tlsCertFile.isSet()
@@ -135,7 +138,8 @@ final class TlsSetup {
         clients(),
         settings.tlsPreferServerCiphers.get(),
         settings.tlsSessionCaching.get() ? settings.tlsSessionCacheSize.getInt() : -1,
-        settings.tlsSessionCacheTimeoutSeconds.getInt());
+        settings.tlsSessionCacheTimeoutSeconds.getInt(),
+        proxy == null ? null : proxy.peerNames());
   }
 
   private TlsOptions.Clients clients() {

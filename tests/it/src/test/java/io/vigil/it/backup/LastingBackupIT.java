@@ -54,7 +54,7 @@ class LastingBackupIT {
 
   @Test
   void itFollowsNewCertificatesAndPasswords() throws IOException {
-    Certificates.selfSigned(folder, "old");
+    Certificates.selfSigned(folder, "old", "127.0.0.1");
     shell("echo old > password");
     int port = Ports.block(1);
     Path certificate = folder.resolve("old.crt");
@@ -76,7 +76,7 @@ class LastingBackupIT {
       client.call("AUTH", "old");
       tool.environment.put("REDISCLI_AUTH_FILE", folder.resolve("password").toString());
       tool.start(port, "--tls", "--cacert", certificate, "--cert", certificate, "--key", key);
-      Certificates.selfSigned(folder, "new");
+      Certificates.selfSigned(folder, "new", "127.0.0.1");
       shell("cp new.crt old.crt; cp new.key old.key");
       assertThat(
               client.call("CONFIG", "SET", "requirepass", "new", "tls-cert-file", "" + certificate))

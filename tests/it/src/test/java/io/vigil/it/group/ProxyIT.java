@@ -47,7 +47,7 @@ class ProxyIT {
   @Tag("peer")
   @Tag("slow")
   void tlsFilesAreAllThatATlsGroupNeeds() throws IOException {
-    Certificates.selfSigned(folder, "a");
+    Certificates.selfSigned(folder, "a", "127.0.0.1");
     int port = Ports.block(2);
     String common =
         " 127.0.0.1:%d --tls-ca-cert-file a.crt --tls-cert-file a.crt --tls-key-file a.key"
@@ -65,7 +65,7 @@ class ProxyIT {
   @Tag("extended")
   void theCaIsEnoughAndIsReloaded() throws IOException {
     Certificates.selfSigned(folder, "ca");
-    Certificates.selfSigned(folder, "a");
+    Certificates.selfSigned(folder, "a", "127.0.0.1");
     int port = Ports.block(2);
     String address = "127.0.0.1:" + (port + 1);
     String tls =

@@ -149,7 +149,7 @@ class DoctorProcessesIT {
             folder + "/key",
             "--tls-cert-file",
             folder + "/crt365")) {
-      assertThat(doctor(port, "--tls", "--cacert", "crt365").output())
+      assertThat(doctor(port, "--tls", "--cacert", "crt365", "--sni", "node").output())
           .contains("Guarantee")
           .doesNotContain("certificate");
       ok(node.port(), "CONFIG SET tls-cert-file " + folder + "/crt5");

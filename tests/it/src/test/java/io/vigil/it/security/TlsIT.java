@@ -196,6 +196,20 @@ class TlsIT {
   }
 
   @Test
+  void ourClientSendsAPasswordOnlyToTheNamedServer() throws Exception {
+    DataNode node = keep(DataNode.stock(directory.resolve("stock"), options(tlsPort, "node")));
+    String ours = Programs.cli();
+    String refusal = "is for node, not for 127.0.0.1. If that is the right server, add --sni node";
+
+    assertThat(client(ours, tlsPort, "-a", "secret", "ping")).contains(refusal);
+    assertThat(client(ours, tlsPort, "auth", "secret")).contains(refusal);
+    assertThat(client(ours, tlsPort, "--doctor")).contains(refusal);
+    assertThat(node.call("INFO", "commandstats")).doesNotContain("cmdstat_auth");
+
+    assertThat(client(ours, tlsPort, "--sni", "node", "auth", "default", "secret")).isEqualTo("OK");
+  }
+
+  @Test
   void fallsBackToTheJdkWithoutAUsableLibrary() throws Exception {
     Files.createFile(directory.resolve("libssl.so.3"));
     List<String> environment = List.of("LD_LIBRARY_PATH=" + directory, "VIGIL_TLS_PROVIDER=auto");

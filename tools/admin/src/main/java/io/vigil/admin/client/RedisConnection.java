@@ -51,6 +51,9 @@ public final class RedisConnection implements Closeable {
 
   private boolean closesInDoubt;
 
+  /** Null without TLS, and once the name in the server's certificate has been checked. */
+  private Diagnosis unverified;
+
   /** {@code tls} is null for a plain connection. */
   private record Diagnosis(Address.Tcp address, TlsClient tls) {}
 
@@ -114,6 +117,29 @@ public final class RedisConnection implements Closeable {
     return this;
   }
 
+  /**
+   * Checks the name in the server's certificate, and closes the connection if it is wrong. Without
+   * this call, that is done before a login: redis-cli checks no name, and its scripts rely on that.
+   */
+  public RedisConnection verifyName() throws IOException {
+    if (unverified != null) {
+      try {
+        unverified.tls.verifyName((Socket) transport, unverified.address.host());
+      } catch (IOException e) {
+        close();
+        throw IoError.TLS.exception("Could not negotiate a TLS connection: " + e.getMessage(), e);
+      }
+      unverified = null;
+    }
+    return this;
+  }
+
+  private static boolean logsIn(List<byte[]> command) {
+    String name =
+        command.isEmpty() ? "" : new String(command.getFirst(), StandardCharsets.ISO_8859_1);
+    return name.equalsIgnoreCase("AUTH") || (name.equalsIgnoreCase("HELLO") && command.size() > 4);
+  }
+
   /** Makes INDOUBT end the connection, for a tool that takes other errors to mean "not applied". */
   public RedisConnection closingInDoubt() {
     closesInDoubt = true;
@@ -128,6 +154,7 @@ public final class RedisConnection implements Closeable {
       RedisConnection connection = over(tls.over(socket));
       socket.setSoTimeout(timeoutMs);
       connection.diagnosis = new Diagnosis(address, tls);
+      connection.unverified = connection.diagnosis;
       return connection;
     } catch (IOException e) {
       socket.close();
@@ -236,6 +263,9 @@ public final class RedisConnection implements Closeable {
   public void sendAll(List<List<byte[]>> commands) throws IOException {
     request.reset();
     for (List<byte[]> arguments : commands) {
+      if (unverified != null && logsIn(arguments)) {
+        verifyName();
+      }
       append(arguments);
     }
     try {

@@ -63,7 +63,7 @@ public record Access(
 
   private RedisConnection connect(Address address, int timeoutMs) throws IOException {
     if (tls != null && address instanceof Address.Tcp tcp) {
-      return RedisConnection.open(tcp, tls, timeoutMs);
+      return RedisConnection.open(tcp, tls, timeoutMs).verifyName();
     }
     return insider == null
         ? RedisConnection.openWithoutTls(address, timeoutMs)

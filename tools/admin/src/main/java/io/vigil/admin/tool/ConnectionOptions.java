@@ -2,14 +2,18 @@ package io.vigil.admin.tool;
 
 import io.vigil.admin.client.Address;
 import io.vigil.admin.discovery.Access;
+import io.vigil.admin.discovery.Connector;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.env.TlsOptions;
+import io.vigil.transport.PeerNames;
 import io.vigil.transport.TlsClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The options and variables of redis-cli that say where and how to connect. */
@@ -35,6 +39,9 @@ public class ConnectionOptions {
 
   /** The host of a rediss:// URI, which is sent unless --sni names another. */
   String uriServerName;
+
+  /** What a tool's TLS options begin with, for its errors. */
+  public String optionPrefix = "--";
 
   private String serverName;
   private String tlsCiphers;
@@ -152,6 +159,24 @@ public class ConnectionOptions {
             insecure,
             serverName != null ? serverName : uriServerName,
             tlsCiphers,
-            tlsCipherSuites));
+            tlsCipherSuites),
+        insecure ? null : peerNames());
+  }
+
+  private PeerNames peerNames() throws IOException {
+    List<String> given = new ArrayList<>();
+    for (Address seed : Connector.addresses(new Address.Tcp(host, port))) {
+      given.add(((Address.Tcp) seed).host());
+    }
+    if (serverName != null) {
+      given.add(serverName);
+    }
+    return new PeerNames(
+        given,
+        authorityFile != null || authorityDirectory != null,
+        name ->
+            name.matches("[a-zA-Z0-9*][a-zA-Z0-9.-]*")
+                ? "add " + optionPrefix + "sni " + name.replace("*", "any")
+                : "add " + optionPrefix + "insecure, which skips all checks");
   }
 }

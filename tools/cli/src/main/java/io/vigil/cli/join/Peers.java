@@ -20,12 +20,13 @@ interface Peers extends NodeClient<Tcp, IOException> {
 
   /** Connects with the password and the TLS files of this node. */
   static Peers over(Settings settings) throws IOException {
-    TlsClient tls = NodeConfiguration.usesTls(settings) ? NodeTls.of(settings).client(false) : null;
+    TlsClient tls =
+        NodeConfiguration.usesTls(settings) ? NodeTls.of(settings).verifyingClient() : null;
     return (node, command) -> {
       try (RedisConnection connection =
           tls == null
               ? RedisConnection.open(node, TIMEOUT_MS)
-              : RedisConnection.open(node, tls, TIMEOUT_MS)) {
+              : RedisConnection.open(node, tls, TIMEOUT_MS).verifyName()) {
         if (settings.requirePass.isSet()) {
           byte[] password = settings.requirePass.get().getBytes(StandardCharsets.ISO_8859_1);
           checked(connection.call(RedisConnection.authentication("default", password)));
