@@ -8,6 +8,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.observe.ChartSample;
 import io.vigil.core.service.ChartHistory;
+import io.vigil.core.service.ConsoleLogin;
 import io.vigil.core.service.LocalView;
 import io.vigil.core.service.Telemetry;
 import java.util.List;
@@ -38,6 +39,10 @@ final class ConsoleData {
 
   void recordHistory(boolean on) {
     history.enable(on);
+  }
+
+  boolean admits(ConsoleLogin login) {
+    return telemetry.opensConsole(login);
   }
 
   Supplier<JsonObject> status(String group) {

@@ -226,8 +226,7 @@ final class HttpDoor {
       boolean head = method.equals("HEAD");
       Answer answer =
           head || method.equals("GET")
-              ? answer(
-                  exchange.getRequestURI(), exchange.getRequestHeaders().getFirst("Authorization"))
+              ? answer(exchange)
               : new Answer(405, PLAIN, "only GET and HEAD are allowed\n");
       byte[] body = answer.text.getBytes(StandardCharsets.UTF_8);
       exchange.getResponseHeaders().set("Content-Type", answer.type);
@@ -247,22 +246,41 @@ final class HttpDoor {
   }
 
   /** Probes need no password: load balancers and kubelets have no safe place for one. */
-  private Answer answer(URI request, String authorization) throws IOException {
-    return switch (request.getPath()) {
+  private Answer answer(HttpExchange exchange) throws IOException {
+    return switch (exchange.getRequestURI().getPath()) {
       case "/live" -> inCore(() -> new Answer(200, PLAIN, "live\n")).orElse(TIMEOUT);
       case "/health" -> check(served::health, null);
       case "/ready" -> check(source::readiness, null);
       case "/primary" -> check(served::health, "primary");
       case "/replica" -> check(served::health, "replica");
-      default -> password.admits(authorization) ? guardedAnswer(request) : UNAUTHORIZED;
+      default -> guardedAnswer(exchange);
     };
   }
 
-  private Answer guardedAnswer(URI request) throws IOException {
-    return switch (request.getPath()) {
-      case "/metrics" -> metrics();
-      default -> console == null ? new Answer(404, PLAIN, PROXY_PATHS) : consoleAnswer(request);
-    };
+  /**
+   * Without {@code vigil-http-password}, other machines need the data's password for the console.
+   */
+  private Answer guardedAnswer(HttpExchange exchange) throws IOException {
+    URI request = exchange.getRequestURI();
+    String authorization = exchange.getRequestHeaders().getFirst("Authorization");
+    HttpPassword own = password;
+    if (!own.admits(authorization)) {
+      return UNAUTHORIZED;
+    }
+    if (request.getPath().equals("/metrics")) {
+      return metrics();
+    }
+    if (console == null) {
+      return new Answer(404, PLAIN, PROXY_PATHS);
+    }
+    if (own.password() == null && !exchange.getRemoteAddress().getAddress().isLoopbackAddress()) {
+      Optional<Boolean> admitted =
+          inCore(() -> console.admits(HttpPassword.loginIn(authorization)));
+      if (!admitted.orElse(false)) {
+        return admitted.isPresent() ? UNAUTHORIZED : TIMEOUT;
+      }
+    }
+    return consoleAnswer(request);
   }
 
   private Answer consoleAnswer(URI request) throws IOException {

@@ -1,10 +1,12 @@
 package io.vigil.server;
 
 import io.vigil.core.base.Latin1;
+import io.vigil.core.service.ConsoleLogin;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * {@code vigil-http-password}, as a bearer token or by Basic authentication with any user name.
@@ -19,27 +21,30 @@ record HttpPassword(String password) {
     if (password == null) {
       return true;
     }
-    String given = authorization == null ? null : passwordIn(authorization);
+    ConsoleLogin given = loginIn(authorization);
     // The time this takes depends only on the length of the first argument.
-    return given != null && MessageDigest.isEqual(Latin1.bytes(given), Latin1.bytes(password));
+    return MessageDigest.isEqual(Latin1.bytes(given.password()), Latin1.bytes(password));
   }
 
-  private static String passwordIn(String authorization) {
-    String[] parts = authorization.strip().split(" +", 2);
+  /** The login in a request's header, which may be null. A bearer token has no user name. */
+  static ConsoleLogin loginIn(String authorization) {
+    String[] parts = Objects.requireNonNullElse(authorization, "").strip().split(" +", 2);
     return switch (parts.length == 2 ? parts[0].toLowerCase(Locale.ROOT) : "") {
-      case "bearer" -> parts[1];
-      case "basic" -> basicPassword(parts[1]);
-      default -> null;
+      case "bearer" -> new ConsoleLogin("", parts[1]);
+      case "basic" -> basicLogin(parts[1]);
+      default -> ConsoleLogin.NONE;
     };
   }
 
-  private static String basicPassword(String encoded) {
+  private static ConsoleLogin basicLogin(String encoded) {
     try {
       String pair = new String(Base64.getDecoder().decode(encoded), StandardCharsets.ISO_8859_1);
       int colon = pair.indexOf(':');
-      return colon < 0 ? null : pair.substring(colon + 1);
+      return colon < 0
+          ? ConsoleLogin.NONE
+          : new ConsoleLogin(pair.substring(0, colon), pair.substring(colon + 1));
     } catch (IllegalArgumentException malformed) {
-      return null;
+      return ConsoleLogin.NONE;
     }
   }
 }

@@ -59,8 +59,10 @@ class DocumentedOptionsTest {
     assertThat(group.sentinels())
         .allSatisfy(
             each -> {
-              assertThat(each.call("CLIENT", "LIST")).contains("user=peer");
-              assertThat(each.call("ACL", "LOG")).isEqualTo("[]");
+              SimClient operator = each.connect();
+              assertThat(operator.call("AUTH", "SENTINEL_PASSWORD")).isEqualTo("OK");
+              assertThat(operator.call("CLIENT", "LIST")).contains("user=peer");
+              assertThat(operator.call("ACL", "LOG")).isEqualTo("[]");
             });
   }
 

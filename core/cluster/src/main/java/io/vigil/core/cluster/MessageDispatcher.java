@@ -84,12 +84,12 @@ record MessageDispatcher(
         failover.pinged(sender, header);
       }
     }
-    if (!greetings.admit(link, type, header, sender)) {
+    if (!greetings.admit(link, type, header, greeting, sender)) {
       return;
     }
     if (!link.isInbound() && type == Type.PONG) {
       failover.ponged(link, header);
-      greetings.ponged(link);
+      greetings.ponged(link, header);
     }
     if (!isOther(sender) || context.server().isOccupied()) {
       return; // The next ping repeats the rest.

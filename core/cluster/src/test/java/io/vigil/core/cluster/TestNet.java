@@ -3,6 +3,7 @@ package io.vigil.core.cluster;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
+import io.vigil.core.cluster.local.LocalLogins;
 import io.vigil.core.cluster.local.LocalServer;
 import io.vigil.core.cluster.topology.ClusterNode;
 import io.vigil.core.cluster.topology.NodeAddress;
@@ -99,7 +100,7 @@ final class TestNet {
   }
 
   /** A node and the server that it is part of. */
-  final class Member implements LocalServer, Network {
+  final class Member implements LocalServer, LocalLogins, Network {
     final MemoryDisk disk;
     final Cluster cluster;
     final TreeMap<Integer, Integer> keys = new TreeMap<>();
@@ -162,6 +163,26 @@ final class TestNet {
       if (error != null) {
         throw new AssertionError(error);
       }
+    }
+
+    @Override
+    public LocalLogins logins() {
+      return this;
+    }
+
+    @Override
+    public boolean needsPassword() {
+      return false;
+    }
+
+    @Override
+    public List<String> meetPasswordHashes() {
+      return List.of();
+    }
+
+    @Override
+    public boolean hasLoginFrom(String host) {
+      return false;
     }
 
     ClusterNode self() {

@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -54,6 +55,15 @@ public final class AccessControl {
   private final PortableUsers portable;
   private boolean loaded;
   private OpenCommands open = (session, command, words) -> false;
+
+  private OtherPasswords otherPasswords = (session, name, password) -> false;
+  private Consumer<Session> onLogin = session -> {};
+
+  /** Logins that belong to no user, and make a client the default user. */
+  @FunctionalInterface
+  public interface OtherPasswords {
+    boolean logIn(Session session, String name, String password);
+  }
 
   /** Commands that a client may send before it has logged in. */
   @FunctionalInterface
@@ -220,16 +230,43 @@ public final class AccessControl {
    * it stays who it is, and the log keeps that {@code command} tried.
    */
   public boolean authenticate(Session session, String name, String password, String command) {
+    if (logsInOtherwise(session, name, password)) {
+      return true;
+    }
     User user = users.named(name);
     // Nobody's password takes as long to refuse: time does not tell who is a user.
     boolean accepted =
         user != null ? user.accepts(password) : Passwords.contains(List.of(), password);
     if (accepted) {
       session.authenticated(user);
+      onLogin.accept(session);
     } else {
       denyLogin(session, name, command);
     }
     return accepted;
+  }
+
+  /** As {@link #authenticate}, but only by {@link OtherPasswords}, and a failure is not logged. */
+  public boolean logsInOtherwise(Session session, String name, String password) {
+    boolean accepted = otherPasswords.logIn(session, name, password);
+    if (accepted) {
+      session.authenticated(defaultUser());
+    }
+    return accepted;
+  }
+
+  public void alsoAccept(OtherPasswords passwords) {
+    otherPasswords = passwords;
+  }
+
+  /** Sets who is told when a client has logged in as a user. */
+  public void onLogin(Consumer<Session> listener) {
+    onLogin = listener;
+  }
+
+  /** True unless a client can work without logging in. */
+  public boolean needsPassword() {
+    return !defaultUser().hasNoPassword() || !defaultUser().isEnabled();
   }
 
   /** Logs a failed login. */

@@ -4,6 +4,7 @@ import io.vigil.core.base.Address;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.KeySlot;
 import io.vigil.core.cluster.Cluster;
+import io.vigil.core.cluster.local.LocalLogins;
 import io.vigil.core.cluster.local.LocalServer;
 import io.vigil.core.cluster.ownership.Routing;
 import io.vigil.core.command.common.CommandMeters;
@@ -38,6 +39,7 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
   private final PrimarySide primary;
   private final Cluster cluster;
   private final Routing routing;
+  private final LocalLogins logins;
 
   ClusterServer(Node node) {
     super(node, 0);
@@ -50,6 +52,7 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
     this.pubSub = node.services.pubSub();
     this.core = node.core;
     this.primary = node.primary();
+    this.logins = new ClusterLogins(node.services.access(), node.env.clock());
     this.cluster = new Cluster(node.env, node.settings, this);
     this.routing = cluster.newRouting(keyspace);
     keyspace.unservedSlots(cluster.unservedSlots());
@@ -62,6 +65,11 @@ final class ClusterServer extends SlotTransfer implements LocalServer {
     node.conditions.routing(routing);
     node.sessions.clusterConnections(cluster::connectionCount);
     follow(node.observed, node.statistics.meters());
+  }
+
+  @Override
+  public LocalLogins logins() {
+    return logins;
   }
 
   Cluster cluster() {

@@ -44,7 +44,9 @@ import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.CommandSpec;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Dispatcher;
+import io.vigil.core.spec.Guard;
 import io.vigil.core.spec.Origin;
+import io.vigil.core.spec.Refusal;
 import io.vigil.core.tracking.Tracking;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -75,7 +77,7 @@ public final class SentinelNode implements ServerRole {
     this.sessions = new Sessions(settings, env.clock(), env.timers(), env.log());
     PubSub pubSub = new PubSub();
     Monitors monitors = new Monitors();
-    CommandTable table = new CommandTable(new Guards(new Conditions() {}, (in, spec) -> null));
+    CommandTable table = new CommandTable(guard());
     this.access = new AccessControl(env, settings, table, sessions);
     config.afterChange("requirepass", access::applyRequiredPassword);
     sessions.onSecured(new CertificateLogin(settings, access)::attempt);
@@ -104,6 +106,8 @@ public final class SentinelNode implements ServerRole {
             new SentinelService.Links(
                 settings.bindSourceAddr::orNull, settings.tlsReplication::get));
     sentinel.requiredPassword(settings.requirePass.get());
+    access.alsoAccept(this::logsInByAuthPass);
+    sessions.onDeparture(sentinel.remoteAccess()::forget);
     Dispatcher dispatcher = new Dispatcher(table, clock, List.of(), command -> {});
     sessions.runner(new Runner(dispatcher, new Invocation(services)));
     sessions.onDeparture(pubSub::forget);
@@ -113,6 +117,30 @@ public final class SentinelNode implements ServerRole {
     registerInfo();
     FileWatch.startForSentinel(env, observed, configPath);
     commands().forEach(table::add);
+  }
+
+  private Guard guard() {
+    Guards common = new Guards(new Conditions() {}, (in, spec) -> null);
+    return (context, flags) -> {
+      Refusal refusal = common.check(context, flags);
+      return refusal == null ? sentinel.remoteAccess().check((Invocation) context) : refusal;
+    };
+  }
+
+  /** The Sentinel's own password and users come first. */
+  private boolean logsInByAuthPass(Session session, String name, String password) {
+    boolean accepted =
+        !access.needsPassword()
+            && (name.equals("default") || access.user(name) == null)
+            && sentinel.remoteAccess().accepts(name, password);
+    if (accepted) {
+      sentinel.remoteAccess().admit(session);
+    }
+    return accepted;
+  }
+
+  public AccessControl access() {
+    return access;
   }
 
   private void registerInfo() {

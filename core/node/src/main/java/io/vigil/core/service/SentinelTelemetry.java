@@ -1,8 +1,10 @@
 package io.vigil.core.service;
 
+import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.observe.ChartSample;
 import io.vigil.core.observe.Metrics;
+import io.vigil.core.sentinel.command.RemoteAccess;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.status.GroupStatus;
 import java.util.LinkedHashMap;
@@ -20,6 +22,15 @@ record SentinelTelemetry(ServedSentinel served) implements Telemetry {
   @Override
   public void addMetrics(Metrics out) {
     served.node().sentinel().addMetrics(out);
+  }
+
+  @Override
+  public boolean opensConsole(ConsoleLogin login) {
+    AccessControl access = served.node().access();
+    RemoteAccess nodes = served.node().sentinel().remoteAccess();
+    return login.isValid(access, "sentinel|config")
+        || (!access.needsPassword()
+            && (!nodes.hasPassword() || nodes.accepts("default", login.password())));
   }
 
   @Override

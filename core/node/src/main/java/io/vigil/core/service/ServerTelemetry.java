@@ -1,5 +1,6 @@
 package io.vigil.core.service;
 
+import io.vigil.core.acl.AccessControl;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.JsonObject;
 import io.vigil.core.base.Sequences;
@@ -41,6 +42,12 @@ final class ServerTelemetry implements Telemetry {
   @Override
   public String info() {
     return served.figures() + "\r\n" + node.observed().info.render(List.of("latencystats"));
+  }
+
+  @Override
+  public boolean opensConsole(ConsoleLogin login) {
+    AccessControl access = node.services().access();
+    return !access.needsPassword() || login.isValid(access, "config|get");
   }
 
   @Override

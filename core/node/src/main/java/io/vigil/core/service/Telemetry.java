@@ -12,6 +12,9 @@ public interface Telemetry extends MetricsSource, ChartHistory.Source {
         : new ServerTelemetry((ServedNode) served);
   }
 
+  /** True if the data have no password, or if this login shows one. */
+  boolean opensConsole(ConsoleLogin login);
+
   /** The group that the console shows when asked for this one; empty on a data node. */
   default String shownGroup(String group) {
     return "";

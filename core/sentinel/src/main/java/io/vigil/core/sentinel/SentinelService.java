@@ -7,6 +7,7 @@ import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.observe.Metrics;
+import io.vigil.core.sentinel.command.RemoteAccess;
 import io.vigil.core.sentinel.command.SentinelCommands;
 import io.vigil.core.sentinel.command.SentinelOverrides;
 import io.vigil.core.sentinel.config.ConfigurationStore;
@@ -38,6 +39,7 @@ import java.util.function.Supplier;
 public final class SentinelService {
   private final LocalSentinel sentinel;
   private final Groups groups;
+  private final RemoteAccess remoteAccess;
   private final ConfigurationStore store;
 
   /** Publishes an event to the clients that subscribed to its name. */
@@ -65,6 +67,7 @@ public final class SentinelService {
             store,
             new SentinelSettings(listenPort));
     this.groups = new Groups(sentinel);
+    this.remoteAccess = new RemoteAccess(groups);
     sentinel.bind(
         new Discovery(sentinel, groups)::receivedHello,
         () -> ConfigurationLines.of(sentinel, groups));
@@ -79,6 +82,10 @@ public final class SentinelService {
   public void configure(List<Statement> statements) throws Refused {
     new ConfigurationReader(sentinel, groups).read(statements);
     GroupState.restore(groups, sentinel.log(), store.groupStates());
+  }
+
+  public RemoteAccess remoteAccess() {
+    return remoteAccess;
   }
 
   /** Starts watching. */
@@ -208,9 +215,9 @@ public final class SentinelService {
 
   /** The commands that only a Sentinel has, and those that it answers in its own way. */
   public List<CommandSpec> commands(ConfigRegistry config) {
-    SentinelOverrides overrides = new SentinelOverrides(sentinel, groups);
+    SentinelOverrides overrides = new SentinelOverrides(sentinel, groups, remoteAccess);
     return List.of(
-        new SentinelCommands(sentinel, groups, config).declaration(),
+        new SentinelCommands(sentinel, groups, config, remoteAccess).declaration(),
         overrides.publish(),
         overrides.role());
   }

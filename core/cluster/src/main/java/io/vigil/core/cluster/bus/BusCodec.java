@@ -78,6 +78,8 @@ public final class BusCodec {
 
   private static final int IN_SYNC = 0x5610;
 
+  private static final int PROOF = 0x5602;
+
   private BusCodec() {}
 
   // ---- to bytes
@@ -169,6 +171,7 @@ public final class BusCodec {
     bytes += textExtensionBytes(client.zone());
     bytes += textExtensionBytes(positionText(extensions));
     bytes += textExtensionBytes(inSyncText(extensions));
+    bytes += textExtensionBytes(extensions.proof());
     bytes += extensions.shardId() == null ? 0 : EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH;
     int forgotten = EXTENSION_HEAD_BYTES + ClusterNode.ID_LENGTH + Long.BYTES;
     return bytes + forgotten * extensions.forgotten().size();
@@ -219,6 +222,7 @@ public final class BusCodec {
     }
     count += putTextExtension(out, POSITION, positionText(extensions));
     count += putTextExtension(out, IN_SYNC, inSyncText(extensions));
+    count += putTextExtension(out, PROOF, extensions.proof());
     out.putShort(EXTENSIONS_AT, (short) count);
   }
 
@@ -382,6 +386,7 @@ public final class BusCodec {
     String ipv4 = "";
     String ipv6 = "";
     String zone = "";
+    String proof = "";
     int port = 0;
     int tlsPort = 0;
     String shardId = null;
@@ -412,6 +417,7 @@ public final class BusCodec {
         case SHARD_ID -> shardId = text(data, in);
         case POSITION -> position = Position.parse(text(data, in));
         case IN_SYNC -> inSync = InSyncReport.parse(text(data, in));
+        case PROOF -> proof = text(data, in);
         default -> {} // Of a version still newer.
       }
       in.position(end);
@@ -423,7 +429,8 @@ public final class BusCodec {
         forgotten,
         position,
         new ClientEndpoint(ipv4, ipv6, port, tlsPort, zone),
-        inSync);
+        inSync,
+        proof);
   }
 
   private static String ipAddress(int length, ByteBuffer in) {

@@ -62,6 +62,12 @@ public record BusMessage(Type type, Header header, Body body) {
   /** In {@link Header#marks}: extensions may follow the gossip. */
   public static final int EXTENDED = 4;
 
+  /** Vigil only, in MEET: the sender can prove that it has the cluster's password. */
+  public static final int CAN_PROVE = 1 << 15;
+
+  /** The same bit in the reply to a MEET: it is to be repeated with that proof. */
+  public static final int WANTS_PROOF = CAN_PROVE;
+
   /** In {@link Header#marks}, of Vigil alone: all extensions are understood. */
   public static final int READS_EXTENSIONS = 1 << 16;
 
@@ -164,6 +170,7 @@ public record BusMessage(Type type, Header header, Body body) {
    * @param forgotten nodes that are not to be let in again for a while
    * @param position the sender's replication position; null unless both are Vigil nodes of a shard
    * @param inSync null unless both are Vigil nodes, and the sender observes in-sync sets
+   * @param proof that the sender has the password; empty unless the receiver has asked for it
    */
   public record Extensions(
       String hostname,
@@ -172,12 +179,18 @@ public record BusMessage(Type type, Header header, Body body) {
       List<Forgotten> forgotten,
       Position position,
       ClientEndpoint clientEndpoint,
-      InSyncReport inSync) {
+      InSyncReport inSync,
+      String proof) {
     public static final Extensions NONE = new Extensions("", "", null, List.of());
 
     public Extensions(
         String hostname, String humanName, String shardId, List<Forgotten> forgotten) {
-      this(hostname, humanName, shardId, forgotten, null, ClientEndpoint.NONE, null);
+      this(hostname, humanName, shardId, forgotten, null, ClientEndpoint.NONE, null, "");
+    }
+
+    public Extensions withProof(String signatures) {
+      return new Extensions(
+          hostname, humanName, shardId, forgotten, position, clientEndpoint, inSync, signatures);
     }
   }
 

@@ -76,6 +76,10 @@ public final class Gossip {
   }
 
   public void greet(BusLink link, Type type, int extraMarks) {
+    greet(link, type, extraMarks, "");
+  }
+
+  void greet(BusLink link, Type type, int extraMarks, String proof) {
     if (link == null) {
       return;
     }
@@ -83,8 +87,9 @@ public final class Gossip {
     if (type == Type.PING && first) {
       link.node().pingSentMs(context.nowMs());
     }
-    Greeting greeting = new Greeting(rumours(), extensions(link.node()));
+    Greeting greeting = new Greeting(rumours(), extensions(link.node()).withProof(proof));
     int marks = listener.get().isFencedFor(link.node()) ? MARKS | BusMessage.FENCED : MARKS;
+    marks |= type == Type.MEET ? BusMessage.CAN_PROVE : 0;
     bus.send(link, outbox.message(type, marks | extraMarks, greeting));
   }
 
@@ -172,7 +177,8 @@ public final class Gossip {
             forgotten.list(context.nowMs()),
             positionFor(receiver),
             self.clientEndpoint(),
-            receiver.has(BusMessage.READS_POSITION) ? listener.get().inSyncFor(receiver) : null)
+            receiver.has(BusMessage.READS_POSITION) ? listener.get().inSyncFor(receiver) : null,
+            "")
         : new Extensions(self.hostname(), "", null, List.of());
   }
 

@@ -83,13 +83,13 @@ public final class Greetings {
   }
 
   /** Replies to a PING or MEET and advances a handshake; false if that has failed. */
-  public boolean admit(BusLink link, Type type, Header header, ClusterNode sender) {
-    if (type != Type.PONG) {
-      locator.learnOwnHost(link, type == Type.MEET);
+  public boolean admit(
+      BusLink link, Type type, Header header, Greeting greeting, ClusterNode sender) {
+    if (type == Type.MEET) {
+      handshakes.met(link, header, sender, greeting.extensions().proof());
+    } else if (type == Type.PING) {
+      locator.learnOwnHost(link, false);
       gossip.greet(link, Type.PONG);
-      if (type == Type.MEET) {
-        handshakes.accept(link, header, sender);
-      }
     }
     return link.isInbound()
         || !link.node().is(NodeFlag.HANDSHAKE)
@@ -97,11 +97,14 @@ public final class Greetings {
   }
 
   /** A PONG has arrived on an outbound link. */
-  public void ponged(BusLink link) {
+  public void ponged(BusLink link, Header header) {
     bus.verified(link);
     link.node().pongReceivedMs(context.nowMs());
     link.node().pingSentMs(ClusterNode.NEVER);
     failures.answered(link.node());
+    if (header.has(BusMessage.WANTS_PROOF)) {
+      handshakes.prove(link);
+    }
   }
 
   public void learnAddress(ClusterNode sender, BusLink link, Header header) {

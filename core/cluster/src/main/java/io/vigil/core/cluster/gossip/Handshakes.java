@@ -3,6 +3,7 @@ package io.vigil.core.cluster.gossip;
 import io.vigil.core.base.Address;
 import io.vigil.core.cluster.bus.Bus;
 import io.vigil.core.cluster.bus.BusLink;
+import io.vigil.core.cluster.bus.BusMessage;
 import io.vigil.core.cluster.bus.BusMessage.Header;
 import io.vigil.core.cluster.bus.BusMessage.Type;
 import io.vigil.core.cluster.local.ClusterContext;
@@ -37,6 +38,7 @@ public final class Handshakes {
   private final Locator locator;
   private final ForgottenNodes forgotten;
   private final ClusterMap map;
+  private final Admission admission;
 
   /** Timed out and no longer in the map, but the peer may still read the MEET and act on it. */
   private final List<ClusterNode> overdue = new ArrayList<>();
@@ -49,6 +51,7 @@ public final class Handshakes {
     this.locator = locator;
     this.forgotten = forgotten;
     this.map = context.map();
+    this.admission = new Admission(context, this::accept);
   }
 
   /** Handles CLUSTER MEET. */
@@ -58,13 +61,33 @@ public final class Handshakes {
     }
   }
 
-  /** Handles a MEET message; {@code sender} is null if it is unknown. */
-  void accept(BusLink link, Header header, ClusterNode sender) {
-    NodeAddress address = Locator.addressOf(link, header);
+  /** Replies to a MEET message; {@code sender} is null if it is unknown. */
+  void met(BusLink link, Header header, ClusterNode sender, String proof) {
+    boolean admitted = sender != null || admission.admits(link, header, proof);
+    boolean wantsProof = !admitted && proof.isEmpty() && header.has(BusMessage.CAN_PROVE);
+    locator.learnOwnHost(link, admitted);
+    gossip.greet(link, Type.PONG, wantsProof ? BusMessage.WANTS_PROOF : 0);
     if (sender != null) {
       confirm(sender);
-    } else if (!isPending(address, header.sender())) {
-      add(NodeFlag.HANDSHAKE.bit(), address, header.sender());
+    } else if (admitted) {
+      accept(Locator.addressOf(link, header), header.sender());
+    }
+  }
+
+  private void accept(NodeAddress address, String id) {
+    if (!isPending(address, id)) {
+      add(NodeFlag.HANDSHAKE.bit(), address, id);
+    }
+  }
+
+  /**
+   * A proof lets its receiver test guesses, so only a node that CLUSTER MEET has named gets one.
+   */
+  void prove(BusLink link) {
+    ClusterNode node = link.node();
+    String proof = node.meetSentMs() == ClusterNode.NEVER ? "" : admission.proofFor(node.id());
+    if (!proof.isEmpty()) {
+      gossip.greet(link, Type.MEET, 0, proof);
     }
   }
 
@@ -161,6 +184,7 @@ public final class Handshakes {
 
   /** Ends handshakes that timed out. Counts ticks, so a pause of this node is not included. */
   void tick() {
+    admission.tick();
     for (ClusterNode node : overdue) {
       if (context.nowMs() - node.createdMs() > context.exchangeTimeoutMs() + LATE_REPLY_MS) {
         bus.drop(bus.outbound(node), "handshake timed out");
@@ -188,6 +212,7 @@ public final class Handshakes {
 
   /** Stops waiting for late replies. */
   void clear() {
+    admission.clear();
     overdue.forEach(node -> bus.drop(bus.outbound(node), "handshake cancelled"));
     overdue.clear();
   }

@@ -6,6 +6,8 @@ import java.util.List;
 
 /** The server that this node of a cluster is: what the cluster must know of it, and orders it. */
 public interface LocalServer extends LocalReplication, SlotData {
+  LocalLogins logins();
+
   // ---- replication
 
   /** Where the primary is that it follows, as {@code host:port}; null when it follows none. */

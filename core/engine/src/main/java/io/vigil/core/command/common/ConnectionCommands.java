@@ -68,7 +68,10 @@ public final class ConnectionCommands {
       throw CommandError.SYNTAX;
     }
     in.redact(1);
-    if (in.count() == 2 && in.services().access().defaultUser().hasNoPassword()) {
+    AccessControl access = in.services().access();
+    if (in.count() == 2
+        && access.defaultUser().hasNoPassword()
+        && !access.logsInOtherwise(in.session(), "default", in.text(1))) {
       throw new CommandError(
           "ERR AUTH <password> called without any password configured for the default user. Are"
               + " you sure your configuration is correct?");

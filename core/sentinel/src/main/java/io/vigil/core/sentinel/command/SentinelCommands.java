@@ -57,9 +57,12 @@ public final class SentinelCommands {
   private final LocalSentinel sentinel;
   private final Groups groups;
   private final ConfigRegistry registry;
+  private final RemoteAccess access;
   private final VoteReplies voteReplies = new VoteReplies();
 
-  public SentinelCommands(LocalSentinel sentinel, Groups groups, ConfigRegistry registry) {
+  public SentinelCommands(
+      LocalSentinel sentinel, Groups groups, ConfigRegistry registry, RemoteAccess access) {
+    this.access = access;
     this.registry = registry;
     this.groups = groups;
     this.sentinel = sentinel;
@@ -406,7 +409,9 @@ public final class SentinelCommands {
     } catch (IllegalArgumentException malformed) {
       throw new CommandError("ERR Invalid member report");
     }
-    members.receive(report);
+    if (access.speaksFor(group(call).primary(), call.session())) {
+      members.receive(report);
+    }
     call.reply().bulk(members.report().encode());
   }
 
@@ -441,7 +446,11 @@ public final class SentinelCommands {
   private void set(Invocation call) {
     GroupSettingCommand setting =
         new GroupSettingCommand(sentinel, group(call).primary(), call.arguments());
+    boolean wasOpen = !access.hasPassword();
     String error = setting.run(3);
+    if (wasOpen && access.hasPassword()) {
+      access.admit(call.session()); // It has just supplied the password.
+    }
     if (error != null) {
       if (setting.changed()) {
         sentinel.saveConfiguration();

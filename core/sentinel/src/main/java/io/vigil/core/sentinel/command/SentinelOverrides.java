@@ -4,8 +4,10 @@ import static io.vigil.core.spec.ArgumentSpec.arg;
 import static io.vigil.core.spec.CommandSpec.command;
 
 import io.vigil.core.command.common.Invocation;
+import io.vigil.core.sentinel.group.Group;
 import io.vigil.core.sentinel.group.Groups;
 import io.vigil.core.sentinel.monitor.LocalSentinel;
+import io.vigil.core.sentinel.monitor.SignedHello;
 import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.spec.AclCategory;
 import io.vigil.core.spec.ArgumentSpec.Type;
@@ -18,8 +20,10 @@ import io.vigil.core.spec.CommandSpec;
 public final class SentinelOverrides {
   private final LocalSentinel sentinel;
   private final Groups groups;
+  private final RemoteAccess access;
 
-  public SentinelOverrides(LocalSentinel sentinel, Groups groups) {
+  public SentinelOverrides(LocalSentinel sentinel, Groups groups, RemoteAccess access) {
+    this.access = access;
     this.sentinel = sentinel;
     this.groups = groups;
   }
@@ -45,7 +49,14 @@ public final class SentinelOverrides {
     if (!call.text(1).equals(HelloMessage.CHANNEL)) {
       throw new CommandError("ERR Only HELLO messages are accepted by Sentinel instances.");
     }
-    sentinel.receivedHello(call.text(2), true);
+    SignedHello message = SignedHello.parse(call.text(2));
+    HelloMessage hello = HelloMessage.parse(message.hello());
+    Group group = hello == null ? null : groups.find(hello.primaryName());
+    if (group != null
+        && (access.speaksFor(group.primary(), call.session())
+            || message.isValidFor(group.primary()))) {
+      sentinel.receivedHello(message.hello(), true);
+    }
     call.reply().integer(1);
   }
 

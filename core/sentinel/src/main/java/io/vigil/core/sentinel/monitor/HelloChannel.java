@@ -126,11 +126,11 @@ final class HelloChannel {
   }
 
   /** Other Sentinels take any message with seven commas for a hello. */
-  private static String encode(String hello) {
+  static String encode(String hello) {
     return hello.replace(',', '\n');
   }
 
-  private static String decode(String text) {
+  static String decode(String text) {
     return text.replace('\n', ',');
   }
 }

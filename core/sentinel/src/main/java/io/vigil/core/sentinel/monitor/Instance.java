@@ -227,10 +227,14 @@ public abstract sealed class Instance implements SentinelEvents.Subject
     if (nowMs >= dueMs && link.canSend()) {
       lastPublishMs = nowMs;
       HelloMessage hello = sentinel.helloFor(primary(), link.localHost());
-      link.send(this::published, command("PUBLISH"), HelloMessage.CHANNEL, hello.encode());
+      publish(hello);
       dueMs = nowMs + sentinel.timings().publishPeriodMs();
     }
     deadline.at(dueMs);
+  }
+
+  void publish(HelloMessage hello) {
+    link.send(this::published, command("PUBLISH"), HelloMessage.CHANNEL, hello.encode());
   }
 
   /** A primary that was stalled holds its clients until it gets a new hello. */

@@ -3,6 +3,7 @@ package io.vigil.core.sentinel.monitor;
 import io.vigil.core.base.Address;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.resp.Reply;
+import io.vigil.core.sentinel.net.HelloMessage;
 import io.vigil.core.sentinel.net.Replies;
 import java.util.List;
 
@@ -135,6 +136,20 @@ public final class OtherSentinel extends Instance {
     if (identity.isConfirmed()) {
       exchange.sendWhenDue(nowMs, deadline);
     }
+  }
+
+  @Override
+  void publish(HelloMessage hello) {
+    super.publish(hello);
+    SignedHello signed = identity.isConfirmed() ? null : SignedHello.of(primary, hello);
+    if (signed != null) {
+      link.send(reply -> {}, command("PUBLISH"), HelloMessage.CHANNEL, signed.encode());
+    }
+  }
+
+  /** True if it runs on the host with this IP address. */
+  public boolean isAt(String host) {
+    return sentinel.names().numeric(address.host()).equalsIgnoreCase(host);
   }
 
   @Override
