@@ -176,6 +176,17 @@ class ManifestTest(InstallTest):
             pod = items["Deployment", "vigil-backup"]["spec"]["template"]["spec"]
             self.assertEqual(pod.get("serviceAccountName", ""), name)
 
+    def test_the_tools_accept_a_certificate_for_the_service_or_the_pods(self) -> None:
+        service, pod = "vigil.default.svc.cluster.local", "vigil-server-0.vigil-server.default.svc.cluster.local"
+        for name in "", "store.example.com":
+            values = f"{TLS},tls.serverName={name}"
+            items = render("--namespace=default", f"--set=mode=group,{values}", values=EXTRAS)
+            for key, other in (("Deployment", "vigil-backup"), pod), (("Job", "vigil-drain"), service):
+                args = items[key]["spec"]["template"]["spec"]["containers"][0]["args"]
+                self.assertEqual(args[args.index("--sni") + 1], name or other)
+            args = sidecar_in_notes("vigil", values)["initContainers"][0]["args"]
+            self.assertEqual(args[args.index("--tls-expected-peer-name") + 1], name or service)
+
     def test_the_read_service_reaches_every_shard(self) -> None:
         self.assertNotIn(("Service", "vigil-read"), render("--set=mode=group"))
         items = render("--set=mode=group,group.shards=2,group.readPort=6380,networkPolicy.enabled=true")
@@ -381,7 +392,7 @@ class PodTest(InstallTest):
         (secrets["users"] / "users.acl").write_text("user reader on >letmein ~* +@read +ping\n")
         self.options = {"password": PASSWORD, "socket_timeout": 10, "socket_connect_timeout": 1}
         if tls:
-            values += "," + TLS
+            values += f",{TLS},tls.serverName=vigil"
             secret = secrets["certificates"] = certificate(self.directory("tls"))
             self.options.update(
                 ssl=True,

@@ -74,9 +74,12 @@ drain_shards() {
   [ -z "$surplus" ] || hold "$(echo "$status" | grep -E '^(waiting_for|slots_to_move):' | tr '\n' ' ')" || return
   # A first group that has lost its files lists no other shard.
   for number in $(seq "$SHARDS" 15); do
-    if [ -e "$LIVE/shard-$number" ] && has "$(cli "$NAME-shard-$number.$DOMAIN" info replication)" '^vigil_shard_slots:[1-9]'; then
-      hold "shard-$number has slots, although the first group does not list it" || return
-    fi
+    [ -e "$LIVE/shard-$number" ] || continue
+    for ordinal in $(seq 0 $((PODS - 1))); do
+      if has "$(cli "$(pod "shard-$number" "$ordinal")" info replication)" '^vigil_shard_slots:[1-9]'; then
+        hold "shard-$number has slots, although the first group does not list it" || return
+      fi
+    done
   done
 }
 

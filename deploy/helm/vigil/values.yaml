@@ -28,6 +28,9 @@ tls:
   # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes. Nodes also use it as their client certificate.
   # They load a renewed one without a restart.
   existingSecret: ""
+  # A name in the certificate, for the backup, the hooks and the sidecar to check. Needed only if the certificate has
+  # neither the Service's full name (NAME.NAMESPACE.svc.cluster.local) nor those of the pods.
+  serverName: ""
   # Whether clients must present a certificate.
   authClients: false
 

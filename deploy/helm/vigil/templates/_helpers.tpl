@@ -66,6 +66,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ get (include "vigil.components" . | fromYaml) (ternary "sentinel" "server" (eq (include "vigil.mode" .) "sentinel")) | toYaml }}
 {{- end }}
 
+{{/* The clients' Service. */}}
+{{- define "vigil.host" -}}
+{{ include "vigil.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
 {{/*
 "true" or empty. An upgrade does not add the guard by itself: whoever installed the release may lack cluster-wide rights.
 */}}

@@ -20,6 +20,8 @@ initContainers:
       {{- if .Values.tls.enabled }}
       - --tls-ca-cert-file
       - /etc/vigil-tls/ca.crt
+      - --tls-expected-peer-name
+      - {{ .Values.tls.serverName | default (include "vigil.host" .) | quote }}
       {{- if .Values.tls.authClients }}
       - --tls-cert-file
       - /etc/vigil-tls/tls.crt

@@ -46,7 +46,7 @@ spec:
             - --to
             - {{ $backup.bucket | default "/archive" | quote }}
             - -h
-            - {{ include "vigil.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+            - {{ include "vigil.host" . }}
             - -p
             - {{ (include "vigil.entry" . | fromYaml).port | quote }}
             {{- $options := dict "--spool" "/spool" "--spool-size" (printf "%dgb" $spool) "--metrics" "0.0.0.0:9122" }}
@@ -59,6 +59,8 @@ spec:
             {{- end }}
             {{- if .Values.tls.enabled }}
             - --tls
+            {{- $pod := (include "vigil.components" . | fromYaml).server.addresses | first | trimSuffix ":6379" }}
+            {{- $_ := set $options "--sni" (.Values.tls.serverName | default $pod) }}
             {{- range $option, $file := dict "--cacert" "ca.crt" "--cert" "tls.crt" "--key" "tls.key" }}
             {{- $_ := set $options $option (print "/etc/vigil-tls/" $file) }}
             {{- end }}

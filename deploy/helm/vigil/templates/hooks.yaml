@@ -44,6 +44,8 @@ spec:
           args:
             {{- if $tls }}
             - --tls
+            - --sni
+            - {{ $.Values.tls.serverName | default (include "vigil.host" $) | quote }}
             {{- range $option, $file := dict "--cacert" "ca.crt" "--cert" "tls.crt" "--key" "tls.key" }}
             - {{ $option }}
             - /etc/vigil-tls/{{ $file }}
