@@ -22,7 +22,7 @@ grant() {
 grant_data() {
   if [ -d /data ]; then give_tree /data; fi
   if [ "$PWD" != /data ] && [ -z "$(find . -mindepth 1 -maxdepth 1 ! -name '*.rdb' ! -name '*.rdb.*' \
-    ! -name appendonlydir ! -name 'nodes.conf*' ! -name lost+found)" ]; then
+    ! -name appendonlydir ! -name '*.aof.lock' ! -name 'nodes.conf*' ! -name lost+found)" ]; then
     give_tree "$PWD"
   fi
 }

@@ -8,6 +8,7 @@ import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.persist.load.DefaultAof;
 import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.proxy.ProxyConfig;
 import io.vigil.core.relay.NearCache;
@@ -267,6 +268,9 @@ final class Life {
     String java = System.getProperty("java.home") + "/bin/java";
     String executable = ProcessHandle.current().info().command().orElse(java);
     StartedFrom from = new StartedFrom(registry, loader, file, executable, null);
+    if (!isProxy() && !blueprint.sentinel()) {
+      DefaultAof.apply(env, settings, loader);
+    }
     Served served =
         isProxy()
             ? proxy(host, settings)

@@ -9,6 +9,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SharedDirectoryTest {
   @Test
+  void serversWithTheSameFileNamesKeepSeparateAofs(@TempDir Path directory) {
+    try (VigilServer first = VigilServer.builder().directory(directory).start();
+        VigilServer second = VigilServer.builder().directory(directory).start()) {
+      Path files = directory.resolve("appendonlydir");
+      assertThat(files.resolve("appendonly.aof.manifest")).exists();
+      assertThat(files.resolve("port-" + first.port() + "-appendonly.aof.manifest")).doesNotExist();
+      assertThat(files.resolve("port-" + second.port() + "-appendonly.aof.manifest")).exists();
+    }
+  }
+
+  @Test
   void aTemporaryFileIsRemovedOnlyAfterItsProcessHasEnded(@TempDir Path directory)
       throws Exception {
     Process writer = new ProcessBuilder("cat").start();

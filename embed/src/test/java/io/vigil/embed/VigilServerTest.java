@@ -84,7 +84,7 @@ class VigilServerTest {
   @Test
   void aCloseThatCannotSaveSaysSo(@TempDir Path directory) throws Exception {
     Path data = directory.resolve("data");
-    VigilServer server = VigilServer.builder().directory(data).start();
+    VigilServer server = VigilServer.builder().directory(data).set("appendonly", "no").start();
     try (Jedis client = client(server)) {
       client.set("name", "vigil");
     }

@@ -7,6 +7,7 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.lifecycle.ShutdownSequence;
+import io.vigil.core.persist.load.DefaultAof;
 import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.service.Doors;
@@ -151,6 +152,9 @@ final class ServerProcess {
       return 1;
     }
     StartedFrom from = configuration.startedFrom();
+    if (!sentinel) {
+      DefaultAof.apply(env, from.registry().settings(), from.loader());
+    }
     served = sentinel ? new ServedSentinel(env, from) : new ServedNode(env, from);
     log.role(served::role);
     log.notice("monotonic clock: POSIX clock_gettime");

@@ -198,11 +198,11 @@ public final class SystemDisk implements Disk, Closeable {
               StandardOpenOption.WRITE);
       open.add(channel);
       if (channel.tryLock() == null) {
-        throw new IOException("locked by another process");
+        throw new IOException(LOCKED + " process");
       }
       locked.put(path(path), channel);
     } catch (OverlappingFileLockException e) {
-      throw new IOException("locked by another node of this process", e);
+      throw new IOException(LOCKED + " node of this process", e);
     } catch (IOException e) {
       throw SystemErrors.plain(e);
     }

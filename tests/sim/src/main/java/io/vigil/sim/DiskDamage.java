@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.vigil.core.base.Rng;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -15,9 +16,14 @@ enum DiskDamage {
   FLIP_DIGIT,
   REPEAT_RANGE,
   DELETE_FILE,
+  /** A file of the AOF is replaced by the one that it has replaced. */
+  OLDER_FILE,
+  /** A file of the AOF is replaced by another node's. */
+  FOREIGN_FILE,
   ZERO_RANGE,
   LOSE_RANGE,
-  TRUNCATE;
+  TRUNCATE,
+  EMPTY_FILE;
 
   private static final Pattern NUMERIC_ARGUMENT = Pattern.compile("\n\\d+\r");
 
@@ -29,6 +35,9 @@ enum DiskDamage {
   /** Damages one data file, most often the last incremental AOF; false if there is none. */
   boolean apply(SimMachine machine, Rng rng) {
     SimDisk disk = machine.disk();
+    if (this == OLDER_FILE || this == FOREIGN_FILE) {
+      return replace(machine, rng.nextInt(2) == 0);
+    }
     List<String> files =
         disk.paths().stream()
             .filter(path -> path.contains("appendonly.aof") || path.startsWith("dump.rdb"))
@@ -41,6 +50,46 @@ enum DiskDamage {
     }
     apply(disk, aimsAtLog ? logs.getLast() : files.get(rng.nextInt(files.size())), rng);
     return true;
+  }
+
+  /** Spares a file in the moment before the AOF's record names it, when nothing could tell. */
+  boolean replace(SimMachine machine, boolean base) {
+    SimDisk disk = machine.disk();
+    disk.settle();
+    String path = aofFile(disk, base);
+    byte[] record = disk.contentOf("appendonlydir/appendonly.aof.record");
+    byte[] other = this == OLDER_FILE ? disk.formerContent(base) : foreignContent(machine, base);
+    if (path == null || record == null || other == null) {
+      return false;
+    }
+    String proof = "type " + (base ? "b" : "i") + " seq " + sequenceOf(path) + " bytes [1-9]";
+    if (!Pattern.compile(proof).matcher(new String(record, ISO_8859_1)).find()) {
+      return false;
+    }
+    disk.install(path, other);
+    return true;
+  }
+
+  private static byte[] foreignContent(SimMachine machine, boolean base) {
+    return machine.others().stream()
+        .map(SimMachine::disk)
+        .filter(disk -> aofFile(disk, base) != null)
+        .map(disk -> disk.contentOf(aofFile(disk, base)))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** The latest base or incremental file; null if there is none. */
+  static String aofFile(SimDisk disk, boolean base) {
+    return disk.paths().stream()
+        .filter(path -> path.startsWith("appendonlydir/appendonly.aof."))
+        .filter(path -> path.endsWith(base ? ".base.rdb" : ".incr.aof"))
+        .max(Comparator.comparingLong(DiskDamage::sequenceOf))
+        .orElse(null);
+  }
+
+  private static long sequenceOf(String path) {
+    return Long.parseLong(path.split("\\.")[2]);
   }
 
   void apply(SimDisk disk, String path, Rng rng) {
@@ -73,7 +122,10 @@ enum DiskDamage {
       case TRUNCATE -> {
         return Arrays.copyOf(bytes, from);
       }
-      case DELETE_FILE -> throw new IllegalStateException();
+      case EMPTY_FILE -> {
+        return new byte[0];
+      }
+      case DELETE_FILE, OLDER_FILE, FOREIGN_FILE -> throw new IllegalStateException();
     }
     return bytes;
   }

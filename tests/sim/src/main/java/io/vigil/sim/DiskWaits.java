@@ -23,7 +23,7 @@ final class DiskWaits {
           // The node's files are being restored, converted, or set aside as damaged.
           "persist.load.Restore",
           "persist.load.RestoredFiles",
-          "persist.load.GroupFiles.convert",
+          "persist.load.DataFiles",
           "persist.load.GroupFiles.onMember",
           "persist.load.DataLoader.startOver",
           // The process ends, and has closed its clients.

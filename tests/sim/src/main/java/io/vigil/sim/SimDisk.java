@@ -27,6 +27,8 @@ final class SimDisk implements Disk {
 
   private TreeMap<String, Content> names = new TreeMap<>();
   private TreeMap<String, Content> durableNames = new TreeMap<>();
+  private Content formerBase;
+  private Content formerIncrement;
   private boolean full;
   private int powerCuts;
   private boolean reordersWrites;
@@ -261,7 +263,12 @@ final class SimDisk implements Disk {
   @Override
   public void delete(String path) {
     waiter.accept(0);
-    names.remove(normal(path));
+    Content gone = names.remove(normal(path));
+    if (gone != null && path.endsWith(".base.rdb")) {
+      formerBase = gone;
+    } else if (gone != null && path.endsWith(".incr.aof")) {
+      formerIncrement = gone;
+    }
   }
 
   @Override
@@ -305,6 +312,12 @@ final class SimDisk implements Disk {
   /** The whole of a file as a reader sees it now; null when there is none. */
   byte[] contentOf(String path) {
     Content content = names.get(normal(path));
+    return content == null ? null : Arrays.copyOf(content.bytes, content.length);
+  }
+
+  /** The base or incremental AOF that was deleted last; null if there is none. */
+  byte[] formerContent(boolean ofBase) {
+    Content content = ofBase ? formerBase : formerIncrement;
     return content == null ? null : Arrays.copyOf(content.bytes, content.length);
   }
 

@@ -291,6 +291,11 @@ final class SimMachine {
     return process;
   }
 
+  /** The other machines of its scenario. */
+  List<SimMachine> others() {
+    return scenario.machines().stream().filter(each -> each != this).toList();
+  }
+
   SimDisk disk() {
     return disk;
   }

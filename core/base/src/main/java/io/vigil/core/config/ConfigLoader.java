@@ -161,6 +161,23 @@ public final class ConfigLoader {
     return lastSet.containsKey(directive);
   }
 
+  /**
+   * True if the user has set {@code appendonly} or {@code save}. CONFIG REWRITE appends the default
+   * save points to any file, as in Redis, so those are nobody's choice.
+   */
+  public boolean choosesPersistence() {
+    int mark = fileText.indexOf(ConfigFile.MARK);
+    boolean generated =
+        mark >= 0
+            && settings.savePoints.isInitial()
+            && !isSetOutsideFile("save")
+            && fileText
+                .substring(0, mark)
+                .lines()
+                .noneMatch(line -> line.matches("(?i)\\s*save\\s.*"));
+    return hasSet(settings.appendOnly) || (hasSet(settings.savePoints) && !generated);
+  }
+
   /** The decoded text of the file that was loaded, without what it includes. */
   public String fileText() {
     return fileText;

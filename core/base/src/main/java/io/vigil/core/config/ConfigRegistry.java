@@ -271,6 +271,10 @@ public final class ConfigRegistry {
         return failed(call.getValue(), error);
       }
     }
+    if (!settings.vigilGroup.isSet()
+        && targets.stream().anyMatch(each -> each.directive() == settings.appendOnly)) {
+      settings.appendOnly.markStated();
+    }
     followers.forEach(Runnable::run);
     last.forEach(Runnable::run);
     return null;

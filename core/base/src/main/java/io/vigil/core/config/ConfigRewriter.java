@@ -1,5 +1,6 @@
 package io.vigil.core.config;
 
+import io.vigil.core.base.Quote;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Entropy;
 import java.io.IOException;
@@ -93,6 +94,8 @@ public final class ConfigRewriter {
     for (Directive directive : registry.settings().all()) {
       if (sentinel && directive instanceof SavePoints) {
         file.processed(directive.name());
+      } else if (spellsOut(directive)) {
+        file.put(directive.name(), directive.name() + " " + word(directive), true);
       } else if (directive != registry.settings().preloadFile) {
         // A preload-file argument, once in the file, would restore the backup at every start.
         directive.rewriteUnlessImplied(file);
@@ -102,6 +105,29 @@ public final class ConfigRewriter {
       contributor.rewrite(file);
     }
     return file.content();
+  }
+
+  /**
+   * True for the directives of an AOF that the next start would not find by default, because CONFIG
+   * SET has changed what that default rests on.
+   */
+  private boolean spellsOut(Directive directive) {
+    Settings settings = registry.settings();
+    if (!settings.appendOnly.get() || settings.vigilGroup.isSet()) {
+      return false;
+    }
+    TextDirective name = settings.appendFilename;
+    String rdb = settings.dbFilename.isInitial() ? "appendonly" : settings.dbFilename.get();
+    boolean staysDefault =
+        settings.appendOnly.isImplied()
+            && settings.savePoints.isInitial()
+            && (name.text().endsWith(rdb + ".aof") || !(name.isInitial() || name.isImplied()));
+    return !staysDefault
+        && (directive == settings.appendOnly || (directive == name && name.isImplied()));
+  }
+
+  private static String word(Directive directive) {
+    return directive instanceof TextDirective ? Quote.of(directive.text()) : directive.text();
   }
 
   /** The option that a line belongs to, or null when nobody knows its directive. */

@@ -98,16 +98,21 @@ public abstract sealed class Directive
   }
 
   /**
-   * Makes {@code word} the default, because another directive implies it.
+   * Makes {@code word} the default, because the rest of the configuration implies it.
    *
    * @param stated whether the configuration has a line for this one, which then stays in force
    */
-  void imply(String word, boolean stated) {
+  public void imply(String word, boolean stated) {
     implied = word;
     hasOwnLine = stated;
     if (!stated) {
       Invariant.check(assign(List.of(word)) == null, "an implied value is invalid");
     }
+  }
+
+  /** The user has set the value, so it no longer counts as implied. */
+  void markStated() {
+    hasOwnLine = true;
   }
 
   /** True if another directive implies a different value. */

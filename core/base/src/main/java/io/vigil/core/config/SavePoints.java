@@ -11,8 +11,10 @@ public final class SavePoints extends Directive {
   /** At least {@code changes} changes within {@code seconds} seconds. */
   public record SavePoint(long seconds, int changes) {}
 
-  private List<SavePoint> points =
+  private static final List<SavePoint> INITIAL =
       List.of(new SavePoint(3600, 1), new SavePoint(300, 100), new SavePoint(60, 10000));
+
+  private List<SavePoint> points = INITIAL;
 
   private final BooleanSupplier isWitness;
 
@@ -30,6 +32,10 @@ public final class SavePoints extends Directive {
 
   public List<SavePoint> get() {
     return suspended || isWitness.getAsBoolean() ? List.of() : points;
+  }
+
+  boolean isInitial() {
+    return points.equals(INITIAL);
   }
 
   /** The points stay in the configuration, but cause no save. */

@@ -79,6 +79,10 @@ public final class TextDirective extends Directive {
     value = ((String) memento).isEmpty() && initial == null ? null : (String) memento;
   }
 
+  public boolean isInitial() {
+    return Objects.equals(value, initial);
+  }
+
   @Override
   void rewrite(ConfigFile file) {
     if (value == null) {

@@ -11,6 +11,9 @@ import java.util.List;
  * resolved against the node's working directory by the implementation.
  */
 public interface Disk {
+  /** Part of the message with which {@link #lock} reports that somebody else has the lock. */
+  String LOCKED = "locked by another";
+
   /** Creates or truncates a file for writing. */
   DiskFile create(String path) throws IOException;
 

@@ -251,7 +251,9 @@ public final class Node {
 
   private Map<String, String> fileFacts(Persistence.Purpose purpose) {
     Map<String, String> facts =
-        new DataFileHead(env, keyspace, stream, replica(), mode.openSlots()).facts(purpose);
+        new DataFileHead(
+                env, keyspace, stream, replica(), mode.openSlots(), aof.recorder.relation())
+            .facts(purpose);
     if (shared != null && purpose != Persistence.Purpose.SLOTS) {
       shared.addTo(facts);
     } else if (purpose != Persistence.Purpose.SLOTS) {

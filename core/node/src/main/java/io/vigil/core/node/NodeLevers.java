@@ -32,6 +32,11 @@ record NodeLevers(Node node, DataReload dataReload, DebugCommands.Bus bus)
   }
 
   @Override
+  public void bypassedAof() {
+    node.aof.recorder.bypassed();
+  }
+
+  @Override
   public void openScripts(boolean open) {
     node.scripting.openToAllCommands(open);
   }
@@ -49,6 +54,9 @@ record NodeLevers(Node node, DataReload dataReload, DebugCommands.Bus bus)
   @Override
   public void reload(DataInvocation call, boolean save) {
     dataReload.run(call, save);
+    if (!save) {
+      bypassedAof();
+    }
   }
 
   @Override

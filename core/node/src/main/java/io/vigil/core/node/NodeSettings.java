@@ -2,6 +2,7 @@ package io.vigil.core.node;
 
 import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Settings;
+import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.replication.backlog.BacklogSize;
 import io.vigil.core.session.ClientSettings;
 
@@ -18,6 +19,7 @@ final class NodeSettings {
     registry.onChange("oom-score-adj", node.outOfMemoryScore::apply);
     registry.onChange("oom-score-adj-values", node.outOfMemoryScore::apply);
     registry.onChange("vigil-script-memory", node.scripting::limitMemory);
+    registry.afterChange("save", new SaveSwitch(node));
     registry.afterChange("maxmemory", node.eviction::limitChanged);
     registry.afterChange("requirepass", node.access()::applyRequiredPassword);
     registry.afterChange("vigil-group-durability", node.settings::durabilityChanged);
@@ -37,9 +39,36 @@ final class NodeSettings {
     node.roleEffects.apply();
   }
 
+  /** {@code CONFIG SET save ""} means no files, so it suspends an AOF that is only a default. */
+  private static final class SaveSwitch implements Runnable {
+    private final Node node;
+    private boolean suspended;
+
+    SaveSwitch(Node node) {
+      this.node = node;
+    }
+
+    @Override
+    public void run() {
+      Settings settings = node.settings;
+      boolean saves = !settings.savePoints.get().isEmpty();
+      if (node.loading.isActive() || !settings.appendOnly.isImplied()) {
+        return;
+      }
+      if (!saves && Persistence.hasDefaultAof(settings)) {
+        suspended = true;
+        settings.appendOnly.imply("no", false);
+        node.aof.recorder.turnOff();
+      } else if (saves && suspended && node.aof.turnOn()) {
+        suspended = false;
+        settings.appendOnly.imply("yes", false);
+      }
+    }
+  }
+
   private static String applyAppendOnly(Node node) {
     if (!node.settings.appendOnly.get()) {
-      node.aof.turnOff();
+      node.aof.recorder.turnOff();
     } else if (!node.aof.isEnabled() && !node.aof.turnOn()) {
       return "Unable to turn on AOF. Check server logs.";
     }

@@ -39,6 +39,7 @@ class ConfigurationPageTest {
       ## Redis and Valkey directives
 
       These mean what they do in `redis.conf` or `valkey.conf`, apart from the exceptions above.
+      `appendonly` is `yes` if you set [neither it nor `save`](persistence.md#the-default).
       Changing a protected directive at runtime requires `enable-protected-configs`.
 
       | Directive | Default | Range | CONFIG SET | [Scope](adr/0029-shared-state.md) |

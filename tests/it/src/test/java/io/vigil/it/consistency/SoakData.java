@@ -179,7 +179,7 @@ record SoakData(SoakDeployment deployment, Path directory) {
     verifyBackup();
     Member server = deployment.newMember("restored");
     deployment.vigil("backup restore --spool . --at latest --rdb ../restored/dump.rdb" + ARCHIVE);
-    server.configure("");
+    server.configure("appendonly no");
     deployment.launch(server, "server vigil.conf");
     Map<String, String> found =
         Poll.patiently(

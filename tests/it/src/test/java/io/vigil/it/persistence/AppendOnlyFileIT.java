@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.it.Await;
 import io.vigil.it.Client;
 import io.vigil.it.DataNode;
+import io.vigil.it.ServerProcess;
+import io.vigil.it.Tool;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +110,35 @@ class AppendOnlyFileIT {
     try (DataNode ours = DataNode.ours(folder, options.toArray(String[]::new))) {
       assertThat(ours.digest()).isEqualTo(digest);
       assertThat(beside(ours)).isEqualTo(beside);
+    }
+  }
+
+  @Test
+  void theCheckerAgreesWithAStartAndCanAcceptALostEnd() throws Exception {
+    try (DataNode node = DataNode.ours(folder, "--appendonly", "yes", "--save", "")) {
+      Path files = node.folder().resolve("appendonlydir");
+      Path increment = files.resolve("appendonly.aof.1.incr.aof");
+      Path base = files.resolve("appendonly.aof.1.base.rdb");
+      Object[] check = {
+        ServerProcess.script("vigil-check-aof"), files.resolve("appendonly.aof.manifest")
+      };
+      String fix = "echo y | \"$0\" --fix \"$1\"";
+      node.call("SET", "key", "kept");
+      byte[] shorter = Files.readAllBytes(increment);
+      node.call("SET", "key", "lost");
+      node.process().destroy();
+      node.process().waitFor();
+      Tool.run(folder, check).expect(0);
+
+      byte[] whole = Files.readAllBytes(base);
+      Files.write(base, new byte[0]);
+      assertThat(Tool.run(folder, "sh", "-c", fix, check[0], check[1]).expect(1))
+          .contains("base.rdb is empty");
+      Files.write(base, whole);
+      Files.write(increment, shorter);
+      assertThat(Tool.run(folder, check).expect(1)).contains("instead of", "--fix");
+      Tool.run(folder, "sh", "-c", fix, check[0], check[1]).expect(0);
+      assertThat(node.startAgain().call("GET", "key")).isEqualTo("kept");
     }
   }
 

@@ -183,7 +183,7 @@ class LostFilesIT {
 
   @Test
   void aClusterNodeWithSnapshotsGetsItsDirectoryBack() throws IOException {
-    start("--cluster-enabled", "yes");
+    start("--cluster-enabled", "yes", "--appendonly", "no");
     String id = ask("CLUSTER MYID");
     assertThat(ask("SAVE")).isEqualTo("OK");
     shell("rm -r data");
@@ -196,7 +196,7 @@ class LostFilesIT {
   @Test
   @Tag("slow")
   void aSnapshotThatIsCopiedIntoPlaceStays() throws IOException {
-    start();
+    start("--appendonly", "no");
     assertThat(ask("SAVE")).isEqualTo("OK");
     shell("rm data/dump.rdb; sleep 3; echo backup > data/dump.rdb; sleep 12");
     assertThat(folder.resolve("data/dump.rdb")).hasContent("backup");

@@ -148,7 +148,7 @@ class BadInputIT {
   void aServerKilledInTheMiddleOfASaveComesBackWithTheOldFile() throws Exception {
     String digest;
     Path place;
-    try (DataNode node = DataNode.ours(folder)) {
+    try (DataNode node = DataNode.ours(folder, "--appendonly", "no")) {
       place = node.folder();
       fill(node, "old ");
       assertThat(node.call("SAVE")).isEqualTo("OK");

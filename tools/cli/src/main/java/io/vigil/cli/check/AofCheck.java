@@ -2,6 +2,8 @@ package io.vigil.cli.check;
 
 import io.vigil.admin.tool.CliExit;
 import io.vigil.core.env.Disk;
+import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.aof.AofRecord;
 import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Kind;
@@ -9,7 +11,11 @@ import io.vigil.core.persist.aof.Manifest.Segment;
 import io.vigil.core.persist.aof.ManifestException;
 import io.vigil.core.persist.aof.PositionAnnotations;
 import io.vigil.core.persist.aof.Seal;
+import io.vigil.core.persist.load.UnlistedFiles;
 import io.vigil.core.rdb.RdbFormat;
+import io.vigil.core.type.builtin.BuiltinTypes;
+import io.vigil.transport.SystemDisk;
+import io.vigil.transport.SystemHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -20,6 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Checks an append-only file, in the lines of redis-check-aof: all files of a manifest, or a single
@@ -36,6 +44,7 @@ import java.util.List;
 final class AofCheck {
   private static final int LEAST_DATA_FILE_BYTES = 8;
   private static final String TIMESTAMP = "#TS:";
+  private static final Pattern INCREMENT = Pattern.compile("(.*)\\.\\d+\\.incr\\.aof");
 
   private final PrintStream out;
   private final InputStream in;
@@ -45,6 +54,17 @@ final class AofCheck {
 
   /** The incremental AOF that was checked last, or null. */
   private Path previous;
+
+  /** The AOF to which the checked file belongs; null if there is none. */
+  private AofFiles files;
+
+  private AofRecord record = AofRecord.NONE;
+
+  /** The user has agreed to go on with an AOF that was once longer. */
+  private boolean lostEnd;
+
+  /** The scan of the file that was checked last. */
+  private AofScan.Verdict scanned;
 
   /** What to do with what is found. */
   enum Mode {
@@ -81,7 +101,51 @@ final class AofCheck {
     }
     out.println("Start checking Old-Style AOF");
     String name = path.toString();
+    Matcher part = INCREMENT.matcher(path.toAbsolutePath().toString());
+    files = part.matches() ? filesOf(Manifest.nameFor(part.group(1))) : null;
     tell("AOF " + name, name, file(name, path, true, isDataFile(path)));
+  }
+
+  private static AofFiles filesOf(String manifestPath) {
+    return AofFiles.of(new SystemDisk(new SystemHost(System::exit)), manifestPath);
+  }
+
+  /** Makes the checks that a server makes before it reads the files. */
+  private void requireWhole(Path path, Manifest manifest) throws IOException {
+    if (!path.toString().endsWith(Manifest.nameFor(""))) {
+      return; // No server would find it.
+    }
+    files = filesOf(path.toAbsolutePath().toString());
+    String unlisted = new UnlistedFiles(files.disk(), BuiltinTypes.ALL).problem(files, manifest);
+    if (unlisted != null) {
+      throw end(unlisted);
+    }
+    if (manifest.retiresIncrementWithoutBase()) {
+      throw end("The manifest lists an incremental file as history. Change its type to i.");
+    }
+    AofRecord.Mismatch mismatch = files.readRecord().compare(files, manifest);
+    if (mismatch != null && (!mismatch.fixable() || mode == Mode.TELL)) {
+      throw end(mismatch.describe(files));
+    }
+    if (mismatch != null) {
+      out.println("The end of the AOF is lost: " + mismatch.problem());
+      confirm();
+      files.forgetEnd();
+      lostEnd = true;
+    }
+    record = files.readRecord().about(manifest);
+  }
+
+  private void confirm() throws IOException {
+    if (lostEnd) {
+      return;
+    }
+    out.print("Continue? [y/N]: ");
+    out.flush();
+    int answer = in.read();
+    if (answer != 'y' && answer != 'Y') {
+      throw end("Aborting...");
+    }
   }
 
   private static boolean isManifest(Path path) throws IOException {
@@ -104,7 +168,9 @@ final class AofCheck {
 
   private void manifest(Path path) throws IOException {
     out.println("Start checking Multi Part AOF");
-    List<Segment> segments = parse(path).toLoad();
+    Manifest manifest = parse(path);
+    requireWhole(path, manifest);
+    List<Segment> segments = manifest.toLoad();
     boolean incrementsBegun = false;
     for (Segment segment : segments) {
       Path file = path.resolveSibling(segment.name());
@@ -118,10 +184,17 @@ final class AofCheck {
         incrementsBegun = true;
       }
       boolean isLast = segment == segments.getLast();
-      tell(
-          (isBase ? "BASE AOF " : "INCR AOF ") + segment.name(),
-          segment.name(),
-          file(segment.name(), file, isLast, isDataFile));
+      scanned = AofScan.Verdict.unchecked(0);
+      Outcome outcome = file(segment.name(), file, isLast, isDataFile);
+      AofRecord.Mismatch other =
+          outcome == Outcome.VALID ? record.identify(files, segment, scanned) : null;
+      if (other != null) {
+        throw end(other.describe(files));
+      }
+      if (lostEnd && isLast && !isBase) {
+        markCut(file);
+      }
+      tell((isBase ? "BASE AOF " : "INCR AOF ") + segment.name(), segment.name(), outcome);
       previous = isBase ? null : file;
     }
     out.println("All AOF files and manifest are valid");
@@ -185,6 +258,7 @@ final class AofCheck {
       out.println("RDB preamble is OK, proceeding with AOF tail...");
     }
     AofScan.Verdict verdict = beginsWithData ? AofScan.Verdict.unchecked(size) : verify(name, path);
+    scanned = verdict;
     try (CommandScan scan = new CommandScan(path, from)) {
       long whole = from;
       boolean goesOn = true;
@@ -281,7 +355,10 @@ final class AofCheck {
     cut(path, offset);
   }
 
-  private static void cut(Path path, long size) throws IOException {
+  private void cut(Path path, long size) throws IOException {
+    if (files != null) {
+      files.forgetEnd();
+    }
     try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
       file.truncate(size);
       file.force(true);
@@ -332,12 +409,7 @@ final class AofCheck {
             + " bytes, to "
             + whole
             + " bytes");
-    out.print("Continue? [y/N]: ");
-    out.flush();
-    int answer = in.read();
-    if (answer != 'y' && answer != 'Y') {
-      throw end("Aborting...");
-    }
+    confirm();
     cut(path, whole);
     return Outcome.CUT;
   }

@@ -1,5 +1,6 @@
 package io.vigil.core.persist.aof;
 
+import io.vigil.core.base.Latin1;
 import io.vigil.core.env.Disk;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Log;
@@ -40,6 +41,10 @@ public final class AofFiles {
     return new AofFiles(disk, directory, Manifest.fileNameOf(manifestPath.substring(slash + 1)));
   }
 
+  public Disk disk() {
+    return disk;
+  }
+
   public String directory() {
     return directory;
   }
@@ -57,6 +62,36 @@ public final class AofFiles {
   /** The path of the manifest. */
   public String manifestPath() {
     return path(Manifest.nameFor(fileName));
+  }
+
+  public String recordPath() {
+    return path(fileName + ".record");
+  }
+
+  /** {@link AofRecord#NONE} if there is none, or it is damaged. */
+  public AofRecord readRecord() throws IOException {
+    return disk.exists(recordPath())
+        ? AofRecord.parse(disk.readText(recordPath()))
+        : AofRecord.NONE;
+  }
+
+  void writeRecord(AofRecord record) throws IOException {
+    if (!readRecord().equals(record)) {
+      disk.replace(recordPath(), path("temp-" + fileName + ".record"), Latin1.bytes(record.text()));
+    }
+  }
+
+  /** Call before the AOF's end is cut off on purpose. */
+  public void forgetEnd() throws IOException {
+    writeRecord(readRecord().withoutIncrements());
+  }
+
+  /** Call before new files get names that the record may know. */
+  public void deleteRecord() throws IOException {
+    if (disk.exists(recordPath())) {
+      disk.delete(recordPath());
+      disk.syncDirectory(directory);
+    }
   }
 
   /** The base and incremental files in the directory, by their names, whatever a manifest says. */
@@ -85,11 +120,28 @@ public final class AofFiles {
     return found;
   }
 
+  boolean exists(Segment segment) {
+    return disk.exists(path(segment.name()));
+  }
+
+  DiskFile open(Segment segment) throws IOException {
+    return disk.open(path(segment.name()));
+  }
+
   /** The length of a file that a manifest names. */
   public long size(Segment segment) throws IOException {
-    try (DiskFile file = disk.open(path(segment.name()))) {
+    try (DiskFile file = open(segment)) {
       return file.size();
     }
+  }
+
+  /** The length of those of its files that exist. */
+  long size(Manifest manifest) throws IOException {
+    long bytes = 0;
+    for (Segment segment : manifest.toLoad()) {
+      bytes += exists(segment) ? size(segment) : 0;
+    }
+    return bytes;
   }
 
   /** Reads the manifest; {@link Manifest#EMPTY} when there is none. */
@@ -186,6 +238,7 @@ public final class AofFiles {
 
   /** Deletes all files. The manifest goes first, so none is loaded alone. */
   void deleteAll() throws IOException {
+    deleteRecord();
     if (disk.exists(manifestPath())) {
       disk.delete(manifestPath());
       disk.syncDirectory(directory);
@@ -193,6 +246,12 @@ public final class AofFiles {
     for (Segment segment : find()) {
       disk.delete(path(segment.name()));
     }
+  }
+
+  /** Takes writes back from the last file. */
+  void cutOff(String path, long size) throws IOException {
+    forgetEnd();
+    truncate(path, size);
   }
 
   /** Shortens a file durably. */

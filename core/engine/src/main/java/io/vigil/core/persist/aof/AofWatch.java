@@ -236,6 +236,11 @@ public final class AofWatch {
     }
   }
 
+  /** True if the files are still those that the node has written. */
+  boolean isIntact() {
+    return !lost && look(true) == null;
+  }
+
   /** A rewrite for any other reason must set foreign files aside too. */
   void beforeRewrite() {
     react(look(true));
@@ -300,6 +305,7 @@ public final class AofWatch {
     env.log().warning("Any files that are left of the former AOF go to " + aside.directory());
     return () -> {
       aside.move(files.manifestPath());
+      aside.move(files.recordPath());
       for (Segment found : files.find()) {
         if (!found.name().equals(newBase.name())) {
           aside.move(files.path(found.name()));
@@ -343,6 +349,9 @@ public final class AofWatch {
         String directory = aof.files().directory();
         for (String name :
             env.disk().exists(directory) ? env.disk().list(directory) : List.<String>of()) {
+          if (aof.files().path(name).equals(aof.files().recordPath())) {
+            continue;
+          }
           FileStatus now = env.disk().status(aof.files().path(name));
           if (now.size() > 0 && name.startsWith(aof.files().fileName()) && !isOwn(name, now)) {
             return;

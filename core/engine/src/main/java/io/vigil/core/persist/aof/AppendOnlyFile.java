@@ -68,6 +68,7 @@ public final class AppendOnlyFile {
   private final RewriteLimit limit;
   private final DirectoryChanges changes;
   public final AofWatch watch;
+  public final AofRecorder recorder;
   private Manifest manifest = Manifest.EMPTY;
   private State state = State.OFF;
   private Runnable synced = () -> {};
@@ -122,6 +123,7 @@ public final class AppendOnlyFile {
     this.writer = new SegmentWriter(env, observed, new WriterOwner(stream));
     this.changes = new DirectoryChanges(env, writer);
     this.watch = new AofWatch(env, observed, this, writer, persistence);
+    this.recorder = new AofRecorder(env, persistence, this, writer);
     this.limit = new RewriteLimit(env.log());
     this.files =
         new AofFiles(env.disk(), settings.appendDirname.get(), settings.appendFilename.get());
@@ -175,12 +177,13 @@ public final class AppendOnlyFile {
     Manifest next = loaded;
     long bytes = totalBytes;
     if (next.toLoad().isEmpty()) {
+      files.deleteRecord();
       boolean dataFile = settings.aofUseRdbPreamble.get();
       next = next.withNextBase(files.fileName(), dataFile);
       String name = next.base().name();
       persistence.writeNow(baseTarget(name, dataFile), Persistence.Purpose.BASE);
       log().notice("Creating AOF base file " + name + " on server start");
-      bytes = lengthOf(name);
+      bytes = files.size(next.base());
     }
     boolean opens = !next.increments().isEmpty();
     if (!opens) {
@@ -205,6 +208,7 @@ public final class AppendOnlyFile {
     bytesAfterRewrite = loaded.base() == null ? closedBytes : baseBytes;
     deleteHistory();
     watch.reset();
+    recorder.reset();
   }
 
   /**
@@ -220,7 +224,7 @@ public final class AppendOnlyFile {
       return true;
     }
     if (rewrite != null) {
-      if (state == State.WAITING) {
+      if (state == State.WAITING && !Persistence.hasDefaultAof(settings)) {
         log().warning("Writing initial AOF" + (force ? ". Exit anyway." : ", can't exit."));
         if (!force) {
           return false;
@@ -230,7 +234,7 @@ public final class AppendOnlyFile {
       cancelRewrite();
     }
     log().notice("Calling fsync() on the AOF file.");
-    writer.finish();
+    recorder.finish();
     return true;
   }
 
@@ -293,17 +297,20 @@ public final class AppendOnlyFile {
 
   /** Deletes the files of an AOF that is off; {@code then} receives the failure, or null. */
   public void deleteFiles(Consumer<Exception> then) {
+    recorder.awaitJobsUnlessInBackground();
     changes.run(
         files::deleteAll,
         failure -> {
           manifest = disk().exists(files.manifestPath()) ? manifest : Manifest.EMPTY;
+          recorder.reset();
           then.accept(failure);
         });
   }
 
   /** Shortens a file of an AOF that is off; {@code then} receives the failure, or null. */
   public void truncate(String path, long size, Consumer<Exception> then) {
-    changes.run(() -> files.truncate(path, size), then);
+    recorder.awaitJobsUnlessInBackground();
+    changes.run(() -> files.cutOff(path, size), then);
   }
 
   /** The data are others now, by a full synchronisation: the file begins anew with them. */
@@ -311,6 +318,7 @@ public final class AppendOnlyFile {
     if (state != State.OFF) {
       String failure = failure();
       turnOff();
+      recorder.dataReplaced();
       abandonedFor = failure;
       state = State.WAITING;
       scheduled = true;
@@ -401,6 +409,7 @@ public final class AppendOnlyFile {
   /** Looks at what is scheduled, and at the length of the file; called ten times a second or so. */
   public void tick() {
     watch.tick();
+    recorder.update();
     // The iteration ends with beforeOutput, and must not block for a second fsync.
     if (!syncsAlways()) {
       writer.write(false);
@@ -684,9 +693,13 @@ public final class AppendOnlyFile {
         (from == State.WAITING ? based.withNextIncrement(files.fileName()) : based)
             .withIncrementsReplaced(from == State.OFF ? 0 : 1);
     FileJob setAside = watch.settingAside(next.base());
+    boolean isFirst = manifest.toLoad().isEmpty();
     FileJob install =
         () -> {
           setAside.run();
+          if (isFirst) {
+            files.deleteRecord();
+          }
           if (from != State.ON) {
             disk().syncDirectory("."); // The AOF's directory may be new.
           }
@@ -705,7 +718,7 @@ public final class AppendOnlyFile {
             adoptIfInPlace(next);
           }
           if (ended == rewrite) {
-            FileJob measure = () -> closedBytes = lengthOf(next.base().name());
+            FileJob measure = () -> closedBytes = files.size(next.base());
             replaced(failure == null ? measure.attempt() : failure);
             endRewrite();
           }
@@ -731,6 +744,7 @@ public final class AppendOnlyFile {
     lastRewriteOk = true;
     limit.succeeded();
     log().notice("Background AOF rewrite finished successfully");
+    recorder.rewritten();
     deleteHistory();
   }
 
@@ -740,12 +754,6 @@ public final class AppendOnlyFile {
       manifest = files.readManifest().equals(next) ? next : manifest;
     } catch (IOException | ManifestException e) {
       log().warning("Error reading the AOF manifest: " + e.getMessage());
-    }
-  }
-
-  private long lengthOf(String name) throws IOException {
-    try (DiskFile file = disk().open(files.path(name))) {
-      return file.size();
     }
   }
 
@@ -797,12 +805,17 @@ public final class AppendOnlyFile {
     if (state == State.ON) {
       writer.resume(files.path(Sequences.last(manifest.increments()).name()), last.tail());
       watch.reset();
+      recorder.reset();
     }
   }
 
   /** What the directory must hold; null while the AOF is incomplete or its names are changing. */
   Manifest settledManifest() {
     return state == State.ON && !changes.arePending() ? manifest : null;
+  }
+
+  public Manifest manifest() {
+    return manifest;
   }
 
   /** Where the files lie. */

@@ -59,6 +59,10 @@ public final class ChecksumChain {
     return chain;
   }
 
+  int tag() {
+    return tag;
+  }
+
   /** Adds what {@code buffer} holds after its first {@code skipped} bytes to the section. */
   void update(OutputBuffer buffer, long skipped) {
     buffer.addTo(crc, skipped);

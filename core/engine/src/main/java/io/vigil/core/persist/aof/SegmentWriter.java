@@ -770,6 +770,13 @@ final class SegmentWriter implements AofSink {
     }
   }
 
+  /** Gives an empty file one section, since any file would pass for an empty one that has grown. */
+  void fillIfEmpty() {
+    if (file != null && fileBytes == 0 && buffer.isEmpty() && position.get() == null) {
+      buffer.write(ChecksumChain.line(ChecksumChain.SYNCED));
+    }
+  }
+
   /** Everything to the device, now; false when that failed, which has been logged. */
   boolean finish() {
     if (file == null) {
@@ -821,6 +828,15 @@ final class SegmentWriter implements AofSink {
   /** The position in the last annotation that has been written, or null. */
   Position writtenPosition() {
     return unlisted ? null : written.annotated;
+  }
+
+  boolean hasDurableContent() {
+    return durable.fileBytes > 0;
+  }
+
+  /** That of the file's trailers. */
+  int tag() {
+    return chain.tag();
   }
 
   /** Length of the file. */

@@ -4,6 +4,7 @@ import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.aof.AofRecord;
 import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.Manifest.Segment;
@@ -53,6 +54,7 @@ public final class AofLoad {
   private final FileSteps steps;
   private final long startedNanos;
   private Manifest manifest;
+  private AofRecord record = AofRecord.NONE;
   private List<Segment> segments;
   private int index;
   private boolean resumes;
@@ -120,6 +122,12 @@ public final class AofLoad {
     this.commands = new FileCommands(sessions, runner, data, this::resume);
     this.steps = new FileSteps(env, state);
     this.startedNanos = env.clock().monotonicNanos();
+  }
+
+  /** Has each file compared with {@code expected}. */
+  AofLoad expecting(AofRecord expected) {
+    record = expected;
+    return this;
   }
 
   /** Begins; {@link Owner} is called within it when there is nothing to load. */
@@ -325,7 +333,7 @@ public final class AofLoad {
     return keys + commands.run(array, offset + length - surplus, surplus);
   }
 
-  private void segmentEnds() throws RdbException {
+  private void segmentEnds() throws RdbException, IOException {
     if (base != null) {
       base.reader.end();
     }
@@ -334,7 +342,14 @@ public final class AofLoad {
       fail(commands.failure(), commands.isMalformed());
       return;
     }
-    if (torn) {
+    if (torn && commands.wholeBytes() < record.wholeBytes(segment)) {
+      damaged(describeDamage(segment, "it is incomplete from offset " + commands.wholeBytes()));
+      return;
+    }
+    AofRecord.Mismatch mismatch = record.identify(files, segment, verdict);
+    if (mismatch != null) {
+      damaged(mismatch.describe(files));
+    } else if (torn) {
       cut();
     } else {
       segmentLoaded();

@@ -4,6 +4,7 @@ import io.vigil.core.base.Sequences;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.aof.AofFiles;
+import io.vigil.core.persist.aof.AofRecord;
 import io.vigil.core.persist.aof.AppendOnlyFile;
 import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.aof.ManifestException;
@@ -44,6 +45,20 @@ final class AppendOnlyStart {
 
   /** At the start of the node: {@code then} runs once changes are appended. */
   void run(Consumer<Position> then, DamageHandler damage) {
+    load(damage, result -> append(result, () -> then.accept(result.position())));
+  }
+
+  /** At the start of a node that does not append, but whose newest data are in the AOF. */
+  void read(Consumer<Position> then, DamageHandler damage) {
+    load(
+        damage,
+        result -> {
+          file.found(result.manifest());
+          then.accept(result.position());
+        });
+  }
+
+  private void load(DamageHandler damage, Consumer<AofLoad.Result> then) {
     Manifest manifest = readManifest(file.files(), damage);
     if (manifest == null) {
       return;
@@ -52,7 +67,7 @@ final class AppendOnlyStart {
         new AofLoad.Owner() {
           @Override
           public void loaded(AofLoad.Result result) {
-            append(result, () -> then.accept(result.position()));
+            then.accept(result);
           }
 
           @Override
@@ -69,21 +84,26 @@ final class AppendOnlyStart {
   }
 
   private void verifyAndLoad(AofFiles files, Manifest manifest, AofLoad.Owner owner) {
+    AofRecord record;
+    String problem;
+    try {
+      record = files.readRecord();
+      problem = unlisted.problem(files, manifest);
+      AofRecord.Mismatch mismatch = problem == null ? record.compare(files, manifest) : null;
+      problem = mismatch == null ? problem : mismatch.describe(files);
+    } catch (IOException e) {
+      stop("Fatal error: can't read the AOF directory: " + e.getMessage());
+      return;
+    }
     Consumer<String> verified =
-        problem -> {
-          if (problem == null) {
-            loads.apply(files, owner).start(manifest);
+        found -> {
+          if (found == null) {
+            loads.apply(files, owner).expecting(record.about(manifest)).start(manifest);
           } else {
-            env.log().warning(problem);
+            env.log().warning(found);
             recoverOrStop(owner);
           }
         };
-    String problem;
-    try {
-      problem = unlisted.problem(files, manifest);
-    } catch (IOException e) {
-      problem = "Fatal error: can't read the AOF directory: " + e.getMessage();
-    }
     if (problem == null) {
       new SealCheck(env, state, files, files == file.files(), verified).start(manifest);
     } else {
@@ -150,17 +170,12 @@ final class AppendOnlyStart {
 
   private void append(AofLoad.Result loaded, Runnable then) {
     try {
-      if (loaded.manifest().toLoad().isEmpty()) {
-        keepUnloadedRdb();
-      }
       file.start(unseal(loaded.manifest()), loaded.baseBytes(), loaded.totalBytes(), loaded.last());
     } catch (IOException e) {
-      stop(
-          "Can't open or create the append-only file in "
-              + settings.appendDirname.get()
-              + ": "
-              + e.getMessage());
-      return;
+      file.found(loaded.manifest());
+      if (!DefaultAof.survives(e, env, settings, file)) {
+        return;
+      }
     }
     then.run();
   }
@@ -177,25 +192,9 @@ final class AppendOnlyStart {
       new ReplacedFiles(env).move(path);
     }
     env.disk().create(path).close();
+    files.deleteRecord();
     files.writeManifest(next);
     return next;
-  }
-
-  /** As in Redis, the node starts empty without an AOF. Its next save would overwrite the data. */
-  private void keepUnloadedRdb() throws IOException {
-    String path = settings.dbFilename.get();
-    if (env.disk().exists(path) && unlisted.holdsData(path)) {
-      ReplacedFiles replaced = new ReplacedFiles(env);
-      replaced.copy(path);
-      env.log()
-          .warning(
-              "There is no AOF, and with appendonly yes "
-                  + path
-                  + " is not loaded. A copy is in "
-                  + replaced.directory()
-                  + "."
-                  + CopiedFile.ADVICE);
-    }
   }
 
   private void recoverOrStop(DamageHandler damage) {

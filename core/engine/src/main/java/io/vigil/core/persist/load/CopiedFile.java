@@ -2,6 +2,7 @@ package io.vigil.core.persist.load;
 
 import io.vigil.core.env.Env;
 import io.vigil.core.persist.load.DataLoader.Origin;
+import io.vigil.core.persist.load.FileOrder.Placement;
 import io.vigil.core.persist.store.FileStamp;
 import io.vigil.core.persist.store.SaveRecord;
 import io.vigil.core.persist.store.SaveRecord.Entry;
@@ -36,6 +37,7 @@ public final class CopiedFile {
   private FileSource source = FileSource.OWN;
   private FileStamp stamp;
   private Entry known;
+  private Placement placement = Placement.SAVED;
 
   /** The deployment to which this node's own saves belong, if the record names one. */
   private List<String> groups = List.of();
@@ -66,10 +68,15 @@ public final class CopiedFile {
       }
       source = FileSource.of(stamp, recorded, usedDirectory);
       known = FileSource.find(stamp, recorded);
-      if (known != null && isRewritten(known)) {
+      if (known == null && isCopy() && !unrecorded) {
+        placement = Placement.COPIED;
+      }
+      if (known != null && isRewritten(known, record.rdbWrittenMs())) {
         if (FileSource.isFinalSave(record.modifiedMs(record.path()), handedOverMs)) {
           env.log().warning(record.rdbPath() + AFTER_HAND_OVER + ADVICE);
         } else {
+          boolean written = isRewritten(known, record.modifiedMs(record.rdbPath()));
+          placement = written ? Placement.COPIED : Placement.MOVED;
           source = FileSource.COPY;
           known = null;
         }
@@ -82,9 +89,13 @@ public final class CopiedFile {
     }
   }
 
-  private boolean isRewritten(Entry entry) {
-    return FileSource.isRewritten(
-        entry.recordedMs(), record.modifiedMs(record.path()), record.rdbWrittenMs());
+  private boolean isRewritten(Entry entry, long fileMs) {
+    return FileSource.isRewritten(entry.recordedMs(), record.modifiedMs(record.path()), fileMs);
+  }
+
+  /** A copy counts only with evidence, and only at the first start that loads it. */
+  Placement placement() {
+    return placement;
   }
 
   /** As at the first start after an upgrade, since releases up to 0.6.0 kept no record. */

@@ -108,7 +108,7 @@ public final class DataLoader {
             owner.repair(damaged::repaired);
           }
           boolean earlier = origin == Origin.OWN_FILES && record.exists();
-          if (owner.loaded(position, earlier ? Origin.EARLIER_RESTORE : origin)) {
+          if (owner.loaded(position, earlier ? Origin.EARLIER_RESTORE : origin) && beginAof()) {
             ready.run();
           }
         };
@@ -128,6 +128,11 @@ public final class DataLoader {
                 done.accept(position, origin);
               });
     }
+  }
+
+  /** After an RDB file. The base needs the position, which the node has just taken over. */
+  private boolean beginAof() {
+    return !settings.appendOnly.get() || aof.isEnabled() || dataFiles().convert();
   }
 
   /** A node that has not saved yet must notice a copied file too. */
@@ -150,7 +155,11 @@ public final class DataLoader {
     boolean managed = settings.clusterEnabled.get() || damaged.wasManaged();
     CopiedFile file = new CopiedFile(env, persistence.saveRecord(), managed);
     file.examine(owner.isVoter(), handOver.endedMs());
-    boolean usesRdb = !settings.vigilGroup.isSet() && !settings.appendOnly.get();
+    FileOrder order = settings.vigilGroup.isSet() ? FileOrder.AOF : choose(file, owner);
+    if (order == FileOrder.UNKNOWN) {
+      return;
+    }
+    boolean usesRdb = order == FileOrder.RDB;
     boolean plain = usesRdb && !owner.isVoter();
     persistence.state().fileMayBeForeign = plain && file.mayBeForeign();
     boolean restores = plain && (isReplica ? file.isCopy() : file.mayMeetSafeguards());
@@ -159,6 +168,9 @@ public final class DataLoader {
     }
     Consumer<Position> loaded =
         position -> {
+          if (!settings.vigilGroup.isSet() && !retireOther(usesRdb, owner.isVoter())) {
+            return;
+          }
           if (restores) {
             file.loaded(position, isReplica, handOver.successorEpoch(), done);
           } else if (plain) {
@@ -173,40 +185,99 @@ public final class DataLoader {
           }
         };
     DataFileLoad.Owner rdbOwner =
-        new DataFileLoad.Owner() {
-          @Override
-          public boolean recoversFromDamage() {
-            boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
-            return member && startOver(() -> loadDirectory(isReplica, handOver, owner, done));
-          }
-
-          @Override
-          public boolean cutsUnsyncedHoles() {
-            return owner.isVoter();
-          }
-
-          @Override
-          public void expired(int database, byte[] key) {
-            if (!restores) {
-              owner.expired(database, key);
-            }
-          }
-
-          @Override
-          public void loaded(FileFacts facts) {
-            loaded.accept(facts == null ? null : facts.position());
-          }
-        };
-    GroupFiles files = new GroupFiles(env, settings, aof, this, file, owner);
-    if (settings.vigilGroup.isSet() || (settings.appendOnly.get() && files.hasOnlySeed())) {
-      files.load(isReplica, rdbOwner, loaded);
-    } else if (settings.appendOnly.get()) {
-      file.warn(CopiedFile.BESIDE_AOF);
-      appendOnly().run(loaded, rdbOwner);
-    } else if (appendOnly().findFiles(rdbOwner)) {
-
-      loadRdb(persistence.settings().dbFilename.get(), isReplica, rdbOwner);
+        loadOwner(owner, !restores, loaded, () -> loadDirectory(isReplica, handOver, owner, done));
+    if (settings.vigilGroup.isSet()) {
+      new GroupFiles(env, settings, aof, this, file, owner).load(isReplica, rdbOwner, loaded);
+    } else if (!usesRdb) {
+      loadAof(file, loaded, rdbOwner);
+    } else if (settings.appendOnly.get() || appendOnly().findFiles(rdbOwner)) {
+      loadRdb(settings.dbFilename.get(), isReplica, rdbOwner);
     }
+  }
+
+  private DataFileLoad.Owner loadOwner(
+      Owner owner, boolean reportsExpired, Consumer<Position> loaded, Runnable again) {
+    return new DataFileLoad.Owner() {
+      @Override
+      public boolean recoversFromDamage() {
+        boolean member = damaged.awaitRepair() || owner.hasPeers(damaged.wasManaged());
+        return member && startOver(again);
+      }
+
+      @Override
+      public boolean cutsUnsyncedHoles() {
+        return owner.isVoter();
+      }
+
+      @Override
+      public void expired(int database, byte[] key) {
+        if (reportsExpired) {
+          owner.expired(database, key);
+        }
+      }
+
+      @Override
+      public void loaded(FileFacts facts) {
+        loaded.accept(facts == null ? null : facts.position());
+      }
+    };
+  }
+
+  /** {@link FileOrder#UNKNOWN} if the node has stopped. */
+  private FileOrder choose(CopiedFile file, Owner owner) {
+    try {
+      FileOrder order = dataFiles().choose(file, owner.isVoter());
+      if (order == FileOrder.UNKNOWN) {
+        stop(dataFiles().remedyForUnknownOrder());
+      } else if (order == FileOrder.RDB && settings.appendOnly.get() && dataFiles().hasAof()) {
+        String rdb = settings.dbFilename.get();
+        String why = file.isCopy() ? " was put in place" : " is newer than the AOF";
+        env.log().warning(rdb + why + ", and is loaded. To load the AOF instead, move it away.");
+      }
+      return order;
+    } catch (IOException e) {
+      stop("Fatal error: can't read the data directory: " + e.getMessage());
+      return FileOrder.UNKNOWN;
+    }
+  }
+
+  private void loadAof(CopiedFile file, Consumer<Position> loaded, DamageHandler damage) {
+    if (file.placement() != FileOrder.Placement.SAVED) {
+      file.warn(CopiedFile.BESIDE_AOF);
+    }
+    if (settings.appendOnly.get()) {
+      appendOnly().run(loaded, damage);
+      return;
+    }
+    env.log().warning("The AOF has the newest data, so it is loaded although appendonly is no.");
+    if (!settings.savePoints.get().isEmpty()) {
+      persistence.schedule();
+    }
+    appendOnly().read(loaded, damage);
+  }
+
+  /** Keeps the next start from going back to an older AOF; false if the node has stopped. */
+  private boolean retireOther(boolean loadedRdb, boolean isVoter) {
+    if (!settings.appendOnly.get()) {
+      dataFiles().goOnWithoutAof(!loadedRdb);
+    } else if (loadedRdb) {
+      try {
+        dataFiles().setAofAside();
+      } catch (IOException e) {
+        return DefaultAof.survives(e, env, settings, aof);
+      }
+      return !isVoter || beginAof(); // A voter relies on its AOF as soon as it has its data.
+    }
+    return true;
+  }
+
+  private void stop(String reason) {
+    env.log().warning(reason);
+    env.host().exit(1);
+  }
+
+  DataFiles dataFiles() {
+    return new DataFiles(env, persistence, aof, unlisted());
   }
 
   LoadState state() {

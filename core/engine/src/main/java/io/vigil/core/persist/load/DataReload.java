@@ -16,6 +16,7 @@ public record DataReload(Env env, Persistence persistence, LoadState loading, Da
 
   public void run(DataInvocation call, boolean save) {
     refuseInTransaction(call);
+    persistence.interruptDefaultRewrite();
     if (loading.isActive() || persistence.isRunning()) {
       throw new CommandError("ERR DEBUG RELOAD is not possible while saving or loading");
     }

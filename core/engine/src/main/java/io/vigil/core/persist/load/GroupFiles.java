@@ -2,11 +2,8 @@ package io.vigil.core.persist.load;
 
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
-import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
-import io.vigil.core.persist.aof.AofScan;
 import io.vigil.core.persist.aof.AppendOnlyFile;
-import io.vigil.core.persist.aof.Manifest;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileFacts;
 import io.vigil.core.persist.store.ReplacedFiles;
@@ -15,15 +12,10 @@ import io.vigil.core.persist.store.StateFile;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.RdbException;
-import io.vigil.core.rdb.RdbFormat;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/**
- * Loads the files of a node with {@code vigil-group}. That line turns the AOF on, so unlike {@code
- * appendonly yes} it must not hide the RDB file of a server that has had no AOF.
- */
+/** Loads the files of a node with {@code vigil-group}. */
 record GroupFiles(
     Env env,
     Settings settings,
@@ -49,18 +41,13 @@ record GroupFiles(
       if (settings.isMemoryOnly()) {
         settings.keepFilesFor(Durability.EVERYSEC);
       }
-      if (env.disk().exists(rdb) && !hasAof()) {
+      FileOrder order = order(isReplica);
+      if (order == FileOrder.RDB) {
         loader.loadRdb(rdb, true, fromRdb(isReplica, owner, done));
         return;
       }
       copied.warn(CopiedFile.BESIDE_AOF);
-      boolean mayHideRdb =
-          !isReplica
-              && !node.isVoter()
-              && settings.appendOnly.isImplied()
-              && env.disk().exists(rdb)
-              && loader.unlisted().holdsData(rdb);
-      loader.appendOnly().run(mayHideRdb ? unlessForeign(done) : done, owner);
+      loader.appendOnly().run(order == FileOrder.AOF ? done : unlessForeign(done), owner);
     } catch (IOException e) {
       stop("Fatal error: can't read the data directory: " + e.getMessage());
     }
@@ -87,29 +74,26 @@ record GroupFiles(
     }
   }
 
-  /**
-   * True for the directory that {@code vigil backup restore} wrote, which any server starts from.
-   */
-  boolean hasOnlySeed() {
+  /** A member trusts its AOF. A server that is about to join may have run without one lately. */
+  private FileOrder order(boolean isReplica) throws IOException {
     String rdb = settings.dbFilename.get();
-    byte[] head = new byte[RdbFormat.SIGNATURE_BYTES + 2 + RdbFormat.SEED_FIELD.length()];
-    try {
-      if (!env.disk().exists(rdb) || hasAof()) {
-        return false;
-      }
-      try (DiskFile file = env.disk().open(rdb)) {
-        file.readFully(head, 0, head.length);
-      }
-    } catch (IOException e) {
-      return false; // The usual start reports it.
+    if (!env.disk().exists(rdb)) {
+      return FileOrder.AOF;
     }
-    return new String(head, StandardCharsets.ISO_8859_1).endsWith(RdbFormat.SEED_FIELD);
+    if (!hasAof()) {
+      return FileOrder.RDB;
+    }
+    if (isReplica || node.isVoter() || !loader.unlisted().holdsData(rdb)) {
+      return FileOrder.AOF;
+    }
+    if (copied.placement() != FileOrder.Placement.SAVED) {
+      return settings.appendOnly.isImplied() ? FileOrder.UNKNOWN : FileOrder.AOF;
+    }
+    return loader.dataFiles().choose(copied, false);
   }
 
   private boolean hasAof() throws IOException {
-    return env.disk().exists(aof.files().manifestPath())
-        || env.disk().exists(settings.appendFilename.get())
-        || !aof.files().find().isEmpty();
+    return loader.dataFiles().hasAof();
   }
 
   private DataFileLoad.Owner fromRdb(
@@ -123,7 +107,7 @@ record GroupFiles(
       @Override
       public void loaded(FileFacts facts) {
         Position position = facts == null ? null : facts.position();
-        if (facts != null && settings.vigilGroup.isSet() && !isReplica) {
+        if (facts != null && !isReplica) {
           position = node.remembersGroup() ? onMember(position) : asSeed(position);
         }
         if (settings.isMemoryOnly() || convert()) {
@@ -193,14 +177,13 @@ record GroupFiles(
   }
 
   private boolean convert() {
-    env.log().notice("Writing the data of " + settings.dbFilename.get() + " to a new AOF.");
     try {
-      aof.start(Manifest.EMPTY, 0, 0, AofScan.Verdict.unchecked(0));
-      return true;
+      loader.dataFiles().setAofAside();
     } catch (IOException e) {
-      stop("Can't open or create the append-only file: " + e.getMessage());
+      stop("Fatal error: can't set the older AOF aside: " + e.getMessage());
       return false;
     }
+    return loader.dataFiles().convert();
   }
 
   /** An AOF that no group has written may be the leftover of a time long before the RDB file. */
@@ -210,16 +193,7 @@ record GroupFiles(
         done.accept(position);
         return;
       }
-      String rdb = settings.dbFilename.get();
-      stop(
-          "Fatal error: this server has both "
-              + rdb
-              + " and an AOF, and vigil-group cannot tell which is current. Set 'appendonly yes' to"
-              + " load the AOF, or move "
-              + aof.files().directory()
-              + " away to load "
-              + rdb
-              + ".");
+      stop(loader.dataFiles().remedyForUnknownOrder());
     };
   }
 

@@ -166,6 +166,9 @@ final class Restore {
 
   private void save(RestoreId id, Runnable then) {
     boolean kept = RestoredFiles.areKept(env, settings);
+    if (!settings.appendOnly.get()) {
+      loader.dataFiles().goOnWithoutAof(false);
+    }
     loading.begin(0, false);
     Consumer<IOException> saved =
         failure -> {

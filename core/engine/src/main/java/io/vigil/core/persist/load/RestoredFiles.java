@@ -79,6 +79,7 @@ final class RestoredFiles {
             () -> {
               env.disk().create(files.path(Sequences.last(next.increments()).name())).close();
               replaced.copy(files.manifestPath());
+              replaced.move(files.recordPath());
               files.writeManifest(next);
               for (Segment each : old) {
                 replaced.move(files.path(each.name()));

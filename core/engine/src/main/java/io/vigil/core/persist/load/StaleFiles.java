@@ -53,6 +53,7 @@ public final class StaleFiles {
       String directory = settings.appendDirname.get() + "/";
       delete(directory, "temp-" + settings.appendFilename.get() + ".incr");
       delete(directory, "temp-" + Manifest.nameFor(settings.appendFilename.get()));
+      delete(directory, "temp-" + settings.appendFilename.get() + ".record");
     }
   }
 

@@ -18,12 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Finds data that a missing or incomplete AOF manifest would hide, and a start then overwrite. */
-record UnlistedFiles(Disk disk, ValueDecoder types) {
+public record UnlistedFiles(Disk disk, ValueDecoder types) {
   /** A snapshot of no data is shorter than this. */
   private static final int EMPTY_SNAPSHOT_BYTES = 4096;
 
   /** Why {@code manifest} does not describe the files beside it, or null. */
-  String problem(AofFiles files, Manifest manifest) throws IOException {
+  public String problem(AofFiles files, Manifest manifest) throws IOException {
     List<Segment> hidden = new ArrayList<>();
     for (Segment found : files.find()) {
       if (isNewer(found, manifest) && holdsData(files.path(found.name()))) {
@@ -64,7 +64,7 @@ record UnlistedFiles(Disk disk, ValueDecoder types) {
     if (length == bytes.length) {
       return true;
     }
-    if (new String(bytes, 0, length, StandardCharsets.ISO_8859_1).matches("(#TS:\\d+\r\n)?")) {
+    if (new String(bytes, 0, length, StandardCharsets.ISO_8859_1).matches("(#[^\r\n]*\r\n)*+")) {
       return false;
     }
     Content content = new Content();

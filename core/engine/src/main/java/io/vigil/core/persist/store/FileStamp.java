@@ -24,11 +24,15 @@ import java.util.HexFormat;
  * @param digest of the file's head, its closing checksum and its size
  * @param seconds when it was written, or 0
  * @param position null unless Vigil wrote it
+ * @param aof the field {@link #AOF_FIELD}, or empty
  */
-public record FileStamp(String digest, long seconds, Position position) {
+public record FileStamp(String digest, long seconds, Position position, String aof) {
+  /** Says what the server's AOF held at the save. It precedes the position. */
+  public static final String AOF_FIELD = "vigil-aof";
+
   private static final int HEAD_BYTES = 16 * 1024;
 
-  static FileStamp of(Disk disk, ValueDecoder types, String path) throws IOException {
+  public static FileStamp of(Disk disk, ValueDecoder types, String path) throws IOException {
     byte[] bytes = new byte[HEAD_BYTES + 2 * Long.BYTES];
     int length;
     try (Disk.DiskFile file = disk.open(path)) {
@@ -50,10 +54,10 @@ public record FileStamp(String digest, long seconds, Position position) {
       }
     } catch (RdbException reportedByTheLoad) {
       if (!head.complete) {
-        return new FileStamp(digest, 0, null);
+        return new FileStamp(digest, 0, null, "");
       }
     }
-    return new FileStamp(digest, head.seconds, head.position);
+    return new FileStamp(digest, head.seconds, head.position, head.aof);
   }
 
   /** The head of a compressed file shows only once its first block is complete. */
@@ -80,12 +84,15 @@ public record FileStamp(String digest, long seconds, Position position) {
   private static final class Head implements RdbVisitor {
     private long seconds;
     private Position position;
+    private String aof = "";
     private boolean complete;
 
     @Override
     public void aux(String name, String value) {
       if (name.equals("ctime")) {
         seconds = Numbers.longOr(value, 0);
+      } else if (name.equals(AOF_FIELD)) {
+        aof = value;
       } else if (name.equals(Position.RDB_FIELD)) {
         position = Position.parse(value);
         complete = true;

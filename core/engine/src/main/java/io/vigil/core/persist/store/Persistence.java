@@ -219,6 +219,21 @@ public final class Persistence {
     return run != null && purpose.isSave();
   }
 
+  /** True for an AOF that is on although the user has not asked for it. */
+  public static boolean hasDefaultAof(Settings settings) {
+    return settings.appendOnly.get()
+        && settings.appendOnly.isImplied()
+        && !settings.vigilGroup.isSet();
+  }
+
+  /** A client's save must not fail for the rewrite of a default AOF, which starts again later. */
+  public void interruptDefaultRewrite() {
+    if (hasDefaultAof(settings) && isRunning(Purpose.BASE)) {
+      cancel();
+      env.offload().await(LANE);
+    }
+  }
+
   /** Lets a running save go on at full speed, because a client waits to start its own. */
   void endThrottling() {
     if (run != null) {

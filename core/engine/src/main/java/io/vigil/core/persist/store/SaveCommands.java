@@ -50,6 +50,7 @@ public final class SaveCommands {
   private void save(Invocation in) {
     persistence.requireData();
     persistence.endThrottling();
+    persistence.interruptDefaultRewrite();
     if (persistence.isRunning()) {
       throw BUSY;
     }
@@ -100,6 +101,9 @@ public final class SaveCommands {
       throw CommandError.SYNTAX;
     }
     persistence.endThrottling();
+    if (!schedule && !in.session().inTransaction()) {
+      persistence.interruptDefaultRewrite();
+    }
     if (persistence.isRunningToFile()) {
       throw BUSY;
     }

@@ -61,7 +61,7 @@ class FileSourceTest {
       FileSource expected) {
     var file =
         new FileStamp(
-            digest, seconds, flags == null ? null : new Position(group, 0, "", 0, 0, flags));
+            digest, seconds, flags == null ? null : new Position(group, 0, "", 0, 0, flags), "");
     List<Entry> recorded =
         switch (directory) {
           case "saved" -> List.of(new Entry("last", 50, "g", null, 0));

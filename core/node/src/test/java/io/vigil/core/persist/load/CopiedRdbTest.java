@@ -176,6 +176,7 @@ class CopiedRdbTest {
   @Test
   void aCopyBesideAnAofIsReportedAndNotLoaded() {
     StorageTester node = started(AOF);
+    node.run("SET", "key", "own");
     node.disk.put("dump.rdb", withKey("copy"));
     node = started(AOF, node.disk.files());
     assertThat(node.log()).contains(CopiedFile.BESIDE_AOF);

@@ -140,6 +140,7 @@ class LostFilesTest implements FileKeeper {
   @CsvSource({"always, true", "everysec, true", "no, true", "always, false", "everysec, false"})
   void aBackupOutlastsExpirationsAndTheShutdown(String policy, boolean removesFirst) {
     startAof(policy);
+    seconds(2);
     var backup = disk.files();
     node.run("INCR", "n");
     node.run("SET", "session", "v", "EX", "20");

@@ -3,7 +3,9 @@ package io.vigil.core.replication.replica;
 import io.vigil.core.base.Version;
 import io.vigil.core.env.Env;
 import io.vigil.core.keyspace.Keyspace;
+import io.vigil.core.persist.aof.AofRelation;
 import io.vigil.core.persist.store.FileFacts;
+import io.vigil.core.persist.store.FileStamp;
 import io.vigil.core.persist.store.Persistence.Purpose;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.propagation.ReplicationStream;
@@ -12,7 +14,12 @@ import java.util.Map;
 
 /** The facts at the head of a data file: who wrote it, and where in the replication stream. */
 public record DataFileHead(
-    Env env, Keyspace keyspace, ReplicationStream stream, ReplicaSide replica, String openSlots) {
+    Env env,
+    Keyspace keyspace,
+    ReplicationStream stream,
+    ReplicaSide replica,
+    String openSlots,
+    AofRelation aof) {
   /** The facts of a file that is written now. */
   public Map<String, String> facts(Purpose purpose) {
     Map<String, String> facts = new LinkedHashMap<>();
@@ -25,6 +32,9 @@ public record DataFileHead(
       facts.put("repl-stream-db", Integer.toString(database()));
       facts.put("repl-id", stream.id());
       facts.put("repl-offset", Long.toString(stream.offset()));
+    }
+    if (purpose == Purpose.DATA_FILE) {
+      facts.put(FileStamp.AOF_FIELD, aof.text());
     }
     Position position = replica.lineage().stored();
     long written = position.has(Position.HAS_VIEW) ? 0 : replica.lineage().writtenEpoch();

@@ -115,6 +115,9 @@ public final class DebugCommands {
     /** Loads the append-only file in place of the data; answers {@code call} in the end. */
     void loadAppendOnlyFile(DataInvocation call);
 
+    /** The data have changed without the AOF. */
+    void bypassedAof();
+
     /** Waits so long before each write to the append-only file. */
     void delayFileWrites(long micros);
 
@@ -340,7 +343,7 @@ public final class DebugCommands {
     call.reply().ok();
   }
 
-  private static void populate(DataInvocation call) {
+  private void populate(DataInvocation call) {
     long keys = positive(call, 2);
     String prefix = call.count() > 3 ? call.text(3) : "key";
     long size = call.count() > 4 ? positive(call, 4) : 0;
@@ -357,6 +360,7 @@ public final class DebugCommands {
       call.strings().setText(key, 0, key.length, value, 0, value.length, Database.NO_DEADLINE);
       call.modified(key);
     }
+    levers.bypassedAof();
     call.preventPropagation();
     call.reply().ok();
   }

@@ -1,0 +1,253 @@
+package io.vigil.core.persist.aof;
+
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.persist.aof.AofRecord.Proof;
+import io.vigil.core.persist.aof.Manifest.Kind;
+import io.vigil.core.persist.aof.Manifest.Segment;
+import io.vigil.core.persist.store.FileStamp;
+import io.vigil.core.persist.store.Persistence;
+import io.vigil.core.persist.store.SaveRecord;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/**
+ * Keeps the {@link AofRecord}. It writes one when the AOF has other files, when the last file first
+ * has fsynced content, and when the AOF is closed. It does not follow a growing file, since a copy
+ * of the directory could then have a record that is ahead of its files.
+ *
+ * <p>A failure is only logged: the record that is left claims less, but nothing false.
+ */
+public final class AofRecorder {
+  /** In place of a digest, for an AOF that is older than any RDB file. */
+  private static final String NO_SUCH_RDB = "outdated";
+
+  private final Env env;
+  private final Persistence persistence;
+  private final AppendOnlyFile aof;
+  private final SegmentWriter writer;
+
+  /** Fixed at the start, since CONFIG SET may change {@code dbfilename} for just one save. */
+  private final String owner;
+
+  /** The last record of the present files. */
+  private AofRecord known = AofRecord.NONE;
+
+  // What the last job was started for.
+  private List<Segment> recordedFiles = List.of();
+  private boolean recordedContent;
+
+  /** The base of a default AOF that lacks what a DEBUG command has done; null if there is none. */
+  private Segment bypassedBase;
+
+  private int jobs;
+
+  /** Grows when the files are replaced, so that the result of an earlier job is dropped. */
+  private int generation;
+
+  AofRecorder(Env env, Persistence persistence, AppendOnlyFile aof, SegmentWriter writer) {
+    this.env = env;
+    this.persistence = persistence;
+    this.aof = aof;
+    this.writer = writer;
+    this.owner = AofRecord.ownerFor(persistence.settings().dbFilename.get());
+  }
+
+  private Settings settings() {
+    return persistence.settings();
+  }
+
+  /** Starts over from files that have just been loaded, or are gone. */
+  void reset() {
+    generation++;
+    known = AofRecord.NONE;
+    recordedFiles = List.of();
+    update();
+  }
+
+  /** Starts a job if the record is behind. */
+  void update() {
+    Manifest manifest = aof.isComplete() ? aof.settledManifest() : null;
+    boolean hasContent = writer.hasDurableContent();
+    if (manifest == null
+        || (manifest.toLoad().equals(recordedFiles) && hasContent == recordedContent)) {
+      return;
+    }
+    recordedFiles = manifest.toLoad();
+    recordedContent = hasContent;
+    int begunIn = generation;
+    jobs++;
+    env.offload()
+        .submit(
+            SegmentWriter.LANE,
+            writing(manifest, hasContent ? AofRecord.NOT_EMPTY : 0),
+            (written, failure) -> {
+              jobs--;
+              if (failure != null) {
+                report(failure);
+              } else if (begunIn == generation) {
+                known = written;
+              }
+            });
+  }
+
+  /** Fsyncs all writes and records where they end; blocks. */
+  void finish() {
+    writer.fillIfEmpty();
+    if (writer.finish() && aof.isComplete() && aof.watch.isIntact()) {
+      Manifest manifest = aof.settledManifest();
+      awaitJobs();
+      if (manifest != null) {
+        writeNow(writing(manifest, writer.fileBytes()));
+      }
+    }
+  }
+
+  /** CONFIG SET appendonly no. Any RDB file from now on is newer than the AOF. */
+  public void turnOff() {
+    boolean wasComplete = aof.isComplete();
+    if (aof.isEnabled()) {
+      awaitJobs();
+      aof.turnOff();
+      stopped(wasComplete ? null : known.rdb());
+    }
+  }
+
+  /**
+   * At a start without an AOF, for files that belong to this server.
+   *
+   * @param newest whether they, rather than the RDB file, have been loaded
+   */
+  public void startedWithout(AofRecord stored, boolean newest) {
+    known = stored;
+    stopped(newest ? null : NO_SUCH_RDB);
+  }
+
+  /** A full sync has replaced the data. Until the next base, its RDB file is the newest. */
+  void dataReplaced() {
+    if (Persistence.hasDefaultAof(settings()) && !settings().vigilConsistency.is("strong")) {
+      stopped(known.rdb());
+    }
+  }
+
+  /** A rewrite has ended. While the AOF is off, its result is like one more snapshot. */
+  void rewritten() {
+    if (aof.isEnabled()) {
+      update();
+    } else {
+      stopped(null);
+    }
+  }
+
+  /** {@code older} is the digest of an RDB file that is not newer; null for the present one. */
+  private void stopped(String older) {
+    Manifest manifest = aof.manifest();
+    if (manifest.toLoad().isEmpty() || settings().vigilGroup.isSet()) {
+      return;
+    }
+    awaitJobs();
+    writeNow(
+        () -> {
+          AofRecord own = known.about(manifest);
+          SaveRecord saves = persistence.saveRecord();
+          AofRecord next =
+              new AofRecord(
+                  owner,
+                  AofRecord.baseOf(manifest),
+                  older == null ? digestOfRdb(saves) : older.isEmpty() ? NO_SUCH_RDB : older,
+                  aof.files().size(manifest),
+                  older == null && own.proofs().isEmpty()
+                      ? proofs(manifest, own, 0, -1)
+                      : own.proofs());
+          aof.files().writeRecord(next);
+          return next;
+        });
+  }
+
+  /** For code that is about to change the files without a job of the writer's lane. */
+  void awaitJobsUnlessInBackground() {
+    if (!writer.isInBackground()) {
+      awaitJobs();
+    }
+  }
+
+  private void awaitJobs() {
+    if (jobs > 0) {
+      env.offload().await(SegmentWriter.LANE);
+    }
+  }
+
+  private void writeNow(Callable<AofRecord> job) {
+    try {
+      known = job.call();
+    } catch (Exception e) {
+      report(e);
+    }
+  }
+
+  private void report(Exception failure) {
+    env.log().warning("Cannot write " + aof.files().recordPath() + ": " + failure.getMessage());
+  }
+
+  private Callable<AofRecord> writing(Manifest manifest, long lastBytes) {
+    AofRecord before = known.about(manifest);
+    SaveRecord saves = persistence.saveRecord();
+    int tag = lastBytes > 0 ? writer.tag() : -1;
+    return () -> {
+      AofRecord next =
+          new AofRecord(
+              owner,
+              AofRecord.baseOf(manifest),
+              digestOfRdb(saves),
+              -1,
+              proofs(manifest, before, lastBytes, tag));
+      aof.files().writeRecord(next);
+      return next;
+    };
+  }
+
+  private static String digestOfRdb(SaveRecord saves) throws IOException {
+    FileStamp rdb = saves.stamp();
+    return rdb == null ? AofRecord.NO_RDB : rdb.digest();
+  }
+
+  /** A base keeps its first proof, so that a later change of the file is not recorded as right. */
+  private List<Proof> proofs(Manifest manifest, AofRecord before, long lastBytes, int tag)
+      throws IOException {
+    AofFiles files = aof.files();
+    List<Segment> listed = manifest.base() == null ? List.of() : manifest.toLoad();
+    List<Proof> proofs = new ArrayList<>();
+    for (Segment segment : listed) {
+      if (segment.kind() == Kind.BASE && before.proofOf(segment) != null) {
+        proofs.add(before.proofOf(segment));
+      } else if (segment.kind() == Kind.BASE || proofs.size() < listed.size() - 1) {
+        proofs.add(Proof.of(files, segment, files.size(segment), -1));
+      } else {
+        proofs.add(Proof.of(files, segment, lastBytes, tag));
+      }
+    }
+    return proofs;
+  }
+
+  /** DEBUG has changed the data. Until the next rewrite, only a snapshot can keep that. */
+  public void bypassed() {
+    bypassedBase = Persistence.hasDefaultAof(settings()) ? aof.manifest().base() : null;
+  }
+
+  /** What an RDB file that begins now says of the AOF. */
+  public AofRelation relation() {
+    if (!aof.isEnabled()) {
+      return AofRelation.OFF;
+    }
+    // Files that somebody has put in place are meant for the next start, if the user relies on
+    // them.
+    boolean goesOn =
+        aof.isComplete() || (aof.watch.isPostponing() && !Persistence.hasDefaultAof(settings()));
+    boolean bypassed = bypassedBase != null && bypassedBase.equals(aof.manifest().base());
+    return goesOn && !bypassed
+        ? AofRelation.beside(known.baseId(), aof.currentBytes() + (writer.isWritten() ? 0 : 1))
+        : AofRelation.aheadOf(known.baseId());
+  }
+}
