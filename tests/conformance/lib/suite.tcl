@@ -67,6 +67,8 @@ proc make_tree {name} {
     file mkdir [file join $tree tests tmp] [file join $tree tests sentinel tmp] [file join $tree tests cluster tmp]
     skip_aof_annotations $tree
     if {$options(valkey)} {valkey::adapt $tree}
+    # Some cases look for keys and error texts in the log.
+    if {!$options(stock)} {exec printf {\nhide-user-data-from-log no\n} >> [file join $tree tests assets default.conf]}
     if {$options(replica)} {replica::admit_shard_channels $tree}
     if {$options(tls)} {file copy [certificates] [file join $tree tests tls]}
     set programs [list redis-server $options(server) redis-sentinel $options(sentinel) \

@@ -50,10 +50,10 @@ final class Failure {
     try {
       long dropped = log.droppedLines();
       log.warning("=== VIGIL BUG REPORT START: Cut & paste starting from here ===");
-      log.warning(NAME + " crashed: " + failure);
+      log.warning(NAME + " crashed: " + log.describe(failure));
       reported = log.droppedLines() == dropped || !(failure instanceof OutOfMemoryError);
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-        report(log, cause.toString(), cause.getStackTrace());
+        report(log, log.describe(cause), cause.getStackTrace());
       }
       log.warning("=== VIGIL BUG REPORT END. Please report it with the lines above ===");
     } finally {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The configuration of a process as it starts: arguments, standard input, file, settings. */
 final class StartConfiguration {
@@ -45,15 +46,16 @@ final class StartConfiguration {
       settings.port.adjust(SENTINEL_PORT);
       settings.protectedMode.adjust(false);
     }
-    if ("8".equals(System.getenv("VIGIL_REDIS_VERSION"))) {
+    if (variable("VIGIL_REDIS_VERSION", "7", "8").equals("8")) {
       settings.vigilRedisVersion.defaultTo("8");
     }
-    String protection = System.getenv("VIGIL_PROTECTED_MODE");
+    String protection = variable("VIGIL_PROTECTED_MODE", "yes", "no", "private");
     if ("no".equals(protection)) {
       settings.protectedMode.adjust(false);
     } else if ("private".equals(protection)) {
       settings.protectedMode.admitPrivateNetworks();
     }
+    variable("VIGIL_IO_URING", "yes", "no");
     if (commandLine.configFile() != null) {
       file = loader.absolute(commandLine.configFile());
     }
@@ -74,6 +76,16 @@ final class StartConfiguration {
               new DatagramNotifier(), settings.syslogIdent.get(), settings.syslogFacility.get()));
     }
     warnOfUnwritableDirectory(log);
+  }
+
+  /** The value of an environment variable, which must be empty or one of these. */
+  private static String variable(String name, String... values) throws ConfigError {
+    String value = System.getenv().getOrDefault(name, "");
+    if (!value.isEmpty() && !List.of(values).contains(value)) {
+      throw ConfigLoader.fatal(
+          null, name + " is '" + value + "'; it must be one of " + String.join(", ", values));
+    }
+    return value;
   }
 
   private void configure(ProcessLog log) {

@@ -50,6 +50,10 @@ public final class ConfigLoader {
 
   private static final int DEEPEST_INCLUDE = 16;
 
+  /** The directives that are no settings. */
+  private static final List<String> OTHERS =
+      List.of("include", "rename-command", "user", "loadmodule", "sentinel");
+
   /** Directives of older versions that are read and forgotten. */
   private static final List<String> FORGOTTEN =
       List.of(
@@ -247,39 +251,68 @@ public final class ConfigLoader {
   /** Reads lines, the first {@code linesOfFile} of which come from {@code file}. */
   private void parse(String text, String file, long linesOfFile) throws ConfigError {
     String[] lines = text.split("\n", -1);
+    boolean rewritten = text.contains(ConfigFile.MARK);
     for (int i = 0; i < lines.length; i++) {
       String line = ConfigText.trim(lines[i]);
       Place place = new Place(i < linesOfFile ? file : null, i + 1, line);
-      if (line.startsWith("#")) {
-        if (line.indexOf('\r') >= 0) {
-          warn(place, "The text after a carriage return is part of the comment; use LF line ends.");
+      try {
+        if (line.startsWith("#")) {
+          checkComment(place);
+        } else if (!line.isEmpty()) {
+          parseLine(place, rewritten);
         }
-      } else if (!line.isEmpty()) {
-        try {
-          parseLine(place);
-        } catch (ConfigError e) {
-          if (!skipsInvalidLines) {
-            throw e;
-          }
+      } catch (ConfigError e) {
+        if (!skipsInvalidLines) {
+          throw e;
         }
       }
     }
   }
 
-  private void parseLine(Place place) throws ConfigError {
+  /** A comment ends only at LF, so after a lone CR it would swallow a directive. */
+  private void checkComment(Place place) throws ConfigError {
+    String[] parts = place.line().split("\r", -1);
+    for (int i = 1; i < parts.length; i++) {
+      String[] words = ConfigText.trim(parts[i]).split("\\s+", 2);
+      if (words.length == 2 && isDirective(words[0])) {
+        throw fatal(place, parts[0], "A directive follows this comment on the same line");
+      }
+    }
+  }
+
+  private boolean isDirective(String name) {
+    String lower = name.toLowerCase(Locale.ROOT);
+    return registry.directive(name) != null || OTHERS.contains(lower) || FORGOTTEN.contains(lower);
+  }
+
+  private void parseLine(Place place, boolean rewritten) throws ConfigError {
     try {
       line(place);
     } catch (Malformed e) {
       if (!NonBreakingSpaces.occurIn(place.line())) {
-        throw fatal(place, e.getMessage());
+        throw fatal(place, shown(place), e.getMessage());
       }
-      parseLine(place.showing(NonBreakingSpaces.replaceUnquoted(place.line())));
+      parseLine(place.showing(NonBreakingSpaces.replaceUnquoted(place.line())), rewritten);
       return;
     }
-    String hint = LineHints.of(place.line());
-    if (hint != null) {
-      warn(place, hint);
+    if (LineHints.misleads(place.line(), rewritten)) {
+      throw fatal(place, "The value would be misread; put it in straight quotes if it is meant");
     }
+  }
+
+  /** A lone word in a file may be a password that has slipped to the next line. */
+  private String shown(Place place) {
+    String name = place.line().split("[^\\w.-]", 2)[0];
+    String meant = isDirective(name) ? name : nearest(name.toLowerCase(Locale.ROOT));
+    if (meant == null) {
+      boolean lone = !place.line().contains(" ") && place.file() != null;
+      return lone ? ShownLines.REDACTED : ShownLines.ofUnknown(place.line());
+    }
+    boolean isSecret =
+        registry.isSensitive(meant) || (OTHERS.contains(meant) && !meant.equals("include"));
+    return isSecret && !isDirective(name)
+        ? ShownLines.ofUnknown(place.line())
+        : ShownLines.of(place.line());
   }
 
   private void warn(Place place, String hint) {
@@ -289,6 +322,10 @@ public final class ConfigLoader {
 
   /** What to print when the line at {@code place} (null: the whole) cannot be used. */
   public static ConfigError fatal(Place place, String reason) {
+    return fatal(place, place == null ? null : ShownLines.of(place.line()), reason);
+  }
+
+  private static ConfigError fatal(Place place, String shown, String reason) {
     String hint = place == null ? null : LineHints.of(place.line());
     String why = hint == null ? reason : reason + (reason.endsWith(".") ? " " : ". ") + hint;
     String where =
@@ -297,12 +334,12 @@ public final class ConfigLoader {
             : "Reading the configuration file, at line "
                 + place.number()
                 + "\n>>> '"
-                + place.line()
+                + shown
                 + "'\n";
     String file = place == null || place.file() == null ? "" : "\nIn the file " + place.file();
     return new ConfigError(
         "\n*** FATAL CONFIG FILE ERROR (Redis " + Version.REDIS + ") ***\n" + where + why + file,
-        place == null ? why : place.line() + ": " + why);
+        place == null ? why : shown + ": " + why);
   }
 
   private void line(Place place) throws Malformed, ConfigError {
@@ -316,7 +353,11 @@ public final class ConfigLoader {
     String name = words.get(0).toLowerCase(Locale.ROOT);
     Directive directive = registry.directive(name);
     if (directive != null) {
+      String before = settings.requirePass.get();
       assign(directive, words.subList(1, words.size()));
+      if (!before.isEmpty() && !settings.requirePass.isSet()) {
+        requireSameFile(lastSet.get(directive), place);
+      }
       lastSet.put(directive, place);
       String hint = sentinel ? SentinelHints.ofDirective(directive) : null;
       if (hint != null) {
@@ -324,6 +365,15 @@ public final class ConfigLoader {
       }
     } else if (!FORGOTTEN.contains(name) || words.size() != 2) {
       other(name, words, place);
+    }
+  }
+
+  /** An option may still remove the password, since it is written for this one start. */
+  private static void requireSameFile(Place password, Place empty) throws Malformed {
+    if (password != null && empty.file() != null && !empty.file().equals(password.file())) {
+      throw new Malformed(
+          "This empty requirepass would cancel the password that another file sets. Remove one of"
+              + " the two lines.");
     }
   }
 
@@ -347,6 +397,24 @@ public final class ConfigLoader {
       throw new Malformed(
           lacksUnit ? DurationUnit.explain(error, directive.name(), words.get(0)) : error);
     }
+    if (directive instanceof NumberDirective
+        || directive instanceof OutputLimits
+        || directive instanceof SavePoints) {
+      checkNumbers(directive, words);
+    }
+  }
+
+  /** Redis reads a missing number as 0, which often means no limit, and lets a large one wrap. */
+  private static void checkNumbers(Directive directive, List<String> words) throws Malformed {
+    for (String word : words) {
+      boolean noPoints = directive instanceof SavePoints && words.size() == 1;
+      if (!noPoints && word.matches("(?i)[kmg]?b?")) {
+        throw new Malformed("A number is missing");
+      }
+      if (word.matches("(?i)\\d{11,}gb?|\\d{14,}mb?|\\d{17,}kb?|\\d{21,}b?")) {
+        throw new Malformed("The number is too large");
+      }
+    }
   }
 
   /** Directives that have no value of their own. */
@@ -364,20 +432,23 @@ public final class ConfigLoader {
       sentinelLine(words.subList(1, count), place);
     } else if (name.contains(".") && suggestion(name).isEmpty()) {
       throw new Malformed(
-          count < 2
-              ? "Module config specified without value"
-              : Settings.missing(place.line(), "modules"));
+          count < 2 ? "Module config specified without value" : Settings.missing(name, "modules"));
     } else {
       throw new Malformed("Bad directive or wrong number of arguments" + suggestion(name));
     }
   }
 
-  private String suggestion(String name) {
+  /** The directive that a misspelled name resembles, or null. */
+  private String nearest(String name) {
     Stream<String> known =
         Stream.concat(
             settings.all().stream().flatMap(each -> Stream.of(each.name(), each.alias())),
-            Stream.of("include", "rename-command", "user", "loadmodule", "sentinel"));
-    String nearest = Spelling.nearest(name, known.filter(Objects::nonNull));
+            OTHERS.stream());
+    return Spelling.nearest(name, known.filter(Objects::nonNull));
+  }
+
+  private String suggestion(String name) {
+    String nearest = nearest(name);
     return nearest == null || nearest.equals(name) || FORGOTTEN.contains(name)
         ? ""
         : ". Did you mean '" + nearest + "'?";
@@ -388,7 +459,7 @@ public final class ConfigLoader {
     if (!words
         .get(1)
         .matches("(.*/)?(lib)?(rejson|json|redisbloom|redistimeseries|redisearch)\\.so")) {
-      throw new Malformed(Settings.missing(place.line(), "loadable modules"));
+      throw new Malformed(Settings.missing("loadmodule " + words.get(1), "loadable modules"));
     }
     if (words.size() > 2) {
       throw new Malformed(
@@ -450,6 +521,9 @@ public final class ConfigLoader {
       }
       groupWarnings = new GroupSettings(settings, lastSet).apply();
     }
+    if (sentinel) {
+      checkLogin();
+    }
     GroupSettings.requireGroupForDurability(settings);
     GroupSettings.checkReadPort(settings);
     GroupSettings.requireGroupForSite(settings);
@@ -468,6 +542,18 @@ public final class ConfigLoader {
     }
     if (settings.clusterEnabled.get() && settings.replicaOf.host() != null) {
       throw fatal(null, "replicaof directive not allowed in cluster mode");
+    }
+  }
+
+  /** A Sentinel without its password would take a healthy primary for down. */
+  private void checkLogin() throws ConfigError {
+    List<String> options =
+        sentinelLines.stream().map(line -> line.words().get(0).toLowerCase(Locale.ROOT)).toList();
+    if (settings.masterAuth.isSet()
+        && options.contains("monitor")
+        && !options.contains("auth-pass")
+        && !fileText.contains(ConfigFile.MARK)) {
+      throw fatal(lastSet.get(settings.masterAuth), SentinelHints.ofDirective(settings.masterAuth));
     }
   }
 

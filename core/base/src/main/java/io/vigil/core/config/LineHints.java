@@ -1,17 +1,60 @@
 package io.vigil.core.config;
 
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Names common typing mistakes in a configuration or ACL line, without repeating its values. */
 public final class LineHints {
   /** A regular expression for a string in single or double quotes. */
   static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:\\\\'|[^'])*+'";
 
+  private static final String ASSIGNMENT = "^[\\w-]+(=|\\s+=\\s)";
+  private static final String TYPOGRAPHIC_QUOTE =
+      "(\\xe2\\x80[\\x98-\\x9e]|\\xc2[\\xab\\xbb]|[\\x91-\\x94])";
+
   private LineHints() {}
 
   /** As {@link #of}, for a format in which straight quotes are no remedy. */
   public static String ofAclFile(String line) {
     return of(line, "an ACL file has no quoting.");
+  }
+
+  /**
+   * True if a line that can be read does not mean what it seems to. Servers write {@code user} and
+   * {@code sentinel} lines without quotes, so there only what they never write counts.
+   *
+   * @param rewritten whether a server has written lines of this file
+   */
+  static boolean misleads(String line, boolean rewritten) {
+    String bare = line.replaceAll(QUOTED, "_");
+    if (contains(bare, "(?i)^user\\s")) {
+      return misleadsInRules(bare);
+    }
+    if (contains(bare, "(?i)^sentinel\\s")) {
+      return !rewritten
+          && contains(bare, "(?i)^sentinel\\s+(auth-|sentinel-|announce-ip)")
+          && hasStrayCharacter(bare);
+    }
+    return hasStrayCharacter(bare)
+        || contains(bare, ASSIGNMENT)
+        || contains(bare, "(?i)^rename-command\\s+\\S+\\s+#(?!\\w{32})");
+  }
+
+  /** The same for ACL rules, of which a server writes all but the passwords. */
+  public static boolean misleadsInRules(String rules) {
+    return Stream.of(rules.split(" ", -1))
+        .filter(rule -> rule.startsWith(">"))
+        .anyMatch(
+            rule ->
+                hasStrayCharacter(" " + rule.substring(1))
+                    || contains(rule, NonBreakingSpaces.SPACE + "[~&%+-]"));
+  }
+
+  /** A non-breaking space counts only at the edge of an argument: inside, it may be meant. */
+  private static boolean hasStrayCharacter(String bare) {
+    String space = NonBreakingSpaces.SPACE;
+    return contains(bare, "\\s" + TYPOGRAPHIC_QUOTE)
+        || contains(bare, "\\s" + space + "|" + space + "(\\s|$)");
   }
 
   /** A sentence about the likely mistake in a trimmed line, or null if there is none. */
@@ -21,7 +64,7 @@ public final class LineHints {
 
   private static String of(String line, String remedyForQuotes) {
     String bare = line.replaceAll(QUOTED, "_");
-    if (contains(bare, "^[\\w-]+(=|\\s+=\\s)")) {
+    if (contains(bare, ASSIGNMENT)) {
       return "Separate a directive from its value with a space, not '='.";
     }
     // A first argument may start with '#', and so does a password hash in ACL rules.
@@ -29,7 +72,7 @@ public final class LineHints {
     if (contains(bare, "^\\S+\\s+\\S.*\\s#(?!" + hash + ")")) {
       return "A trailing comment is read as arguments; put it on a line of its own.";
     }
-    if (contains(bare, "[\\s>](\\xe2\\x80[\\x98-\\x9e]|\\xc2[\\xab\\xbb]|[\\x91-\\x94])")) {
+    if (contains(bare, "[\\s>]" + TYPOGRAPHIC_QUOTE)) {
       return "Typographic quotes are read as part of the value; " + remedyForQuotes;
     }
     if (NonBreakingSpaces.occurIn(bare)) {

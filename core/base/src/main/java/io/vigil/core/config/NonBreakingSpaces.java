@@ -9,10 +9,11 @@ import java.util.regex.Pattern;
  * password or path, so they are replaced only in lines that would otherwise be invalid.
  */
 public final class NonBreakingSpaces {
-  /** A quoted string, or as group 1: U+00A0, U+2007 or U+202F in UTF-8, or U+00A0 in Latin-1. */
-  private static final Pattern QUOTED_OR_SPACE =
-      Pattern.compile(
-          LineHints.QUOTED + "|(\\xc2\\xa0|\\xe2\\x80[\\x87\\xaf]|(?<![\\x80-\\xff])\\xa0+)");
+  /** A regular expression for U+00A0, U+2007 or U+202F in UTF-8, or U+00A0 in Latin-1. */
+  static final String SPACE = "(\\xc2\\xa0|\\xe2\\x80[\\x87\\xaf]|(?<![\\x80-\\xff])\\xa0+)";
+
+  /** A quoted string, or such a space as group 1. */
+  private static final Pattern QUOTED_OR_SPACE = Pattern.compile(LineHints.QUOTED + "|" + SPACE);
 
   private NonBreakingSpaces() {}
 

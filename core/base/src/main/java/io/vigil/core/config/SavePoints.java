@@ -76,7 +76,8 @@ public final class SavePoints extends Directive {
             || changes.getAsLong() < 0) {
           return "Invalid save parameters";
         }
-        added.add(new SavePoint(seconds.getAsLong(), (int) changes.getAsLong()));
+        int count = (int) Math.min(changes.getAsLong(), Integer.MAX_VALUE);
+        added.add(new SavePoint(seconds.getAsLong(), count));
       }
     }
     if (loading && adding && !none) {

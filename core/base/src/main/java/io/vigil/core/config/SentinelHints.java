@@ -1,12 +1,11 @@
 package io.vigil.core.config;
 
-import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SplitArguments;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Names lines that a Sentinel accepts, as Redis's does, but that do not do what they say. */
+/** Explains lines that Redis's Sentinel accepts, but that do not do what they say. */
 final class SentinelHints {
   private static final Pattern DATA_NODE_DIRECTIVE =
       Pattern.compile(
@@ -63,12 +62,7 @@ final class SentinelHints {
         };
     for (int at : positions) {
       if (at < words.size() && !isInteger(words.get(at))) {
-        return "'"
-            + words.get(at)
-            + "' in "
-            + option
-            + " is not an integer"
-            + reading(words.get(at));
+        return "'" + words.get(at) + "' in " + option + " is not an integer.";
       }
     }
     return null;
@@ -80,21 +74,14 @@ final class SentinelHints {
     if (converted == null && (!oneArgument || isInteger(value))) {
       return null;
     }
-    // Redis has no forget-after-milliseconds, so that one is refused instead of cut short.
-    boolean cutShort = oneArgument && !option.startsWith("forget-");
     return option
         + " takes whole milliseconds without a unit or separator, not '"
         + value
-        + "'"
-        + (cutShort ? reading(value) : ".")
+        + "'."
         + (converted == null ? "" : " Write " + converted + ".");
   }
 
   private static boolean isInteger(String text) {
     return text.matches("[+-]?\\d+");
-  }
-
-  private static String reading(String value) {
-    return "; it is read as " + Numbers.leadingLong(value) + ".";
   }
 }

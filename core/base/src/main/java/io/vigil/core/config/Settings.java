@@ -463,7 +463,7 @@ public final class Settings {
   // ---- from Redis 8 and Valkey. Immutable ones are hidden, because tools written for Redis 7 pass
   // all of CONFIG GET * to CONFIG SET, except the immutable names that they know.
 
-  public final FlagDirective hideUserDataFromLog = flag("hide-user-data-from-log", false);
+  public final FlagDirective hideUserDataFromLog = flag("hide-user-data-from-log", true);
   public final ChoiceDirective logFormat =
       choice("log-format", "legacy", "legacy", "logfmt", "json");
   public final ChoiceDirective logTimestampFormat =
@@ -641,11 +641,11 @@ public final class Settings {
   public final FlagDirective vigilGroupLegacyAuth = flag("vigil-group-legacy-auth", false);
 
   /**
-   * Replicates ACL users, loaded scripts and group-wide settings, so that they survive a failover.
-   * Always on with {@code vigil-group}.
+   * What survives a failover: with {@code users}, a primary's changes of ACL users; with {@code
+   * yes}, and always in a group, all users, loaded scripts and group-wide settings.
    */
-  public final FlagDirective vigilSharedState =
-      with(flag("vigil-shared-state", false), IMMUTABLE, HIDDEN);
+  public final ChoiceDirective vigilSharedState =
+      with(choice("vigil-shared-state", "users", "users", "yes", "no"), IMMUTABLE, HIDDEN);
 
   /**
    * Whose encoding of hash field TTLs is used in RDB files, the AOF base and DUMP payloads. Vigil
@@ -751,7 +751,7 @@ public final class Settings {
 
   /** True if users, loaded scripts and group-wide settings are replicated. */
   public boolean sharesState() {
-    return vigilSharedState.get() || vigilGroup.isSet();
+    return vigilSharedState.is("yes") || vigilGroup.isSet();
   }
 
   /** {@link Durability#ALWAYS} outside a group. */

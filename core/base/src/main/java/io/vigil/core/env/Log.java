@@ -71,4 +71,11 @@ public interface Log {
   default String userData(String text) {
     return hidesUserData() ? REDACTED : text;
   }
+
+  /** An unexpected exception. Those of parsers, such as NumberFormatException, quote the input. */
+  default String describe(Throwable failure) {
+    return failure instanceof IllegalArgumentException && failure.getMessage() != null
+        ? failure.getClass().getName() + ": " + userData(failure.getMessage())
+        : failure.toString();
+  }
 }

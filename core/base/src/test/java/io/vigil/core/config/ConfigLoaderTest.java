@@ -52,7 +52,7 @@ class ConfigLoaderTest {
   @Test
   void errorsNameTheLine() {
     assertError("port abc\n", 1, "port abc", "argument couldn't be parsed into an integer");
-    assertError("\n\n foo bar\t\n", 3, "foo bar", "Bad directive or wrong number of arguments");
+    assertError("\n\n foo bar\t\n", 3, "foo (redacted)", "Bad directive or wrong number of arguments");
     assertError("port 1 2\n", 1, "port 1 2", "wrong number of arguments");
     assertError("save 60\n", 1, "save 60", "Invalid save parameters");
     assertError("bind \"a\"b", 1, "bind \"a\"b", "Unbalanced quotes in configuration line");
@@ -66,7 +66,7 @@ class ConfigLoaderTest {
         1,
         "sentinel monitor a b 1 1",
         "sentinel directive while not in sentinel mode");
-    assertError("a.b\n", 1, "a.b", "Module config specified without value");
+    assertError("a.b\n", 1, "(redacted)", "Module config specified without value");
     assertError("replicaof localhost\n", 1, "replicaof localhost", "wrong number of arguments");
     assertError("replicaof h 70000\n", 1, "replicaof h 70000", "Invalid master port");
     assertError("dir /nonexistent\n", 1, "dir /nonexistent", "No such file or directory");

@@ -51,7 +51,7 @@ class ConfigTextTest {
 
   @Test
   void validLinesKeepTheirMeaning() throws ConfigError {
-    load("requirepass a\u00a0b\nmasterauth \"a b\rc d\"\nport\r7\n# a\rport 8\n", UTF_8);
+    load("requirepass a\u00a0b\nmasterauth \"a b\rc d\"\nport\r7\n# a\rb c\n", UTF_8);
     assertThat(settings.requirePass.get()).isEqualTo(encode("a\u00a0b", UTF_8));
     assertThat(settings.masterAuth.get()).isEqualTo("a b\rc d");
     assertThat(settings.port.get()).isEqualTo(7);
@@ -80,15 +80,80 @@ class ConfigTextTest {
     assertThatThrownBy(() -> load(line, UTF_8)).hasMessageContaining(cause);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "requirepass “secret”, Typographic",
+    "'requirepass secret\u00a0', non-breaking",
+    "user a on >“secret”, Typographic",
+    "user a on >secret\u00a0~*, non-breaking",
+    "rename-command flushall #secret, trailing comment",
+    "'# a\rrequirepass secret', carriage return",
+    "maxmemory mb, number is missing",
+    "'maxmemory \"\"', number is missing",
+    "client-output-buffer-limit pubsub mb 8mb 60, number is missing",
+    "maxmemory 17179869184gb, too large"
+  })
+  void aValueThatWouldBeMisreadStopsTheStart(String line, String cause) {
+    assertThatThrownBy(() -> load("masterauth #fine\n" + line + "\nport 1\nhz 5\n", UTF_8))
+        .hasMessageContainingAll("line 2", cause)
+        .hasMessageNotContaining("secret");
+  }
+
   @Test
-  void suspiciousValuesWarnWithoutBeingShown() throws ConfigError {
-    load("masterauth #fine\nrequirepass “secret”\n", UTF_8);
-    assertThat(world.events)
-        .filteredOn(event -> event.startsWith("log "))
-        .singleElement()
-        .asString()
-        .contains("line 2", "Typographic")
-        .doesNotContain("secret");
+  void quotedValuesAndWhatServersWriteAreTakenAsTheyAre() throws ConfigError {
+    load("requirepass \"“a”\"\nuser “b” on ~c\u00a0d\nsave \"\"\n", UTF_8);
+    assertThat(settings.requirePass.get()).isEqualTo(encode("“a”", UTF_8));
+    String quotes = encode("sentinel auth-pass m “a”\n", UTF_8);
+    assertThat(warningsOfSentinel("sentinel auth-pass m #a\n" + quotes + ConfigFile.MARK))
+        .isEmpty();
+    assertThatThrownBy(() -> warningsOfSentinel(quotes)).hasMessageContaining("Typographic");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "requirepass my secret",
+        "requirepass \"secret",
+        "requirepass=secret",
+        "requirepasssecret",
+        "REQUIREPAS secret",
+        "secret",
+        "port 1 masterauth secret",
+        "primaryauth secret # mine",
+        "tls-key-file-pass a secret",
+        "vigil-http-password a secret",
+        "user a on >\"secret",
+        "sentinel auth-pass m secret",
+        "sentinel auht-pas m secret",
+        "rename-command config secret now",
+        "replicaof redis://:secret@db1",
+        "loadmodule /a.so key secret",
+        "module.key secret"
+      })
+  void anErrorRepeatsNoPassword(String line) {
+    assertThatThrownBy(() -> load(line, UTF_8))
+        .isInstanceOfSatisfying(
+            ConfigError.class,
+            e ->
+                assertThat(e.getMessage() + e.problem())
+                    .contains("line 1")
+                    .doesNotContain("secret"));
+  }
+
+  @Test
+  void anotherFileCannotCancelThePassword() throws ConfigError {
+    world.files.put("/more.conf", "requirepass \"\"\n");
+    assertThatThrownBy(() -> load("requirepass a\ninclude /more.conf\n", UTF_8))
+        .hasMessageContaining("would cancel the password");
+    load("include /more.conf\nrequirepass a\n", UTF_8);
+    assertThat(settings.requirePass.get()).isEqualTo("a");
+  }
+
+  @Test
+  void aSentinelDoesNotStartWithOnlyTheDataNodesPassword() {
+    assertThatThrownBy(() -> warningsOfSentinel("sentinel monitor m ::1 1 2\nmasterauth secret"))
+        .hasMessageContaining("sentinel auth-pass")
+        .hasMessageNotContaining("secret");
   }
 
   @Test
@@ -109,14 +174,24 @@ class ConfigTextTest {
       delimiter = '|',
       textBlock =
           """
-          sentinel down-after-milliseconds m 5s          | it is read as 5. Write 5000.
-          SENTINEL Failover-Timeout m "1.5min"           | it is read as 1. Write 90000.
-          sentinel failover-timeout m 180,000            | it is read as 180.
+          sentinel down-after-milliseconds m 5s          | not '5s'. Write 5000.
+          SENTINEL Failover-Timeout m "1.5min"           | Write 90000.
+          sentinel failover-timeout m 180,000            | without a unit or separator
           sentinel down-after-milliseconds m 5 seconds   | Write 5000.
-          sentinel master-reboot-down-after-period m 1e3 | it is read as 1.
-          sentinel parallel-syncs m two                  | it is read as 0.
-          sentinel monitor m 10.0.0.1 6,379 2            | it is read as 6.
-          sentinel announce-port 26379/tcp               | it is read as 26379.
+          sentinel parallel-syncs m two                  | in parallel-syncs is not
+          sentinel monitor m 10.0.0.1 6,379 2            | in monitor is not
+          sentinel announce-port 26379/tcp               | is not an integer
+          """)
+  void aSentinelsErrorExplainsTheNumber(String line, String cause) {
+    assertThat(ConfigLoader.fatal(new ConfigLoader.Place(null, 1, line), "Invalid number."))
+        .hasMessageContainingAll(line, cause);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
           min-slaves-to-write 1                          | no effect on a Sentinel
           vigil-consistency strong                       | no effect on a Sentinel
           maxmemory 1gb                                  | no effect on a Sentinel

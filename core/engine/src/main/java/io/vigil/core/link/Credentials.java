@@ -36,4 +36,9 @@ public record Credentials(String command, String user, String password, String n
   public String toString() {
     return command + " " + (user == null ? "default" : user);
   }
+
+  /** An error for the log. A server on which AUTH is renamed repeats the password in its reply. */
+  public static String withoutArguments(String error) {
+    return error.replaceFirst("(?s), with args beginning with.*", "");
+  }
 }

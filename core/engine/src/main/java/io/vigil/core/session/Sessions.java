@@ -713,6 +713,8 @@ public final class Sessions {
   }
 
   private String quoted(byte[] bytes, int maximum) {
-    return log.userData(Quote.of(Arrays.copyOf(bytes, Math.min(bytes.length, maximum))));
+    String text = Quote.of(Arrays.copyOf(bytes, Math.min(bytes.length, maximum)));
+    boolean hasPassword = text.matches("(?i).*(auth|pass|setuser|vigil-shared).*");
+    return hasPassword ? Log.REDACTED : log.userData(text);
   }
 }

@@ -23,8 +23,7 @@ class NewerDirectivesIT {
 
   @Test
   void userDataStaysOutOfTheLog() throws Exception {
-    try (DataNode node =
-            DataNode.ours(directory, "--hide-user-data-from-log", "yes", "--loglevel", "verbose");
+    try (DataNode node = DataNode.ours(directory, "--loglevel", "verbose");
         Socket client = new Socket("127.0.0.1", node.port())) {
       client
           .getOutputStream()

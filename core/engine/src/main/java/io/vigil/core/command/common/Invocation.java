@@ -392,7 +392,7 @@ public class Invocation extends CommandContext {
 
   protected final String describe(Throwable failure) {
     StringBuilder text = new StringBuilder("Unexpected failure of '");
-    text.append(command().fullName()).append("': ").append(failure);
+    text.append(command().fullName()).append("': ").append(services.log().describe(failure));
     for (StackTraceElement frame : failure.getStackTrace()) {
       text.append("\n    at ").append(frame);
     }

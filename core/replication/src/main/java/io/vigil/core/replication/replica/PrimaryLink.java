@@ -267,7 +267,7 @@ final class PrimaryLink extends Link implements SyncSource {
       case NODE_KEY -> {} // If the primary does not know the key, the password decides.
       case AUTH -> {
         if (error) {
-          log().warning("Unable to AUTH to MASTER: " + text);
+          log().warning("Unable to AUTH to MASTER: " + Credentials.withoutArguments(text));
           fail(false);
         }
       }

@@ -1,20 +1,27 @@
 package io.vigil.core.sentinel.config;
 
-import io.vigil.core.base.Numbers;
 import java.util.Locale;
 
 /** Parses the values of {@code sentinel} statements. */
 public final class ConfigValues {
   private ConfigValues() {}
 
-  /** A whole number as C's atoi reads it: digits as far as they go, else zero. */
-  public static long number(String text) {
-    int end = 0;
-    while (end < text.length()
-        && (Character.isDigit(text.charAt(end)) || end == 0 && "+-".indexOf(text.charAt(0)) >= 0)) {
-      end++;
+  /** A whole number. Redis reads only the leading digits, so that "5s" becomes 5. */
+  public static long number(String text) throws SentinelException {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException malformed) {
+      throw new SentinelException("Invalid number.");
     }
-    return Numbers.longOr(text.substring(0, end), 0);
+  }
+
+  /** The same for a port or a count. */
+  public static int smallNumber(String text) throws SentinelException {
+    long number = number(text);
+    if (number != (int) number) {
+      throw new SentinelException("'" + text + "' is too large.");
+    }
+    return (int) number;
   }
 
   static boolean yes(String value, String error) throws SentinelException {

@@ -106,7 +106,7 @@ public final class GroupOptions {
               "'" + value + "' is not a number of milliseconds, or 0 for never.");
         }
       }
-      case "parallel-syncs" -> parallelSyncs = (int) ConfigValues.number(value);
+      case "parallel-syncs" -> parallelSyncs = ConfigValues.smallNumber(value);
       case "notification-script" -> {
         requireExecutable(
             processes, value, "Notification script seems non existing or non executable.");

@@ -67,7 +67,7 @@ public final class SentinelSettings {
     String notBoolean = "Please specify yes or no for the " + option + " option";
     switch (option) {
       case "announce-ip" -> announceIp = text;
-      case "announce-port" -> announcePort = (int) ConfigValues.number(value);
+      case "announce-port" -> announcePort = ConfigValues.smallNumber(value);
       case "sentinel-user" -> sentinelUser = text;
       case "sentinel-pass" -> sentinelPassword = text;
       case "deny-scripts-reconfig" ->

@@ -162,8 +162,10 @@ public final class ConfigurationReader {
     }
     Group group = groups.find(words.get(1));
     if (group == null) {
+      // The name and the password may be swapped.
+      String name = lower(words.get(0)).equals("auth-pass") ? "it" : "'" + words.get(1) + "'";
       throw new SentinelException(
-          "No such master with specified name. No line monitors '" + words.get(1) + "'.");
+          "No such master with specified name. No line monitors " + name + ".");
     }
     return group;
   }
@@ -217,7 +219,7 @@ public final class ConfigurationReader {
 
   private void takeMonitor(List<String> words) throws SentinelException {
     requireSize(words, 5);
-    int quorum = (int) ConfigValues.number(words.get(4));
+    int quorum = ConfigValues.smallNumber(words.get(4));
     if (quorum <= 0) {
       throw new SentinelException("Quorum must be 1 or greater.");
     }
@@ -234,7 +236,7 @@ public final class ConfigurationReader {
   private void takeReplica(List<String> words) throws SentinelException {
     requireSize(words, 4);
     MonitoredPrimary primary = group(words).primary();
-    Address address = new Address(words.get(2), (int) ConfigValues.number(words.get(3)));
+    Address address = new Address(words.get(2), ConfigValues.smallNumber(words.get(3)));
     if (primary.findReplica(address) == null) {
       primary.addReplica(address);
     }
@@ -250,7 +252,7 @@ public final class ConfigurationReader {
     if (primary.findSentinel(words.get(4)) != null) {
       throw new SentinelException("Duplicate runid for sentinel.");
     }
-    Address address = new Address(words.get(2), (int) ConfigValues.number(words.get(3)));
+    Address address = new Address(words.get(2), ConfigValues.smallNumber(words.get(3)));
     groups.addSentinel(primary, words.get(4), address);
   }
 

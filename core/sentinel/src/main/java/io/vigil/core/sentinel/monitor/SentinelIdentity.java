@@ -1,8 +1,8 @@
 package io.vigil.core.sentinel.monitor;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.base.Numbers;
 import io.vigil.core.resp.Reply;
-import io.vigil.core.sentinel.config.ConfigValues;
 import io.vigil.core.sentinel.net.Replies;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class SentinelIdentity {
     for (int i = 0; i + 1 < pairs.size(); i += 2) {
       fields.put(Replies.text(pairs.get(i)), String.valueOf(Replies.text(pairs.get(i + 1))));
     }
-    int port = (int) ConfigValues.number(fields.getOrDefault("port", ""));
+    int port = (int) Numbers.leadingLong(fields.getOrDefault("port", ""));
     boolean stranded =
         "".equals(fields.get("runid"))
             && fields.containsKey("s-down-time")
