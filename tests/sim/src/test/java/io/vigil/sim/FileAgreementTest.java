@@ -319,7 +319,7 @@ class FileAgreementTest {
     nodes.forEach(node -> writeAclFile(node, "user admin on >first-word ~* &* +@all"));
     assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
     asAdmin(primary, "CONFIG", "SET", "requirepass", "second-word");
-    assertThat(asAdmin(primary, "ACL", "LOAD")).startsWith("ERR");
+    assertThat(asAdmin(primary, "ACL", "LOAD")).isEqualTo("OK");
     assertPasswords("default", "second-word");
   }
 
@@ -400,20 +400,26 @@ class FileAgreementTest {
   }
 
   @Test
-  void aclLoadOnAnotherShardAloneSendsTheOperatorToTheFirstGroup() {
+  void aclLoadOnAnotherShardAloneTakesEffectOrFails() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2, "# users");
     nodes = groups.nodes();
     nodes.forEach(node -> node.config(node.config().replace("# users", "aclfile users.acl")));
     rollOutAclFile(Way.EDIT, APP);
     for (SimMachine node : groups.shard(1)) {
-      writeAclFile(node, APP.replace("first-word", "second-word"));
-      int logged = node.log().size();
+      String password = "word-of-" + node.address();
+      writeAclFile(node, APP.replace("first-word", password));
       node.require("ACL", "LOAD");
       scenario.run(1_000);
-      assertThat(node.log().subList(logged, node.log().size()))
-          .anyMatch(line -> line.contains("'app'") && line.contains("first group"));
+      assertThat(nodes).allMatch(each -> each.call("AUTH", "app", password).equals("OK"));
     }
-    assertPasswords("app", "first-word");
+
+    groups.primary(0).call("ACL", "DELUSER", "app");
+    scenario.run(1_000);
+    SimMachine last = groups.shard(1).getLast();
+    assertThat(SimClient.text(last.connect().send("ACL", "LOAD").read(5_000)))
+        .startsWith("ERR")
+        .contains("'app'", "first group");
+    assertThat(nodes).allMatch(each -> each.call("ACL", "USERS").equals("[default]"));
   }
 
   private static void writeAclFile(SimMachine node, String text) {

@@ -52,7 +52,8 @@ class ConfigLoaderTest {
   @Test
   void errorsNameTheLine() {
     assertError("port abc\n", 1, "port abc", "argument couldn't be parsed into an integer");
-    assertError("\n\n foo bar\t\n", 3, "foo (redacted)", "Bad directive or wrong number of arguments");
+    assertError(
+        "\n\n foo bar\t\n", 3, "foo (redacted)", "Bad directive or wrong number of arguments");
     assertError("port 1 2\n", 1, "port 1 2", "wrong number of arguments");
     assertError("save 60\n", 1, "save 60", "Invalid save parameters");
     assertError("bind \"a\"b", 1, "bind \"a\"b", "Unbalanced quotes in configuration line");

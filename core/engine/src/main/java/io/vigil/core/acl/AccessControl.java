@@ -10,6 +10,7 @@ import io.vigil.core.config.ConfigLoader;
 import io.vigil.core.config.ConfigLoader.UserLine;
 import io.vigil.core.config.LineHints;
 import io.vigil.core.config.Settings;
+import io.vigil.core.config.ShownLines;
 import io.vigil.core.env.Env;
 import io.vigil.core.session.ClientLine;
 import io.vigil.core.session.Session;
@@ -44,8 +45,6 @@ import java.util.stream.Collectors;
  * Passwords are kept as hashes only.
  */
 public final class AccessControl {
-  private static final String REDACTED = "(redacted)";
-
   private final Env env;
   private final Settings settings;
   private final Rules rules;
@@ -54,6 +53,7 @@ public final class AccessControl {
   private final AclLog log;
   private final PortableUsers portable;
   private boolean loaded;
+  private boolean fileDefinesDefaultUser;
   private OpenCommands open = (session, command, words) -> false;
 
   private OtherPasswords otherPasswords = (session, name, password) -> false;
@@ -86,7 +86,7 @@ public final class AccessControl {
     User initial = rules.newUser(Users.DEFAULT);
     initial.become(rules.newDefaultUser());
     this.users = new Users(sessions, initial);
-    this.portable = new PortableUsers(rules, text, users, env.log());
+    this.portable = new PortableUsers(rules, text, users, this::withRequiredPassword, env.log());
     sessions.defaultIdentity(initial);
     applyRequiredPassword();
   }
@@ -170,6 +170,31 @@ public final class AccessControl {
     return null;
   }
 
+  /** These rules without those that fail, or add a selector twice, if they are applied again. */
+  public List<String> withoutRepeats(String name, List<String> words) {
+    List<String> joined = joinSelectors(words, new StringBuilder());
+    if (joined == null || users.named(name) == null) {
+      return words;
+    }
+    User changed = users.named(name).copy();
+    List<String> needed = new ArrayList<>();
+    for (String rule : joined) {
+      try {
+        rules.apply(changed, rule);
+        List<Permissions> all = permissions(changed);
+        int last = all.size() - 1;
+        if (!rule.startsWith("(") || !all.subList(1, last).contains(all.get(last))) {
+          needed.add(rule);
+        }
+      } catch (RuleException e) {
+        if (!e.isRepeat()) {
+          needed.add(rule);
+        }
+      }
+    }
+    return needed;
+  }
+
   private List<String> joinSelectors(List<String> words, StringBuilder unclosed) {
     return Rules.joinSelectors(words, unclosed, settings.redisVersion().validatesStrictly());
   }
@@ -187,6 +212,41 @@ public final class AccessControl {
   public void applyRequiredPassword() {
     String password = settings.requirePass.get();
     portable.requirePassword(password.isEmpty() ? "" : Passwords.hash(password));
+  }
+
+  /**
+   * No file cancels {@code requirepass}. CONFIG REWRITE and ACL SAVE write {@code nopass} unasked,
+   * so that rule is often older than the password.
+   */
+  private User withRequiredPassword(User user) {
+    if (!user.name().equals(Users.DEFAULT)
+        || !user.hasNoPassword()
+        || !settings.requirePass.isSet()) {
+      return user;
+    }
+    User closed = user.copy();
+    closed.noPasswords(false);
+    closed.addPassword(Passwords.hash(settings.requirePass.get()));
+    return closed;
+  }
+
+  /** True once the ACL file has had a line for the default user in this run. */
+  public boolean fileDefinesDefaultUser() {
+    return fileDefinesDefaultUser;
+  }
+
+  /** The default user with which a server starts if no line defines it. */
+  public String rulesOfUndefinedDefaultUser() {
+    return portable.rulesOf(withRequiredPassword(rules.newDefaultUser()));
+  }
+
+  /** A file that has never mentioned the default user leaves it as it is. */
+  private User defaultUserAfter(AclFile file) {
+    User defined = file.user(Users.DEFAULT);
+    if (defined == null && !fileDefinesDefaultUser) {
+      return defaultUser().copy();
+    }
+    return withRequiredPassword(defined == null ? rules.newDefaultUser() : defined);
   }
 
   public PortableUsers portable() {
@@ -213,14 +273,11 @@ public final class AccessControl {
 
   /** The same for {@link #loadFile}. */
   public User previewFile(String name) {
-    AclFile file = new AclFile(rules, settings.aclFile.get(), env.log());
+    AclFile file = new AclFile(rules, settings.aclFile.get());
     if (file.read(env.disk()) != null) {
       return users.named(name);
     }
-    return file.users().stream()
-        .filter(user -> user.name().equals(name))
-        .findFirst()
-        .orElse(name.equals(Users.DEFAULT) ? rules.newDefaultUser() : null);
+    return name.equals(Users.DEFAULT) ? defaultUserAfter(file) : file.user(name);
   }
 
   // ---- questions
@@ -372,7 +429,7 @@ public final class AccessControl {
       if (Rules.hasBlanks(name)) {
         throw new ConfigError("Spaces not allowed in ACL usernames");
       }
-      users.set(configured(line, name), null);
+      users.set(withRequiredPassword(configured(line, name)), null);
     }
   }
 
@@ -392,12 +449,10 @@ public final class AccessControl {
         rules.apply(user, rule);
       } catch (RuleException e) {
         if (e.mayBePassword(rule) && LineHints.of(line.place().line()) == null) {
-          List<String> hidden = new ArrayList<>(words);
-          hidden.subList(1, hidden.size()).replaceAll(word -> word.equals(rule) ? REDACTED : word);
           String why = e.getMessage() + ". " + RuleException.PASSWORD_HINT;
-          throw wrong(new UserLine(hidden, line.place()), REDACTED, why);
+          throw wrong(line, ShownLines.REDACTED, why);
         }
-        throw wrong(line, shown(rule), e.getMessage());
+        throw wrong(line, e.mayBePassword(rule) ? ShownLines.REDACTED : rule, e.getMessage());
       }
     }
     if (!user.isEnabled()) {
@@ -420,18 +475,9 @@ public final class AccessControl {
     }
   }
 
-  /** A rule as it may be shown: without the password in it. */
-  private static String shown(String rule) {
-    boolean secret = rule.startsWith(">") || rule.startsWith("<");
-    return secret ? rule.charAt(0) + REDACTED : rule;
-  }
-
-  private static ConfigError wrong(UserLine line, String word, String why) {
-    List<String> words = new ArrayList<>();
-    words.add("user");
-    line.words().forEach(each -> words.add(shown(each)));
-    ConfigLoader.Place place = line.place().showing(String.join(" ", words));
-    return ConfigLoader.fatal(place, "Error in user declaration '" + word + "': " + why);
+  private static ConfigError wrong(UserLine line, String rule, String why) {
+    return ConfigLoader.fatal(
+        line.place(), "Error in user declaration '" + ShownLines.ofRule(rule) + "': " + why);
   }
 
   /**
@@ -440,12 +486,24 @@ public final class AccessControl {
    */
   public String loadFile(Session self) {
     String path = settings.aclFile.get();
-    AclFile file = new AclFile(rules, path, env.log());
+    AclFile file = new AclFile(rules, path);
     String errors = file.read(env.disk());
-    if (errors == null) {
-      users.replaceAll(file.users(), rules.newDefaultUser(), self);
+    if (errors != null) {
+      return errors;
     }
-    return errors;
+    User next = defaultUserAfter(file);
+    boolean defined = file.user(Users.DEFAULT) != null;
+    boolean closed = !defaultUser().hasNoPassword() || !defaultUser().isEnabled();
+    boolean opens = closed && next.hasNoPassword() && next.isEnabled();
+    // Where all state is shared, a majority of the files decides that.
+    if (opens && !defined && !settings.sharesState()) {
+      return path
+          + " no longer has a line for the default user, who would need no password. Add that"
+          + " line, with nopass if you mean it. No user has been changed.";
+    }
+    fileDefinesDefaultUser |= defined;
+    users.replaceAll(file.users(), next, self);
+    return null;
   }
 
   /** Writes all users into the ACL file; the new file is on the disk when this returns. */
@@ -453,6 +511,7 @@ public final class AccessControl {
     StringBuilder lines = new StringBuilder();
     users.all().forEach(user -> lines.append(line(user)).append('\n'));
     AclFile.write(env.disk(), settings.aclFile.get(), lines.toString(), env.clock().wallMs());
+    fileDefinesDefaultUser = true;
   }
 
   /** The {@code user} lines that belong into a configuration file: none beside an ACL file. */

@@ -4,8 +4,8 @@ import io.vigil.core.acl.RuleException.Problem;
 import io.vigil.core.base.SplitArguments;
 import io.vigil.core.config.ConfigText;
 import io.vigil.core.config.LineHints;
+import io.vigil.core.config.ShownLines;
 import io.vigil.core.env.Disk;
-import io.vigil.core.env.Log;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -21,12 +21,10 @@ import java.util.Map;
 final class AclFile {
   private final Rules rules;
   private final String path;
-  private final Log log;
   private final Map<String, User> users = new LinkedHashMap<>();
   private final StringBuilder errors = new StringBuilder();
 
-  AclFile(Rules rules, String path, Log log) {
-    this.log = log;
+  AclFile(Rules rules, String path) {
     this.rules = rules;
     this.path = path;
   }
@@ -34,6 +32,11 @@ final class AclFile {
   /** The users read, in the order of the file. */
   Collection<User> users() {
     return users.values();
+  }
+
+  /** Null if the file has no such user. */
+  User user(String name) {
+    return users.get(name);
   }
 
   /** Reads the file; returns all that is wrong with it, in one line, or null. */
@@ -53,8 +56,8 @@ final class AclFile {
         String hint = LineHints.ofAclFile(line);
         if (hint != null && errors.length() > before) {
           errors.append(hint).append(' ');
-        } else if (hint != null) {
-          log.warning("Check line " + (i + 1) + " of " + path + ". " + hint);
+        } else if (hint != null && LineHints.misleadsInRules(line)) {
+          errors.append(path + ":" + (i + 1) + ": " + hint + " ");
         }
       }
     }
@@ -87,13 +90,18 @@ final class AclFile {
     if (name.chars().anyMatch(SplitArguments::isSpace)) {
       errors
           .append("'" + place + ": username '")
-          .append(name)
+          .append(ShownLines.ofRule(name))
           .append("' contains invalid characters. ");
       return;
     }
     User user = rules.newUser(name);
     if (users.putIfAbsent(name, user) != null) {
-      errors.append("WARNING: Duplicate user '" + name + "' found on line " + number + ". ");
+      errors.append(
+          "WARNING: Duplicate user '"
+              + ShownLines.ofRule(name)
+              + "' found on line "
+              + number
+              + ". ");
       return;
     }
     List<String> joined = Rules.joinSelectors(words.subList(2, words.size()), new StringBuilder());
@@ -119,7 +127,7 @@ final class AclFile {
           errors
               .append(place)
               .append(": Error in applying operation '")
-              .append(rule)
+              .append(ShownLines.ofRule(rule))
               .append("': ")
               .append(e.getMessage())
               .append(". ");

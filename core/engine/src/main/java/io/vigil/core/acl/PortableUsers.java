@@ -3,6 +3,7 @@ package io.vigil.core.acl;
 import io.vigil.core.acl.RuleException.Problem;
 import io.vigil.core.env.Log;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** Users as text that recreates them on another node, whatever its settings. */
 public final class PortableUsers {
@@ -11,7 +12,11 @@ public final class PortableUsers {
   private final Users users;
   private final Log log;
 
-  PortableUsers(Rules rules, RuleText text, Users users, Log log) {
+  /** What loading a file makes of a user in it. */
+  private final UnaryOperator<User> loading;
+
+  PortableUsers(Rules rules, RuleText text, Users users, UnaryOperator<User> loading, Log log) {
+    this.loading = loading;
     this.rules = rules;
     this.text = text;
     this.users = users;
@@ -39,7 +44,7 @@ public final class PortableUsers {
 
   /** The rules that a user would have after it was written to a file and read again. */
   public String rulesAfterSaving(User user) {
-    return text.portable(parse(user.name(), user.description(text)));
+    return text.portable(loading.apply(parse(user.name(), user.description(text))));
   }
 
   /** The user that {@link #put} would create. */
@@ -62,6 +67,13 @@ public final class PortableUsers {
       users.closeClients(List.of(old), null);
     }
     users.set(user.copy(), null);
+  }
+
+  /** True if the user of that name lacks a login or a right that these former rules gave it. */
+  public boolean hasLess(String name, String formerRules) {
+    User user = users.named(name);
+    User former = parse(name, formerRules);
+    return user == null || !acceptsAllOf(user, former) || !user.hasAllRightsOf(former);
   }
 
   private static boolean acceptsAllOf(User next, User old) {

@@ -44,6 +44,13 @@ final class RuleException extends Exception {
     return problem == Problem.SYNTAX && !rule.matches("(?is)(\\(|%|db=).*");
   }
 
+  /** True if the user is already as the rule would make it. */
+  boolean isRepeat() {
+    return problem == Problem.NO_SUCH_PASSWORD
+        || problem == Problem.KEY_AFTER_ALL
+        || problem == Problem.CHANNEL_AFTER_ALL;
+  }
+
   Problem problem() {
     return problem;
   }

@@ -84,13 +84,13 @@ final class Users {
   }
 
   /**
-   * Replaces all users by {@code fresh}; without a default user among them it is as at first. The
-   * clients of the old ones are closed, in version 7 even where a new one has the name.
+   * Replaces all users by {@code fresh}, and the default one by {@code nextDefault}. The clients of
+   * the old ones are closed, in version 7 even where a new one has the name.
    */
-  void replaceAll(Collection<User> fresh, User initialDefault, Session self) {
+  void replaceAll(Collection<User> fresh, User nextDefault, Session self) {
     Map<String, User> next = new LinkedHashMap<>();
-    next.put(DEFAULT, initialDefault);
     fresh.forEach(user -> next.put(user.name(), user));
+    next.put(DEFAULT, nextDefault);
     boolean keepsClients = sessions.settings().redisVersion().keepsClientsOnAclLoad();
     List<User> removed = new ArrayList<>(byName.values());
     removed.removeIf(user -> user == defaultUser || keepsClients && next.containsKey(user.name()));

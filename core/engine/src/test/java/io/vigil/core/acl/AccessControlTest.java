@@ -16,6 +16,8 @@ import io.vigil.core.spec.CommandTable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users and where they are kept, without a node around them. */
 class AccessControlTest {
@@ -71,6 +73,46 @@ class AccessControlTest {
     assertThat(access.configurationLines()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"user app on >other", "user default on nopass ~* +@all"})
+  void noFileCancelsRequirepass(String line) throws Exception {
+    file(line);
+    for (String source : List.of("aclfile users", line)) {
+      AccessControl access = access("requirepass secret\n" + source);
+      assertThat(access.defaultUser().accepts("")).isFalse();
+      if (access.hasFile()) {
+        assertThat(access.loadFile(null)).isNull();
+      }
+      assertThat(access.defaultUser().accepts("")).isFalse();
+      assertThat(access.defaultUser().accepts("secret")).isTrue();
+    }
+  }
+
+  @Test
+  void aMissingLineNeverOpensTheDefaultUser() throws Exception {
+    file("user app on");
+    AccessControl access = access("aclfile users");
+    access.setUser("default", List.of(">secret"), null);
+    assertThat(access.loadFile(null)).isNull();
+    access.saveFile();
+    file("user app on");
+    assertThat(access.loadFile(null)).contains("no longer has a line for the default user");
+    assertThat(access.defaultUser().accepts("")).isFalse();
+
+    file("user default on nopass +@all");
+    assertThat(access.loadFile(null)).isNull();
+    assertThat(access.defaultUser().hasNoPassword()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"user a\ton\t>secret", "user a +get\t>secret", "user a (+no >secret)"})
+  void anErrorInAFileRepeatsNoPassword(String line) {
+    file(line);
+    assertThatThrownBy(() -> access("aclfile users"))
+        .hasMessageContaining("users:1")
+        .hasMessageNotContaining("secret");
+  }
+
   @Test
   void everythingWrongWithAFileIsTold() throws Exception {
     file("");
@@ -97,7 +139,7 @@ class AccessControlTest {
   void aWrongUserLineStopsTheStartWithoutItsPassword() {
     assertThatThrownBy(() -> access("# x\nuser bob on >secret +nosuch"))
         .isInstanceOf(ConfigError.class)
-        .hasMessageContaining("at line 3\n>>> 'user bob on >(redacted) +nosuch'\n")
+        .hasMessageContaining("at line 3\n>>> 'user bob (redacted)'\n")
         .hasMessageContaining("Error in user declaration '+nosuch': Unknown command")
         .hasMessageNotContaining("secret");
     assertThatThrownBy(() -> access("user bob on\nuser bob off"))

@@ -127,7 +127,7 @@ public final class Shards {
     listed = new ListedNodes(directory, line.others(), () -> soon(0));
     own = new OwnShard(this);
     group.sharding().onReview(this::review);
-    entries.followsFirstGroup(() -> map() != null && !isFirst());
+    entries.followsFirstGroup(() -> map() != null && !isFirst(), () -> directory.first().primary());
     group.siteSwitch().bind(siteSwitch);
     directory.onChange(() -> soon(0));
     replication.shardRequests(orders::receive);

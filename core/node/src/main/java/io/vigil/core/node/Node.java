@@ -71,6 +71,7 @@ import io.vigil.core.search.Search;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.shared.ImportEntry;
 import io.vigil.core.shared.SharedState;
+import io.vigil.core.shared.SharedUsers;
 import io.vigil.core.spec.CommandClock;
 import io.vigil.core.spec.CommandTable;
 import io.vigil.core.spec.Dispatcher;
@@ -126,6 +127,9 @@ public final class Node {
 
   /** Null if {@link #shared} is not. */
   final ImportEntry importEntry;
+
+  /** Null unless this node shares only the changes of users. */
+  final SharedUsers sharedUsers;
 
   final MemoryUse memory;
   final SnapshotThrottle throttle;
@@ -197,6 +201,7 @@ public final class Node {
     migrate = newMigrate();
     shared = settings.sharesState() ? newSharedState() : null;
     importEntry = shared == null ? newImportEntry() : null;
+    sharedUsers = shared == null && settings.vigilSharedState.is("users") ? newSharedUsers() : null;
 
     mode.create(data, secret);
     memory = newMemoryUse();
@@ -259,6 +264,9 @@ public final class Node {
     } else if (purpose != Persistence.Purpose.SLOTS) {
       importEntry.addTo(facts);
     }
+    if (sharedUsers != null && purpose != Persistence.Purpose.SLOTS) {
+      sharedUsers.addTo(facts);
+    }
     data.origin().server().ifPresent(server -> facts.put(DataOrigin.RDB_FIELD, server));
     return facts;
   }
@@ -287,6 +295,12 @@ public final class Node {
     ImportEntry entry = new ImportEntry(replication, propagation, loading, persistence.state());
     data.share(entry);
     return entry;
+  }
+
+  private SharedUsers newSharedUsers() {
+    SharedUsers users = new SharedUsers(services, replication, propagation, loading, importEntry);
+    data.share(users);
+    return users;
   }
 
   private RoleEffects newRoleEffects() {
@@ -472,6 +486,9 @@ public final class Node {
             () -> {
               eviction.leaveRoomForState();
               roleEffects.changed();
+              if (sharedUsers != null) {
+                sharedUsers.roleChanged();
+              }
             });
     role().onPrimaryConfirmed(roleEffects::redirectBlocked);
     replication.replica.onReplacement(
@@ -488,6 +505,8 @@ public final class Node {
   public void start(Runnable ready) {
     if (shared != null) {
       shared.start();
+    } else if (sharedUsers != null) {
+      sharedUsers.start();
     }
     lifecycle.start(ready);
   }
@@ -596,5 +615,10 @@ public final class Node {
   /** Null unless users, scripts and settings are replicated. */
   public SharedState shared() {
     return shared;
+  }
+
+  /** Null unless this node shares only the changes of users. */
+  public SharedUsers sharedUsers() {
+    return sharedUsers;
   }
 }

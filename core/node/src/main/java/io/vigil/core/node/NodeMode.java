@@ -65,7 +65,10 @@ public abstract class NodeMode implements Mode {
 
   /** Completes the command table. */
   List<CommandSpec> adapt(List<CommandSpec> specs) {
-    return node.shared == null ? node.importEntry.adapt(specs) : node.shared.adapt(specs);
+    if (node.shared != null) {
+      return node.shared.adapt(specs);
+    }
+    return node.importEntry.adapt(node.sharedUsers == null ? specs : node.sharedUsers.adapt(specs));
   }
 
   /** Once, for a node that is served by a process. */

@@ -73,6 +73,8 @@ public final class ServedNode implements Served {
       // A regenerated file is compared with the one before it, not with a rewrite of that.
       if (node.shared() != null && !from.loader().isFileRegenerated()) {
         node.shared().watch(node.observed().rewriter(), from.loader()::isSetOutsideFile);
+      } else if (node.sharedUsers() != null && !from.loader().isFileRegenerated()) {
+        node.sharedUsers().watch(node.observed().rewriter());
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.vigil.core.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.MemoryDisk;
@@ -46,11 +47,11 @@ class NewerAclTest {
   }
 
   @Test
-  void typographicQuotesInAFileAreReportedWithoutThePassword() throws IOException {
-    startWithFile("user a on nopass\nuser b on >\u201csecret\u201d\n");
-    assertThat(String.join("\n", tester.world().logged()))
-        .contains("Check line 2 of users.acl. Typographic quotes")
-        .doesNotContain("Check line 1", "secret");
+  void typographicQuotesInAFileAreRefusedWithoutThePassword() {
+    assertThatThrownBy(
+            () -> startWithFile("user \u201ca\u201d on\nuser b on >\u201csecret\u201d\n"))
+        .hasMessageContaining("users.acl:2: Typographic quotes")
+        .hasMessageNotContainingAny("users.acl:1", "secret");
   }
 
   @ParameterizedTest

@@ -58,7 +58,7 @@ class EveryDirectiveTest {
           // Eviction starts at once.
           "maxmemory", "(AccessClock|SpanTime)\\..*",
           // These apply from the next connection, tick, backup or script on.
-          "requirepass", "ClientState.authenticated",
+          "requirepass", "ClientState.authenticated|UserParts.passwords",
           "tcp-keepalive", "TestClient.keepAliveSeconds",
           "hz", "Pending.dueNanos",
           "backupdirname", "AofFiles.directory",

@@ -86,7 +86,7 @@ final class FileEdits {
     boolean first = file.digests.isEmpty();
     firstStart = first;
     restoring = first && restoresWithPassword();
-    // As in Redis, an ACL file or the operator's own line for the default user wins.
+    // The operator's own line for the default user wins. With an ACL file, that user is the edit.
     boolean newPassword =
         !settings.aclFile.isSet()
             && (!declaresDefaultUser() || restoring || (rewritten && settings.requirePass.isSet()))
@@ -231,6 +231,25 @@ final class FileEdits {
     return settings.preloadFile.isSet() && settings.requirePass.isSet();
   }
 
+  /** Data that a new machine has been given must not remove the password of its files. */
+  void keepPasswordAgainst(String loadedRules) {
+    UserParts loaded = UserParts.parse(loadedRules);
+    String own = live.rulesOf(SharedUsers.DEFAULT);
+    if (!firstStart || restoring || loaded == null || !loaded.isOpen()) {
+      return;
+    }
+    if (settings.requirePass.isSet() && !declaresDefaultUser()) {
+      restoring = true;
+      pending.put(PASSWORD, new SharedRecord(PASSWORD, live.requiredPassword()));
+      remember(PASSWORD, "");
+    } else if (!UserParts.parse(own).isOpen()) {
+      pending.put(LiveState.DEFAULT_USER, new SharedRecord(LiveState.DEFAULT_USER, own));
+      remember(LiveState.DEFAULT_USER, loadedRules);
+    }
+    version++;
+    file.saveLater();
+  }
+
   private boolean declaresDefaultUser() {
     return settings.userLines.stream().anyMatch(line -> line.words().get(0).equals("default"));
   }
@@ -364,12 +383,13 @@ final class FileEdits {
         && outlastsRewrite.test(Kind.SETTING.includes(name) ? Kind.SETTING.id(name) : name);
   }
 
-  /** ACL LOAD has replaced the live users. Each that differs from the group's is an edit. */
-  void afterUsersRead(Entries entries) {
+  /** ACL LOAD has replaced these live users. Each that differs from the group's is an edit. */
+  void afterUsersRead(Entries entries, Predicate<String> read) {
     Map<String, String> users = live.users();
     Set<String> names = new TreeSet<>(entries.names(Kind.USER));
     names.addAll(names(users, Kind.USER::includes));
     pending.keySet().stream().filter(Kind.USER::includes).forEach(names::add);
+    names.removeIf(read.negate());
     for (String name : names) {
       held.removeIf(FileValues.namesIn(name)::contains);
       if (holds(name) || !Objects.equals(users.get(name), entries.get(name))) {
@@ -378,7 +398,7 @@ final class FileEdits {
         remember(name, users.get(name));
       }
     }
-    noteLiveValues(Kind.USER::includes);
+    noteLiveValues(read);
     file.save();
   }
 

@@ -22,6 +22,8 @@ enum Kind {
   RETIRED("retired:"),
   /** A script's SHA1 digest and its source. */
   SCRIPT("script:"),
+  /** A user and its {@link UserChange}, where nodes share only such changes. */
+  USER_CHANGE("changed-user:"),
   /** A user and its rules. */
   USER("user:");
 

@@ -124,6 +124,10 @@ final class NodeFile {
     return value == null ? "-" : PortableUsers.hash(key + value).substring(0, DIGEST_DIGITS);
   }
 
+  boolean hasFailed() {
+    return retryAtMs != Long.MAX_VALUE;
+  }
+
   boolean isSaving() {
     return saving;
   }

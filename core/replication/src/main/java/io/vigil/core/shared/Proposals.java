@@ -27,7 +27,7 @@ final class Proposals implements RespLink.Events {
   static final String FILES = "SHARED-FILES";
   static final String CHECK = "SHARED-CHECK";
 
-  private static final LinkPolicy POLICY = LinkPolicy.timeout(5_000);
+  static final LinkPolicy POLICY = LinkPolicy.timeout(5_000);
   private static final long RETRY_MS = 500;
 
   private final SharedState state;

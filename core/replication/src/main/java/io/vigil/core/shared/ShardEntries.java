@@ -1,5 +1,6 @@
 package io.vigil.core.shared;
 
+import io.vigil.core.base.Address;
 import io.vigil.core.base.SharedRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The shared state as shards see it: the first group's entries are copied to all others. */
 public final class ShardEntries {
@@ -26,8 +28,13 @@ public final class ShardEntries {
     return state.entries.isComplete() && state.mayPublish();
   }
 
-  /** While {@code follows} holds, this group takes the first group's values, not its files'. */
-  public void followsFirstGroup(BooleanSupplier follows) {
+  /**
+   * While {@code follows} holds, this group takes the first group's values, not its files'.
+   *
+   * @param primary supplies the first group's primary, or null
+   */
+  public void followsFirstGroup(BooleanSupplier follows, Supplier<Address> primary) {
+    state.firstPrimary = primary;
     state.followsFirstGroup = follows;
   }
 

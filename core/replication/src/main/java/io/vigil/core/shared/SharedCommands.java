@@ -81,7 +81,7 @@ final class SharedCommands {
     };
   }
 
-  private static CommandSpec wrap(CommandSpec spec, BiConsumer<Invocation, Runnable> wrapper) {
+  static CommandSpec wrap(CommandSpec spec, BiConsumer<Invocation, Runnable> wrapper) {
     Handler<CommandContext> plain = spec.handler();
     return spec.withHandler(in -> wrapper.accept((Invocation) in, () -> plain.run(in)));
   }
@@ -272,13 +272,16 @@ final class SharedCommands {
       state.publish(List.of());
     }
     refuseIf(services.access().loadFile(in.session()));
-    state.edits.afterUsersRead(state.entries);
+    boolean readsDefault = services.access().fileDefinesDefaultUser();
+    state.edits.afterUsersRead(
+        state.entries,
+        name -> Kind.USER.includes(name) && (readsDefault || !name.equals(LiveState.DEFAULT_USER)));
     state.proposals.startOver();
-    if (state.followsFirstGroup.getAsBoolean()) {
-      state.edits.hold(state.edits.all());
-    }
     UserLoads.Load load = state.loads.begin(in.session());
-    if (!state.followsFirstGroup.getAsBoolean() && !node.role.isReplica()) {
+    if (state.followsFirstGroup.getAsBoolean()) {
+      load.awaitFirstGroup();
+      state.edits.hold(state.edits.all());
+    } else if (!node.role.isReplica()) {
       state.edits.review(state.rules, Source.LOAD);
       List<SharedRecord> users =
           state.edits.all().stream().filter(edit -> Kind.USER.includes(edit.name())).toList();

@@ -2,6 +2,7 @@ package io.vigil.core.shared;
 
 import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.acl.User;
+import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Invariant;
 import io.vigil.core.base.SharedRecord;
@@ -62,6 +63,8 @@ public final class SharedState implements SharedStore {
 
   /** True on a shard whose users and settings are copies of the first group's. */
   BooleanSupplier followsFirstGroup = () -> false;
+
+  Supplier<Address> firstPrimary = () -> null;
 
   /** Null outside a self-managed group. */
   final GroupAuth auth;
@@ -147,6 +150,9 @@ public final class SharedState implements SharedStore {
     node.primary.witnesses.share(() -> forWitness(entries.records()));
     data.loading.onEnd(
         () -> {
+          if (!data.loading.isPastStart()) {
+            edits.keepPasswordAgainst(entries.get(LiveState.DEFAULT_USER));
+          }
           match();
           notices.review();
         });
@@ -205,6 +211,7 @@ public final class SharedState implements SharedStore {
   /** Call before the data are loaded. */
   public void start() {
     services.access().ensureLoaded();
+    KeptUsers.removeFrom(file);
     Map<String, String> noted = NotedUsers.read(file);
     if (auth != null) {
       auth.prover.findFormerUser(noted);

@@ -1,6 +1,7 @@
 package io.vigil.core.shared;
 
 import io.vigil.core.acl.AccessControl;
+import io.vigil.core.base.Address;
 import io.vigil.core.base.SharedRecord;
 import io.vigil.core.command.common.Services;
 import io.vigil.core.role.Replication;
@@ -36,6 +37,7 @@ final class UserLoads {
   private final Services services;
   private final Replication node;
   private final List<Load> waiting = new ArrayList<>();
+  private final List<FirstGroupEdits> proposed = new ArrayList<>();
 
   /** The digests that other nodes have asked about, by entry. */
   private final Map<String, String> questions = new TreeMap<>();
@@ -57,10 +59,22 @@ final class UserLoads {
     /** On the primary, the reply waits until this offset has committed. */
     private long offset = -1;
 
+    private boolean awaitsFirstGroup;
+
     private Load(Session session) {
       this.session = session;
       open = new ArrayList<>(state.edits.all());
       open.removeIf(edit -> !Kind.USER.includes(edit.name()));
+    }
+
+    /** On another shard, the edits take effect when the first group has taken them. */
+    void awaitFirstGroup() {
+      awaitsFirstGroup = true;
+      open.forEach(edit -> objections.put(edit.name(), ""));
+      Address primary = state.firstPrimary.get();
+      if (primary != null && !open.isEmpty()) {
+        proposed.add(new FirstGroupEdits(node.links, primary, open));
+      }
     }
 
     void replyOrWait(boolean mayWait) {
@@ -87,7 +101,7 @@ final class UserLoads {
     }
 
     private void review() {
-      if (state.mayPublish() && !objections.isEmpty()) {
+      if (state.mayPublish() && !objections.isEmpty() && !awaitsFirstGroup) {
         dropApplied();
         open.forEach(this::acceptIfBacked);
         offset = state.offset();
@@ -121,6 +135,18 @@ final class UserLoads {
       dropApplied();
       if (objections.isEmpty()) {
         session.reply().ok();
+        return;
+      }
+      if (awaitsFirstGroup) {
+        session
+            .reply()
+            .error(
+                "ERR The ACL file is loaded, except for "
+                    + objections.keySet().stream()
+                        .map(FileDifferences::describe)
+                        .collect(Collectors.joining(", "))
+                    + ", which the first group has not taken. Make the same change in its files and"
+                    + " run ACL LOAD on its primary, or use ACL SETUSER.");
         return;
       }
       String reasons =
@@ -159,12 +185,17 @@ final class UserLoads {
 
   /** The entries that a waiting ACL LOAD needs a majority for. */
   List<String> heldUsers() {
-    return waiting.stream().flatMap(load -> load.objections.keySet().stream()).distinct().toList();
+    return waiting.stream()
+        .filter(load -> !load.awaitsFirstGroup)
+        .flatMap(load -> load.objections.keySet().stream())
+        .distinct()
+        .toList();
   }
 
   /** Replies to each ACL LOAD that is complete. Call outside commands. */
   void review() {
     List.copyOf(waiting).forEach(Load::review);
+    proposed.removeIf(FirstGroupEdits::hasEnded);
   }
 
   /** On the primary: passes the question in a member's report to all nodes. */

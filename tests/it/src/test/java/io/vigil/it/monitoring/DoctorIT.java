@@ -122,7 +122,7 @@ class DoctorIT {
   @Test
   @Tag("slow")
   void nodesThatClientsWouldFindChanged() throws IOException {
-    start(patient().set("availability-zone", "east"));
+    start(patient().set("availability-zone", "east").set("vigil-shared-state", "no"));
     ok(primary, "ACL SETUSER only on");
     onAll(group.servers(), "ACL SETUSER app on >s3cret ~* +@all");
     ok(replica, "ACL SETUSER app resetpass >0ther");

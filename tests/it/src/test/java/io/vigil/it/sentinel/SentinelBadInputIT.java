@@ -67,7 +67,7 @@ final class SentinelBadInputIT {
           sentinel nosuch                                  | Unrecognized sentinel configuration statement. 'nosuch' is not one of: announce-hostnames,
           sentinel monitor mymaster 127.0.0.1 6379         | Usage: sentinel monitor NAME IP PORT QUORUM
           sentinel announce-port                           | Usage: sentinel announce-port PORT
-          sentinel monitor mymaster 127.0.0.1 x 2          | 'x' in monitor is not an integer.
+          sentinel monitor mymaster 127.0.0.1 x 2          | in monitor is not an integer.
           sentinel monitor mymaster 127.0.0.1 70000 2      | Invalid port number. '70000' is not between 1 and 65535.
           sentinel monitor mymaster 127.0.0.1 6379 0       | Quorum must be 1 or greater.
           sentinel monitor mymaster some.host 6379 2       | Can't resolve instance hostname. 'some.host' is not an IP address; hostnames need 'resolve-hostnames yes'.

@@ -70,7 +70,7 @@ enum Check {
           + " CONFIG SET applies it without a restart."),
   USERS_DIFFER(
       "Compare ACL GETUSER on both, repeat ACL SETUSER or DELUSER on every data node, and save the"
-          + " ACL. vigil-shared-state yes replicates users within a group or shard."),
+          + " ACL."),
   FUNCTIONS_DIFFER(
       "Run FUNCTION LOAD REPLACE or FUNCTION DELETE on every primary; in a cluster, with vigil-cli"
           + " --cluster call and --cluster-only-masters."),

@@ -103,6 +103,7 @@ public final class DataLoader {
     BiConsumer<Position, Origin> done =
         (position, origin) -> {
           loading.ownFiles(false);
+          loading.startLoaded();
           beginSaveRecord();
           if (damaged.awaitRepair()) {
             owner.repair(damaged::repaired);

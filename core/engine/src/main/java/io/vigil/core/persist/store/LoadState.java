@@ -30,6 +30,7 @@ public final class LoadState {
   private long totalBytes;
   private long loadedBytes;
   private boolean ownFiles;
+  private boolean pastStart;
   private long endOffset = -1;
   private final Pace pace = new Pace(2 * 1024, 64 * 1024);
   private LongConsumer stepTimes = nanos -> {};
@@ -135,6 +136,16 @@ public final class LoadState {
   /** Says whether the node is starting from the files of its last run, and not from a backup. */
   public void ownFiles(boolean value) {
     ownFiles = value;
+  }
+
+  /** The files of the start, whatever their origin, have been loaded. */
+  public void startLoaded() {
+    pastStart = true;
+  }
+
+  /** True after {@link #startLoaded}, from when on a load comes from a primary or a command. */
+  public boolean isPastStart() {
+    return pastStart;
   }
 
   public boolean isLoadingOwnFiles() {

@@ -84,6 +84,11 @@ public final class Lineage {
     return !clustered && watched.getAsBoolean();
   }
 
+  /** True if one has been connected in this run. */
+  public boolean wasWatched() {
+    return everWatched || isWatched();
+  }
+
   /** True if Sentinels or a cluster can replace the primary. */
   public boolean isManaged() {
     return clustered || side.nowMs() < managedUntilMs || isWatched() || side.group.isSelfManaged();

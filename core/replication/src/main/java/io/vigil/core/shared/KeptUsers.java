@@ -1,0 +1,103 @@
+package io.vigil.core.shared;
+
+import io.vigil.core.config.Settings;
+import io.vigil.core.env.Env;
+import io.vigil.core.persist.store.Sidecar;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Keeps the {@link SharedUsers} through a restart, in the node's own file. Data files are not used
+ * for that, since they can be older than a revocation, or come from another deployment.
+ *
+ * <pre>
+ *   change-NAME   the user's {@link UserChange}
+ *   kept-NAME     three digests of the user in this node's files, and the rules in effect
+ * </pre>
+ */
+final class KeptUsers {
+  private static final String CHANGE = "change-";
+  private static final String KEPT = "kept-";
+  private static final int DIGESTS = UserParts.Part.values().length;
+
+  /** The users in this node's files when it last read or wrote them, by name. */
+  final Map<String, UserParts> inFiles = new TreeMap<>();
+
+  private final Env env;
+  private final Settings settings;
+
+  /** Null until there is something to keep, so that most servers never have the file. */
+  private NodeFile file;
+
+  KeptUsers(Env env, Settings settings) {
+    this.env = env;
+    this.settings = settings;
+  }
+
+  /** A node that shares all state keeps none of this, which would be outdated if it stopped. */
+  static void removeFrom(NodeFile file) {
+    file.notes.keySet().removeIf(note -> note.startsWith(CHANGE) || note.startsWith(KEPT));
+  }
+
+  /** The changes that the last run has kept, by user. */
+  Map<String, UserChange> read() {
+    Map<String, UserChange> changes = new TreeMap<>();
+    if (env.disk().exists(Sidecar.SHARED.path(settings))) {
+      file = new NodeFile(env, settings);
+      file.notes.forEach(
+          (note, words) -> {
+            if (note.startsWith(CHANGE)) {
+              changes.put(
+                  note.substring(CHANGE.length()), UserChange.parse(String.join(" ", words)));
+            }
+          });
+    }
+    return changes;
+  }
+
+  /** What a user of {@link #read} is in this run. */
+  UserParts resumed(String name) {
+    List<String> words = file.notes.get(KEPT + name);
+    String rules = String.join(" ", words.subList(DIGESTS, words.size()));
+    UserParts now = inFiles.get(name);
+    return UserParts.resumed(
+        UserParts.parse(rules.isEmpty() ? null : rules), now, UserParts.changedSince(words, now));
+  }
+
+  void put(String name, UserChange change, UserParts user) {
+    if (file == null) {
+      file = new NodeFile(env, settings);
+    }
+    List<String> words = new ArrayList<>(UserParts.digests(inFiles.get(name)));
+    if (user != null) {
+      words.add(user.rules());
+    }
+    file.notes.put(KEPT + name, words);
+    file.notes.put(CHANGE + name, List.of(change.text()));
+  }
+
+  void remove(String name) {
+    if (file != null) {
+      file.notes.remove(KEPT + name);
+      file.notes.remove(CHANGE + name);
+    }
+  }
+
+  /** Writes the file in a job. */
+  void save() {
+    if (file != null) {
+      file.saveNotes();
+    }
+  }
+
+  /** Repeats a save that has failed; true while one is still owed. */
+  boolean retry() {
+    if (file == null) {
+      return false;
+    }
+    file.tick();
+    return file.isSaving() || file.hasFailed();
+  }
+}
