@@ -48,7 +48,8 @@ abstract class OperatorTasks {
 
   /** Writes the 1,000 keys of the examples. */
   void fill(String node) throws IOException {
-    terminal.run("redis-cli -e -h " + node + " mset cart:17 '3 books' $(seq -f 'key:%g x' 999)");
+    terminal.run("redis-cli -e -h " + node + " set cart:17 '3 books'");
+    terminal.run("seq -f 'set key:%g x' 999 | redis-cli -h " + node + " --pipe");
   }
 
   /** The Redis server from which the examples migrate. */
@@ -70,7 +71,8 @@ abstract class OperatorTasks {
   }
 
   void flushAndUndo(String event) throws IOException {
-    terminal.run("redis-cli -e -h db2 flushall; redis-cli -e -h db2 mset a 1 b 2");
+    terminal.run("redis-cli -e -h db2 flushall");
+    terminal.run("redis-cli -e -h db2 set a 1; redis-cli -e -h db2 set b 2");
     terminal.steps("docs/backup.md#undo-a-mistake").with("FLUSHALL", event).typing("yes").rest();
   }
 
