@@ -655,7 +655,7 @@ public final class Settings {
       choice("vigil-rdb-format", "redis", "redis", "valkey");
 
   /**
-   * Sends hash field TTLs in a full sync even to replicas that do not announce support for them.
+   * Serves replicas that do not announce support for hash field TTLs while the dataset has some.
    * Redis 7.4 replicas need this. Older replicas then fail to sync.
    */
   public final FlagDirective vigilAlwaysSyncFieldTtls = flag("vigil-always-sync-field-ttls", false);

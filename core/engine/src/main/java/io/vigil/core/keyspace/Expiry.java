@@ -194,6 +194,7 @@ public final class Expiry {
       marked = database.store().writable(record);
       database.records().markFieldDeadlines(marked);
       database.contents().fieldDeadlines++;
+      database.contents().keyspace.storedTypes |= 1 << Keyspace.FIELD_TTLS_CODE;
       database.table().replace(marked, marked);
     }
     database.table().noteDeadline(marked, deadlineMs);

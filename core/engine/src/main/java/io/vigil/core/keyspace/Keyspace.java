@@ -128,6 +128,9 @@ public final class Keyspace {
   /** A bit for the code of each type of which a value was stored since its reader cleared this. */
   public int storedTypes;
 
+  /** Stands for field TTLs in {@link #storedTypes}. */
+  public static final int FIELD_TTLS_CODE = KeyIndexes.EXTENDED_CODE + 1;
+
   /** False until the first search index. A field, because every write asks. */
   public boolean usesIndexes;
 

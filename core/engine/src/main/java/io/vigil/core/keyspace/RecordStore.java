@@ -71,6 +71,7 @@ public final class RecordStore {
     }
     if (records.hasFieldDeadlines(record)) {
       contents.fieldDeadlines++;
+      keyspace.storedTypes |= 1 << Keyspace.FIELD_TTLS_CODE;
       table.noteDeadline(record, database.fields(record).earliestDeadlineMs(record));
     }
     if (!keyspace.blockedKeys().isEmpty()) {

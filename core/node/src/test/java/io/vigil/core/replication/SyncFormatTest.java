@@ -76,6 +76,29 @@ class SyncFormatTest extends PlayedPrimary {
     assertThat(tester.text("INFO", "persistence")).contains("rdb_saves:1\r\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({"redis7, true", "valkey8, true", "valkey9, false", "redis8, false", "vigil, false"})
+  void aServerThatCannotHoldFieldTtlsIsRefusedWhileThereAreSome(String kind, boolean refused) {
+    TestClient attached = askAsServer(kind);
+    received(attached);
+    tester.run("HSET", "h", "field", "value");
+    tester.run("HEXPIRE", "h", "100", "FIELDS", "1", "field");
+    received(attached);
+    assertThat(attached.isClosed()).isEqualTo(refused);
+    assertThat(received(askAsServer(kind))).contains(refused ? "field TTLs" : "+FULLRESYNC");
+    tester.run("DEL", "h");
+    assertThat(received(askAsServer(kind))).contains("+FULLRESYNC");
+  }
+
+  private TestClient askAsServer(String kind) {
+    TestClient replica = tester.connect();
+    replica.send(("REPLCONF listening-port 7001 capa eof" + HANDSHAKES.get(kind)).split(" "));
+    replica.pump();
+    replica.takeText();
+    replica.send("PSYNC", "?", "-1");
+    return replica;
+  }
+
   @Test
   void aSyncByDiskSendsTheRdbFile() {
     tester.configure("repl-diskless-sync", "no");

@@ -78,41 +78,28 @@ class FieldExpiryClientIT {
     }
   }
 
-  /** It knows no deadlines of fields, and has the same data all the same, transactions included. */
+  /** It knows no field TTLs, and would keep such fields for good after a promotion. */
   @Test
   @Tag("peer")
-  void anOldStockReplicaHasTheSameFields() throws IOException {
+  void anOldStockReplicaIsServedOnlyWhileNoFieldHasATtl() throws IOException {
     try (DataNode primary = DataNode.ours(folder, "--save", "", "--repl-diskless-sync", "no");
         DataNode stock = DataNode.stock(folder, "--save", "");
         RedisClient client = connect(primary);
         RedisClient reader = connect(stock)) {
-      client.hsetex("h", HSetExParams.hSetExParams().px(1500), "before", "1");
       client.hset("h", "stays", "1");
       stock.follow(primary);
-      assertThat(reader.hgetAll("h")).containsEntry("stays", "1");
-      client.hsetex("h", HSetExParams.hSetExParams().px(1500), "after", "2");
-      try (var transaction = client.multi()) {
-        transaction.hset("h", "within", "3");
-        transaction.hexpire("h", 1000, "within");
-        transaction.set("other", "4");
-        transaction.exec();
-      }
-      Await.until("the fields leave", PATIENCE, () -> client.hlen("h") == 2);
+      client.hsetex("h", HSetExParams.hSetExParams().ex(1000), "token", "2");
       Await.until(
-          () -> "the stock replica has the same fields; it said:\n" + stock.output(),
-          PATIENCE,
-          () -> reader.hgetAll("h").equals(Map.of("stays", "1", "within", "3")));
-      assertThat(reader.get("other")).isEqualTo("4");
-      client.hset("due", Map.of("a", "1", "b", "2"));
-      client.hexpire("due", 1000, "a");
-      client.restore("copy", 0, client.dump("due"));
+          stock::output, PATIENCE, () -> stock.output().contains("dataset has hash field TTLs"));
+      assertThat(reader.hgetAll("h")).isEqualTo(Map.of("stays", "1"));
+      client.del("h");
       client.geoadd("places", 13.36, 38.11, "Palermo");
       primary.call("GEOSEARCHSTORE found places BYPOLYGON 3 12 37 12 40 16 40".split(" "));
       Await.until(
           "what was found arrives",
           PATIENCE,
           () -> reader.zrange("found", 0, -1).equals(List.of("Palermo")));
-      assertThat(reader.hgetAll("copy")).isEqualTo(Map.of("a", "1", "b", "2"));
+      assertThat(reader.exists("h")).isFalse();
       assertThat(stock.output()).doesNotContain("sending an error");
     }
   }

@@ -2,8 +2,10 @@ package io.vigil.core.replication.primary;
 
 import io.vigil.core.config.Settings;
 import io.vigil.core.keyspace.KeyIndexes;
+import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.ReplicationStream;
+import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.type.ModuleType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,6 +20,9 @@ import java.util.function.BooleanSupplier;
  * <p>A Vigil announces its types. The handshake of Redis and Valkey says nothing about modules, so
  * they count as having a type only if a setting says so, or if they resume the stream from a point
  * at which the dataset already had it.
+ *
+ * <p>Hash field TTLs count as such a type: a replica without them would keep the fields for good
+ * once it is promoted.
  */
 final class ModuleTypeGate {
   private final Persistence persistence;
@@ -64,6 +69,7 @@ final class ModuleTypeGate {
     }
     uses.add(new Use(KeyIndexes.TYPE_NAME, KeyIndexes.TYPE_CODE));
     uses.add(new Use(KeyIndexes.EXTENDED_NAME, KeyIndexes.EXTENDED_CODE));
+    uses.add(new Use("hash field TTLs", Keyspace.FIELD_TTLS_CODE));
     for (Use use : uses) {
       unused |= 1 << use.code;
     }
@@ -82,6 +88,7 @@ final class ModuleTypeGate {
     }
     persistence.keyspace().storedTypes = 0;
     BitSet present = persistence.keyspace().typesInUse();
+    present.set(Keyspace.FIELD_TTLS_CODE, persistence.hasFieldDeadlines());
     for (Use use : uses) {
       if (!use.isCurrent() && (present.get(use.code) || (stored >> use.code & 1) != 0)) {
         // On a primary, the command that stored it may not be in the stream yet.
@@ -108,7 +115,7 @@ final class ModuleTypeGate {
   Optional<MissingType> refusal(Replica replica, long offset) {
     for (Use use : uses) {
       if (use.isCurrent() && lacks(replica, use)) {
-        if (offset < 0 || offset <= use.firstOffset) {
+        if (offset < 0 || offset <= use.firstOffset || use.code == Keyspace.FIELD_TTLS_CODE) {
           return Optional.of(missing(replica, use));
         }
         replica.formats.addModuleType(use.name);
@@ -134,6 +141,10 @@ final class ModuleTypeGate {
     if (replica.listeningPort == 0 || replica.onlyDataFile || replica.wantsNoKeys) {
       return false; // A tool, not a server.
     }
+    if (use.code == Keyspace.FIELD_TTLS_CODE) {
+      boolean assumed = settings.vigilAlwaysSyncFieldTtls.get();
+      return replica.formats.fieldTtls(persistence.fieldTtls(), assumed) == FieldTtlFormat.NONE;
+    }
     return !replica.formats.hasModuleType(use.name)
         && (replica.formats.isVigil() || !settings.vigilAlwaysSyncModuleTypes.get());
   }
@@ -144,6 +155,10 @@ final class ModuleTypeGate {
 
   record MissingType(String name, int code, boolean onVigil) {
     String text() {
+      if (code == Keyspace.FIELD_TTLS_CODE) {
+        return "the dataset has hash field TTLs, which need Redis 7.4 or Valkey 9. If the replica"
+            + " is Redis 7.4 or later, set vigil-always-sync-field-ttls yes on the primary";
+      }
       return "the dataset has "
           + (code >= KeyIndexes.TYPE_CODE ? "search indexes" : "keys of type " + name)
           + (onVigil
