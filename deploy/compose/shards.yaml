@@ -14,7 +14,7 @@ x-node: &node
     # always (the default), everysec or memory
     VIGIL_DURABILITY: ${VIGIL_DURABILITY:-}
     REDISCLI_AUTH: *password
-# Each shard is a group. shards.conf names the first, and a further group with that file joins by itself.
+# Each shard is a group. shards.conf lists the first and then the others, for which an empty first group waits.
 x-first: &first --servers=127.0.0.1:6380,127.0.0.1:6381,127.0.0.1:6382
 x-second: &second --servers=127.0.0.1:6383,127.0.0.1:6384,127.0.0.1:6385
 

@@ -28,6 +28,8 @@ class ShardsTest(InstallTest):
             self.assertTrue(data["server-addresses"].startswith(address(name)))
             self.assertEqual(items["StatefulSet", f"vigil-{name}"]["spec"]["replicas"], 3)
             self.assertIn(("PodDisruptionBudget", f"vigil-{name}"), items)
+        last = items["ConfigMap", "vigil-server"]["data"]["vigil.conf"].splitlines()[-1]
+        self.assertEqual(last, f"vigil-shards {first} {address('shard-1')} {address('shard-2')}")
         self.assertNotIn("app.kubernetes.io/component", items["Service", "vigil"]["spec"]["selector"])
         self.assertIn("--tls", items["Job", "vigil-drain"]["spec"]["template"]["spec"]["containers"][0]["args"])
 

@@ -18,6 +18,12 @@ data:
   data-addresses: {{ join "," $components.server.addresses }}
   {{- else }}
   vigil.conf: | {{- include (print "vigil.config." $set.kind) $ | nindent 4 }}
+  {{- if and (eq $component "server") (gt (include "vigil.shards" $ | int) 1) }}
+    {{- /* An empty first group waits for these. The checksum omits the line, so that a new shard restarts no pod. */}}
+    {{- $nodes := $set.addresses }}
+    {{- range $name, $shard := omit $components "server" }}{{ $nodes = append $nodes (first $shard.addresses) }}{{ end }}
+    vigil-shards {{ join " " $nodes }}
+  {{- end }}
   {{- range $listed, $other := ternary (dict "server" $set) $components (eq (include "vigil.mode" $) "group") }}
   {{ $listed }}-addresses: {{ join "," $other.addresses }}
   {{- end }}

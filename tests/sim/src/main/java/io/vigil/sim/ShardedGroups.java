@@ -144,6 +144,12 @@ final class ShardedGroups {
     shard(shard).forEach(node -> node.wipe().start());
   }
 
+  /** Wipes the first group as on new machines, whose files list no other shard. */
+  void replaceFirstGroup() {
+    shard(0).forEach(SimMachine::kill);
+    shard(0).forEach(node -> node.wipe().config(node.config() + line("vigil-shards", 0)).start());
+  }
+
   /** Waits until so many shards have their shares, and none has a foreign key. */
   ShardedGroups awaitBalanced(int count) {
     long untilMs = scenario.nowMs() + RECOVERY_MS;

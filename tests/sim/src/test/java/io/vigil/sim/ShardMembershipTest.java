@@ -195,11 +195,32 @@ class ShardMembershipTest {
   void aShardOfAnEarlierFirstGroupIsNotReadyOnceTheNewOneHasOthers() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2, CONFIG);
     groups.shard(1).forEach(SimMachine::kill);
-    groups.wipe(0);
+    groups.replaceFirstGroup();
     groups.add();
     groups.awaitBalanced(2);
 
     assertReturnsAsNoMember(groups, "another deployment");
+  }
+
+  @Test
+  void aWipedFirstGroupWaitsForTheShardsThatItHad() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, CONFIG);
+    groups.shard(1).forEach(SimMachine::kill);
+    groups.wipe(0);
+    scenario.run(10_000);
+    assertThat(groups.primary(0).call("GET", "a")).startsWith("MASTERDOWN");
+    groups.primary(0).require("SHARDS", "ACCEPT-LOSS", "10.1.1.1:6379");
+    groups.awaitBalanced(1);
+  }
+
+  @Test
+  void aRemovedShardLeavesTheLine() {
+    ShardedGroups groups = ShardedGroups.start(scenario, 2, CONFIG);
+    assertThat(groups.shard(0)).allMatch(node -> node.config().contains("10.1.2.1:6379"));
+    groups.primary(0).require("SHARDS", "REMOVE", "10.1.2.1:6379");
+    groups.awaitBalanced(1);
+    scenario.run(1_000);
+    assertThat(groups.shard(0)).noneMatch(node -> node.config().contains("10.1.2.1:6379"));
   }
 
   private void assertReturnsAsNoMember(ShardedGroups groups, String reason) {
@@ -217,7 +238,7 @@ class ShardMembershipTest {
   void whatAFirstGroupHasWrittenAloneIsSavedAndCountedAsALoss() {
     ShardedGroups groups = ShardedGroups.start(scenario, 2, CONFIG);
     groups.shard(1).forEach(SimMachine::kill);
-    groups.wipe(0);
+    groups.replaceFirstGroup();
     groups.awaitBalanced(1);
     fill(groups.primary(0), "alone");
     groups.shard(1).forEach(SimMachine::start);

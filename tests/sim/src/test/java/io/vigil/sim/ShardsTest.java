@@ -173,7 +173,7 @@ class ShardsTest {
     groups.add();
     groups.awaitBalanced(2);
     groups.shard(1).forEach(SimMachine::kill);
-    groups.wipe(0);
+    groups.replaceFirstGroup();
     groups.awaitBalanced(1);
     groups.shard(1).forEach(SimMachine::start);
     groups.awaitStatus("an earlier first group");

@@ -2,7 +2,11 @@ package io.vigil.core.config;
 
 import io.vigil.core.base.Address;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** {@code vigil-group <host:port> ...}: the nodes of a self-managed group, this one included. */
 public final class GroupList extends ListDirective<Address> {
@@ -46,6 +50,26 @@ public final class GroupList extends ListDirective<Address> {
     }
     values = List.copyOf(parsed);
     return null;
+  }
+
+  /** Takes a list that the node has made itself; false if a line with it would be refused. */
+  public boolean adjust(List<Address> addresses) {
+    return assign(addresses.stream().map(Address::joined).toList()) == null;
+  }
+
+  /**
+   * Returns {@code file} with {@code line} in place of this directive's last line. Null unless that
+   * lists {@code expected}, so that an edit which awaits a restart stays.
+   */
+  public String replaceIn(String file, List<Address> expected, String line) {
+    Matcher found = Pattern.compile("(?im)^[ \\t]*" + name() + "[ \\t]+(.*)$").matcher(file);
+    MatchResult last = found.results().reduce((first, second) -> second).orElse(null);
+    if (last == null) {
+      return null;
+    }
+    String[] words = last.group(1).replaceAll("[\"']", "").strip().split("\\s+", -1);
+    boolean unchanged = Arrays.stream(words).map(Address::parse).toList().equals(expected);
+    return unchanged ? file.substring(0, last.start()) + line + file.substring(last.end()) : null;
   }
 
   static String problem(String word, List<Address> earlier) {

@@ -5,6 +5,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.config.ConfigRegistry;
+import io.vigil.core.config.ConfigRewriter;
 import io.vigil.core.config.Durability;
 import io.vigil.core.config.Settings;
 import io.vigil.core.consensus.Leadership;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A node's part in a sharded deployment (ADR 32).
@@ -69,6 +71,7 @@ public final class Shards {
   final ShardGenerations generations = new ShardGenerations(this);
   final ListedNodes listed;
   private final ShardsLine line;
+  private final ShardsLineKeeper lineKeeper;
   private final Standing standing = new Standing(this);
   private final OutsideReplicas outsiders = new OutsideReplicas(this);
 
@@ -95,6 +98,7 @@ public final class Shards {
    * @param announce tells the routers that watch it
    * @param restrictRelays sets and applies the test for relays from outside the group
    * @param membership tells its own router
+   * @param configuration supplies null where there is no configuration file
    */
   public record Parts(
       Env env,
@@ -108,7 +112,8 @@ public final class Shards {
       OwnSlots slots,
       Consumer<NodeReport.Sharding> announce,
       Consumer<Function<Greeting, String>> restrictRelays,
-      Consumer<Membership> membership) {}
+      Consumer<Membership> membership,
+      Supplier<ConfigRewriter> configuration) {}
 
   public Shards(Settings settings, Parts parts) {
     this.settings = settings;
@@ -125,6 +130,7 @@ public final class Shards {
     this.parts = parts;
     line = ShardsLine.of(settings);
     listed = new ListedNodes(directory, line.others(), () -> soon(0));
+    lineKeeper = new ShardsLineKeeper(this, parts.configuration);
     own = new OwnShard(this);
     group.sharding().onReview(this::review);
     entries.followsFirstGroup(() -> map() != null && !isFirst(), () -> directory.first().primary());
@@ -294,6 +300,7 @@ public final class Shards {
     updateSlots();
     report();
     outsiders.step();
+    lineKeeper.step();
     totals.step();
     if (leads && !own.moves.isIdle()) {
       soon(BUSY_MS);

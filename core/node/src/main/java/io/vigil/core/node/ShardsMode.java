@@ -95,7 +95,8 @@ final class ShardsMode extends GroupMode {
                 slots,
                 forwarding::announce,
                 forwarding::restrictRelays,
-                router::membership));
+                router::membership,
+                node.observed::rewriter));
     forwarding.readLocallyIf(shards::areSlotsCurrent);
     node.replication.primary.tail().rewriteWith(this::tailRewriter);
     node.replication.service.bindMembership(shards::problem);
