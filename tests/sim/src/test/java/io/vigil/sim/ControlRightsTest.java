@@ -266,6 +266,19 @@ class ControlRightsTest {
     awaitSuccessorOf(primary, 10_000);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {300, 8_000})
+  void aPlannedFailoverWithThatUserLosesNothing(long lagMs) {
+    SimMachine primary = start("redis-sentinel", "", "");
+    scenario.run(3_000);
+    scenario.delay(List.of(primary), group.servers().subList(1, 3), lagMs, 10_000);
+    assertThat(call(primary, "app", "SET key value")).isEqualTo("OK");
+    group.sentinel(0).require("SENTINEL", "FAILOVER", "mymaster");
+    scenario.run(30_000);
+    assertThat(group.primary() == primary).as("no replica caught up").isEqualTo(lagMs > 5_000);
+    assertThat(call(group.primary(), "app", "GET key")).isEqualTo("value");
+  }
+
   @Test
   void aFenceNeedsTheNewNameOfReplicaof() {
     SimMachine primary =

@@ -62,6 +62,7 @@ final class ReplconfCommand {
     request("CATCHUP", Right.SENTINEL, orders::resolve);
     request("PROMOTE", Right.SENTINEL, orders::resolve);
     request("UNFENCE", Right.SENTINEL, orders::resolve);
+    request("HANDOVER", Right.SENTINEL, orders::handOver);
     request("PEERS", Right.SENTINEL, consensus::toManager);
     request("NOMINATE", Right.SENTINEL, consensus::toManager);
   }

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  *   REPLCONF CATCHUP epoch HOST h PORT p    fetch what another fenced replica has
  *   REPLCONF PROMOTE epoch                  become the primary, if that fence still stands
  *   REPLCONF UNFENCE epoch                  follow the primary again, unless a later fence stands
+ *   REPLCONF HANDOVER ms HOST h PORT p      as FAILOVER TO, for a Sentinel without the right to that
  *   REPLICAOF ...                           as from any client, but the node keeps protecting its data
  * </pre>
  */
@@ -44,6 +45,10 @@ record SentinelOrders(Replication node) {
     if (node.safeguards().electsPrimary() || node.isSelfDirected()) {
       throw new CommandError("ERR Under strong consistency the data nodes elect their primary");
     }
+    requireReplicaOf(in);
+  }
+
+  private static void requireReplicaOf(Invocation in) {
     if (!couldSendReplicaOf(in)) {
       throw new CommandError(
           "NOPERM REPLICAOF is renamed or disabled, and this connection has not used its new name");
@@ -111,6 +116,23 @@ record SentinelOrders(Replication node) {
     }
     Deferred later = in.defer();
     fence.grant(epoch, leader, () -> later.complete(reply -> reply.ok()));
+  }
+
+  /** As FAILOVER, which whoever may move the role at once should not lack. */
+  void handOver(Invocation in) {
+    requireReady(in);
+    requireReplicaOf(in);
+    if (node.isSelfDirected()) {
+      throw new CommandError("ERR The nodes of a group take no orders from Sentinels");
+    }
+    long timeoutMs = number(in.text(2));
+    String host = option(in, 3, "HOST");
+    long port = number(option(in, 5, "PORT"));
+    if (port > Address.MAX_PORT || timeoutMs == 0) {
+      throw CommandError.SYNTAX;
+    }
+    node.handOver.request(host, (int) port, false, timeoutMs, in.session());
+    in.reply().ok();
   }
 
   void resolve(Invocation in) {

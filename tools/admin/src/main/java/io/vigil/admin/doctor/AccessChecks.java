@@ -181,9 +181,6 @@ record AccessChecks(Group group, Report report) {
     if (stockSentinel || node.isStock()) {
       rights(node, user, TRANSACTION, candidate && stockSentinel, "Sentinels");
     }
-    if (node.isVigil() && group.watches().stream().anyMatch(each -> each.sentinel().isVigil())) {
-      rights(node, user, List.of("FAILOVER"), false, "Planned failovers");
-    }
   }
 
   private void rights(

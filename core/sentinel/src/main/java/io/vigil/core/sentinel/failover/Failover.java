@@ -43,8 +43,8 @@ import io.vigil.core.sentinel.policy.FailoverPolicy;
  *
  * <p>Where an administrator orders a failover the primary mostly lives. It is then asked to hand
  * over, by its own FAILOVER: it stops writing until the chosen replica has everything, so no write
- * is lost. One that does not know how, may not be asked, or comes to no end is passed over, as a
- * dead one is.
+ * is lost. A Redis that does not know how, may not be asked, or comes to no end is passed over, as
+ * a dead primary is. A working Vigil keeps its role if its successor cannot catch up.
  */
 public final class Failover implements FailoverControl, FailoverPolicy.Leader {
   private static final int RANK_DELAY_MS = 40;
@@ -698,15 +698,23 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
             .findFirst()
             .orElse(promoted.address());
     successorConnection = promoted.link().connectionCount();
-    sendHandover(listed, patienceMs, endsMs);
+    sendHandover(listed, patienceMs, endsMs, false);
     sentinel.events().notice("+failover-state-wait-promotion", promoted, "");
     enter(FailoverState.WAIT_PROMOTION, nowMs);
     promoted.step();
   }
 
-  private void sendHandover(Address target, long timeoutMs, long endsMs) {
+  private void sendHandover(Address target, long timeoutMs, long endsMs, boolean asOrder) {
     long orderedIn = epoch;
     Address numeric = new Address(sentinel.names().numeric(target.host()), target.port());
+    String port = Integer.toString(target.port());
+    String limit = Long.toString(Math.max(1, timeoutMs));
+    String host = target.host();
+    String command = primary.command(asOrder ? "REPLCONF" : "FAILOVER");
+    String[] request =
+        asOrder
+            ? new String[] {command, "HANDOVER", limit, "HOST", host, "PORT", port}
+            : new String[] {command, "TO", host, port, "TIMEOUT", limit};
     primary
         .link()
         .send(
@@ -717,17 +725,18 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
               if (!(reply instanceof Reply.Failure failure)) {
                 handoverEndsMs = endsMs;
               } else if (Phrase.NO_SUCH_TARGET.begins(failure.text()) && !numeric.equals(target)) {
-                sendHandover(numeric, timeoutMs, endsMs); // It attached after the last INFO.
+                // It attached after the last INFO.
+                sendHandover(numeric, timeoutMs, endsMs, asOrder);
+              } else if (!asOrder
+                  && primary.report().knowsPositions()
+                  && (reply.isError("NOPERM") || Phrase.UNKNOWN.begins(failure.text()))) {
+                // Redis's manual does not give a Sentinel the right to FAILOVER.
+                sendHandover(target, timeoutMs, endsMs, true);
               } else {
                 handoverRefused(failure.text());
               }
             },
-            primary.command("FAILOVER"),
-            "TO",
-            target.host(),
-            Integer.toString(target.port()),
-            "TIMEOUT",
-            Long.toString(Math.max(1, timeoutMs)));
+            request);
   }
 
   private void handoverRefused(String reason) {
@@ -794,6 +803,9 @@ public final class Failover implements FailoverControl, FailoverPolicy.Leader {
       enter(FailoverState.SELECT_REPLICA, nowMs);
     } else if (late || primary.subjectivelyDown()) {
       tellNoHandover(late ? "it takes too long" : "it is down");
+      // A working primary has resumed its writes, and the replica that is too slow lacks some.
+      onlyTogether |=
+          primary.canHandOver() && primary.report().knowsPositions() && primary.isResponsive(nowMs);
       promoteAlone(nowMs);
     } else {
       deadline.at(handoverEndsMs);
