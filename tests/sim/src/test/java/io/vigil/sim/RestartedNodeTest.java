@@ -73,7 +73,7 @@ final class RestartedNodeTest {
   }
 
   @Test
-  void withoutAFailoverManagerTheReplicaFollowsOlderData() {
+  void withoutAFailoverManagerThePrimaryFetchesTheNewerData() {
     SimMachine primary = scenario.server("10.0.0.1");
     SimMachine replica = replicaOf(primary, "");
     write(primary, "SET", "key", "old");
@@ -83,7 +83,7 @@ final class RestartedNodeTest {
     primary.kill().start();
     scenario.run(10_000);
 
-    assertThat(replica.call("GET", "key")).isEqualTo("old");
+    assertThat(replica.call("GET", "key")).isEqualTo("new");
   }
 
   @Test

@@ -104,7 +104,8 @@ final class SimulatorFindingsTest {
     primary.require("SET", "key", "value");
     scenario.run(3_000);
     scenario.delay(List.of(primary), scenario.machines(), 30, 200);
-    primary.kill().start();
+    primary.kill().disk().delete("dump.rdb.replicas"); // As after an upgrade; it would wait.
+    primary.start();
     scenario.run(10);
     primary.require("SET", "early", "write");
     assertThat(group.awaitHealthy().primary().call("GET", "key")).isEqualTo("value");

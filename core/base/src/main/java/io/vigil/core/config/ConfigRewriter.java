@@ -34,6 +34,7 @@ public final class ConfigRewriter {
   private final List<Contributor> contributors = new ArrayList<>();
   private Runnable beforeWrite = () -> {};
   private Runnable afterWrite = () -> {};
+  private Runnable listener = () -> {};
 
   /**
    * A rewriter of the file at {@code path}, an absolute path; {@code sentinel} for a Sentinel's.
@@ -55,6 +56,11 @@ public final class ConfigRewriter {
   public void around(Runnable before, Runnable after) {
     beforeWrite = before;
     afterWrite = after;
+  }
+
+  /** Sets who hears that the file has been brought up to date. */
+  public void onRewritten(Runnable action) {
+    listener = action;
   }
 
   /** Path of the file. */
@@ -81,6 +87,7 @@ public final class ConfigRewriter {
     beforeWrite.run();
     disk.replace(path, path + "." + randomLetters(), content);
     afterWrite.run();
+    listener.run();
   }
 
   /** The text that {@link #rewrite()} would write. */

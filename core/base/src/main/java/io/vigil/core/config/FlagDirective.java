@@ -6,6 +6,7 @@ import java.util.List;
 public final class FlagDirective extends Directive {
   private final boolean initial;
   private boolean value;
+  private boolean assigned;
   private List<String> wordsForYes = List.of();
   private List<String> wordsForNo = List.of();
 
@@ -31,6 +32,11 @@ public final class FlagDirective extends Directive {
     return value;
   }
 
+  /** True once the configuration or CONFIG SET has given it a value, even the default. */
+  public boolean isAssigned() {
+    return assigned;
+  }
+
   /** Sets the value without any check: for what a node adjusts itself. */
   public void adjust(boolean adjusted) {
     value = adjusted;
@@ -53,6 +59,7 @@ public final class FlagDirective extends Directive {
       return "argument must be 'yes' or 'no'";
     }
     value = yes;
+    assigned = true;
     return null;
   }
 

@@ -175,6 +175,9 @@ final class CommandCalls {
       return "ERR Can not execute the command on a stale replica";
     }
     if (!run.mustObey()) {
+      if (conditions.awaitsFirstSync() && spec.has(CommandFlag.READONLY)) {
+        return ScriptConditions.NEVER_SYNCED;
+      }
       Denial denial =
           access.judge(run.caller(), session.database(), command, words, AclLog.Context.SCRIPT);
       if (denial != null) {

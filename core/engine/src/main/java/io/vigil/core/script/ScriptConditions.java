@@ -5,6 +5,16 @@ import io.vigil.core.spec.Obstacle;
 
 /** What the calls of a script ask of the node before a command runs. */
 public interface ScriptConditions {
+  /** The reply to a read while this node {@link #awaitsFirstSync}. Clients retry after LOADING. */
+  String NEVER_SYNCED = "LOADING This replica has not received its primary's data yet";
+
+  /**
+   * This node is a replica that has never had any data, so it cannot tell that a key is missing.
+   */
+  default boolean awaitsFirstSync() {
+    return false;
+  }
+
   /** This node is a replica without its primary and must not serve old data. */
   boolean isStale();
 

@@ -26,6 +26,8 @@ public final class ClientPause {
     RESTART,
     /** A primary with less data than a replica waits to be replaced. */
     STALE,
+    /** Such a primary fetches those data itself. Reads wait too; replication goes on. */
+    FETCH,
     /** Clients wait for the end of a role change; replication goes on. */
     ROLE_SWITCH,
     /** In strong mode, clients wait briefly for an election; replication goes on. */
@@ -92,6 +94,7 @@ public final class ClientPause {
     int flowing =
         (isActive(Purpose.BACKLOG) ? 1 : 0)
             + (isActive(Purpose.ROLE_SWITCH) ? 1 : 0)
+            + (isActive(Purpose.FETCH) ? 1 : 0)
             + (isActive(Purpose.ELECTION) ? 1 : 0);
     return holds.size() > flowing;
   }

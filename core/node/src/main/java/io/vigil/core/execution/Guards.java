@@ -28,6 +28,7 @@ import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.data.DataInvocation;
+import io.vigil.core.script.ScriptConditions;
 import io.vigil.core.session.ClientPause;
 import io.vigil.core.session.ClientType;
 import io.vigil.core.session.Session;
@@ -70,13 +71,14 @@ public final class Guards implements Guard {
           "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.");
   private static final Refusal NO_RECENT_COPY =
       Refusal.error("MASTERDOWN This node has no recent copy of its primary's data.");
+  private static final Refusal NEVER_SYNCED = Refusal.error(ScriptConditions.NEVER_SYNCED);
   static final Refusal IS_LOADING = Refusal.error("LOADING Redis is loading the dataset in memory");
   static final Refusal IS_REPLICA = Refusal.error("ERR Replica can't interact with the keyspace");
 
   static final Refusal BEHIND_REPLICA =
       Refusal.error(
-          "MASTERDOWN This primary restarted with less data than a replica holds and waits for a"
-              + " failover.");
+          "MASTERDOWN This primary restarted with less data than a replica holds and waits for"
+              + " those data or a failover.");
 
   /** Replies to a Sentinel's PING that make it, stock or not, replace this primary. */
   private static final Refusal PING_BEHIND = Refusal.error("STALE A replica has newer data.");
@@ -293,8 +295,9 @@ public final class Guards implements Guard {
         pause.isActive(ClientPause.Purpose.ROLE_SWITCH)
             || (pause.isActive(ClientPause.Purpose.FAILOVER)
                 && conditions.primaryAddress() == null);
-    if ((usesKeys && pause.isActive(ClientPause.Purpose.RESTART))
-        || (switching && has(flags, WRITE))) {
+    boolean restarting =
+        pause.isActive(ClientPause.Purpose.RESTART) || pause.isActive(ClientPause.Purpose.FETCH);
+    if ((usesKeys && restarting) || (switching && has(flags, WRITE))) {
       return Refusal.POSTPONE;
     }
     return usesKeys && conditions.isBehindReplica() ? BEHIND_REPLICA : null;
@@ -386,9 +389,14 @@ public final class Guards implements Guard {
         (!has(flags, LOADING) && conditions.isLoading())
             || (has(flags, NO_ASYNC_LOADING) && conditions.isLoadingBeside());
     if (!refused) {
-      return null;
+      return conditions.awaitsFirstSync() && readsKeys(in, flags) ? NEVER_SYNCED : null;
     }
     return conditions.hasJustBegunToLoad() ? Refusal.AWAIT_DATA : IS_LOADING;
+  }
+
+  /** Tools ask every node for DBSIZE, which says nothing about a key. */
+  private static boolean readsKeys(Invocation in, long flags) {
+    return has(flags, READONLY) && !in.origin().mustObey() && !in.spec().name().equals("dbsize");
   }
 
   /** Changes of users and settings pass, although their {@code flags} make them writes. */

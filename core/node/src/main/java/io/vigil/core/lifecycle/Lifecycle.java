@@ -33,10 +33,7 @@ public record Lifecycle(
   public void start(Runnable ready) {
     access.ensureLoaded();
     eviction.logLimit();
-    if (settings.replicaOf.host() != null) {
-      replication.role.startAsReplica(
-          new Address(settings.replicaOf.host(), settings.replicaOf.port()));
-    }
+    takeRole();
     try {
       mode.open();
     } catch (ConfigError e) {
@@ -46,6 +43,19 @@ public record Lifecycle(
     role.start();
     replication.restart.loadBegins();
     loader.loadAtStart(replication.role.isReplica(), this, ready);
+  }
+
+  private void takeRole() {
+    String host = settings.replicaOf.host();
+    Address source =
+        replication.roleRecord.sourceAtStart(
+            host == null ? null : new Address(host, settings.replicaOf.port()));
+    if (source == null) {
+      settings.replicaOf.adjust(null, 0);
+    } else {
+      settings.replicaOf.adjust(source.host(), source.port());
+      replication.role.startAsReplica(source);
+    }
   }
 
   @Override

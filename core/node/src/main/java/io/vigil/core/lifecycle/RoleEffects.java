@@ -55,7 +55,8 @@ public final class RoleEffects {
     migrate.roleChanged();
     outOfMemoryScore.apply();
     effects.localDeadlines().clear();
-    Address primary = role.isReplica() ? role.primary() : new Address(null, 0);
+    boolean follows = role.isReplica() && !role.isFetching();
+    Address primary = follows ? role.primary() : new Address(null, 0);
     settings.replicaOf.adjust(primary.host(), primary.port());
     if (role.isReplica()) {
       sessions.forEach(RoleEffects::endWaitAtReplica);

@@ -474,13 +474,14 @@ public final class Node {
                     each -> each.identity().mayActAsSentinel()));
     lineage.recordWatched(loader.damagedFiles()::recordManaged);
     replica().rewind().bind(new AofTruncation(env, settings, aof, loader));
-    // Hello messages move the offset; a primary that forgot them would seem to have lost data.
+    // Hello messages and PINGs move the offset; a primary that forgot them would seem to have lost
+    // data.
     aof.recordPositions(
         () ->
             stream.isActive() || (!mode.isClustered() && lineage.isManaged())
                 ? lineage.stored()
                 : null,
-        () -> !role().isReplica() && lineage.isManaged());
+        () -> !role().isReplica() && (lineage.isManaged() || stream.isActive()));
     role()
         .onChange(
             () -> {

@@ -173,6 +173,11 @@ final class NodeConditions implements Conditions {
   }
 
   @Override
+  public boolean awaitsFirstSync() {
+    return service.awaitsFirstSync();
+  }
+
+  @Override
   public boolean replacesCopiedFile() {
     return service.replacesCopiedFile();
   }

@@ -70,6 +70,11 @@ public final class ServedNode implements Served {
           .rewriter(
               new ConfigRewriter(from.registry(), env.disk(), env.entropy(), from.file(), false));
       node.observed().rewriter().add(node.access()::rewrite);
+      if (!from.loader().isSetOutsideFile("replicaof")) {
+        node.observed()
+            .rewriter()
+            .onRewritten(node.replication().roleRecord::configurationRewritten);
+      }
       // A regenerated file is compared with the one before it, not with a rewrite of that.
       if (node.shared() != null && !from.loader().isFileRegenerated()) {
         node.shared().watch(node.observed().rewriter(), from.loader()::isSetOutsideFile);

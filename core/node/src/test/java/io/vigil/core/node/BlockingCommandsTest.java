@@ -145,6 +145,7 @@ class BlockingCommandsTest {
   /** Who waits at a node that becomes a replica is sent away; its promotion disturbs nobody. */
   @Test
   void waitsEndWhereThePrimaryIsNoMore() {
+    tester.run("SET", "other", "1"); // An empty replica serves no read before its first sync.
     assertThat(first.raw("BLPOP", "a", "0")).isEmpty();
     assertThat(second.raw("WAIT", "1", "0")).isEmpty();
     tester.run("REPLICAOF", "127.0.0.1", "1");

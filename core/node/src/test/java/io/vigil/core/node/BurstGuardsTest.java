@@ -26,6 +26,7 @@ class BurstGuardsTest {
 
   @Test
   void readDoesNotClearWrite() {
+    tester.run("SET", "other", "1"); // An empty replica serves no read before its first sync.
     tester.run("REPLICAOF", "127.0.0.1", "1");
 
     assertThat(burst("GET a", "GET a", "INCR a", "INCR a"))

@@ -25,8 +25,9 @@ class ServiceStateTest {
     "min-replicas-to-write 1, ok, too-few-replicas",
     "vigil-min-replicas-to-answer 1, ok, too-few-replicas",
     "vigil-min-sentinels-to-write 1, ok, no-lease",
-    "replicaof 10.0.0.1 7000, ok, read-only",
-    "replicaof 10.0.0.1 7000;replica-read-only no, ok, ok",
+    "replicaof 10.0.0.1 7000, loading, read-only",
+    "replicaof 10.0.0.1 7000;replica-serve-stale-data yes, ok, read-only",
+    "replicaof 10.0.0.1 7000;replica-read-only no, loading, ok",
     "replicaof 10.0.0.1 7000;replica-serve-stale-data no, stale, stale",
     "cluster-enabled yes, cluster-down, cluster-down"
   })

@@ -75,7 +75,7 @@ class LostTailTest extends PlayedPrimary {
       assertThat(tester.text("INFO", "replication"))
           .contains("vigil_kept_tail:" + files().getFirst() + "\r\n", "vigil_kept_tail_bytes:");
       assertThat(tester.world().logged())
-          .anyMatch(line -> line.endsWith("they are kept in " + files().getFirst() + "."));
+          .anyMatch(line -> line.endsWith("are kept in " + files().getFirst() + "."));
     }
   }
 
@@ -101,7 +101,11 @@ class LostTailTest extends PlayedPrimary {
     handshake();
     lastLink().sendRaw("+FULLRESYNC " + ID + " 0\r\n$EOF:" + MARK + "\r\n" + snapshot() + MARK);
     lastLink().pump();
-    assertThat(files()).isEmpty();
+    assertThat(files())
+        .as("no tail, but all that an unknown history replaces")
+        .singleElement()
+        .asString()
+        .endsWith(".rdb");
   }
 
   @Test

@@ -632,7 +632,7 @@ class ReplicaSideTest extends PlayedPrimary {
   @Test
   void aReplicaOfOursDoesNotGetOldDataUnderTheNewHistory() {
     tester.configure("repl-diskless-sync", "no", "repl-diskless-load", "disabled");
-    tester.configure("save", "3600 1000", "rdb-key-save-delay", "1000000");
+    tester.configure("save", "3600 1000", "rdb-key-save-delay", "1000000", "vigil-tail-files", "0");
     follow();
     handshake();
     synchronise("old1", "1", "old2", "1", "old3", "1");

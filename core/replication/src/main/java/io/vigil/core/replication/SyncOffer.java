@@ -53,6 +53,13 @@ public record SyncOffer(Position start, String previousId, String voter) {
         || (own.replicationId().equals(previousId) && own.offset() <= start.offset());
   }
 
+  /** True if nothing shows that the primary has ever shared data with the node at {@code own}. */
+  public boolean isUnrelatedTo(Position own) {
+    return !start.group().equals(own.group())
+        && !own.replicationId().equals(start.replicationId())
+        && !own.replicationId().equals(previousId);
+  }
+
   /** True if the primary's data come from a restore that the node at {@code own} has missed. */
   public boolean undoes(Position own) {
     return own.has(Position.SYNCED) && start.restore().timeMs() > own.restore().timeMs();

@@ -22,8 +22,9 @@ record AsyncSafeguards(Replication node) implements Safeguards {
     } else if (exact) {
       stream.activate();
       stream.continueHistory(stored.replicationId(), stored.offset());
-    } else if (stored.has(Position.MANAGED) && !stream.isActive()) {
-      // No partial resync can start here, but elections compare the offset.
+    } else if ((stored.has(Position.MANAGED) || stored.has(Position.SYNCED))
+        && !stream.isActive()) {
+      // No partial resync can start here, but elections and the restart check compare the offset.
       stream.resumeAt(stored.offset());
     }
   }

@@ -9,13 +9,16 @@ import static io.vigil.core.role.Cause.Step.CLOSE_SENTINELS;
 import static io.vigil.core.role.Cause.Step.END_HAND_OVER;
 import static io.vigil.core.role.Cause.Step.FINISH_HAND_OVER;
 import static io.vigil.core.role.Cause.Step.FINISH_ORDER;
+import static io.vigil.core.role.Cause.Step.KEEP_RECORD;
 import static io.vigil.core.role.Cause.Step.LIFT_FENCE;
 import static io.vigil.core.role.Cause.Step.ONLY_IF_WATCHED;
 import static io.vigil.core.role.Cause.Step.PAUSE_WRITERS;
+import static io.vigil.core.role.Cause.Step.RECORD_ROLE;
 import static io.vigil.core.role.Cause.Step.REDIAL;
 import static io.vigil.core.role.Cause.Step.RELEASE_CLIENTS;
 import static io.vigil.core.role.Cause.Step.RESUME_WRITERS;
 import static io.vigil.core.role.NodeRole.State.CATCHING_UP;
+import static io.vigil.core.role.NodeRole.State.FETCHING;
 import static io.vigil.core.role.NodeRole.State.HANDING_OVER;
 import static io.vigil.core.role.NodeRole.State.PRIMARY;
 import static io.vigil.core.role.NodeRole.State.REPLICA;
@@ -34,11 +37,11 @@ public enum Cause {
   SENTINEL_PROMOTION(PRIMARY, END_HAND_OVER, LIFT_FENCE, FINISH_ORDER),
 
   /** FAILOVER, at the old primary. */
-  HAND_OVER(HANDING_OVER, PAUSE_WRITERS, ONLY_IF_WATCHED),
-  HAND_OVER_ABORTED(PRIMARY, RESUME_WRITERS),
+  HAND_OVER(HANDING_OVER, PAUSE_WRITERS, ONLY_IF_WATCHED, KEEP_RECORD),
+  HAND_OVER_ABORTED(PRIMARY, RESUME_WRITERS, KEEP_RECORD),
 
   /** PSYNC FAILOVER, at the successor. */
-  TAKE_OVER(PRIMARY, END_HAND_OVER, RELEASE_CLIENTS, ONLY_IF_WATCHED),
+  TAKE_OVER(PRIMARY, END_HAND_OVER, RELEASE_CLIENTS, ONLY_IF_WATCHED, RECORD_ROLE),
 
   /** A candidate in strong mode fetches what a voter has, or returns to its former primary. */
   ELECTION_REPLICAOF(REPLICA, END_HAND_OVER, CLOSE_BLOCKED),
@@ -57,8 +60,11 @@ public enum Cause {
   MANAGER_REPLICAOF(REPLICA, REDIAL),
   CLUSTER_PROMOTION(PRIMARY, AWAIT_WRITABLE),
 
-  /** The node started as a replica from an outdated configuration. */
-  RESTART(PRIMARY),
+  /** A restarted primary without a manager gets back what it has lost. */
+  FETCH(FETCHING, REDIAL, CLOSE_BLOCKED, KEEP_RECORD),
+
+  /** The node has done so, or started as a replica from an outdated configuration. */
+  RESTART(PRIMARY, KEEP_RECORD),
 
   /** The node holds a restored backup that its primary lacks. */
   RESTORE(PRIMARY, RELEASE_CLIENTS, CLOSE_SENTINELS);
@@ -88,6 +94,10 @@ public enum Cause {
     // Modifiers.
     /** The same primary counts as a change. */
     REDIAL,
+    /** The new role enters the {@link RoleRecord}, which other changes end. */
+    RECORD_ROLE,
+    /** The change is temporary, and leaves that record alone. */
+    KEEP_RECORD,
     /** Clients are paused or released only if a Sentinel or their group can direct them. */
     ONLY_IF_WATCHED
   }

@@ -152,6 +152,8 @@ public final class GroupMember {
       node.stream.resumeAt(0); // The stored offset is added below.
     }
     node.copied.loaded(stored, origin);
+    node.replicaRecord.load();
+    node.replica.loadSource();
     node.lineage.knowsFiles(origin != Origin.UNKNOWN_FILE);
     if (origin == Origin.EARLIER_RESTORE) {
       node.consensus().restoredFrom("");
@@ -183,8 +185,8 @@ public final class GroupMember {
   }
 
   /**
-   * This node started as a replica from an outdated configuration, but is the primary. That is a
-   * restart and not a promotion: its replicas may have newer data.
+   * This node is the primary, but started as a replica from an outdated configuration, or has
+   * fetched lost data. That is a restart and not a promotion: its replicas may have newer data.
    */
   public void resumeAsPrimary() {
     Position held = node.lineage.stored();
@@ -208,6 +210,7 @@ public final class GroupMember {
   /** The final save is done and the process is about to exit. */
   public void shutDown() {
     node.consensus().shutDown();
+    node.restart.shutDown();
   }
 
   /** Refuses a PSYNC that would destroy data; otherwise sends a Vigil replica the epoch. */
@@ -244,6 +247,9 @@ public final class GroupMember {
     }
     refuseWhileBehind();
     node.safeguards().admitted();
+    if (node.replica.isAheadOfPrimary()) {
+      replica.expedite();
+    }
 
     if (replica.position() != null) {
       long epochStart = Math.max(0, node.stream.secondIdLimit() - 1);
@@ -292,9 +298,11 @@ public final class GroupMember {
 
   /** A stock replica proves that it is ahead only within the history that this node loaded. */
   private Position ofStockReplica(String id, long nextOffset) {
-    boolean provable = node.lineage.isManaged() && id.equals(node.stream.secondId());
+    boolean provable = id.equals(node.stream.secondId()) && node.stream.secondIdLimit() >= 0;
     return new Position("", 0, id, nextOffset - 1, 0, "")
-        .with(Position.PROTECTED, provable && node.stream.secondIdLimit() >= 0)
+        .with(Position.PROTECTED, provable && node.lineage.isManaged())
+        .with(Position.RETURNING, provable && !node.lineage.isManaged())
+        .with(Position.SYNCED, provable && !node.lineage.isManaged())
         .with(Position.CANDIDATE, true);
   }
 

@@ -533,10 +533,7 @@ public final class HandOver {
     if (accepted) {
       boolean bySentinel = leader != null;
       if (recorded) {
-        node.log()
-            .notice(
-                "FAILOVER is complete. Run CONFIG REWRITE on both nodes, or a restart brings back"
-                    + " the configured role.");
+        node.roleRecord.failedOver();
       }
       clear();
       node.roleSwitch.handedOver(bySentinel);

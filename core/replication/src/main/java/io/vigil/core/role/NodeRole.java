@@ -17,7 +17,9 @@ public final class NodeRole implements Role {
     HANDING_OVER,
     REPLICA,
     /** It follows a peer only until a Sentinel's next order, which finishes the change. */
-    CATCHING_UP
+    CATCHING_UP,
+    /** A restarted primary follows its own replica until it has the data that it has lost. */
+    FETCHING
   }
 
   private final Replication node;
@@ -49,6 +51,11 @@ public final class NodeRole implements Role {
     return state == State.HANDING_OVER;
   }
 
+  /** True while {@link #primary} names the replica from which this primary fetches its data. */
+  public boolean isFetching() {
+    return state == State.FETCHING;
+  }
+
   @Override
   public boolean isReplica() {
     return state != State.PRIMARY;
@@ -61,6 +68,7 @@ public final class NodeRole implements Role {
 
   boolean follows(Address other) {
     return isReplica()
+        && !isFetching()
         && primary.host().equalsIgnoreCase(other.host())
         && primary.port() == other.port();
   }
@@ -120,12 +128,21 @@ public final class NodeRole implements Role {
       boolean leftGroup = hadView && !node.consensus().view().isActive();
       Invariant.check(
           leftGroup || node.lineage.epoch() >= epoch, "a role change has set the epoch back");
+      updateRecord(cause);
     } else if (unfinished && cause.has(Step.FINISH_ORDER)) {
       state = State.REPLICA;
     }
     finish(cause, changes || unfinished);
     checkInvariants();
     return changes;
+  }
+
+  private void updateRecord(Cause cause) {
+    if (cause.has(Step.RECORD_ROLE)) {
+      node.roleRecord.failedOver();
+    } else if (!cause.has(Step.KEEP_RECORD)) {
+      node.roleRecord.clear();
+    }
   }
 
   private void prepare(Cause cause) {

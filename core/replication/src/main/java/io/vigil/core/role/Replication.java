@@ -55,6 +55,9 @@ public final class Replication {
   private final CommitPolicy commits;
 
   public final HandOver handOver = new HandOver(this);
+  public final RoleRecord roleRecord = new RoleRecord(this);
+  final ReplicaRecord replicaRecord = new ReplicaRecord(this);
+  final DataFetch fetch = new DataFetch(this);
   Consumer<Invocation> historyRequests;
   Consumer<Invocation> shardRequests;
   ObjLongConsumer<String> graphRequests;

@@ -209,7 +209,9 @@ public final class ReplicationCommands {
     boolean betweenVoters =
         node.safeguards().electsPrimary() && primary.of(in.session()).voter() != null;
     boolean fenced = (replica.isSuspended() || betweenVoters) && replica.isResumable();
-    if (role.isReplica() && !replica.isConnected() && !fenced) {
+    // A restarted primary fetches from a replica that it has refused, and goes on refusing.
+    boolean fetched = replica.isAheadOfPrimary() && !node.lineage.isManaged();
+    if (role.isReplica() && !replica.isConnected() && !fenced && !fetched && !role.isFetching()) {
       throw new CommandError("NOMASTERLINK Can't SYNC while not connected with my master");
     }
     if (in.session().connection().output().pendingBytes() > 0) {

@@ -15,12 +15,13 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps a restarted primary of a managed group from overwriting replicas that have more data.
+ * Keeps a restarted primary from overwriting replicas that have more data.
  *
  * <pre>
- *   start, files say "managed" ----------> WAITING --all replicas attached, or timeout--> SERVING
+ *   start, files name peers -------------> WAITING --all replicas attached, or timeout--> SERVING
  *   start, no such files --> UNCHECKED --manager expects replicas--^
  *   any of them --PSYNC of a replica that is ahead--> BEHIND --demoted, or loss accepted--> DONE
+ *   BEHIND --without a manager: {@link DataFetch}--> WAITING
  * </pre>
  *
  * Commands on keys are paused while WAITING, and refused if BEHIND outlasts that pause.
@@ -60,6 +61,11 @@ public final class RestartCheck {
   private State state = State.LOADING;
   private Position loaded;
   private boolean startedEmpty;
+
+  /** The files are complete or an operator's choice. Without a manager, they then always win. */
+  private boolean filesWin;
+
+  private boolean hadReplica;
   private long listeningSinceMs;
   private long startedMs;
   private long discoveryMs;
@@ -89,6 +95,11 @@ public final class RestartCheck {
     startedEmpty = node.data.isEmpty() && (stored == null || !stored.has(Position.SYNCED));
     startedMs = node.nowMs();
     changesAtStart = changes.getAsLong();
+    boolean fetched = isBehind();
+    filesWin =
+        !fetched && !startedEmpty && (node.replicaRecord.wasComplete() || node.copied.isForeign());
+    cleared.clear();
+    ahead.clear();
     dispute.load();
     if (node.role.isReplica()) {
       state = State.DONE;
@@ -104,6 +115,9 @@ public final class RestartCheck {
               "This primary has no data and waits for a failover. REPLICAOF NO ONE makes it serve"
                   + " an empty dataset instead.");
     } else if (stored != null && stored.has(Position.MANAGED) && stored.has(Position.SYNCED)) {
+      await(WAIT_ALONE_MS);
+    } else if (fetched
+        || (node.replicaRecord.hadReplicas() && !filesWin && !node.lineage.isManaged())) {
       await(WAIT_ALONE_MS);
     } else {
       state = State.UNCHECKED;
@@ -210,8 +224,23 @@ public final class RestartCheck {
 
   void replicaAttached() {
     node.takeover.replicaAttached();
+    hadReplica = true;
     if (expected >= 0) {
       expect(expected);
+    } else if (state == State.WAITING
+        && !node.lineage.isManaged()
+        && node.replicaRecord.areAllBack()) {
+      finish(State.UNCHECKED);
+    }
+    if (state != State.WAITING && !node.role.isReplica()) {
+      node.replicaRecord.update();
+    }
+  }
+
+  void shutDown() {
+    boolean checked = state != State.WAITING && !isBehind() && (filesWin || hadReplica);
+    if (checked && !node.role.isReplica()) {
+      node.replicaRecord.shutDown();
     }
   }
 
@@ -243,6 +272,10 @@ public final class RestartCheck {
             .schedule(
                 delayMs,
                 () -> {
+                  if (node.role.isFetching()) {
+                    endFetchUnlessLinked(reason);
+                    return;
+                  }
                   if (node.copied.isUndecided()
                       && node.lineage.isWatched()
                       && uptimeMs() < WAIT_MANAGED_MS) {
@@ -252,9 +285,21 @@ public final class RestartCheck {
                   }
                   node.log().warning(reason + ": serving the data that this node loaded.");
                   node.copied.warnIfProvisional();
+                  node.replicaRecord.forgetAbsent();
+                  node.replicaRecord.update();
                   // A manager that arrives late may still know of replicas to wait for.
                   finish(expected < 0 && !isBehind() ? State.UNCHECKED : State.SERVING);
                 });
+  }
+
+  /** Replicas cannot renew their claim while this node loads a large dataset. */
+  private void endFetchUnlessLinked(String reason) {
+    if (node.service.isCatchingUp()) {
+      serveAfter(BEHIND_MS, reason);
+    } else {
+      node.log().warning(reason + ": serving the data that this node has.");
+      node.fetch.end();
+    }
   }
 
   void stop() {
@@ -267,6 +312,7 @@ public final class RestartCheck {
     state = next;
     dispute.close();
     ahead.clear();
+    node.fetch.stop();
     if (!node.role.isReplica()) {
       node.copied.served();
     }
@@ -276,7 +322,7 @@ public final class RestartCheck {
 
   /** A role change settles the question: the manager or the operator has decided. */
   void roleChanged() {
-    if (state != State.LOADING) {
+    if (state != State.LOADING && !node.role.isFetching()) {
       finish(State.DONE);
     }
   }
@@ -291,10 +337,17 @@ public final class RestartCheck {
   }
 
   /** True if the replica at {@code theirs} holds data that this primary lost and must keep them. */
-  boolean protects(Position theirs, Replica replica) {
-    if (replica.isObserver() || overridesByRestore(theirs)) {
+  boolean protects(Position claim, Replica replica) {
+    if (replica.isObserver() || overridesByRestore(claim)) {
       return false;
     }
+    boolean plain =
+        !filesWin
+            && replica.listeningPort() != 0
+            && !node.safeguards().electsPrimary()
+            && RestartedPrimary.keepsWithoutManager(claim);
+    Position theirs =
+        plain ? claim.with(Position.PROTECTED, true).with(Position.CANDIDATE, true) : claim;
     String name = replica.name();
     // Replicas behind one proxy share a name, so names count only once clients are served.
     boolean isCleared = state != State.WAITING && !isBehind() && cleared.contains(name);
@@ -305,7 +358,7 @@ public final class RestartCheck {
         new RestartedPrimary(
                 state,
                 loaded,
-                node.stream.id(),
+                node.role.isFetching() ? "" : node.stream.id(),
                 startedEmpty,
                 node.data.isEmpty(),
                 changes.getAsLong() != changesAtStart,
@@ -328,6 +381,10 @@ public final class RestartCheck {
     }
     if (!node.repair.isPending()) {
       serveAfter(BEHIND_MS, "The replicas with newer data are gone");
+    }
+    // Redis serves no sync while its own link is down.
+    if (plain && replica.position() != null && !node.lineage.isManaged()) {
+      node.fetch.offer(replica, theirs);
     }
     return true;
   }
@@ -390,7 +447,7 @@ public final class RestartCheck {
                 + (loaded == null ? 0 : loaded.offset())
                 + " against "
                 + theirs.offset()
-                + "). It serves no data until a replica is promoted.");
+                + "). It serves no data until it has those, or a replica is promoted.");
     if (!startedEmpty && !node.settings.appendOnly.get()) {
       node.log().notice("If its RDB file is a backup, that is not restored." + CopiedFile.ADVICE);
     }

@@ -31,6 +31,18 @@ record RestartedPrimary(
     GIVE_WAY
   }
 
+  /**
+   * True for a replica without a manager that has its data from this primary's address. An empty
+   * one has nothing to keep, and must not undo the recovery from a mistaken flush.
+   */
+  static boolean keepsWithoutManager(Position theirs) {
+    return theirs.has(Position.RETURNING)
+        && theirs.has(Position.SYNCED)
+        && !theirs.has(Position.MANAGED)
+        && !theirs.has(Position.PROTECTED)
+        && !theirs.has(Position.EMPTY);
+  }
+
   Verdict judge(Position theirs) {
     Invariant.check(state != State.DONE, "a finished restart check judges a replica");
     if (!isAhead(theirs)) {

@@ -94,6 +94,12 @@ final class RestoreByCopy {
     return origin == Origin.COPY && !node.lineage.hasReplicated();
   }
 
+  /** True if the data still come from a file that this node has not written itself. */
+  boolean isForeign() {
+    boolean copied = origin == Origin.COPY || node.persistence.state().fileWasCopied;
+    return (copied || origin == Origin.UNKNOWN_FILE) && !node.lineage.hasReplicated();
+  }
+
   /** True if a replica must not serve these data, not even as stale. */
   boolean isWithheld() {
     return awaitsReplacement() || (isHeld() && !settled && node.lineage.wasManaged());

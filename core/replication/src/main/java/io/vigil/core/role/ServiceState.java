@@ -83,6 +83,9 @@ public final class ServiceState implements Obstacle.Source {
     if (first != null && first.compareTo(Obstacle.STALE) <= 0) {
       return first;
     }
+    if (awaitsFirstSync()) {
+      return Obstacle.LOADING;
+    }
     if (importer != null) {
       return Obstacle.IMPORTING;
     }
@@ -253,6 +256,18 @@ public final class ServiceState implements Obstacle.Source {
             || (node.replica.holdsPartialWrite()
                 && (!node.entry.hasGroup() || node.entry.followsOutsider()))
             || node.copied.isWithheld());
+  }
+
+  /**
+   * This replica is empty only because it has never synchronized. Redis documents an empty reply
+   * for {@code replica-serve-stale-data yes}, so that line keeps it.
+   */
+  public boolean awaitsFirstSync() {
+    return node.role.isReplica()
+        && !node.lineage.isSynced()
+        && !node.settings.replicaServeStaleData.isAssigned()
+        && node.replica.isStale()
+        && node.data.isEmpty();
   }
 
   /** A primary outside the group would send a witness its data, so there is no link. */

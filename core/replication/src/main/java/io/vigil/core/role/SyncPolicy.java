@@ -69,6 +69,16 @@ record SyncPolicy(Replication node) implements ReplicaGroup {
   }
 
   @Override
+  public boolean fetchesLostData() {
+    return node.role.isFetching();
+  }
+
+  @Override
+  public String sharedPassword() {
+    return node.fetch.sharedPassword();
+  }
+
+  @Override
   public Position interruptedHandOver() {
     return node.handOver.interruptedAt();
   }

@@ -175,6 +175,7 @@ public final class DataLoader {
           if (restores) {
             file.loaded(position, isReplica, handOver.successorEpoch(), done);
           } else if (plain) {
+            persistence.state().fileWasCopied = file.isCopy();
             file.adopt();
             done.accept(position, file.ordinaryOrigin());
           } else if (usesRdb && file.isCopy()) {

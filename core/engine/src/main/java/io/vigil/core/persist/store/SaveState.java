@@ -23,6 +23,9 @@ public final class SaveState {
   /** True while nothing shows that the RDB file from which this managed node started is its own. */
   public boolean fileMayBeForeign;
 
+  /** Somebody has copied the loaded RDB file into place. */
+  public boolean fileWasCopied;
+
   /** {@code rdb_last_load_keys_loaded}. */
   public long keysLoaded;
 

@@ -25,6 +25,9 @@ public enum Sidecar {
   STOPPED(".stopped", Protection.EXACT),
   HANDOVER(".handover", Protection.EXACT),
   SUCCESSOR(".successor", Protection.EXACT),
+  ROLE(".role", Protection.EXACT),
+  REPLICAS(".replicas", Protection.EXACT),
+  SOURCE(".source", Protection.EXACT),
   DISPUTED(".disputed", Protection.EXACT),
   RESTORED(".restored", Protection.EXACT),
   /** A save appends to it, which must not look like a foreign change. */

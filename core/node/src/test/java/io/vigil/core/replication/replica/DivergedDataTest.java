@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A managed replica saves the writes that its new primary lacks, before it gives them up. */
+/** A replica saves the writes that its new primary lacks, before it gives them up. */
 class DivergedDataTest {
   private static final String SAVED = "vigil-tail-.*rdb";
 
@@ -37,7 +37,7 @@ class DivergedDataTest {
   @CsvSource({
     "true, 99, false, 1",
     "true, 100, false, 0",
-    "false, 99, false, 0",
+    "false, 99, false, 1",
     "true, 100, true, 1",
     "false, 100, true, 0"
   })

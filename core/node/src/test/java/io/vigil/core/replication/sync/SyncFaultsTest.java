@@ -32,6 +32,7 @@ class SyncFaultsTest {
 
   private void start(String... config) {
     node = ReplicationTester.syncedReplica(config);
+    node.call("CONFIG SET vigil-tail-files 0"); // Else the old data would be saved first.
     node.link().hangUp();
     node.handshake();
   }

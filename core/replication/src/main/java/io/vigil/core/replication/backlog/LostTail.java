@@ -251,8 +251,8 @@ public final class LostTail {
       lastBytes = length;
       env.log()
           .warning(
-              "The new master goes on without %d bytes of commands that this node had"
-                  + " applied; they are kept in %s.",
+              "The last %d bytes of commands that this node had applied, which the new master may"
+                  + " lack, are kept in %s.",
               length, path);
     }
     List<Runnable> actions = List.copyOf(waiting);

@@ -94,7 +94,7 @@ final class FullSync {
 
   /** A majority may depend on a voter, and a backup has a gap until its snapshot begins. */
   private static boolean isUrgent(Replica replica) {
-    return replica.voter != null || replica.isObserver();
+    return replica.voter != null || replica.isObserver() || replica.expedited;
   }
 
   /** The slowest receiver sets a snapshot's pace, so these share none with a standby site. */
@@ -183,8 +183,7 @@ final class FullSync {
     if (ttls == FieldTtlFormat.NONE && diskless) {
       env.log()
           .warning(
-              "A waiting replica cannot read hash field TTLs: the full sync omits them."
-                  + " If it is Redis 7.4 or later, set vigil-always-sync-field-ttls.");
+              "A tool that has asked for the data cannot read hash field TTLs, and gets none.");
     }
     if (waiting.stream().anyMatch(each -> !each.formats.readsRedisTtls() && !each.onlyDataFile)) {
       for (DataType type : persistence.newerTypes()) {

@@ -52,6 +52,7 @@ public final class Replica implements Peer {
   private Standby standby = Standby.NONE;
   private BooleanSupplier remote = () -> false;
 
+  boolean expedited;
   boolean takesEndMark;
   boolean takesNewIds;
   boolean onlyDataFile;
@@ -136,6 +137,11 @@ public final class Replica implements Peer {
   Replica(Session session, PrimarySide primary) {
     this.session = session;
     this.primary = primary;
+  }
+
+  /** Clients wait for this node, so its full sync does not wait for other replicas. */
+  public void expedite() {
+    expedited = true;
   }
 
   public Session session() {

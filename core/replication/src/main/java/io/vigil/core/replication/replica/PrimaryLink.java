@@ -150,7 +150,7 @@ final class PrimaryLink extends Link implements SyncSource {
     phase = Phase.LINES;
     side.enter(this, LinkState.HANDSHAKE);
     if (skipsAuth()) {
-      introduce(); // The proof has shown that the primary replies.
+      introduce(side.links.credentials()); // The proof has shown that the primary replies.
     } else {
       expected.add(Step.PING);
       send("PING");
@@ -305,12 +305,15 @@ final class PrimaryLink extends Link implements SyncSource {
       return;
     }
     Credentials login = side.links.credentials();
+    if (text.startsWith("-NOAUTH")) {
+      login = login.orPassword(side.group.sharedPassword());
+    }
     if (text.startsWith("-NOAUTH") && login.password() == null && login.nodeKey() == null) {
       lacksLogin(text);
       return;
     }
     log().notice("Master replied to PING, replication can continue...");
-    introduce();
+    introduce(login);
   }
 
   /** The handshake must end here, since a server closes a long command that precedes AUTH. */
@@ -319,12 +322,12 @@ final class PrimaryLink extends Link implements SyncSource {
     fail(false);
   }
 
-  private void introduce() {
+  private void introduce(Credentials login) {
     Settings settings = side.settings;
-    if (sendNodeKey(side.links.credentials())) {
+    if (sendNodeKey(login)) {
       expected.add(Step.NODE_KEY);
     }
-    if (sendAuth(side.links.credentials())) {
+    if (sendAuth(login)) {
       expected.add(Step.AUTH);
     }
     expected.add(Step.LISTENING_PORT);
@@ -482,7 +485,7 @@ final class PrimaryLink extends Link implements SyncSource {
       initialOffset = Long.parseLong(words[2]);
       id = words[1];
       log().notice("Full resync from master: " + id + ":" + initialOffset);
-      side.fullSyncOffered(offer);
+      side.fullSyncOffered(offer, id);
       awaitPayload();
     } catch (NumberFormatException e) {
       log().warning("Master replied with wrong +FULLRESYNC syntax.");

@@ -36,6 +36,12 @@ public interface ReplicaGroup {
   /** True while this former primary waits for its successor's reply to PSYNC. */
   boolean isHandingOver();
 
+  /** True while this restarted primary replicates from its own replica. */
+  boolean fetchesLostData();
+
+  /** What to log in with if the source wants a password and there is no {@code masterauth}. */
+  String sharedPassword();
+
   /** Where this node's history ended, if it has restarted during the hand-over; else null. */
   Position interruptedHandOver();
 

@@ -112,6 +112,7 @@ public final class ReplicaSide implements SyncTarget {
   private final Lineage lineage;
   private final DonorChoice donors = new DonorChoice();
   private final DivergedData diverged = new DivergedData(this);
+  private final DataSource source = new DataSource(this);
   final SyncSpace space = new SyncSpace(this, diverged);
   private SyncPermit syncPermit;
   private final Rewind rewind = new Rewind(this);
@@ -303,6 +304,11 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   // ---- steps of a role change
+
+  /** Call once, when the data are loaded. */
+  public void loadSource() {
+    source.load();
+  }
 
   /** The node starts as a replica. */
   public void configured() {
@@ -583,7 +589,7 @@ public final class ReplicaSide implements SyncTarget {
     return lineage
         .announced()
         .with(Position.PROTECTED, isProtected)
-        .with(Position.RETURNING, heldId != null)
+        .with(Position.RETURNING, heldId != null || (!yields && source.isPrimary()))
         .with(Position.RECORDED, lineage.knowsFiles() || lineage.hasReplicated())
         .with(Position.COLD, !lineage.hasReplicated())
         .with(Position.VERIFIED, syncPermit != null)
@@ -707,6 +713,7 @@ public final class ReplicaSide implements SyncTarget {
     yields = false;
     tookWrites = false;
     diverged.reset();
+    source.record();
     tail.continued();
   }
 
@@ -833,15 +840,8 @@ public final class ReplicaSide implements SyncTarget {
   }
 
   /** The primary offers data of another history, in whose place ours have to go. */
-  void fullSyncOffered(SyncOffer offer) {
-    boolean inTail = lineage.isSynced() && tail.isOnlyLoss();
-    boolean wanted = yields || holdsOtherData || !lineage.isManaged();
-    boolean undone =
-        offer != null && offer.undoes(lineage.announced()) && !yields && lineage.wasManaged();
-    boolean loses = undone || group.losesAcknowledged();
-    OldData fate =
-        OldData.forOffer(offer, lineage.announced(), tookWrites, wanted || inTail, loses);
-    if (fate == OldData.SAVE_FIRST) {
+  void fullSyncOffered(SyncOffer offer, String id) {
+    if (source.fate(offer, id, yields) == OldData.SAVE_FIRST) {
       diverged.save();
     }
     tail.discarded();
