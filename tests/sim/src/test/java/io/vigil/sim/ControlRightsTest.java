@@ -273,7 +273,10 @@ class ControlRightsTest {
     scenario.run(3_000);
     scenario.delay(List.of(primary), group.servers().subList(1, 3), lagMs, 10_000);
     assertThat(call(primary, "app", "SET key value")).isEqualTo("OK");
-    group.sentinel(0).require("SENTINEL", "FAILOVER", "mymaster");
+    try (SimClient operator = group.sentinel(0).connect()) {
+      operator.call("AUTH", "secret");
+      assertThat(operator.call("SENTINEL", "FAILOVER", "mymaster")).isEqualTo("OK");
+    }
     scenario.run(30_000);
     assertThat(group.primary() == primary).as("no replica caught up").isEqualTo(lagMs > 5_000);
     assertThat(call(group.primary(), "app", "GET key")).isEqualTo("value");
