@@ -202,7 +202,6 @@ public final class Node {
     shared = settings.sharesState() ? newSharedState() : null;
     importEntry = shared == null ? newImportEntry() : null;
     sharedUsers = shared == null && settings.vigilSharedState.is("users") ? newSharedUsers() : null;
-
     mode.create(data, secret);
     memory = newMemoryUse();
     throttle = new SnapshotThrottle(settings, sessions, keyspace, persistence, memory);

@@ -186,7 +186,7 @@ public final class SharedUsers implements SharedStore {
   private void keep(String name) {
     UserChange change = changes.get(name);
     if (change != null && isOn()) {
-      Set<Part> parts = pending.containsKey(name) ? pending.get(name).parts : Set.of();
+      Set<Part> parts = pending.containsKey(name) ? pending.get(name).parts : UserChange.NO_PARTS;
       kept.put(name, change, change.applyTo(user(name), parts));
     }
   }
@@ -304,7 +304,7 @@ public final class SharedUsers implements SharedStore {
   /** A later change of the same user does not end the wait of an earlier one. */
   private void take(String name, UserChange change, Set<Part> parts, long waitMs) {
     long nowMs = env.clock().monotonicMs();
-    Pending earlier = pending.getOrDefault(name, new Pending(Set.of(), nowMs));
+    Pending earlier = pending.getOrDefault(name, new Pending(UserChange.NO_PARTS, nowMs));
     Set<Part> all = EnumSet.noneOf(Part.class);
     all.addAll(earlier.parts);
     all.addAll(parts);

@@ -3,6 +3,7 @@ package io.vigil.core.shared;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.shared.UserParts.Part;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -27,8 +28,10 @@ record UserChange(
   /** The oldest digests always stay, since files that nobody saves have those values. */
   private static final int FIRST_OUTDATED = 8;
 
+  static final Set<Part> NO_PARTS = Collections.unmodifiableSet(EnumSet.noneOf(Part.class));
+
   /** What precedes the first change of a user. */
-  static final UserChange NONE = new UserChange(0, false, Set.of(), List.of(), null);
+  static final UserChange NONE = new UserChange(0, false, NO_PARTS, List.of(), null);
 
   /** Null if the text is not a change. */
   static UserChange parse(String text) {
@@ -79,7 +82,7 @@ record UserChange(
   /** Says that the primary now has {@code actual}, as after an edit of its files, and no more. */
   UserChange correctedTo(UserParts actual, long nowMs) {
     UserChange next = then(actual, actual, false, false, nowMs);
-    return new UserChange(next.timeMs, false, Set.of(), next.outdated, actual);
+    return new UserChange(next.timeMs, false, NO_PARTS, next.outdated, actual);
   }
 
   /** "off" is never outdated, so that no file's disabled user is turned on. */
@@ -103,7 +106,7 @@ record UserChange(
     if (own != null && own.passwords().stream().anyMatch(this::isRetired)) {
       stale.add(Part.PASSWORDS);
     }
-    return user != null || stale.contains(Part.PASSWORDS) ? stale : Set.of();
+    return user != null || stale.contains(Part.PASSWORDS) ? stale : NO_PARTS;
   }
 
   private boolean isRetired(String password) {
