@@ -15,12 +15,13 @@ class FaultsTest {
   }
 
   @Test
-  void aPartitionedPrimaryIsReplacedAndRejoinsWithoutItsLateWrites() {
+  void aPartitionedPrimaryAcknowledgesNoWriteAndRejoinsAsAReplica() {
     try (VigilGroup group = VigilGroup.start()) {
       VigilServer first = group.primary();
       group.partition(first, group.sentinels().getFirst());
       try (Jedis isolated = connect(first)) {
-        assertThat(isolated.set("side", "minority")).isEqualTo("OK");
+        assertThatThrownBy(() -> isolated.set("side", "minority"))
+            .hasMessageStartingWith("INDOUBT");
       }
       try (Jedis next = connect(group.awaitFailover(first, TIMEOUT))) {
         assertThat(next.setGet("side", "majority")).isNull();

@@ -57,10 +57,10 @@ final class GroupEntryTest {
 
     addLine(single);
 
-    scenario.await("the exit", TIMEOUT_MS, () -> !single.isAlive());
-    assertThat(single.log()).anyMatch(line -> line.contains("cannot tell which is current"));
-    single.config(single.config().replace(LINE, "")).start();
-    scenario.await("the data", TIMEOUT_MS, () -> single.call("GET", "key").equals("new"));
+    group.add(LINE);
+    group.add(LINE);
+
+    assertThat(group.awaitWhole().primary().call("GET", "key")).isEqualTo("new");
   }
 
   @Test

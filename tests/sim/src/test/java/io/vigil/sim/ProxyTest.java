@@ -142,8 +142,12 @@ class ProxyTest implements GroupFixture {
     RawClient client = new RawClient(scenario, machine);
     assertThat(client.send("INCR n", "LPOP n").read(500)).startsWith(":1 -WRONGTYPE");
     assertThat(machine.proxy().healthProblem()).isNull();
+    // The write must run before the primary notices that they are gone.
+    replicas.forEach(each -> each.pause(1_000));
+    client.send("INCR n");
+    scenario.run(20);
     replicas.forEach(SimMachine::kill);
-    assertThat(client.send("INCR n").read(6_000)).startsWith("-INDOUBT");
+    assertThat(client.read(6_000)).startsWith("-INDOUBT");
     assertThat(machine.proxy().healthProblem()).contains("no node that this proxy reaches");
     for (int i = 0; i < 2; i++) {
       assertThat(new RawClient(scenario, machine).send("GET n").read(3_500))

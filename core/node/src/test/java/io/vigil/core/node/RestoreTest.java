@@ -115,12 +115,8 @@ class RestoreTest {
   }
 
   @Test
-  void anRdbFileThatAppendonlyHidesIsKept() {
-    MemoryDisk disk = ownFiles("");
-    CommandTester node = start(AOF, disk);
-    node.run("SAVE");
-    assertThat(node.disk().bytes(replacedDirectory(node) + "/dump.rdb"))
-        .isEqualTo(disk.bytes("dump.rdb"));
+  void appendonlyDoesNotHideAnRdbFile() {
+    assertThat(start(AOF, ownFiles("")).text("GET", "key")).isEqualTo("own");
   }
 
   @Test

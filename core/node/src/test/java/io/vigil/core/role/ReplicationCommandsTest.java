@@ -85,7 +85,8 @@ class ReplicationCommandsTest {
         .contains(
             "# Replication role connected_slaves master_failover_state master_replid master_replid2"
                 + " master_repl_offset second_repl_offset repl_backlog_active repl_backlog_size"
-                + " repl_backlog_first_byte_offset repl_backlog_histlen vigil_stream_failures"
+                + " repl_backlog_first_byte_offset repl_backlog_histlen"
+                + " vigil_min_replicas_to_answer vigil_stream_failures"
                 + " vigil_backlog_spilled_bytes vigil_writers_slowed_ms vigil_dropped_replicas"
                 + " vigil_last_dropped_replica vigil_kept_tail vigil_kept_tail_bytes vigil_group_id"
                 + " vigil_epoch vigil_synced vigil_fence_epoch vigil_restart_check vigil_reads"

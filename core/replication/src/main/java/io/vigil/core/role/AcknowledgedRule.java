@@ -56,7 +56,7 @@ final class AcknowledgedRule implements CommitRule {
 
   @Override
   public long requiredOffset(Dependency total, long startOffset, long nowMs, boolean abandoned) {
-    if (total == Dependency.WRITE && node.waitsForReplicas() && !abandoned) {
+    if (total == Dependency.WRITE && node.inSync.areAwaited && !abandoned) {
       uncommittedWriteOffset = node.stream.offset();
       node.inSync.wrote(uncommittedWriteOffset, nowMs);
     }

@@ -43,7 +43,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
 
   @Override
   public boolean holdsOutput() {
-    boolean configured = node.waitsForReplicas() || node.lease.needed() > 0;
+    boolean configured = node.inSync.areAwaited || node.lease.needed() > 0;
     return (configured && !node.role.isReplica())
         || leadership() != null
         || fsync == Fsync.BEFORE_REPLY;
@@ -163,7 +163,7 @@ final class CommitPolicy implements ReplyGate.Policy, PrimarySide.Group {
     if (node.safeguards().commitsByMajority()) {
       return Fsync.BEFORE_ACKNOWLEDGEMENT;
     }
-    boolean waitsForReplicas = node.waitsForReplicas() && !node.role.isReplica();
+    boolean waitsForReplicas = node.inSync.areAwaited && !node.role.isReplica();
     return waitsForReplicas && node.aof.isComplete() ? Fsync.BEFORE_REPLY : Fsync.ON_LOOP;
   }
 

@@ -217,7 +217,7 @@ public final class Fitness {
     loopLag = new ObservedDelay();
     Timer.cancelIfSet(lagTimer);
     lagTimer = null;
-    if (next == Trouble.SLOW_DISK && node.waitsForReplicas()) {
+    if (next == Trouble.SLOW_DISK && node.inSync.areAwaited) {
       measureLag();
     }
   }

@@ -99,6 +99,14 @@ public final class InSyncReplicas {
 
   private Timer timer;
 
+  // Fields, because every command asks.
+
+  /** True if replies to writes wait for these replicas, or for a configured number. */
+  boolean areAwaited;
+
+  /** True once a removal has taken so long that this primary is probably cut off. */
+  boolean isStuck;
+
   InSyncReplicas(Replication node) {
     this.node = node;
   }
@@ -152,7 +160,7 @@ public final class InSyncReplicas {
     }
     if (changed) {
       followers.removeIf(each -> each.state == State.OUTSIDE && !isAttached(each));
-      leavingMs = isLeaving() ? leavingMs : 0;
+      leavingFor(leavingMs);
       node.gate.release();
     }
   }
@@ -162,9 +170,9 @@ public final class InSyncReplicas {
     return followers.stream().anyMatch(each -> each.state == State.LEAVING);
   }
 
-  /** True once that has taken so long that this primary is probably cut off. */
-  boolean isStuck() {
-    return leavingMs >= STUCK_MS;
+  private void leavingFor(long durationMs) {
+    leavingMs = isLeaving() ? durationMs : 0;
+    isStuck = leavingMs >= STUCK_MS;
   }
 
   // ---- for the commit rule
@@ -229,6 +237,7 @@ public final class InSyncReplicas {
             && isAutomatic()
             && !node.role.isReplica()
             && node.primary.replicas().stream().noneMatch(InSyncReplicas::isStock);
+    areAwaited = wanted || node.settings.vigilMinReplicasToAnswer.getInt() > 0;
     if (wanted == active) {
       return;
     }
@@ -260,7 +269,7 @@ public final class InSyncReplicas {
 
   private void clear() {
     followers.clear();
-    leavingMs = 0;
+    leavingFor(0);
     lastWriteMs = NEVER;
     Timer.cancelIfSet(timer);
     timer = null;
@@ -338,7 +347,7 @@ public final class InSyncReplicas {
     }
     follower.state = State.MEMBER;
     expectLastWrite(follower);
-    leavingMs = isLeaving() ? leavingMs : 0;
+    leavingFor(leavingMs);
     if (!published.isAsynchronous() || isSettled()) {
       publish();
     }
@@ -372,7 +381,7 @@ public final class InSyncReplicas {
     }
     removeLate();
     if (isLeaving()) {
-      leavingMs += TICK_MS;
+      leavingFor(leavingMs + TICK_MS);
       if (leavingMs % REPEAT_MS == 0) {
         announce.run();
       }

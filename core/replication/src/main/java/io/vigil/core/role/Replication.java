@@ -294,11 +294,6 @@ public final class Replication {
     return gate.heldCount() > 0 && (inSync.isActive() || aof.owesSync(aof.mark()));
   }
 
-  /** True if this primary's replies to writes wait for replicas, outside strong mode. */
-  boolean waitsForReplicas() {
-    return inSync.isActive() || settings.vigilMinReplicasToAnswer.getInt() > 0;
-  }
-
   /**
    * True while the stream up to {@code offset} owes this node an fsync that no majority replaces.
    */

@@ -87,7 +87,7 @@ public final class ReplicationInfo {
     if (node.inSync.isActive()) {
       out.field("vigil_in_sync_replicas", node.inSync.count());
     }
-    if (node.waitsForReplicas()) {
+    if (node.inSync.areAwaited) {
       out.field("vigil_held_answers", node.gate.heldCount());
       out.field("vigil_unanswered_writes", node.gate.timeouts());
     }

@@ -157,9 +157,9 @@ public final class SentinelQuorum {
     return sentinels.values().stream().filter(each -> each.version >= version).count();
   }
 
-  /** True while writes wait in vain, and the Sentinels may be replacing this primary. */
-  boolean isCutOff() {
-    return node.inSync.isStuck() && node.lease.lenders() < needed;
+  /** True while the Sentinels may be replacing this primary. */
+  boolean haveEndedLeases() {
+    return node.lease.lenders() < needed;
   }
 
   void roleChanged() {

@@ -209,7 +209,8 @@ public final class ServiceState implements Obstacle.Source {
       case READ_ONLY ->
           node.role.isReplica() && (node.settings.replicaReadOnly.get() || mirrorsExactly());
       case NO_LEASE ->
-          (!node.lease.isHeld() || node.sentinels.isCutOff()) && !node.role.isReplica();
+          (!node.lease.isHeld() || (node.inSync.isStuck && node.sentinels.haveEndedLeases()))
+              && !node.role.isReplica();
       case UNCONFIRMED -> node.stall.isChecking();
       case TOO_FEW_REPLICAS -> !node.primary.hasEnoughReplicas();
       case CLUSTER_DOWN -> !clusterIsUp.getAsBoolean();

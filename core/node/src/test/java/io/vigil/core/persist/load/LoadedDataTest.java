@@ -199,7 +199,7 @@ class LoadedDataTest {
       String appendOnly, String increment, long announced, long reached) {
     String file = withKey("v", POSITION);
     Map<String, String> files = started(AOF).disk.files();
-    files.remove("dump.rdb.saved");
+    files.keySet().removeIf(name -> name.endsWith(".saved") || name.endsWith(".record"));
     files.putAll(Map.of("dump.rdb", file, BASE, file, INCREMENT, increment));
     StorageTester node = new StorageTester("key-load-delay 5000\nappendonly " + appendOnly, files);
     LoadState state = node.node.loading();

@@ -8,6 +8,7 @@ import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.CommandFlag;
+import io.vigil.core.spec.Identity;
 import io.vigil.core.spec.Refusal;
 import java.security.MessageDigest;
 import java.util.HashSet;
@@ -102,7 +103,8 @@ public final class RemoteAccess {
   }
 
   private boolean isStranger(Session session) {
-    return session.identity().hasNoPassword()
+    return session.identity() != Identity.ANYTHING
+        && session.identity().hasNoPassword()
         && session.identity().name().equals("default")
         && !admitted.contains(session.id())
         && !Sessions.isLocal(session.connection());
