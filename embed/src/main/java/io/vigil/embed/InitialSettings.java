@@ -47,10 +47,13 @@ record InitialSettings(
     return commands;
   }
 
-  /** The role is no setting. A cached Spring context listens to events that it turned on once. */
+  /**
+   * The role is no setting, and the node itself maintains the list of shards. A cached Spring
+   * context listens to events that it turned on once.
+   */
   private static boolean isKept(Directive directive, Node node) {
     return switch (directive.name()) {
-      case "replicaof" -> true;
+      case "replicaof", "vigil-shards" -> true;
       case "notify-keyspace-events" -> node.services().pubSub().names(PubSub.Kind.PATTERN) > 0;
       default -> false;
     };

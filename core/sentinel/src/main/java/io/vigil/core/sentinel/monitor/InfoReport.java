@@ -245,6 +245,10 @@ public final class InfoReport {
     return isPrimary;
   }
 
+  public boolean isReplica() {
+    return roleKnown && !isPrimary;
+  }
+
   public boolean isVoter() {
     return isVoter;
   }

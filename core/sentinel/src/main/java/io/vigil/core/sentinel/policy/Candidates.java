@@ -2,6 +2,7 @@ package io.vigil.core.sentinel.policy;
 
 import io.vigil.core.sentinel.config.Timings;
 import io.vigil.core.sentinel.monitor.DataNode;
+import io.vigil.core.sentinel.monitor.InfoReport;
 import io.vigil.core.sentinel.monitor.MonitoredPrimary;
 import io.vigil.core.sentinel.monitor.MonitoredReplica;
 import java.util.Comparator;
@@ -74,9 +75,15 @@ public final class Candidates {
     return holders.stream().anyMatch(each -> isInSync(each, Long.MAX_VALUE));
   }
 
-  /** A primary that has restarted with less data has no writes that are worth waiting for. */
+  /**
+   * A primary has no writes that are worth waiting for if it has restarted with less data, or if it
+   * was made a replica and has no more than this one.
+   */
   private boolean isInSync(MonitoredReplica replica, long offset) {
-    return group.report().isBehind() || replica.isInSync(offset);
+    InfoReport primary = group.report();
+    return primary.isBehind()
+        || (primary.isReplica() && primary.dataOffset() <= offset)
+        || replica.isInSync(offset);
   }
 
   private Stream<MonitoredReplica> promotable() {
