@@ -124,6 +124,66 @@ class SharedUsersTest {
   }
 
   @Test
+  void aRemovedPasswordOpensNoReplicaAndReturnsAtARestart() {
+    group =
+        SentinelGroup.start(
+            scenario, 3, "requirepass old\nmasterauth old", "sentinel auth-pass mymaster old");
+    SimMachine primary = group.primary();
+    SimClient operator = primary.connect();
+    operator.call("AUTH", "old");
+    assertThat(operator.call("CONFIG", "SET", "requirepass", "")).isEqualTo("OK");
+    scenario.run(61_000);
+    assertThat(group.servers()).filteredOn(n -> logsIn(n, "default", "any")).containsOnly(primary);
+
+    restartAll();
+    assertThat(group.servers())
+        .allMatch(n -> logsIn(n, "default", "old") && !logsIn(n, "default", "any"));
+  }
+
+  @Test
+  void aPasswordThatNoFileHasCanBeRemovedEverywhere() {
+    SimMachine primary = start("user app on nopass");
+    primary.require("ACL", "SETUSER", "app", ">word");
+    scenario.run(1_000);
+    assertThat(group.servers()).noneMatch(node -> logsIn(node, "app", "any"));
+    primary.require("ACL", "SETUSER", "app", "nopass");
+    scenario.run(1_000);
+    assertThat(group.servers()).allMatch(node -> logsIn(node, "app", "any"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"vigil-shared-state yes", "requirepass word\nvigil-group 10.0.0.1:6379"})
+  void unsavedChangesMoveIntoTheSharedState(String lines) {
+    SimMachine primary = start(FORMER);
+    primary.call("ACL", "DELUSER", "former");
+    primary.require("ACL", "SETUSER", "added", "on", ">word");
+    scenario.run(1_000);
+    group.sentinels().forEach(SimMachine::kill);
+    group.servers().forEach(SimMachine::kill);
+    primary.config(primary.config() + "\n" + lines);
+
+    for (int start = 0; start < 2; start++) {
+      primary.start();
+      scenario.run(10_000);
+      assertThat(logsIn(primary, "former", "leaked")).isFalse();
+      assertThat(logsIn(primary, "added", "word")).isTrue();
+      primary.kill();
+    }
+  }
+
+  @Test
+  void whatTheSharedStateHasRevokedDoesNotReturnWithoutIt() {
+    SimMachine primary = start("vigil-shared-state users");
+    primary.require("ACL", "SETUSER", "added", "on", ">word");
+    scenario.run(1_000);
+    group.servers().forEach(node -> restart(node, "state users", "state yes"));
+    assertThat(group.primary().call("ACL", "DELUSER", "added")).isEqualTo("1");
+    scenario.run(1_000);
+    group.servers().forEach(node -> restart(node, "state yes", "state users"));
+    assertThat(group.servers()).noneMatch(node -> logsIn(node, "added", "word"));
+  }
+
+  @Test
   void whatOnlyAReplicaHasStays() {
     SimMachine primary = start(FORMER);
     SimMachine replica = replicas().getFirst();

@@ -14,6 +14,7 @@ public final class ShownLines {
               + "|^sentinel[\\s\"]++(?!monitor|known-|myid|announce-|parallel-syncs"
               + "|[a-z-]+-(milliseconds|timeout|period|script|epoch|hostnames|reconfig)\\b)[a-z-]*"
               + "|(?<![^\\s\"'])[a-z-]{0,40}?(requirepass|(master|primary)auth|-pass(word)?)"
+              + "|^(replica|slave)of\\s+\\S+\\s+\\S+"
               + "|^loadmodule\\s+\\S*|://");
 
   /** The start of a line that may be a misspelled directive, and a value that is no secret. */

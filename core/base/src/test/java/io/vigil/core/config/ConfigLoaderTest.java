@@ -69,6 +69,7 @@ class ConfigLoaderTest {
         "sentinel directive while not in sentinel mode");
     assertError("a.b\n", 1, "(redacted)", "Module config specified without value");
     assertError("replicaof localhost\n", 1, "replicaof localhost", "wrong number of arguments");
+    assertError("replicaof h 1 word\n", 1, "replicaof h 1 (redacted)", "wrong number of arguments");
     assertError("replicaof h 70000\n", 1, "replicaof h 70000", "Invalid master port");
     assertError("dir /nonexistent\n", 1, "dir /nonexistent", "No such file or directory");
     assertError("maxmemory 5x\n", 1, "maxmemory 5x", "argument must be a memory value");

@@ -45,6 +45,9 @@ final class FileEdits {
   /** A note with the digests of requirepass and the default user when the former was edited. */
   private static final String EDITED_PASSWORD = "edited-password";
 
+  /** A note that stays until the data files have the password that the first start has kept. */
+  private static final String OPEN_DATA = "open-data";
+
   private final NodeFile file;
   private final LiveState live;
   private final Settings settings;
@@ -235,8 +238,16 @@ final class FileEdits {
   void keepPasswordAgainst(String loadedRules) {
     UserParts loaded = UserParts.parse(loadedRules);
     String own = live.rulesOf(SharedUsers.DEFAULT);
-    if (!firstStart || restoring || loaded == null || !loaded.isOpen()) {
+    boolean unsaved = file.notes.remove(OPEN_DATA) != null;
+    if (!(firstStart || unsaved) || restoring || loaded == null || !loaded.isOpen()) {
+      if (unsaved) {
+        file.saveLater();
+      }
       return;
+    }
+    // A group logs the password at once. Any other server may crash before its first save.
+    if (!settings.vigilGroup.isSet() && !UserParts.parse(own).isOpen()) {
+      file.notes.put(OPEN_DATA, List.of("yes"));
     }
     if (settings.requirePass.isSet() && !declaresDefaultUser()) {
       restoring = true;

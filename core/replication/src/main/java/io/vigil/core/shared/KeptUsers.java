@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Keeps the {@link SharedUsers} through a restart, in the node's own file. Data files are not used
@@ -36,9 +37,37 @@ final class KeptUsers {
     this.settings = settings;
   }
 
-  /** A node that shares all state keeps none of this, which would be outdated if it stopped. */
-  static void removeFrom(NodeFile file) {
-    file.notes.keySet().removeIf(note -> note.startsWith(CHANGE) || note.startsWith(KEPT));
+  /**
+   * The kept users with which a node starts that now shares all state.
+   *
+   * @param inFiles supplies a user's rules in the node's files, or null
+   * @return the rules by user, with null for a deleted one
+   */
+  static Map<String, String> resumedFrom(NodeFile file, UnaryOperator<String> inFiles) {
+    Map<String, String> users = new TreeMap<>();
+    for (String note : file.notes.keySet()) {
+      if (note.startsWith(KEPT)) {
+        String name = note.substring(KEPT.length());
+        UserParts user = resumed(file.notes.get(note), UserParts.parse(inFiles.apply(name)));
+        users.put(name, user == null ? null : user.rules());
+      }
+    }
+    return users;
+  }
+
+  /** Such a node keeps a user only while the shared state, which must be complete, agrees. */
+  static void removeOutdated(NodeFile file, Entries entries) {
+    for (String note : List.copyOf(file.notes.keySet())) {
+      if (note.startsWith(KEPT)) {
+        String name = note.substring(KEPT.length());
+        UserParts shared = UserParts.parse(entries.get(Kind.USER.entry(name)));
+        if (!UserParts.digests(shared).equals(UserParts.digests(userIn(file.notes.get(note))))) {
+          file.notes.remove(note);
+          file.notes.remove(CHANGE + name);
+          file.saveNotes();
+        }
+      }
+    }
   }
 
   /** The changes that the last run has kept, by user. */
@@ -59,11 +88,16 @@ final class KeptUsers {
 
   /** What a user of {@link #read} is in this run. */
   UserParts resumed(String name) {
-    List<String> words = file.notes.get(KEPT + name);
+    return resumed(file.notes.get(KEPT + name), inFiles.get(name));
+  }
+
+  private static UserParts resumed(List<String> words, UserParts now) {
+    return UserParts.resumed(userIn(words), now, UserParts.changedSince(words, now));
+  }
+
+  private static UserParts userIn(List<String> words) {
     String rules = String.join(" ", words.subList(DIGESTS, words.size()));
-    UserParts now = inFiles.get(name);
-    return UserParts.resumed(
-        UserParts.parse(rules.isEmpty() ? null : rules), now, UserParts.changedSince(words, now));
+    return UserParts.parse(rules.isEmpty() ? null : rules);
   }
 
   void put(String name, UserChange change, UserParts user) {

@@ -110,6 +110,15 @@ final class LiveState {
     }
   }
 
+  /** Replaces a user, or removes it if {@code rules} is null. Unlike an entry, it is not shared. */
+  void replaceUser(String name, String rules) {
+    if (rules == null) {
+      access.portable().remove(name);
+    } else {
+      access.portable().put(name, rules, false);
+    }
+  }
+
   /** Sets a group-wide directive; returns what is wrong, or null. */
   String set(String name, String value) {
     Directive directive = config.directive(name);

@@ -211,12 +211,17 @@ public final class SharedState implements SharedStore {
   /** Call before the data are loaded. */
   public void start() {
     services.access().ensureLoaded();
-    KeptUsers.removeFrom(file);
+    Map<String, String> kept = KeptUsers.resumedFrom(file, live::rulesOf);
     Map<String, String> noted = NotedUsers.read(file);
     if (auth != null) {
       auth.prover.findFormerUser(noted);
     }
     edits.find();
+    if (auth != null) {
+      kept.remove(keys.ownUser()); // The nodes log in with the password of their files.
+    }
+    kept.keySet().removeIf(name -> edits.holds(Kind.USER.entry(name)));
+    kept.forEach(live::replaceUser);
     if (auth != null && !noted.isEmpty()) {
       edits.review(new EditRules(noted::get, rules.users(), rules.lockout()), Source.FILE);
       edits.resumeUsers(noted);
@@ -417,9 +422,16 @@ public final class SharedState implements SharedStore {
         || Kind.IMPORT.includes(change.name());
   }
 
+  private static boolean mayChangeUsers(SharedRecord change) {
+    return Kind.USER.includes(change.name()) || change.equals(Entries.END);
+  }
+
   private void keep(List<SharedRecord> changes) {
     if (!pinned) {
       importRun.refresh();
+    }
+    if (entries.isComplete() && changes.stream().anyMatch(SharedState::mayChangeUsers)) {
+      KeptUsers.removeOutdated(file, entries);
     }
     if (level != null && !pinned) {
       if (changes.stream().anyMatch(SharedState::governsClients)) {

@@ -187,8 +187,17 @@ public final class SharedUsers implements SharedStore {
     UserChange change = changes.get(name);
     if (change != null && isOn()) {
       Set<Part> parts = pending.containsKey(name) ? pending.get(name).parts : UserChange.NO_PARTS;
-      kept.put(name, change, change.applyTo(user(name), parts));
+      kept.put(name, change, afterTaking(name, parts));
     }
+  }
+
+  /** An open primary does not open a node whose files set a password. */
+  private UserParts afterTaking(String name, Set<Part> parts) {
+    UserParts own = user(name);
+    UserParts next = changes.get(name).applyTo(own, parts);
+    return next != null && next.opens(own) && next.opens(kept.inFiles.get(name))
+        ? next.with(EnumSet.of(Part.PASSWORDS), own)
+        : next;
   }
 
   // ---- on the primary
@@ -246,14 +255,11 @@ public final class SharedUsers implements SharedStore {
     boolean revokes =
         change.before != null && access.portable().hasLess(name, change.before.rules());
     // AUTH with only a password fails for a default user that has none.
-    boolean waits = change.mayWait && (revokes || opens(change.before, user(name)));
+    boolean opens = user(name) != null && user(name).opens(change.before);
+    boolean waits = change.mayWait && (revokes || opens);
     return changes
         .getOrDefault(name, UserChange.NONE)
         .then(change.before, user(name), revokes || !change.byFile, waits, nowMs);
-  }
-
-  private static boolean opens(UserParts before, UserParts after) {
-    return before != null && after != null && after.isOpen() && !before.isOpen();
   }
 
   private static SharedRecord recordOf(String name, UserChange change) {
@@ -321,7 +327,7 @@ public final class SharedUsers implements SharedStore {
     long nowMs = env.clock().monotonicMs();
     for (String name : List.copyOf(pending.keySet())) {
       if (!node.role.isReplica() || pending.get(name).dueMs <= nowMs) {
-        UserParts next = changes.get(name).applyTo(user(name), pending.remove(name).parts);
+        UserParts next = afterTaking(name, pending.remove(name).parts);
         if (put(name, next) && next == null) {
           deletedByPrimary.add(name);
         }

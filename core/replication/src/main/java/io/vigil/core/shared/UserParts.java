@@ -38,6 +38,11 @@ record UserParts(boolean enabled, List<String> passwords, String rights) {
     return passwords.contains(NO_PASSWORD);
   }
 
+  /** True if this user needs no password, unlike {@code other}, which may be null. */
+  boolean opens(UserParts other) {
+    return isOpen() && other != null && !other.isOpen();
+  }
+
   String rules() {
     List<String> words = new ArrayList<>(List.of(enabled ? "on" : "off"));
     words.addAll(passwords);
@@ -82,12 +87,14 @@ record UserParts(boolean enabled, List<String> passwords, String rights) {
 
   /**
    * The user after a restart: as it was at the stop, except for the parts that were edited in the
-   * files. A deleted user returns only with another password.
+   * files. A deleted user returns only with another password, and the files' password returns if a
+   * command has opened the user.
    */
   static UserParts resumed(UserParts atStop, UserParts inFiles, Set<Part> edited) {
     if (atStop == null || inFiles == null) {
       return edited.contains(Part.PASSWORDS) ? inFiles : atStop;
     }
-    return atStop.with(edited, inFiles);
+    UserParts next = atStop.with(edited, inFiles);
+    return next.opens(inFiles) ? next.with(EnumSet.of(Part.PASSWORDS), inFiles) : next;
   }
 }
