@@ -281,6 +281,17 @@ class InSyncReplicasTest {
   }
 
   @Test
+  void howeverLongTheyAreSilent() {
+    start(Mode.SENTINEL, 1);
+    List<SimMachine> minority = List.of(primary, managers.getFirst());
+    scenario.partition(
+        minority, List.of(replicas.getFirst(), managers.get(1), managers.get(2)), 7_200_000);
+    awaitSuccessor();
+    scenario.run(3_700_000);
+    assertThat(write(primary, 8_000)).isNotEqualTo("OK");
+  }
+
+  @Test
   void aSentinelThatHasMissedTheRemovalLearnsItBeforeItLeads() {
     start(Mode.SENTINEL, 1);
     SimMachine absent = managers.getFirst();

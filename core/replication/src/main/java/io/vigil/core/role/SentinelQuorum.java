@@ -85,7 +85,6 @@ public final class SentinelQuorum {
     sentinels
         .values()
         .removeIf(each -> each.said.address.equals(said.address) && !each.said.id.equals(said.id));
-    sentinels.values().removeIf(each -> nowMs - each.heardMs > FORGET_MS);
     Sentinel sender = sentinels.computeIfAbsent(said.id, id -> new Sentinel());
     sender.said = said;
     sender.session = session;
@@ -99,6 +98,10 @@ public final class SentinelQuorum {
             .mapToLong(each -> each.said.needed)
             .summaryStatistics();
     needed = recent.getMax();
+    if (recent.getCount() >= needed) {
+      // Without a quorum here, the silent ones may be a majority behind a partition.
+      sentinels.values().removeIf(each -> nowMs - each.heardMs > FORGET_MS);
+    }
     hadQuorum |= needed > 0 && countWith(0) >= needed;
     node.inSync.managed(recent.getMin() > 0);
     node.inSync.seen(said.version);
