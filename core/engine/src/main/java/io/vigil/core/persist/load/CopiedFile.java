@@ -1,6 +1,9 @@
 package io.vigil.core.persist.load;
 
+import io.vigil.core.base.Sequences;
 import io.vigil.core.env.Env;
+import io.vigil.core.persist.aof.AofRecord;
+import io.vigil.core.persist.aof.AofRelation;
 import io.vigil.core.persist.load.DataLoader.Origin;
 import io.vigil.core.persist.load.FileOrder.Placement;
 import io.vigil.core.persist.store.FileStamp;
@@ -71,7 +74,7 @@ public final class CopiedFile {
       if (known == null && isCopy() && !unrecorded) {
         placement = Placement.COPIED;
       }
-      if (known != null && isRewritten(known, record.rdbWrittenMs())) {
+      if (known != null && isRewritten(known, record.writtenMs(record.rdbPath()))) {
         if (FileSource.isFinalSave(record.modifiedMs(record.path()), handedOverMs)) {
           env.log().warning(record.rdbPath() + AFTER_HAND_OVER + ADVICE);
         } else {
@@ -91,6 +94,29 @@ public final class CopiedFile {
 
   private boolean isRewritten(Entry entry, long fileMs) {
     return FileSource.isRewritten(entry.recordedMs(), record.modifiedMs(record.path()), fileMs);
+  }
+
+  /**
+   * A file that was put in place together with its own AOF is no restore by itself, since that AOF
+   * has its data and the writes after them. It then counts as this node's save.
+   *
+   * @param base the path of the AOF's first file
+   */
+  void adoptIfCopiedWith(AofRecord aof, String base) throws IOException {
+    if (placement == Placement.SAVED || !new AofRelation(stamp.aof()).isBeside(aof)) {
+      return;
+    }
+    List<Entry> recorded = record.read();
+    long recordMs = record.modifiedMs(record.path());
+    long recordedMs = recorded.isEmpty() ? recordMs : Sequences.last(recorded).recordedMs();
+    long baseMs = record.writtenMs(base);
+    // The original base was complete before the save began.
+    if (baseMs / 1000 > stamp.seconds() && FileSource.isRewritten(recordedMs, recordMs, baseMs)) {
+      env.log().notice(record.rdbPath() + " was put in place together with its AOF.");
+      source = FileSource.OWN;
+      placement = Placement.SAVED;
+      note(null);
+    }
   }
 
   /** A copy counts only with evidence, and only at the first start that loads it. */

@@ -73,6 +73,7 @@ record DataFiles(Env env, Persistence persistence, AppendOnlyFile aof, UnlistedF
     if (stamp == null) {
       return on || outlivesRdb(record) ? FileOrder.AOF : FileOrder.RDB;
     }
+    copied.adoptIfCopiedWith(record, paths.get(0));
     // A voter's AOF is its log, which its votes rest on.
     boolean inStep = isVoter || stamp.has(Position.HAS_VIEW) || endsAt(paths, stamp.position());
     FileOrder order =

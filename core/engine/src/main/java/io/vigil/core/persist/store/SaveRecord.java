@@ -71,10 +71,10 @@ public record SaveRecord(Disk disk, ValueDecoder types, String rdbPath) {
    * this record is such a copy too, as in a moved directory. The node creates each record anew, so
    * one that is much older than its content was copied over an earlier one.
    */
-  public long rdbWrittenMs() {
+  public long writtenMs(String file) {
     long writingMs = modifiedMs(path()) - createdMs(path());
     boolean moved = writingMs < 0 || writingMs > MAX_WRITING_MS;
-    return Math.max(modifiedMs(rdbPath), moved ? 0 : createdMs(rdbPath));
+    return Math.max(modifiedMs(file), moved ? 0 : createdMs(file));
   }
 
   private long createdMs(String file) {

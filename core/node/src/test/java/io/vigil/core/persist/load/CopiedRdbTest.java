@@ -173,6 +173,45 @@ class CopiedRdbTest {
     assertThat(start().origin).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, later", "false, saved"})
+  void aFileThatIsCopiedWithItsAofRollsNothingBack(boolean withAof, String expected) {
+    StorageTester first = startWithDefaultAof(disk);
+    first.run("SET", "key", "saved");
+    first.run("SAVE");
+    first.run("SET", "key", "later");
+    Map<String, String> backup = disk.files();
+    first.run("SET", "key", "mistake");
+    first.run("SAVE");
+    elapsedMs = 5000;
+    disk.nowMs += elapsedMs;
+    backup.forEach(
+        (path, content) -> {
+          if (path.equals("dump.rdb") || (withAof && path.startsWith("appendonlydir/"))) {
+            disk.put(path, content);
+          }
+        });
+    StorageTester node = startWithDefaultAof(disk);
+    assertThat(node.get("key")).isEqualTo(expected);
+    node.run("SET", "key", "new");
+    node.run("BGREWRITEAOF");
+    assertThat(startWithDefaultAof(node.disk).get("key")).isEqualTo("new");
+  }
+
+  /** On the files that a kill leaves, with their times. */
+  private StorageTester startWithDefaultAof(StrictDisk before) {
+    StrictDisk after = before.files().isEmpty() ? before : new StrictDisk();
+    for (Map.Entry<String, String> file : before.files().entrySet()) {
+      after.nowMs = before.status(file.getKey()).modifiedNanos() / 1_000_000;
+      after.put(file.getKey(), file.getValue());
+    }
+    StorageTester node = new StorageTester("save 3600 1 300 100 60 10000\n", after, 1 << 30);
+    node.persistence.settings().appendOnly.imply("yes", false);
+    node.world.passMs(elapsedMs);
+    after.nowMs = node.world.wallMs();
+    return node.load();
+  }
+
   @Test
   void aCopyBesideAnAofIsReportedAndNotLoaded() {
     StorageTester node = started(AOF);
