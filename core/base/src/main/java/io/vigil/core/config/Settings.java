@@ -662,7 +662,7 @@ public final class Settings {
 
   /**
    * Serves Redis and Valkey replicas even while the dataset has JSON, probabilistic types, time
-   * series, vector sets or indexes. A replica without those modules would exit.
+   * series, vector sets or indexes, and Redis 8 if it has arrays. A replica must support those.
    */
   public final FlagDirective vigilAlwaysSyncModuleTypes =
       flag("vigil-always-sync-module-types", false);

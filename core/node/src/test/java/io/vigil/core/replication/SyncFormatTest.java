@@ -90,6 +90,26 @@ class SyncFormatTest extends PlayedPrimary {
     assertThat(received(askAsServer(kind))).contains("+FULLRESYNC");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "redis7, yes, true",
+    "valkey9, yes, true",
+    "redis8, no, true",
+    "redis8, yes, false",
+    "vigil, no, false"
+  })
+  void soIsOneThatMayNotHoldArrays(String kind, String assumed, boolean refused) {
+    tester.configure("vigil-always-sync-module-types", assumed);
+    TestClient attached = askAsServer(kind);
+    received(attached);
+    tester.run("ARSET", "a", "0", "value");
+    received(attached);
+    assertThat(attached.isClosed()).isEqualTo(refused);
+    assertThat(received(askAsServer(kind))).contains(refused ? "has arrays" : "+FULLRESYNC");
+    tester.run("DEL", "a");
+    assertThat(received(askAsServer(kind))).contains("+FULLRESYNC");
+  }
+
   private TestClient askAsServer(String kind) {
     TestClient replica = tester.connect();
     replica.send(("REPLCONF listening-port 7001 capa eof" + HANDSHAKES.get(kind)).split(" "));

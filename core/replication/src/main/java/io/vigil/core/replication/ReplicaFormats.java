@@ -76,6 +76,11 @@ public final class ReplicaFormats {
     valkeyMajor = Numbers.parseLong(version.split("\\.", -1)[0]).orElse(0);
   }
 
+  /** With {@code assumesRedis88}, every Redis 8 does. Its handshake names no minor release. */
+  public boolean holdsArrays(boolean assumesRedis88) {
+    return vigil || (assumesRedis88 && redisVersion >= RdbFormat.FIELD_DEADLINES_VERSION);
+  }
+
   public boolean readsRedisTtls() {
     return vigil || redisVersion >= RdbFormat.FIELD_DEADLINES_VERSION;
   }

@@ -90,7 +90,7 @@ class PeerDataIT {
   @EnumSource
   void replicationThroughVigil(Peer peer) throws IOException {
     try (DataNode source = DataNode.of(peer, directory);
-        DataNode vigil = DataNode.ours(directory);
+        DataNode vigil = DataNode.ours(directory, "--vigil-always-sync-module-types", "yes");
         DataNode back = DataNode.of(peer, directory);
         Client client = new Client(source.port())) {
       SampleData.write(source.port());

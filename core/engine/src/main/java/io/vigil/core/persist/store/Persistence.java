@@ -13,12 +13,10 @@ import io.vigil.core.rdb.RdbVisitor;
 import io.vigil.core.rdb.RdbWriter;
 import io.vigil.core.rdb.VersionCheck;
 import io.vigil.core.spec.CommandError;
-import io.vigil.core.type.DataType;
 import io.vigil.core.type.DataTypes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -183,15 +181,6 @@ public final class Persistence {
   /** True while a snapshot is open. */
   public boolean isRunning() {
     return run != null;
-  }
-
-  /** The types in use that raise the RDB version, so that older servers refuse the file. */
-  public List<DataType> newerTypes() {
-    BitSet used = keyspace.typesInUse();
-    return types.all().stream()
-        .filter(type -> type.minRdbVersion() > RdbFormat.WRITTEN_VERSION)
-        .filter(type -> used.get(type.valueType().code()))
-        .toList();
   }
 
   /** True when a data file begun now would say deadlines of fields, which older servers refuse. */

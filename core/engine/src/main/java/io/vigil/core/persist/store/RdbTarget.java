@@ -58,13 +58,4 @@ public record RdbTarget(String name, int version, int redisRelease) {
     int newestBefore88 = ModuleId.name(id).equals("TSDB-TYPE") ? 8 : Integer.MAX_VALUE;
     return redisRelease >= (ModuleId.version(id) > newestBefore88 ? 808 : 800);
   }
-
-  /** The first Redis release that reads an RDB version, such as "8.8". */
-  public static String firstRedisRelease(int version) {
-    int release = RELEASES[0][0];
-    for (int[] row : RELEASES) {
-      release = row[1] >= version ? row[0] : release;
-    }
-    return release / 100 + "." + release % 100;
-  }
 }

@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -45,12 +43,6 @@ class RdbConverterTest {
   void aReleaseNamesItsRdbVersion(String name, Integer version) {
     assertThat(Optional.ofNullable(RdbTarget.parse(name)).map(RdbTarget::version).orElse(null))
         .isEqualTo(version);
-  }
-
-  @Test
-  void anRdbVersionNamesTheFirstReleaseThatReadsIt() {
-    assertThat(Stream.of(9, 10, 12, 14).map(RdbTarget::firstRedisRelease))
-        .containsExactly("6.2", "7.0", "7.4", "8.8");
   }
 
   @ParameterizedTest

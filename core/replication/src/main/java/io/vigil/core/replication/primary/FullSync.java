@@ -4,11 +4,9 @@ import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
 import io.vigil.core.persist.store.Persistence;
-import io.vigil.core.persist.store.RdbTarget;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.FieldTtlFormat;
 import io.vigil.core.rdb.RdbFormat;
-import io.vigil.core.type.DataType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,14 +182,6 @@ final class FullSync {
       env.log()
           .warning(
               "A tool that has asked for the data cannot read hash field TTLs, and gets none.");
-    }
-    if (waiting.stream().anyMatch(each -> !each.formats.readsRedisTtls() && !each.onlyDataFile)) {
-      for (DataType type : persistence.newerTypes()) {
-        String found = "The dataset contains " + type.valueType().redisName() + "s";
-        String older =
-            "replicas older than Redis " + RdbTarget.firstRedisRelease(type.minRdbVersion());
-        env.log().warning(found + ": " + older + " will reject this RDB version");
-      }
     }
     env.log()
         .notice(

@@ -6,6 +6,7 @@ import io.vigil.core.keyspace.Keyspace;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.ReplicationStream;
 import io.vigil.core.rdb.FieldTtlFormat;
+import io.vigil.core.type.DataType;
 import io.vigil.core.type.ModuleType;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,9 +23,11 @@ import java.util.function.BooleanSupplier;
  * at which the dataset already had it.
  *
  * <p>Hash field TTLs count as such a type: a replica without them would keep the fields for good
- * once it is promoted.
+ * once it is promoted. So do arrays, whose commands a server older than Redis 8.8 would skip.
  */
 final class ModuleTypeGate {
+  private static final String ARRAY = "array";
+
   private final Persistence persistence;
   private final ReplicationStream stream;
   private final Settings settings;
@@ -64,8 +67,10 @@ final class ModuleTypeGate {
     this.stream = stream;
     this.settings = settings;
     this.isReplica = isReplica;
-    for (ModuleType type : persistence.types().moduleTypes()) {
-      uses.add(new Use(type.valueType().redisName(), type.valueType().code()));
+    for (DataType type : persistence.types().all()) {
+      if (type instanceof ModuleType || type.valueType().redisName().equals(ARRAY)) {
+        uses.add(new Use(type.valueType().redisName(), type.valueType().code()));
+      }
     }
     uses.add(new Use(KeyIndexes.TYPE_NAME, KeyIndexes.TYPE_CODE));
     uses.add(new Use(KeyIndexes.EXTENDED_NAME, KeyIndexes.EXTENDED_CODE));
@@ -145,6 +150,10 @@ final class ModuleTypeGate {
       boolean assumed = settings.vigilAlwaysSyncFieldTtls.get();
       return replica.formats.fieldTtls(persistence.fieldTtls(), assumed) == FieldTtlFormat.NONE;
     }
+    if (use.name.equals(ARRAY)) {
+      return !replica.formats.holdsArrays(settings.vigilAlwaysSyncModuleTypes.get())
+          && !replica.formats.hasModuleType(ARRAY);
+    }
     return !replica.formats.hasModuleType(use.name)
         && (replica.formats.isVigil() || !settings.vigilAlwaysSyncModuleTypes.get());
   }
@@ -158,6 +167,10 @@ final class ModuleTypeGate {
       if (code == Keyspace.FIELD_TTLS_CODE) {
         return "the dataset has hash field TTLs, which need Redis 7.4 or Valkey 9. If the replica"
             + " is Redis 7.4 or later, set vigil-always-sync-field-ttls yes on the primary";
+      }
+      if (name.equals(ARRAY)) {
+        return "the dataset has arrays, which need Redis 8.8 with repl-rdb-channel yes. If the"
+            + " replica is that, set vigil-always-sync-module-types yes on the primary";
       }
       return "the dataset has "
           + (code >= KeyIndexes.TYPE_CODE ? "search indexes" : "keys of type " + name)
