@@ -7,6 +7,7 @@ import io.vigil.core.env.Disk.DiskFile;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Offload.FileJob;
 import io.vigil.core.observe.Observations;
+import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.propagation.AofSink;
 import io.vigil.core.propagation.Position;
 import io.vigil.core.resp.ReplyWriter;
@@ -26,7 +27,8 @@ import java.util.function.Supplier;
  *
  *   always     one fsync for all commands of an event-loop iteration, on the loop; or, {@link
  *              #background in the background}, one for all that ran during the previous fsync
- *   everysec   once a second in a job; while it runs writes wait, for two seconds at most
+ *   everysec   once a second in a job; while it runs writes wait, for two seconds at most,
+ *              except in a group and in a default AOF
  *   no         left to the system
  * </pre>
  *
@@ -473,7 +475,8 @@ final class SegmentWriter implements AofSink {
 
   /** A group's node acknowledges what it has written, so it cannot wait for an fsync. */
   private boolean writesAtOnce() {
-    return syncsEverySecond() && settings.vigilGroup.isSet();
+    return syncsEverySecond()
+        && (settings.vigilGroup.isSet() || Persistence.hasDefaultAof(settings));
   }
 
   /** A write beside a sync of the same file may take as long as the sync. */

@@ -210,6 +210,17 @@ class SegmentWriterTest implements SegmentWriter.Owner {
     assertThat(writer.writtenPosition()).isEqualTo(position);
   }
 
+  @Test
+  void norDoesADefaultAof() throws Exception {
+    startOnLoop("everysec");
+    observed.settings.appendOnly.imply("yes", false);
+    append("one");
+    writeAfter(1000);
+    assertThat(writer.pendingSyncs()).isOne();
+    write("two");
+    assertThat(disk.text("a")).contains("two");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void writesGatherBehindABackgroundFsyncUpTo256KiB(boolean group) throws Exception {
