@@ -74,7 +74,7 @@ final class NearCacheCostsTest {
   void aSlowProxyIsSuspendedWhateverItsPattern(
       int nodes, long pauseMs, long periodMs, long oneWayMs) {
     start(nodes);
-    int undisturbed = otherWrites(1_000) * 8;
+    int undisturbed = otherWrites(8_000);
     distance(oneWayMs);
     readAndWriteCachedKeys();
     if (pauseMs > 0) {
