@@ -188,12 +188,13 @@ public final class InSyncReplicas {
   /** The reply to a write waits for {@code offset}. */
   void wrote(long offset, long nowMs) {
     if (active) {
+      boolean wasIdle = nowMs - lastWriteMs > ALL_LATE_MS;
       lastWrite = offset;
       lastWriteMs = nowMs;
       if (published.isAsynchronous()) {
         publish();
       }
-      if (timer == null && !allHave(offset)) {
+      if ((timer == null || wasIdle) && !allHave(offset)) {
         beginWait(nowMs);
       }
     }
