@@ -38,7 +38,13 @@ class DocumentedOptionsTest {
 
   static Stream<String> options() throws IOException {
     String strong = block("guarantees.md", "vigil-consistency");
-    return find("sentinel.md", "`(vigil-[^`]+)`\\.\\*\\*").stream()
+    Stream<String> numbers =
+        Stream.of(
+            "vigil-min-replicas-to-answer 0",
+            "vigil-min-replicas-to-answer 1",
+            "vigil-min-sentinels-to-write 0",
+            "vigil-min-sentinels-to-write 2");
+    return Stream.concat(numbers, find("sentinel.md", "`(vigil-\\S+ [^`]+)`\\.\\*\\*").stream())
         .map(line -> strong.contains(line) ? strong : line);
   }
 

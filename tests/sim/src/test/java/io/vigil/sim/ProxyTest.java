@@ -103,7 +103,7 @@ class ProxyTest implements GroupFixture {
     assertThat(client.call("AUTH secret", "INCR n")).isEqualTo("+OK :1");
     RawClient watcher = new RawClient(scenario, replicas.getFirst());
     assertThat(watcher.write(RawClient.encode("AUTH", "vigil relay", "watch")).read(100))
-        .endsWith(this instanceof Routed ? ":0 *0 :0 *5 $7 0-16383 :0 $0  :1 *0" : ":0 *0");
+        .endsWith(this instanceof Routed ? ":0 *0 :0 *6 $7 0-16383 :0 $0  :1 *0 :0" : ":0 *0");
   }
 
   @Test

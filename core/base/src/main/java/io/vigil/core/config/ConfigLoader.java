@@ -427,7 +427,7 @@ public final class ConfigLoader {
     } else if (name.equals("user") && count >= 2) {
       settings.userLines.add(new UserLine(List.copyOf(words.subList(1, count)), place));
     } else if (name.equals("loadmodule") && count >= 2) {
-      loadModule(words, place);
+      loadModule(words);
     } else if (name.equals("sentinel")) {
       sentinelLine(words.subList(1, count), place);
     } else if (name.contains(".") && suggestion(name).isEmpty()) {
@@ -455,7 +455,7 @@ public final class ConfigLoader {
   }
 
   /** Accepts the lines with which Redis 8 and Redis Stack load what Vigil has built in. */
-  private static void loadModule(List<String> words, Place place) throws Malformed {
+  private static void loadModule(List<String> words) throws Malformed {
     if (!words
         .get(1)
         .matches("(.*/)?(lib)?(rejson|json|redisbloom|redistimeseries|redisearch)\\.so")) {

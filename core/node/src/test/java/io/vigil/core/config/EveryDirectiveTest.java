@@ -65,7 +65,7 @@ class EveryDirectiveTest {
           "vigil-redis-version", "ScriptMachine.version|Lua.*",
           "vigil-script-memory", "ScriptMachine.limitBytes",
           // The files that are named after it keep their names until a restart.
-          "dbfilename", ".*\\.(path|marker)");
+          "dbfilename", ".*\\.(path|marker|owner)");
 
   @Test
   void configSetEqualsStartingWithTheValue() throws IllegalAccessException {
