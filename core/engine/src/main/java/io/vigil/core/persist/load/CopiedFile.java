@@ -111,7 +111,8 @@ public final class CopiedFile {
     long recordedMs = recorded.isEmpty() ? recordMs : Sequences.last(recorded).recordedMs();
     long baseMs = record.writtenMs(base);
     // The original base was complete before the save began.
-    if (baseMs / 1000 > stamp.seconds() && FileSource.isRewritten(recordedMs, recordMs, baseMs)) {
+    boolean isCopy = baseMs / 1000 > stamp.seconds();
+    if (isCopy && baseMs > recordMs && FileSource.isInPlace(recordedMs, recordMs)) {
       env.log().notice(record.rdbPath() + " was put in place together with its AOF.");
       source = FileSource.OWN;
       placement = Placement.SAVED;

@@ -39,7 +39,12 @@ enum FileSource {
    */
   static boolean isRewritten(long recordedMs, long recordModifiedMs, long fileModifiedMs) {
     long lagMs = Math.abs(recordModifiedMs - recordedMs);
-    return recordedMs > 0 && lagMs < RECORDING_MS && fileModifiedMs - recordModifiedMs > lagMs;
+    return isInPlace(recordedMs, recordModifiedMs) && fileModifiedMs - recordModifiedMs > lagMs;
+  }
+
+  /** True if the record is as its node wrote it, and no later copy. */
+  static boolean isInPlace(long recordedMs, long recordModifiedMs) {
+    return recordedMs > 0 && Math.abs(recordModifiedMs - recordedMs) < RECORDING_MS;
   }
 
   /**
