@@ -234,6 +234,29 @@ class SharedUsersTest {
     assertThat(group.servers()).noneMatch(node -> logsIn(node, "added", "word"));
   }
 
+  @Test
+  void aUserThatTheReplicasOnlyTookGoesWithThePrimarysFile() {
+    start("# users");
+    for (SimMachine node : group.servers()) {
+      writeAclFile(node, FORMER);
+      restart(node, "# users", "aclfile users.acl");
+    }
+    SimMachine primary = group.primary();
+    primary.require("ACL", "SETUSER", "added", "on", ">word");
+    primary.require("ACL", "SAVE");
+    scenario.run(100);
+    assertThat(group.servers()).allMatch(node -> logsIn(node, "added", "word"));
+
+    primary.terminate();
+    scenario.await("the exit", 5_000, () -> !primary.isAlive());
+    writeAclFile(primary, FORMER);
+    primary.start();
+    scenario.run(3_000);
+
+    assertThat(group.awaitHealthy().primary()).isSameAs(primary);
+    assertThat(group.servers()).noneMatch(node -> logsIn(node, "added", "word"));
+  }
+
   private static void writeAclFile(SimMachine node, String text) {
     node.disk().install("users.acl", (text + "\n").getBytes(ISO_8859_1));
   }

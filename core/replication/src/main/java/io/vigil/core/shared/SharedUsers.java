@@ -314,6 +314,9 @@ public final class SharedUsers implements SharedStore {
     Set<Part> all = EnumSet.noneOf(Part.class);
     all.addAll(earlier.parts);
     all.addAll(parts);
+    if (change.user() == null && isOnlyFromPrimary(name)) {
+      all.addAll(EnumSet.allOf(Part.class));
+    }
     long dueMs = Math.max(earlier.dueMs, change.waits() ? nowMs + waitMs : nowMs);
     changes.put(name, change);
     pending.put(name, new Pending(all, dueMs));
@@ -321,6 +324,13 @@ public final class SharedUsers implements SharedStore {
       put(name, change.overlap(user(name)));
     }
     keep(name);
+  }
+
+  /** Such a user goes when the primary loses it, even by an edit of the primary's files. */
+  private boolean isOnlyFromPrimary(String name) {
+    return changes.containsKey(name)
+        && !kept.inFiles.containsKey(name)
+        && isSame(changes.get(name).user(), user(name));
   }
 
   private void applyDue() {
