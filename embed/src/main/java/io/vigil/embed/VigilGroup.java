@@ -56,11 +56,7 @@ public final class VigilGroup implements AutoCloseable {
     }
   }
 
-  /**
-   * Starts a primary, two replicas and three Sentinels, as a group named {@code mymaster}. A
-   * failover can lose the last acknowledged writes; in a {@linkplain Builder#selfManaged
-   * self-managed} group it loses none.
-   */
+  /** Starts a primary, two replicas and three Sentinels, as a group named {@code mymaster}. */
   public static VigilGroup start() {
     return builder().start();
   }
@@ -343,7 +339,6 @@ public final class VigilGroup implements AutoCloseable {
 
     private boolean witness;
     private int sentinels = 3;
-    private boolean modeChosen;
     private boolean sentinelsChosen;
     private int shards;
     private int standby;
@@ -372,7 +367,6 @@ public final class VigilGroup implements AutoCloseable {
             "sentinels(...) follows it");
       }
       sentinels = MemberOptions.atLeast(1, "sentinels", count);
-      modeChosen = true;
       sentinelsChosen = true;
       shards = 0;
       standby = 0;
@@ -390,7 +384,6 @@ public final class VigilGroup implements AutoCloseable {
         GuestLog.noEffect("sentinels(...)", "a later call makes the group self-managed");
       }
       sentinels = 0;
-      modeChosen = true;
       return this;
     }
 
@@ -448,7 +441,6 @@ public final class VigilGroup implements AutoCloseable {
      */
     public Builder strongConsistency() {
       members.directives.addStrongConsistency();
-      modeChosen = true;
       return this;
     }
 
@@ -493,14 +485,6 @@ public final class VigilGroup implements AutoCloseable {
       if (standby > copies) {
         throw new VigilException(
             "standby " + standby + ": the active site has only " + copies + " servers");
-      }
-      if (!modeChosen) {
-        System.getLogger(GuestLog.LOGGER)
-            .log(
-                System.Logger.Level.INFO,
-                "With Sentinel, a failover can lose the last acknowledged writes."
-                    + " VigilGroup.builder().selfManaged() starts a group, which loses none. Call"
-                    + " sentinels(3) to keep Sentinel without this message.");
       }
       // Of two equal sites, that with the lowest address becomes active.
       return Ports.startAtFree(

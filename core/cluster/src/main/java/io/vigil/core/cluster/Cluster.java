@@ -61,8 +61,9 @@ import java.util.function.Predicate;
  * message. A slot belongs to whoever claims it under the greatest epoch, and a new epoch is won by
  * the votes of more than half of the primaries.
  *
- * <p>Limits: writes are acknowledged before replicas have them, so a failover may lose the last of
- * them; a primary cut off from the majority goes on for {@code cluster-node-timeout}.
+ * <p>Limits: with stock nodes, writes are acknowledged before replicas have them, so a failover may
+ * lose the last of them; a primary cut off from the majority goes on for {@code
+ * cluster-node-timeout}.
  */
 public final class Cluster implements DebugCommands.Bus {
   final ClusterContext context;

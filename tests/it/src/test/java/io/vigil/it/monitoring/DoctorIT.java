@@ -331,7 +331,7 @@ class DoctorIT {
             .start()) {
       int first = cluster.primaryOf("").port();
       VigilServer other = cluster.primaryOf("a");
-      assertThat(expect(first)).contains(cluster.addresses()).contains("cluster-node-timeout");
+      assertThat(expect(first)).contains(cluster.addresses()).contains("Synchronous replication");
       onAll(cluster.servers(), "CONFIG SET cluster-replica-no-failover yes");
       ok(first, "CLUSTER SETSLOT 9 MIGRATING " + Resp.text(other.port(), "CLUSTER", "MYID"));
       ok(first, "CLUSTER DELSLOTSRANGE 0 5");
