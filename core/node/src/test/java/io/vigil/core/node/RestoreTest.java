@@ -116,7 +116,7 @@ class RestoreTest {
 
   @Test
   void appendonlyDoesNotHideAnRdbFile() {
-    assertThat(start(AOF, ownFiles("")).text("GET", "key")).isEqualTo("own");
+    assertThat(value(start(AOF, ownFiles("")))).isEqualTo("own");
   }
 
   @Test

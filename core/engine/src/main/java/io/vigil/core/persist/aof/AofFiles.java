@@ -75,10 +75,21 @@ public final class AofFiles {
         : AofRecord.NONE;
   }
 
+  /**
+   * Writes in place, because a temporary file would vanish under a backup script that copies the
+   * directory. A torn record fails its checksum, and counts as none.
+   */
   void writeRecord(AofRecord record) throws IOException {
-    if (!readRecord().equals(record)) {
-      disk.replace(recordPath(), path("temp-" + fileName + ".record"), Latin1.bytes(record.text()));
+    if (readRecord().equals(record)) {
+      return;
     }
+    byte[] text = Latin1.bytes(record.text());
+    try (DiskFile file = disk.overwrite(recordPath())) {
+      file.write(text, 0, text.length);
+      file.truncate(text.length);
+      file.sync();
+    }
+    disk.syncDirectory(directory);
   }
 
   /** Call before the AOF's end is cut off on purpose. */

@@ -53,7 +53,6 @@ public final class StaleFiles {
       String directory = settings.appendDirname.get() + "/";
       delete(directory, "temp-" + settings.appendFilename.get() + ".incr");
       delete(directory, "temp-" + Manifest.nameFor(settings.appendFilename.get()));
-      delete(directory, "temp-" + settings.appendFilename.get() + ".record");
     }
   }
 
