@@ -49,11 +49,14 @@ final class Pem {
   private record Block(String label, List<String> headers, byte[] bytes) {}
 
   private static List<Block> blocks(String text) throws IOException {
+    if (text.contains("B\0E\0G\0I\0N")) {
+      throw new IOException("the file is in UTF-16; save it as UTF-8");
+    }
     List<Block> blocks = new ArrayList<>();
     String label = null;
     List<String> headers = new ArrayList<>();
     StringBuilder body = new StringBuilder();
-    for (String raw : ConfigText.toUtf8(text).lines().toList()) {
+    for (String raw : ConfigText.withoutBom(text).lines().toList()) {
       String line = raw.strip();
       if (line.startsWith("-----BEGIN ") && line.endsWith("-----")) {
         label = line.substring(11, line.length() - 5);
@@ -81,7 +84,7 @@ final class Pem {
 
   /** True for an empty text, and for one that ends within a block. */
   static boolean isCutShort(byte[] text) {
-    return ConfigText.toUtf8(new String(text, StandardCharsets.ISO_8859_1))
+    return ConfigText.withoutBom(new String(text, StandardCharsets.ISO_8859_1))
         .lines()
         .map(String::strip)
         .filter(line -> line.startsWith("-----"))

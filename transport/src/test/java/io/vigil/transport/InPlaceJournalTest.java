@@ -3,7 +3,6 @@ package io.vigil.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.vigil.core.config.ConfigText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,13 +84,6 @@ class InPlaceJournalTest {
       assertThatThrownBy(() -> InPlaceJournal.save(file, file.raw, "port 2\n"))
           .hasMessageContaining("No space");
       assertThat(file.raw).isEqualTo("port 1\n");
-    }
-  }
-
-  @Test
-  void utf16FilesSurviveRecovery() {
-    for (String raw : List.of("h\0z\0 \0x\0\n\0", "h\0z\0 \0x\0", "\0h\0z\0 \0x\0\n")) {
-      assertThat(ConfigText.toUtf8(InPlaceJournal.recover(raw)).strip()).isEqualTo("hz x");
     }
   }
 }

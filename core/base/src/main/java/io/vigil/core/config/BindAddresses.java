@@ -21,7 +21,7 @@ public final class BindAddresses extends ListDirective<String> {
       String problem = "'" + address + "' is not an address.";
       if (address.startsWith("-")) {
         continue;
-      } else if (address.contains("#")) {
+      } else if (address.contains("#") || address.contains("\u00a0")) {
         return problem;
       } else if (address.contains(",") || address.contains(";")) {
         return problem + " Separate addresses with spaces only.";

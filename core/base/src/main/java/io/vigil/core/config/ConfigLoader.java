@@ -125,7 +125,11 @@ public final class ConfigLoader {
     long linesOfFile = text.chars().filter(c -> c == '\n').count() + 1;
     if (standardInput != null) {
       log.warning("Reading config from stdin");
-      appendLines(text, ConfigText.normalize(standardInput));
+      try {
+        appendLines(text, ConfigText.normalize(standardInput));
+      } catch (IOException e) {
+        throw new ConfigError("Fatal error, can't read config from stdin: " + e.getMessage());
+      }
     }
     text.append('\n').append(options);
     settings.savePoints.startLoading();
@@ -289,11 +293,7 @@ public final class ConfigLoader {
     try {
       line(place);
     } catch (Malformed e) {
-      if (!NonBreakingSpaces.occurIn(place.line())) {
-        throw fatal(place, shown(place), e.getMessage());
-      }
-      parseLine(place.showing(NonBreakingSpaces.replaceUnquoted(place.line())), rewritten);
-      return;
+      throw fatal(place, shown(place), e.getMessage());
     }
     if (LineHints.misleads(place.line(), rewritten)) {
       throw fatal(place, "The value would be misread; put it in straight quotes if it is meant");

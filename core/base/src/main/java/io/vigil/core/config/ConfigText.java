@@ -1,89 +1,46 @@
 package io.vigil.core.config;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.vigil.core.base.SplitArguments;
 import io.vigil.core.env.Disk;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.util.Arrays;
-import java.util.List;
-import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /**
- * Decodes configuration, ACL and PEM files as editors save them. Text has one character per byte,
- * before and after.
+ * The text of configuration and ACL files. It has one character per byte, so a value keeps its
+ * bytes whatever their encoding, as in Redis.
  */
 public final class ConfigText {
   private static final String BOM = "\u00ef\u00bb\u00bf";
 
+  /** A character between zero bytes. A mere run of them is left by a crash, and does no harm. */
+  private static final Pattern WIDE = Pattern.compile("\\x00[^\\x00]\\x00");
+
   private ConfigText() {}
 
   /**
-   * Reads a file of directives as UTF-8 with LF line ends and ordinary spaces between arguments.
+   * Reads a file of directives, with LF line ends.
+   *
+   * @throws IOException also if the file is saved in a form that would be misread
    */
   public static String read(Disk disk, String path) throws IOException {
     return normalize(disk.readText(path));
   }
 
-  static String normalize(String raw) {
-    String text = toUtf8(raw).replace("\r\n", "\n");
-    boolean mostlyCr = text.split("\r", -1).length > text.split("\n", -1).length;
-    StringJoiner lines = new StringJoiner("\n");
-    for (String line : text.split("\n", -1)) {
-      for (String part : splitAtCr(line, mostlyCr)) {
-        lines.add(NonBreakingSpaces.replaceSeparators(part));
-      }
+  static String normalize(String raw) throws IOException {
+    if (WIDE.matcher(raw).find()) {
+      throw new IOException("it has zero bytes, as a file in UTF-16 does; save it as UTF-8");
     }
-    return lines.toString();
+    String text = withoutBom(raw).replace("\r\n", "\n");
+    String content = trim(text);
+    if (content.contains("\r") && !content.contains("\n")) {
+      throw new IOException(
+          "its lines end with a carriage return alone; save it as UTF-8 with LF or CRLF line ends");
+    }
+    return text;
   }
 
-  /** Converts UTF-16 and removes byte order marks, including those of concatenated files. */
-  public static String toUtf8(String raw) {
-    Charset utf16 = detectUtf16(raw);
-    String text = raw;
-    if (utf16 != null) {
-      // Disk.readText takes a final zero byte for a torn write, and a torn write may add one byte.
-      int length = (raw.length() + (utf16.equals(UTF_16LE) ? 1 : 0)) / 2 * 2;
-      String decoded = new String(Arrays.copyOf(raw.getBytes(ISO_8859_1), length), utf16);
-      text = new String(decoded.getBytes(UTF_8), ISO_8859_1);
-    }
-    return (text.startsWith(BOM) ? text.substring(BOM.length()) : text).replace("\n" + BOM, "\n");
-  }
-
-  /** By the byte order mark, or else by the zero bytes of two leading ASCII characters. */
-  private static Charset detectUtf16(String raw) {
-    if (raw.startsWith("\u00ff\u00fe") || startsWithZerosAt(raw, 1)) {
-      return UTF_16LE;
-    }
-    return raw.startsWith("\u00fe\u00ff") || startsWithZerosAt(raw, 0) ? UTF_16BE : null;
-  }
-
-  private static boolean startsWithZerosAt(String raw, int offset) {
-    return raw.indexOf(0) == offset && raw.indexOf(0, offset + 1) == offset + 2;
-  }
-
-  /** Redis also allows a CR in a comment, in quotes and between arguments; those stay. */
-  private static List<String> splitAtCr(String line, boolean mostlyCr) {
-    if (line.indexOf('\r') < 0) {
-      return List.of(line);
-    }
-    List<String> parts = List.of(line.split("\r", -1));
-    boolean lineEnds =
-        trim(line).startsWith("#") ? mostlyCr : parts.stream().allMatch(ConfigText::isWholeLine);
-    return lineEnds ? parts : List.of(line);
-  }
-
-  private static boolean isWholeLine(String part) {
-    String line = trim(NonBreakingSpaces.replaceUnquoted(part));
-    if (line.isEmpty() || line.startsWith("#")) {
-      return true;
-    }
-    List<String> words = SplitArguments.of(line);
-    return words != null && words.size() > 1 && Character.isLetter(line.charAt(0));
+  /** Removes UTF-8's byte order mark, including those of concatenated files. */
+  public static String withoutBom(String raw) {
+    return (raw.startsWith(BOM) ? raw.substring(BOM.length()) : raw).replace("\n" + BOM, "\n");
   }
 
   /** A line without blanks at its ends. */

@@ -6,7 +6,11 @@ import java.util.stream.Stream;
 /** Names common typing mistakes in a configuration or ACL line, without repeating its values. */
 public final class LineHints {
   /** A regular expression for a string in single or double quotes. */
-  static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:\\\\'|[^'])*+'";
+  private static final String QUOTED = "\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:\\\\'|[^'])*+'";
+
+  /** U+00A0, U+2007 or U+202F in UTF-8, or U+00A0 in Latin-1, as copied from a web page. */
+  private static final String NO_BREAK_SPACE =
+      "(\\xc2\\xa0|\\xe2\\x80[\\x87\\xaf]|(?<![\\x80-\\xff])\\xa0+)";
 
   private static final String ASSIGNMENT = "^[\\w-]+(=|\\s+=\\s)";
   private static final String TYPOGRAPHIC_QUOTE =
@@ -47,14 +51,13 @@ public final class LineHints {
         .anyMatch(
             rule ->
                 hasStrayCharacter(" " + rule.substring(1))
-                    || contains(rule, NonBreakingSpaces.SPACE + "[~&%+-]"));
+                    || contains(rule, NO_BREAK_SPACE + "[~&%+-]"));
   }
 
   /** A non-breaking space counts only at the edge of an argument: inside, it may be meant. */
   private static boolean hasStrayCharacter(String bare) {
-    String space = NonBreakingSpaces.SPACE;
     return contains(bare, "\\s" + TYPOGRAPHIC_QUOTE)
-        || contains(bare, "\\s" + space + "|" + space + "(\\s|$)");
+        || contains(bare, "\\s" + NO_BREAK_SPACE + "|" + NO_BREAK_SPACE + "(\\s|$)");
   }
 
   /** A sentence about the likely mistake in a trimmed line, or null if there is none. */
@@ -75,7 +78,7 @@ public final class LineHints {
     if (contains(bare, "[\\s>]" + TYPOGRAPHIC_QUOTE)) {
       return "Typographic quotes are read as part of the value; " + remedyForQuotes;
     }
-    if (NonBreakingSpaces.occurIn(bare)) {
+    if (contains(bare, NO_BREAK_SPACE)) {
       return "A non-breaking space is read as part of the value; use an ordinary space.";
     }
     if (bare.indexOf('\r') >= 0) {

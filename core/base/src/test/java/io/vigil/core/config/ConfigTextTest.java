@@ -26,23 +26,49 @@ class ConfigTextTest {
     new ConfigLoader(registry, world, world, world, false).load("/c.conf", null, "");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void variantsLoadAndRewriteLikeTheCleanFile(String charset) throws Exception {
+  @Test
+  void variantsLoadAndRewriteLikeTheCleanFile() throws Exception {
     String clean = "#mine\nmaxmemory 100mb\nrequirepass \"voilà\"\n";
     load(clean, UTF_8);
     String expected = rewritten();
     for (String text :
         List.of(
-            clean,
-            "\ufeff" + clean,
-            clean.replace('\n', '\r'),
-            clean.replace("\n", "\r\n"),
-            clean.replace(' ', '\u00a0'))) {
+            "\ufeff" + clean.replace("\n", "\r\n"),
+            clean.replace("\nmax", "\n\ufeffmax"),
+            clean.replace("\n", "\r\n"))) {
       ConfigTextTest variant = new ConfigTextTest();
-      variant.load(text, Charset.forName(charset));
+      variant.load(text, UTF_8);
       assertThat(variant.rewritten()).as(text).isEqualTo(expected);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM", "UTF-32"})
+  void aWideEncodingIsRefusedWhereverItComesFrom(String name) {
+    String wide = encode("# mine\r\nrequirepass secret\r\n", Charset.forName(name));
+    world.files.put("/wide.conf", wide);
+    for (String text : List.of(wide, "hz 5\n" + wide, "include /wide.conf\n")) {
+      assertThatThrownBy(() -> load(text, ISO_8859_1))
+          .hasMessageContainingAll(".conf", "UTF-16", "save it as UTF-8");
+    }
+    assertThatThrownBy(
+            () -> new ConfigLoader(registry, world, world, world, false).load(null, wide, ""))
+        .hasMessageContainingAll("stdin", "save it as UTF-8");
+  }
+
+  @Test
+  void carriageReturnsAloneAreRefused() {
+    assertThatThrownBy(() -> load("# mine\rhz 5\r", UTF_8))
+        .hasMessageContainingAll("carriage return", "save it as UTF-8");
+  }
+
+  @Test
+  void aValueKeepsBytesThatAreNotUtf8() throws Exception {
+    load("# café\nrequirepass voilà\n\0\0", ISO_8859_1);
+    assertThat(settings.requirePass.get()).isEqualTo("voilà");
+    ConfigTextTest restarted = new ConfigTextTest();
+    restarted.load(rewritten(), ISO_8859_1);
+    assertThat(restarted.settings.requirePass.get()).isEqualTo("voilà");
   }
 
   private String rewritten() throws Exception {
@@ -57,20 +83,15 @@ class ConfigTextTest {
     assertThat(settings.port.get()).isEqualTo(7);
   }
 
-  @Test
-  void nonBreakingSpacesSeparateLaterArguments() throws ConfigError {
-    load("save 900\u00a01\nuser a on\u00a0nopass\nuser b >x\u00a0y\n", ISO_8859_1);
-    assertThat(settings.savePoints.text()).isEqualTo("900 1");
-    assertThat(settings.userLines.get(0).words()).containsExactly("a", "on", "nopass");
-    assertThat(settings.userLines.get(1).words()).containsExactly("b", ">x\u00a0y");
-  }
-
   @ParameterizedTest
   @CsvSource({
     "port 1 # mine, trailing comment",
     "slave-read-only=yes, not '='",
     "port = 1, not '='",
     "save “”, Typographic",
+    "hz\u00a05, non-breaking",
+    "save 900\u00a01, non-breaking",
+    "bind 127.0.0.1\u00a0::1, non-breaking",
     "bind 127.0.0.1 # local, trailing comment",
     "'bind 127.0.0.1, 10.0.0.1', with spaces only",
     "bind 127.0.0.1:6379, Set the port",
@@ -115,6 +136,9 @@ class ConfigTextTest {
         "requirepass my secret",
         "requirepass \"secret",
         "requirepass=secret",
+        "requirepass\u00a0secret",
+        "user\u00a0a\u00a0on\u00a0>secret",
+        "sentinel auth-pass\u00a0m\u00a0secret",
         "requirepasssecret",
         "REQUIREPAS secret",
         "secret",

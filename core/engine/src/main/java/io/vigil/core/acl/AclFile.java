@@ -50,7 +50,8 @@ final class AclFile {
     String[] lines = text.split("\n", -1);
     for (int i = 0; i < lines.length; i++) {
       String line = trim(lines[i], " \t\r\n");
-      if (!line.isEmpty() && !line.startsWith("#")) {
+      // A comment ends only at LF, so after a lone CR it would swallow a user.
+      if (!line.isEmpty() && (!line.startsWith("#") || line.contains("\ruser "))) {
         int before = errors.length();
         line(List.of(line.split(" ", -1)), path + ":" + (i + 1), i + 1);
         String hint = LineHints.ofAclFile(line);

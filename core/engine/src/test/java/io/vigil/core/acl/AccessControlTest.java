@@ -114,6 +114,21 @@ class AccessControlTest {
   }
 
   @Test
+  void aFileIsNotMisreadForTheWayItWasSaved() throws Exception {
+    file("\u00ef\u00bb\u00bfuser a on >voil\u00e0\r\n");
+    AccessControl access = access("aclfile users");
+    file("\u00ff\u00fe" + "user b on\r\n".replaceAll("(?s).", "$0\0"));
+    assertThat(access.loadFile(null)).contains("'users'", "UTF-16", "save it as UTF-8");
+    file("# mine\ruser b on\r");
+    assertThat(access.loadFile(null)).contains("carriage return");
+    file("user a on\n# mine\ruser b on\n");
+    assertThat(access.loadFile(null)).contains("users:2", "carriage return");
+    file("user b on\u00a0>secret\n");
+    assertThat(access.loadFile(null)).contains("non-breaking").doesNotContain("secret");
+    assertThat(access.user("a").accepts("voil\u00e0")).isTrue();
+  }
+
+  @Test
   void everythingWrongWithAFileIsTold() throws Exception {
     file("");
     AccessControl access = access("aclfile users");

@@ -30,7 +30,11 @@ record MemberConfiguration(Settings settings, ConfigLoader loader) {
     ConfigLoader loader =
         new ConfigLoader(
             new ConfigRegistry(settings), new SystemDisk(host), host, SILENT, !member.isNode());
-    loader.loadValidLines(encoded(member.configuration()));
+    try {
+      loader.loadValidLines(encoded(member.configuration()));
+    } catch (IOException e) {
+      throw new IOException("cannot read " + member.configuration() + ": " + e.getMessage(), e);
+    }
     return new MemberConfiguration(settings, loader);
   }
 

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vigil.admin.client.Address.Tcp;
 import io.vigil.core.env.Log;
 import io.vigil.transport.SystemHost;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,12 +79,9 @@ class NodeConfigurationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UTF-16LE, my.conf", "UTF-8, my.conf", "UTF-8, m*.conf"})
-  void theFileIsCopiedAsTheServerReadsIt(String charset, String name) throws Exception {
-    Files.writeString(
-        folder.resolve("my.conf"),
-        "\ufeffhz\u00a020\r\nrequirepass é\r\n",
-        Charset.forName(charset));
+  @CsvSource({"my.conf", "m*.conf"})
+  void theFileIsCopiedAsTheServerReadsIt(String name) throws Exception {
+    Files.writeString(folder.resolve("my.conf"), "\ufeffhz 20\r\nrequirepass é\r\n");
     SystemHost host = new SystemHost(status -> {});
     host.changeDirectory(folder.toString());
     Tcp self = new Tcp("127.0.0.1", 7000);

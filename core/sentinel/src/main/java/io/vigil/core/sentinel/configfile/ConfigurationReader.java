@@ -1,8 +1,6 @@
 package io.vigil.core.sentinel.configfile;
 
 import io.vigil.core.base.Address;
-import io.vigil.core.base.SplitArguments;
-import io.vigil.core.config.NonBreakingSpaces;
 import io.vigil.core.sentinel.config.ConfigValues;
 import io.vigil.core.sentinel.config.GroupOptions;
 import io.vigil.core.sentinel.config.SentinelException;
@@ -102,7 +100,7 @@ public final class ConfigurationReader {
       for (Statement statement : statements) {
         if (phaseOf(statement) == phase) {
           try {
-            take(statement);
+            take(statement.words());
           } catch (SentinelException wrong) {
             throw new Refused(statement, wrong.getMessage());
           }
@@ -123,19 +121,6 @@ public final class ConfigurationReader {
     return word.toLowerCase(Locale.ROOT);
   }
 
-  private void take(Statement statement) throws SentinelException {
-    try {
-      take(statement.words());
-    } catch (SentinelException wrong) {
-      String spaced = NonBreakingSpaces.replaceUnquoted(statement.line());
-      List<String> words = SplitArguments.of(spaced);
-      if (words == null || spaced.equals(statement.line())) {
-        throw wrong;
-      }
-      take(words.subList(1, words.size()));
-    }
-  }
-
   private void take(List<String> words) throws SentinelException {
     switch (words.size()) {
       case 0, 1 -> throw unknown(words);
@@ -147,7 +132,8 @@ public final class ConfigurationReader {
 
   /** Neither this many words after this one, nor this word at all, can be taken. */
   private static SentinelException unknown(List<String> words) {
-    String first = words.isEmpty() ? "" : lower(words.get(0));
+    // A password may follow a mistyped separator.
+    String first = words.isEmpty() ? "" : lower(words.get(0)).split("[^\\w-]", 2)[0];
     String usage = USAGE.get(first);
     return new SentinelException(
         "Unrecognized sentinel configuration statement. "
