@@ -45,7 +45,10 @@ def await_whole_group() -> int:
     deadline = time.monotonic() + PATIENCE_S
     while time.monotonic() < deadline:
         port = named_primary()
-        info = str(ask(port, "INFO", "replication")) if port else ""
+        try:
+            info = str(ask(port, "INFO", "replication")) if port else ""
+        except OSError:
+            info = ""  # The last primary is named until it has a successor.
         if port and "vigil_voters_online:3" in info and "vigil_consensus_state:serving" in info:
             return port
         time.sleep(0.02)

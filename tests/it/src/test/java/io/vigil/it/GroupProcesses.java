@@ -172,10 +172,14 @@ public final class GroupProcesses implements FaultDrill.Deployment, AutoCloseabl
     return Resp.askWith(PASSWORD, port, words);
   }
 
-  /** The port of the primary that a node names, or 0. */
+  /** The port of the live primary that a node names, or 0. */
   public static int primaryOf(int port) throws IOException {
-    List<Reply> address = ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME).elements();
-    return address.isEmpty() ? 0 : Integer.parseInt(address.get(1).utf8());
+    for (Reply primary : ask(port, "SENTINEL", "MASTERS").elements()) {
+      if (!TestGroup.value(primary.elements(), "flags").contains("s_down")) {
+        return Integer.parseInt(TestGroup.value(primary.elements(), "port"));
+      }
+    }
+    return 0;
   }
 
   /** Returns the primary's port once all nodes name it, and all vote. */

@@ -78,10 +78,49 @@ class GroupDiscoveryTest {
   }
 
   @Test
-  void aNodeThatIsCutOffSendsClientsToAnother() {
+  void theLastPrimaryIsNamedUntilItHasASuccessor() {
+    SimMachine asked = replicas.getFirst();
+    primary.kill();
+    replicas.getLast().kill();
+    scenario.run(8_000);
+
+    assertThat(asked.call(LOOKUP)).isEqualTo(address(primary));
+    assertThat(asked.call("SENTINEL", "GET-PRIMARY-ADDR-BY-NAME", "mymaster"))
+        .isEqualTo(address(primary));
+    assertThat(asked.call("SENTINEL", "MASTERS")).contains(host(primary), "s_down,master");
+  }
+
+  @Test
+  void aRestartedNodeNamesADataNodeAndCorrectsThatWithAnEvent() {
+    SimMachine asked = replicas.getFirst();
+    nodes.forEach(SimMachine::kill);
+    asked.config(asked.config() + "\nreplica-priority 0\n").start();
+    scenario.run(2_000);
+    assertThat(asked.call(LOOKUP)).isEqualTo(address(asked));
+    assertThat(asked.call("SENTINEL", "MASTERS")).contains(host(asked), "s_down,master");
+    RawClient events = new RawClient(scenario, asked);
+    events.call("SUBSCRIBE +switch-master");
+
+    group.others(asked).forEach(SimMachine::start);
+
+    SimMachine elected = group.awaitWhole().primary();
+    assertThat(events.read(100)).endsWith(host(asked) + " 6379 " + host(elected) + " 6379");
+    assertThat(asked.call(LOOKUP)).isEqualTo(address(elected));
+  }
+
+  @Test
+  void aProxyPassesALookupOnToTheNextPrimary() {
+    SimMachine proxy = GroupFixture.Entry.PROXY.of(scenario, group);
+    assertThat(proxy.call(LOOKUP)).isEqualTo(address(primary));
+    primary.kill();
+    assertThat(proxy.call(LOOKUP)).isEqualTo(address(group.awaitSuccessor(primary, 1_000)));
+  }
+
+  @Test
+  void aNodeThatIsCutOffFlagsItsPrimaryAsDown() {
     scenario.partition(List.of(primary), replicas, 60_000);
     scenario.run(4_000);
-    assertThat(primary.call(LOOKUP)).isEqualTo("nil");
+    assertThat(primary.call(LOOKUP)).isEqualTo(address(primary));
     assertThat(primary.call("SENTINEL", "MASTERS")).contains("s_down");
     assertThat(primary.call("SENTINEL", "MASTER", "mymaster")).startsWith("NOQUORUM");
     assertThat(primary.call("SENTINEL", "CKQUORUM", "mymaster")).startsWith("NOQUORUM 1 usable");

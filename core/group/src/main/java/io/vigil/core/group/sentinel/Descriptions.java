@@ -10,6 +10,7 @@ import io.vigil.core.session.Session;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The field lists of SENTINEL MASTER, REPLICAS and SENTINELS, with Redis's names and order. Every
@@ -32,15 +33,39 @@ final class Descriptions {
     this.changedMs = clock.monotonicMs();
   }
 
-  void primaryChanged(Address now) {
+  /** Returns the address that lookups have named before, or null. */
+  Address primaryChanged(Address now) {
+    Address before = lastPrimary;
     lastPrimary = now;
     changedMs = clock.monotonicMs();
+    return before;
   }
 
-  /** Null until this node has known a primary. */
+  /** Null until this node has known or named a primary. */
   Address lastPrimary() {
-    Address current = group.primary();
+    Address current = group.primaryForClients();
     return current == null ? lastPrimary : current;
+  }
+
+  /**
+   * The address for a lookup. A node that has known no primary since its start names a data node,
+   * which holds its clients' commands and then forwards them. It keeps to that choice, so that
+   * {@code +switch-master} corrects it.
+   */
+  Address namedPrimary() {
+    if (lastPrimary == null) {
+      lastPrimary = lastPrimary() == null ? anyDataNode() : lastPrimary();
+    }
+    return lastPrimary();
+  }
+
+  private Address anyDataNode() {
+    return Stream.concat(
+            group.members().stream().filter(Member::isReachable).map(Member::address),
+            settings.vigilGroup.get().stream())
+        .filter(each -> !isWitness(each))
+        .findFirst()
+        .orElse(settings.vigilGroup.get().get(0));
   }
 
   /**
@@ -67,16 +92,24 @@ final class Descriptions {
         .toList();
   }
 
-  /** Null until this node has known a primary, or if that one has left the group. */
+  /** The flag {@code s_down} tells a last primary from a live one. */
   Map<String, Object> primary(Session client) {
     if (group.outsidePrimary() != null) {
       return primary(group.outsidePrimary(), client);
     }
-    return group.members().stream()
-        .filter(each -> each.address().equals(lastPrimary()))
-        .findFirst()
-        .map(each -> primary(each, client))
-        .orElse(null);
+    Address named = namedPrimary();
+    Member member =
+        group.members().stream()
+            .filter(each -> each.address().equals(named))
+            .findFirst()
+            .orElseGet(() -> unlisted(named));
+    return primary(member, client);
+  }
+
+  /** A primary that has left the group, or the outside one that has handed over to it. */
+  private Member unlisted(Address address) {
+    boolean leads = address.equals(group.primary());
+    return new Member(address, "", "", false, false, leads, leads, 0, 0, 0, 0, true);
   }
 
   List<Map<String, Object>> replicas(Session client) {

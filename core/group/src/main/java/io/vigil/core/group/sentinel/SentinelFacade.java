@@ -40,7 +40,7 @@ public final class SentinelFacade {
   private static final List<String> HELP =
       List.of(
           "GET-MASTER-ADDR-BY-NAME <name>",
-          "    Return the address of the primary, or nil while this node knows of none.",
+          "    Return the address of the primary, or of the last one while there is none.",
           "MASTER <name> | MASTERS",
           "    Describe the primary.",
           "REPLICAS <name>",
@@ -69,10 +69,7 @@ public final class SentinelFacade {
     this.descriptions = new Descriptions(group, settings, services.env().clock());
     SentinelEvents events = new SentinelEvents(group, descriptions, services.pubSub(), forwarded);
     group.onPrimaryChange(
-        (before, now) -> {
-          descriptions.primaryChanged(now);
-          events.primaryChanged(before, now);
-        });
+        (before, now) -> events.primaryChanged(descriptions.primaryChanged(now), now));
     group.onEvent(events::happened);
     group.health().bindSentinelClients(events::subscriberFlags);
     services.access().openWithoutPassword(new OpenDiscovery(settings));
@@ -191,13 +188,13 @@ public final class SentinelFacade {
     }
   }
 
-  /** Clients do not check a primary's role, so nil is safer than the last known address. */
+  /** Nil means an unknown name, and go-redis passes it on as if a key were missing. */
   private void address(Invocation in) {
-    Address primary = group.primaryForClients();
-    if (primary == null || !in.text(2).equals(group.name())) {
+    if (!in.text(2).equals(group.name())) {
       in.reply().nullArray();
       return;
     }
+    Address primary = descriptions.namedPrimary();
     in.reply().array(2);
     in.reply().bulk(primary.host());
     in.reply().bulkInteger(primary.port());
@@ -206,19 +203,16 @@ public final class SentinelFacade {
   /** node-redis asks another node after an error, but the same one again after s_down. */
   private void primary(Invocation in) {
     checkName(in);
-    Map<String, Object> fields = descriptions.primary(in.session());
-    if (fields == null
-        || (group.primaryForClients() == null
-            && group.health().verdict().outcome() == SpareVerdict.Outcome.NO_MAJORITY)) {
+    if (group.primaryForClients() == null
+        && group.health().verdict().outcome() == SpareVerdict.Outcome.NO_MAJORITY) {
       throw new CommandError("NOQUORUM This node knows of no primary: ask another one");
     }
-    write(fields, in.reply());
+    write(descriptions.primary(in.session()), in.reply());
   }
 
   /** Never an error, on which redis-py would not ask another node. */
   private void primaries(Invocation in) {
-    Map<String, Object> fields = descriptions.primary(in.session());
-    writeAll(fields == null ? List.of() : List.of(fields), in.reply());
+    writeAll(List.of(descriptions.primary(in.session())), in.reply());
   }
 
   private void replicas(Invocation in) {
