@@ -171,6 +171,31 @@ final class GroupEntryTest {
     writer.verify(spare);
   }
 
+  /** The nodes have followed for longer than the client timeout, and their disks are slow. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void commandsWaitWhileTheGroupFormsByAHandOver(boolean hasWitness) {
+    SimMachine old = scenario.server(OLD, NO_DELAY);
+    for (int i = 0; i < 3; i++) {
+      group.add(LINE, FOLLOWS_OLD, hasWitness ? OneLineGroup.witnessLine(2) : "");
+    }
+    scenario.run(8_000);
+    group.nodes().forEach(node -> node.slowFsync(100));
+    Numbers writer = new Numbers();
+    writer.awaitProgress();
+    SimMachine target = group.node(0);
+
+    old.require("FAILOVER", "TO", target.address(), "6379");
+    scenario.await("the promotion", TIMEOUT_MS, target::isPrimary);
+    RawClient direct = new RawClient(scenario, target).send("INCR n");
+
+    group.awaitWhole();
+    assertThat(direct.read(1_000)).isEqualTo(":1");
+    // As with Redis, the old primary refuses writes once it is a replica.
+    assertThat(writer.errors).allMatch(error -> error.startsWith("READONLY"));
+    writer.verify(target);
+  }
+
   /** Through the old primary, its data are always newer than the leader's last heartbeat. */
   @Test
   void aNodeThatHearsOfTheWinnerLateLeavesTheOldPrimaryUnderWrites() {
@@ -326,6 +351,7 @@ final class GroupEntryTest {
   /** A client that keeps looking the primary up and adding a number to a set there. */
   private final class Numbers {
     private final List<String> acknowledged = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
     private List<SimMachine> directory = group.nodes();
     private int next;
 
@@ -356,6 +382,8 @@ final class GroupEntryTest {
           reply -> {
             if (reply instanceof Reply.Int) {
               acknowledged.add(number);
+            } else {
+              errors.add(reply.asText());
             }
           });
     }

@@ -417,6 +417,9 @@ public final class Forwarding
     Leadership leadership = replication.consensus().leadership();
     if (leadership != null && leadership != announced) {
       announced = leadership;
+      if (relay.hasTimedOut()) {
+        relay.restartTimeout(); // Clients that come now wait until this node serves.
+      }
       subscribers.announce();
       ReplicationStream stream = replication.primary.stream();
       EpochEnd end = new EpochEnd(leadership.inheritedOffset(), stream.id(), stream.secondId());
@@ -433,6 +436,9 @@ public final class Forwarding
       relayed.closeAll();
     }
     if (serving == null) {
+      if (followsOutsider()) {
+        relay.restartTimeout(); // Clients have a primary until that one hands over.
+      }
       // In the same epoch, the effects that were in doubt have to commit first. A later one may
       // have a shorter log.
       boolean settled =
