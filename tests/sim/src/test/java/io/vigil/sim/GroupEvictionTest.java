@@ -115,6 +115,36 @@ class GroupEvictionTest {
   }
 
   @Test
+  void aSmallVotersLimitOutlastsItsDisk() {
+    SimMachine primary = start("maxmemory-policy allkeys-lru", 64, 64, 16);
+    String limit = primary.info("vigil_maxmemory_effective");
+    SimMachine small = group.node(2).kill().wipe();
+    small.slowFsync(1_000);
+    small.start();
+    for (int i = 0; i < 50; i++) {
+      scenario.run(100);
+      assertThat(primary.info("vigil_maxmemory_effective")).isEqualTo(limit);
+    }
+  }
+
+  @Test
+  void aFounderThatCannotHoldTheDataEvictsNothing() {
+    scenario = new Scenario(1);
+    group = new OneLineGroup(scenario);
+    SimMachine single = group.add("maxmemory-policy allkeys-lru");
+    write(single, 8, 50_000);
+    single.save();
+    single.kill().config(single.config() + "\n" + OneLineGroup.line(3) + "\n").start();
+    group.add(OneLineGroup.line(3));
+    scenario.dataLimitBytes = 4 * MIB;
+    group.add(OneLineGroup.line(3));
+
+    scenario.run(8_000);
+
+    assertThat(single.call("DBSIZE")).isEqualTo(Integer.toString(written));
+  }
+
+  @Test
   void aReplicasMaxmemoryCountsWithAPolicyEvenWhileItIsDown() {
     SimMachine primary = start("", 64, 64, 64);
     group.node(2).require("CONFIG", "SET", "maxmemory", "3mb");
@@ -132,11 +162,16 @@ class GroupEvictionTest {
 
   @Test
   @Tag("slow")
-  void theCacheShrinksForASmallerReplacement() {
+  void aSmallerReplacementJoinsOnceTheOperatorShrinksTheCache() {
     SimMachine primary = start("maxmemory-policy allkeys-lru", 48, 48, 48);
     write(primary, 42, 50_000);
+    String keys = primary.call("DBSIZE");
     scenario.dataLimitBytes = 24 * MIB;
     group.node(2).kill().wipe().start();
+    scenario.run(3_000);
+    assertThat(primary.call("DBSIZE")).isEqualTo(keys);
+
+    primary.require("CONFIG", "SET", "maxmemory", "12mb");
     assertThat(write(primary, 15, 50_000)).isTrue();
     group.awaitWhole();
     assertThat(group.node(2).node().keyspace().digest())

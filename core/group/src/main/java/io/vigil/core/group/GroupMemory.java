@@ -4,15 +4,21 @@ import io.vigil.core.base.Numbers;
 import io.vigil.core.consensus.Sites;
 import io.vigil.core.consensus.View;
 import io.vigil.core.memory.MemoryAccount;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The memory limits that a group's nodes exchange in their heartbeats. */
 public final class GroupMemory {
-  /** Machines of one type differ slightly, which must not cost a full cache its standby. */
+  /** Machines of one type differ slightly, which must not cost a full cache a node. */
   private static final double SIMILAR = 0.95;
 
   private final Group group;
+
+  /** The other voters' limits by id, which outlast a voter that returns with an empty disk. */
+  private final Map<String, MemoryLimits> voters = new LinkedHashMap<>();
+
   private LongSupplier usedBytes = () -> 0;
   Supplier<MemoryLimits> own = () -> MemoryLimits.NONE;
   Runnable step = () -> {};
@@ -38,16 +44,18 @@ public final class GroupMemory {
   }
 
   /**
-   * The lowest limits among the other voters, even those that are down. A standby counts only if
-   * its heap is about as large as theirs.
+   * The lowest limits among the other voters that have held the data, even those that are down. A
+   * standby or a joining node counts only if its heap is about as large as theirs.
    *
-   * @param withJoining whether nodes count that will vote once they have synchronized
+   * @param withJoining whether nodes count that have yet to synchronize
    */
   public MemoryLimits lowest(boolean withJoining) {
-    MemoryLimits lowest = lowestVoter(withJoining);
+    MemoryLimits lowest = lowestVoter();
+    View view = group.view();
     for (Peer peer : group.roster.peers()) {
-      if (counts(peer, withJoining)
-          && isStandby(peer.id(), peer.heartbeat().site())
+      boolean joins = withJoining && peer.isMember() && !view.isRemoved(peer.id());
+      if ((joins || holdsData(peer))
+          && !voters.containsKey(peer.id())
           && hasSimilarHeap(peer.heartbeat().limits())) {
         lowest =
             lowest.min(
@@ -57,20 +65,29 @@ public final class GroupMemory {
     return lowest;
   }
 
-  private MemoryLimits lowestVoter(boolean withJoining) {
-    MemoryLimits lowest = MemoryLimits.NONE;
+  private MemoryLimits lowestVoter() {
+    View view = group.view();
+    voters.keySet().removeIf(id -> !view.hasMember(id) || view.isWitness(id));
     for (Peer peer : group.roster.peers()) {
-      if (counts(peer, withJoining) && !isStandby(peer.id(), peer.heartbeat().site())) {
-        lowest = lowest.min(peer.heartbeat().limits());
+      if (peer.heartbeat() != null && isStandby(peer.id(), peer.heartbeat().site())) {
+        voters.remove(peer.id());
+      } else if (holdsData(peer)) {
+        voters.put(peer.id(), peer.heartbeat().limits());
       }
     }
-    return lowest;
+    return voters.values().stream().reduce(MemoryLimits.NONE, MemoryLimits::min);
   }
 
-  private boolean counts(Peer peer, boolean withJoining) {
+  /**
+   * A witness that has restarted without its line is still one in the view. A founder is in the
+   * view before its first sync.
+   */
+  private boolean holdsData(Peer peer) {
     View view = group.view();
-    boolean joins = withJoining && peer.isMember() && !view.isRemoved(peer.id());
-    return peer.heartbeat() != null && (joins || view.hasMember(peer.id()));
+    return peer.heartbeat() != null
+        && view.hasMember(peer.id())
+        && !view.isWitness(peer.id())
+        && (peer.status().position().offset() > 0 || peer.status().isAmnesic());
   }
 
   /** By its heartbeat, since the view lists a new standby only after its first sync. */
@@ -84,7 +101,7 @@ public final class GroupMemory {
   }
 
   private MemoryLimits activeLimits() {
-    return group.consensus().isVoter() ? lowestVoter(false).min(own.get()) : lowestVoter(false);
+    return group.consensus().isVoter() ? lowestVoter().min(own.get()) : lowestVoter();
   }
 
   private boolean hasSimilarHeap(MemoryLimits limits) {

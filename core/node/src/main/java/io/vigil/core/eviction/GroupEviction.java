@@ -80,7 +80,7 @@ public final class GroupEviction {
   private void step() {
     boolean leads = group.memory().leads();
     keyspace.memory().grantGrace(replication.role.isReplica());
-    // A node that is too small to join may shrink a cache, but must not make writes fail.
+    // A joining node that is slightly smaller may shrink a cache, but must not make writes fail.
     boolean evicts = leads && eviction.isEnabled();
     limitTo(leads ? group.memory().lowest(evicts) : MemoryLimits.NONE, evicts);
     boolean follows = group.primary() != null && replication.replica.isConnected();
