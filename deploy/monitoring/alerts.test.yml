@@ -271,7 +271,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: bad}
             exp_annotations:
-              summary: "bad reports that the latest writes are on only one data node. Run vigil status."
+              summary: "bad reports that the latest writes are on only one data node, or in only one of two sites. Run vigil status."
               runbook: docs/witness.md#while-a-data-node-is-away
 
   - interval: 1m

@@ -151,7 +151,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} reports that the latest writes are on only one data node. Run vigil status."
+          summary: "{{ $labels.instance }} reports that the latest writes are on only one data node, or in only one of two sites. Run vigil status."
           runbook: docs/witness.md#while-a-data-node-is-away
 
       - alert: VigilGroupNodeSick

@@ -72,7 +72,8 @@ function failoverBadge({ failovers, quorum, obstacle, doctor, shards }, verdict)
 
 function copyBadge({ singleCopy, nodes }) {
   if (!singleCopy) return false;
-  return nodes.some((node) => node.role === "primary") ? el("span.badge.warn", "Writes have one copy") : el("span.badge.bad", "Waiting for the only current copy");
+  const copies = nodes.length > 3 ? "Writes may be in one site only" : "Writes have one copy";
+  return nodes.some((node) => node.role === "primary") ? el("span.badge.warn", copies) : el("span.badge.bad", "Waiting for the only current copy");
 }
 
 function banners({ problem, consensus, obstacle, doctor, shards, nodes }, verdict) {

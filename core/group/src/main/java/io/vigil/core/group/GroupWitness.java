@@ -137,7 +137,7 @@ public final class GroupWitness {
         && group.nomination.preVote().result() == PreVote.Result.NO_CURRENT_COPY;
   }
 
-  /** True if new writes are stored on one data node, or the latest ones were. */
+  /** True if new writes are stored on one data node or site, or the latest ones were. */
   public boolean hasSingleCopy() {
     return group.primary() == null
         ? awaitsCurrentCopy()

@@ -95,8 +95,8 @@ enum Check {
       "Check that it resolves and reaches that address, and that both have the same password and"
           + " TLS settings."),
   SINGLE_COPY(
-      "Start or repair the other data node, and let it catch up. Until then, do not stop the"
-          + " primary or the witness."),
+      "Start, repair or reconnect the data nodes that are away, and let them catch up. Until then,"
+          + " stop no other node."),
   ONLY_COPY_MISSING(
       "Start that node with its data directory. If its data are lost for good, CONSISTENCY"
           + " ACCEPT-LOSS on a data node goes on without the latest writes; see docs/witness.md."),

@@ -5,6 +5,9 @@ import java.util.List;
 
 /** States which acknowledged writes a group can lose, following docs/guarantees.md. */
 final class Guarantee {
+  private static final String LINEARIZABLE =
+      "Strong consistency: commands on the primary are linearizable.";
+
   private Guarantee() {}
 
   static String of(Group group) {
@@ -30,17 +33,24 @@ final class Guarantee {
                         + each.standby()
                         + " loses what that site has not received.")
             .orElse("");
-    String witness =
-        group.witnesses().isEmpty() || group.replicas().size() > 1
-            ? ""
-            : " While a data node is away, new writes have one copy, and are lost with its disk.";
-    return failover(group) + witness + " " + files + sites;
+    String failover = group.witnesses().isEmpty() ? failover(group) : withWitness(node);
+    return failover + " " + files + sites;
+  }
+
+  /** A witness counts toward the majority, but keeps no write. */
+  private static String withWitness(Member node) {
+    return LINEARIZABLE
+        + " No acknowledged write is lost while a data node that has it keeps its state."
+        + (WitnessChecks.needsSeveralCopies(node)
+            ? " While a site is away or cut off from the other, new writes are only in one site,"
+                + " and are lost with it."
+            : " While a data node is away, new writes have one copy, and are lost with its disk.");
   }
 
   private static String failover(Group group) {
     if (group.isStrong()) {
-      return "Strong consistency: commands on the primary are linearizable. No acknowledged write"
-          + " is lost while a majority of the voters keeps its state.";
+      return LINEARIZABLE
+          + " No acknowledged write is lost while a majority of the voters keeps its state.";
     }
     if (group.replicas().isEmpty()) {
       return "One copy: losing this node's disk loses everything.";

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Whether a group with a witness is down to one copy, and whether all nodes name that witness.
+ * Whether a group with a witness is down to one copy or one site, and whether all nodes name that
+ * witness.
  *
  * @param primary null if no node knows of one
  */
@@ -39,19 +40,34 @@ record WitnessChecks(String group, List<Member> nodes, Member primary, Report re
       if (!node.info.is("vigil_group_single_copy", "1")) {
         continue;
       }
-      if (!node.info.is("vigil_group_primary", "")) {
-        report.critical(
-            Check.SINGLE_COPY,
-            group,
-            "Writes have only one copy, on " + node.info.text("vigil_group_primary") + ".",
-            "One copy. The group serves, but if that node fails, the group waits for it.");
-      } else {
+      String leader = node.info.text("vigil_group_primary");
+      if (leader.isEmpty()) {
         report.critical(
             Check.ONLY_COPY_MISSING,
             group,
             "It has no primary: " + node.info.text("vigil_group_waiting_for") + ".");
+      } else if (needsSeveralCopies(node)) {
+        report.critical(
+            Check.SINGLE_COPY,
+            group,
+            "Writes commit with the witness, and have fewer copies. With two sites, they may be"
+                + " only in the site of "
+                + leader
+                + ".",
+            "One site. The group serves, but if that site fails, the group waits for it.");
+      } else {
+        report.critical(
+            Check.SINGLE_COPY,
+            group,
+            "Writes have only one copy, on " + leader + ".",
+            "One copy. The group serves, but if that node fails, the group waits for it.");
       }
     }
+  }
+
+  /** True if one data node and the witness are no majority of that node's group. */
+  static boolean needsSeveralCopies(Member node) {
+    return node.info.number("vigil_voters") > 3;
   }
 
   /** By node, where it can be read. A pattern does not match this directive. */

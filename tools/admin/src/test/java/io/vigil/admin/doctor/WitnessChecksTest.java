@@ -67,6 +67,28 @@ class WitnessChecksTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"3, only one copy, have one copy", "5, only in the site of a:1, only in one site"})
+  void theFindingAndTheGuaranteeSayWhereWritesCanBeConfined(
+      int voters, String finding, String guarantee) {
+    Member primary =
+        voter(
+            "a",
+            "",
+            "vigil_voters:" + voters,
+            "vigil_group_single_copy:1",
+            "vigil_group_primary:a:1");
+    Report report = new Report(false);
+    new WitnessChecks("g", List.of(primary), primary, report).run();
+    assertThat(report.messages((check, critical) -> critical))
+        .singleElement()
+        .asString()
+        .contains(finding);
+
+    Group group = new Group("g", primary, List.of(), List.of(), List.of(voter("w", "")));
+    assertThat(Guarantee.of(group)).contains(guarantee).doesNotContain("majority of the voters");
+  }
+
+  @ParameterizedTest
   @CsvSource({"1, 0", "0, 2"})
   void aWitnessIsASpareVoterOnlyWithItsVote(int votes, int exitCode) {
     Member witness = node("c", "vigil_is_voter:" + votes, "vigil_voter_durable:1");

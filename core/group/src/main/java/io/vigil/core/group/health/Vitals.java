@@ -45,7 +45,7 @@ public record Vitals(
   /** It has clients that subscribe to its Sentinel events. See also {@link ResendingLibrary}. */
   public static final char SENTINEL_CLIENTS = 'c';
 
-  /** It leads a group with a witness, in which no other data node is in sync. */
+  /** It leads a group with a witness, whose data nodes in sync are no majority. */
   public static final char SINGLE_COPY = 'w';
 
   /** Before the first measurement. */
