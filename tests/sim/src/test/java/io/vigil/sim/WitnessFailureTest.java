@@ -118,7 +118,7 @@ final class WitnessFailureTest extends WitnessFixture {
     assertThat(OneLineGroup.consensus(group.primary()).view().loss().epoch()).isPositive();
   }
 
-  /** Messages and the renewals of a lease move the log, but are not stored. */
+  /** The renewals of a lease move the log, but are not stored. A message's position is. */
   @ParameterizedTest
   @CsvSource({"ALWAYS, true", "ALWAYS, false", "EVERYSEC, false"})
   void theOnlyCopyLeadsAgainAfterItsRestart(Durability level, boolean losesPower) {
@@ -199,6 +199,48 @@ final class WitnessFailureTest extends WitnessFixture {
     awaitSpare();
     counter.assertUndisturbed(TIMEOUT_MS + 420);
     assertThat(site.getFirst().call("GET", "key")).isEqualTo("new");
+  }
+
+  @Test
+  void twoSitesThatAreCutApartReportThatWritesAreInOne() {
+    start(5);
+    List<SimMachine> near = List.of(primary, replica);
+    List<SimMachine> far = group.others(primary).subList(1, 3);
+    far.getFirst().pause(2_000);
+    scenario.run(1_900);
+    assertThat(primary.info("vigil_group_single_copy")).isEqualTo("0");
+    awaitSpare();
+
+    scenario.partition(near, far, 5_000);
+
+    assertThat(write(primary, "new", TIMEOUT_MS + 400)).isEqualTo("OK");
+    scenario.run(1_500);
+    assertThat(witness.info("vigil_group_single_copy")).isEqualTo("1");
+    awaitSpare();
+    assertThat(primary.info("vigil_group_single_copy")).isEqualTo("0");
+  }
+
+  /** The renewals of the lease move the subscriber's offset beyond the replica's log. */
+  @Test
+  void aLateSubscriberMissesNothingWhereOffsetsAreReused() {
+    start(Durability.ALWAYS);
+    SimMachine proxy = GroupFixture.Entry.PROXY.of(scenario, group);
+    RawClient subscriber = new RawClient(scenario, proxy);
+    subscriber.send("SUBSCRIBE news").read(2_000);
+    scenario.partition(List.of(primary), List.of(replica), PATIENCE_MS);
+    for (int i = 0; i < 100; i++) {
+      assertThat(primary.call("GET", "key")).isEqualTo("old");
+      scenario.run(60);
+    }
+    proxy.pause(900);
+    group.awaitSuccessor(primary.kill(), 500);
+
+    String text = "m".repeat(500);
+    for (int i = 0; i < 20; i++) {
+      replica.call("PUBLISH", "news", text);
+    }
+
+    assertThat(subscriber.read(2_000).split(text, -1)).hasSize(21);
   }
 
   @Test

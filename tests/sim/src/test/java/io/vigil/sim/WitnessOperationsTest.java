@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -129,6 +130,48 @@ final class WitnessOperationsTest extends WitnessFixture {
     assertThat(proxy.call("GET", "key")).isEqualTo("old");
   }
 
+  /** The partition stands for a long save, during which the node's connections stay open. */
+  @ParameterizedTest
+  @CsvSource({
+    "replica, SIGTERM, 50",
+    "replica, SHUTDOWN NOW, 50",
+    "primary, SIGTERM, 150",
+    "primary, SHUTDOWN SAVE, 150",
+    "primary, SHUTDOWN NOW, 400"
+  })
+  void aFinalSaveStallsNoLongerThanAKill(String role, String order, long boundMs) {
+    start(3, "save 3600 1");
+    SimMachine node = role.equals("primary") ? primary : replica;
+    scenario.onLog(
+        (machine, line) -> {
+          if (line.contains("Saving the final RDB")) {
+            scenario.partition(List.of(node), group.others(node), PATIENCE_MS);
+          }
+        });
+    Counter counter = new Counter(witness);
+    scenario.run(3_000);
+
+    if (order.equals("SIGTERM")) {
+      node.terminate();
+    } else {
+      new RawClient(scenario, node).send(order);
+    }
+
+    scenario.run(3_000);
+    assertThat(node.log()).anyMatch(line -> line.contains("Saving the final RDB"));
+    counter.assertUndisturbed(boundMs);
+  }
+
+  @Test
+  void aNodeWhoseShutdownFailsIsASpareAgain() {
+    start(3, "save 3600 1");
+    replica.disk().bar("temp");
+    assertThat(replica.call("SHUTDOWN")).contains("Errors trying to SHUTDOWN");
+
+    awaitSpare();
+    assertThat(primary.info("vigil_group_single_copy")).isEqualTo("0");
+  }
+
   @Test
   void atMemoryTheLastCopyStaysWhileTheWitnessRuns() {
     start(Durability.MEMORY);
@@ -191,10 +234,11 @@ final class WitnessOperationsTest extends WitnessFixture {
     }
   }
 
-  @Test
-  void aSmallHeapOnTheWitnessEvictsNothing() {
+  @ParameterizedTest
+  @CsvSource({"allkeys-lru, false", "allkeys-lru, true", "noeviction, false"})
+  void aSmallWitnessLimitsNothingEvenWithoutItsLine(String policy, boolean wiped) {
     scenario.dataLimits.put("10.0.0.3", 4L << 20);
-    start(3, "maxmemory-policy allkeys-lru");
+    start(3, "maxmemory-policy " + policy);
 
     for (int i = 0; i < 200; i++) {
       witness.require("SET", "large" + i, "v".repeat(50_000));
@@ -202,5 +246,13 @@ final class WitnessOperationsTest extends WitnessFixture {
     scenario.run(3_000);
 
     assertThat(witness.call("DBSIZE")).isEqualTo("201");
+
+    stop(witness);
+    (wiped ? witness.wipe() : witness).config(witness.config().replace(LINE, "")).start();
+    scenario.run(3_000);
+
+    assertThat(witness.info("vigil_group_is_witness")).isEqualTo("0");
+    primary.require("SET", "later", "v".repeat(50_000));
+    assertThat(primary.call("DBSIZE")).isEqualTo("202");
   }
 }

@@ -52,6 +52,7 @@ public final class Propagation {
   private long batchStart;
   private int lastDatabase;
   private long effectOffset;
+  private long messageOffset;
 
   // Where the command that is being encoded goes.
   private boolean toStream;
@@ -113,11 +114,17 @@ public final class Propagation {
   public void primary(boolean value) {
     primary = value;
     effectOffset = value ? effectOffset : 0;
+    messageOffset = value ? messageOffset : 0;
   }
 
   /** On a primary: where the stream's last command ends that an AOF would hold too; or 0. */
   public long effectOffset() {
     return effectOffset;
+  }
+
+  /** The same for its last effect that no AOF holds, such as PUBLISH. */
+  public long messageOffset() {
+    return messageOffset;
   }
 
   /** While sealed, even a primary appends nothing to the stream. */
@@ -336,6 +343,8 @@ public final class Propagation {
     }
     if (toStream && recipients.includeFile()) {
       effectOffset = stream.offset();
+    } else if (toStream) {
+      messageOffset = stream.offset();
     }
   }
 

@@ -50,6 +50,7 @@ public final class Group {
   final GroupWitness witness;
   final GroupHealth health;
   final SickPrimary sickPrimary = new SickPrimary(this);
+  final ExitNotice exitNotice = new ExitNotice(this);
   final SiteSwitch siteSwitch;
   final SwitchDriver switchDriver = new SwitchDriver(this);
   final GroupMemory memory = new GroupMemory(this);
@@ -108,6 +109,10 @@ public final class Group {
   public LastCopy lastCopy() {
     lastShutdown.record();
     return new LastCopy(env, settings, replication, roster, callers, hasData, lastShutdown);
+  }
+
+  public ExitNotice exitNotice() {
+    return exitNotice;
   }
 
   public OwnCopy copy() {

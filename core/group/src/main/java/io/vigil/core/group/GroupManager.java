@@ -292,6 +292,11 @@ final class GroupManager implements Manager {
   }
 
   @Override
+  public boolean isShuttingDown(String id) {
+    return group.roster.any(peer -> peer.isShuttingDown() && peer.id().equals(id));
+  }
+
+  @Override
   public long patienceMs(Status peer) {
     return group.roster.patienceMs(group.roster.heartbeatOf(peer));
   }
@@ -336,6 +341,7 @@ final class GroupManager implements Manager {
     if (admitted) {
       group.callers.heard(peer, group.controls().id(), group.view(), group.nowMs());
       group.roster.askedBy(peer);
+      group.exitNotice.askedBy(peer);
       group.founding.askedBy(peer);
     }
     if (accepted && session.identity().mayActAsSentinel()) {

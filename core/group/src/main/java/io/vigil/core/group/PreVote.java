@@ -48,7 +48,7 @@ record PreVote(
     UNNAMED("this node has yet to find itself in vigil-group"),
     WITNESS("this node is a witness, and waits for the data nodes to elect a primary"),
     NO_VOTE("this node has no vote, and waits for the voters to elect a primary"),
-    ABDICATED("this node could not commit, and waits for another to become the primary"),
+    ABDICATED("this node has stepped down, and waits for another to become the primary"),
     PRIORITY_ZERO("this node has replica-priority 0, and waits for another to become the primary");
 
     final String text;

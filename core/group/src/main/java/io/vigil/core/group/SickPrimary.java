@@ -164,14 +164,19 @@ final class SickPrimary {
     Trouble trouble = verdict.trouble();
     slowMs = trouble.isSlowness() ? group.nowMs() : slowMs;
     if (reaction == Reaction.STEP_DOWN) {
-      abdicatedMs = group.nowMs();
-      verdict = PrimaryVerdict.FIT;
-      group.log.warning("This primary steps down: " + trouble.text + ".");
-      group.replication.handOver.abandon("the other nodes elect a primary");
-      group.controls().stepDown(trouble.text);
+      abdicate(trouble.text);
     } else {
       group.planned.unfit(verdict);
     }
+  }
+
+  /** Steps down, and leaves the election to the other nodes. */
+  void abdicate(String reason) {
+    abdicatedMs = group.nowMs();
+    verdict = PrimaryVerdict.FIT;
+    group.log.warning("This primary steps down: " + reason + ".");
+    group.replication.handOver.abandon("the other nodes elect a primary");
+    group.controls().stepDown(reason);
   }
 
   /** For FAILOVER: steps down, after the reply, if no hand-over could finish. */

@@ -683,6 +683,9 @@ public final class Channel implements Attachment, NearCache.Client {
     resuming = subscribes() || everSent > done;
     messagesApart = everSent > done ? messagesApart : hasFeed;
     replayFrom = Long.MAX_VALUE;
+    // Empty entries that have committed with a witness may be lost, and their offsets reused.
+    EpochEnd end = on.welcome().epochEnds().get(servedEpoch);
+    messagesFrom = end == null ? messagesFrom : Math.min(messagesFrom, end.offset() + 1);
     servedEpoch = relay.epoch();
     grace = null;
     sent = input.start();

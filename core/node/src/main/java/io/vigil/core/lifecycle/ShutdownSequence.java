@@ -75,7 +75,12 @@ public final class ShutdownSequence {
       done.run();
     }
 
-    /** Undoes {@link #drainClients} for new clients: the shutdown was given up. */
+    /** Announces that a save will block this node until it exits; true while that takes time. */
+    default boolean announceExit() {
+      return false;
+    }
+
+    /** Undoes {@link #drainClients} and {@link #announceExit}: the shutdown was given up. */
     default void admitClients() {}
   }
 
@@ -428,7 +433,12 @@ public final class ShutdownSequence {
       owner.departure().admitClients();
       return;
     }
-    if (!beginsToAwaitScript()) {
+    if (beginsToAwaitScript()) {
+      return;
+    }
+    if (savesAtExit() && !owner.runsScript() && owner.departure().announceExit()) {
+      timer = env.timers().schedule(LOOK_AGAIN_MS, this::finish);
+    } else {
       exit();
     }
   }

@@ -241,7 +241,13 @@ class GroupMode extends NodeMode implements GroupActivity.Probes {
   }
 
   @Override
+  public boolean announceExit() {
+    return group.exitNotice().announce();
+  }
+
+  @Override
   public void admitClients() {
+    group.exitNotice().cancel();
     forwarding.endDrain();
   }
 

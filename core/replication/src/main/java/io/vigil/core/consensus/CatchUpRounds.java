@@ -37,7 +37,7 @@ final class CatchUpRounds {
     }
   }
 
-  /** The voter's process has ended or is silent, so there is nothing to wait for. */
+  /** The voter's process is ending, has ended or is silent, so there is nothing to wait for. */
   void observeAbsence(long held, long nowMs) {
     away = true;
     begin(held, nowMs);

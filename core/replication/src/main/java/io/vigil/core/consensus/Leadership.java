@@ -282,6 +282,7 @@ public final class Leadership {
   /** Ends a batch of commands. */
   void flush() {
     Invariant.check(log.offset() >= flushedOffset, "a leader's log has become shorter");
+    witness.coverMessages(viewOffset);
     if (wantedOffset > log.offset()) {
       log.append(null);
     }
@@ -443,10 +444,14 @@ public final class Leadership {
     return witness.isAheadOfReplicas();
   }
 
-  /** True if a group with a witness has no second data node that is in sync. */
+  /**
+   * True if the data nodes that are in sync are no majority without the witness. That leaves one
+   * copy or, in a group of two sites, the copies of one site.
+   */
   public boolean hasSingleCopy() {
     View view = node.view();
-    return view.witness() != null && view.count(id -> !view.isWitness(id) && isInSync(id)) < 2;
+    return view.witness() != null
+        && view.count(id -> !view.isWitness(id) && isInSync(id)) < view.majority();
   }
 
   /** True if this node and all attached ones are voters that are there, and have that offset. */

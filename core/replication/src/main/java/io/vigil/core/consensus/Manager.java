@@ -124,6 +124,11 @@ public interface Manager {
     return 0;
   }
 
+  /** True if another voter, of this id, has announced its shutdown. */
+  default boolean isShuttingDown(String id) {
+    return false;
+  }
+
   /** True if this node is a {@linkplain Status#WITNESS witness}. */
   default boolean isWitness() {
     return false;

@@ -17,6 +17,9 @@ public interface ReplicatedLog {
     return offset();
   }
 
+  /** On a primary: where its last Pub/Sub message ends; 0 if there is none. */
+  long lastMessageOffset();
+
   /** False while the data are no complete copy of the log up to {@link #offset}. */
   boolean isIntact();
 
@@ -74,6 +77,9 @@ public interface ReplicatedLog {
 
   /** Appends an entry that carries {@code view}, or nothing if that is null. */
   void append(String view);
+
+  /** Appends a write that changes nothing, so that the data nodes store its position. */
+  void appendEmptyWrite();
 
   /** Sends the source an acknowledgement. */
   void acknowledge();

@@ -24,8 +24,9 @@ final class WitnessFeed {
    *
    * @param stored the end of the last write or view, which is the position that the witness keeps.
    *     A data node's files may end there, so it would return from a restart behind any later one.
+   * @param message the end of the last Pub/Sub message
    */
-  private record Batch(long offset, long stored, String view) {}
+  private record Batch(long offset, long stored, long message, String view) {}
 
   /** The link to a node that has attached as a witness, which need not be a voter yet. */
   private static final class Target {
@@ -57,10 +58,13 @@ final class WitnessFeed {
   private Target voting;
 
   private boolean needed;
-  private Batch offered = new Batch(0, 0, "");
+  private Batch offered = new Batch(0, 0, 0, "");
   private long offeredMs;
 
-  /** Each commit is sent at once until it reaches this offset, for which a witness waits. */
+  /**
+   * The end of the latest view or attachment. Up to it, positions are sent at once instead of once
+   * a second.
+   */
   private long promptOffset;
 
   /** The last position that was sent before it had committed. */
@@ -102,6 +106,26 @@ final class WitnessFeed {
     }
   }
 
+  /**
+   * Ends a batch with a write if a message is to commit with the witness. Its position then covers
+   * the message, so it helps to elect no node whose subscribers would miss that.
+   */
+  void coverMessages(long viewOffset) {
+    if (needed
+        && isUncovered(node.log.lastMessageOffset(), storedOffset(viewOffset))
+        && !node.log.isBusy()) {
+      node.log.appendEmptyWrite();
+    }
+  }
+
+  private long storedOffset(long viewOffset) {
+    return Math.max(node.log.lastWriteOffset(), viewOffset);
+  }
+
+  private boolean isUncovered(long message, long stored) {
+    return message > Math.max(stored, leadership.replicatedOffset());
+  }
+
   /** Runs at the end of each batch, and so after each acknowledgement and on each tick. */
   void step(long viewOffset) {
     if (targets.isEmpty()) {
@@ -112,11 +136,14 @@ final class WitnessFeed {
     long held = voting == null ? 0 : lackingOnlyWitness();
     setNeeded(voting != null && countKeepingUp(held, nowMs) < node.view().majority());
     if (node.log.offset() > (batches.isEmpty() ? offered : batches.getLast()).offset) {
-      long stored = Math.max(node.log.lastWriteOffset(), viewOffset);
-      batches.add(new Batch(node.log.offset(), stored, node.storedView()));
+      long stored = storedOffset(viewOffset);
+      long message = node.log.lastMessageOffset();
+      batches.add(new Batch(node.log.offset(), stored, message, node.storedView()));
     }
     Batch reached = takeUpTo(needed ? Math.max(held, committed) : committed);
-    if (reached != null && reached.offset > committed) {
+    if (reached != null && isUncovered(reached.message, reached.stored)) {
+      batches.addFirst(reached);
+    } else if (reached != null && reached.offset > committed) {
       uncommittedOffer = reached.offset;
       offer(reached, nowMs);
     } else if (reached != null && isRoutineDue(nowMs)) {
@@ -173,7 +200,8 @@ final class WitnessFeed {
       String id = voter.id();
       CatchUpRounds own = rounds.computeIfAbsent(id, any -> new CatchUpRounds(nowMs));
       // A node that still replies is about to attach, as after every election.
-      if (leadership.isPresent(id) || (!own.isAway() && node.replies(id))) {
+      boolean isThere = leadership.isPresent(id) || (!own.isAway() && node.replies(id));
+      if (isThere && !node.manager.isShuttingDown(id)) {
         long timeoutMs = node.manager.timeoutMs();
         long tookMs = timeoutMs - node.leftMs(timeoutMs, own.beganMs());
         own.observe(leadership.acknowledgedOffset(id), held, tookMs, timeoutMs, nowMs);

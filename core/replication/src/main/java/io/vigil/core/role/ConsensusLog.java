@@ -2,6 +2,7 @@ package io.vigil.core.role;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
+import io.vigil.core.base.SharedRecord;
 import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.ReplicaLink;
 import io.vigil.core.consensus.ReplicatedLog;
@@ -61,6 +62,11 @@ public final class ConsensusLog implements ReplicatedLog {
   @Override
   public long lastWriteOffset() {
     return node.propagation.effectOffset();
+  }
+
+  @Override
+  public long lastMessageOffset() {
+    return node.propagation.messageOffset();
   }
 
   @Override
@@ -184,6 +190,12 @@ public final class ConsensusLog implements ReplicatedLog {
     } else {
       node.propagation.control("REPLCONF", "GETACK", "*", "VIEW", view);
     }
+  }
+
+  /** Every node of a group stores a record of forwarded commands, even one that lists none. */
+  @Override
+  public void appendEmptyWrite() {
+    node.propagation.record(new SharedRecord(SharedRecord.RELAY, "").command());
   }
 
   @Override

@@ -434,6 +434,16 @@ final class Trace {
     }
 
     @Override
+    public long lastMessageOffset() {
+      return 0;
+    }
+
+    @Override
+    public void appendEmptyWrite() {
+      append(null);
+    }
+
+    @Override
     public boolean isIntact() {
       return intact;
     }
