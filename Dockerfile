@@ -17,7 +17,6 @@ RUN groupadd --system --non-unique --gid 999 redis \
 
 # Without a password, other containers can connect, as with the official image, but public addresses cannot.
 ENV VIGIL_PROTECTED_MODE=private
-ENV VIGIL_REDIS_VERSION=8
 # No USER: the entrypoint makes /data writable, then runs Vigil as user 999.
 VOLUME /data
 WORKDIR /data

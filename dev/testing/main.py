@@ -36,7 +36,6 @@ def parse_options() -> argparse.Namespace:
     tier("--all", action="store_true", help=f"every check and test, but {' and '.join(plan.NAMED_KINDS)} only by name; without WHAT, skips what has passed on this commit")
     tier("--release", action="store_true", help="both tiers of CI, upgrades, installations, outages and a soak; skips what has passed on this commit")
     add("--status", action="store_true", help="with --release: list what is left and run nothing; fails if anything is")
-    add("--keep", metavar="COMMIT", help="has no effect: a result counts only for the commit that it tested")
     add("--restart", action="store_true", help="with --all or --release: also repeat the jobs that have passed")
     add("--record-costs", action="store_true", help=f"after a whole tier, rewrite its file in {costs.RECORDS}")
     add("--list", action="store_true", help="print the jobs and run nothing")
@@ -49,8 +48,6 @@ def parse_options() -> argparse.Namespace:
         parser.error("--record-costs needs a whole tier")
     if options.status and (options.restart or not options.release):
         parser.error("--status needs --release, and does not go with --restart")
-    if options.keep is not None:
-        print("vigil test: --keep has no effect, because a result counts only for the commit that it tested", file=sys.stderr)
     if options.release and (options.no_build or options.without_peers):
         parser.error("--release does not go with --no-build or --without-peers")
     if options.release and (narrowing := [name for name in NARROWING if name in os.environ]):

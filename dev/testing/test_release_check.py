@@ -62,7 +62,7 @@ class ReleaseCheckTest(unittest.TestCase):
         self.check("--release --restart install", 0, ran="install")
         self.commit()
         self.check("--release --status", 1, left=RELEASE)
-        self.assertIn("--keep has no effect", self.check("--release --keep HEAD~ install", 0, ran="install", left="unit static soak/short"))
+        self.check("--release install", 0, ran="install", left="unit static soak/short")
 
     def test_hosts_and_long_soaks_run_by_name(self) -> None:
         self.check("--release hosts soak/sites", 0, ran="hosts soak/sites", left=RELEASE)

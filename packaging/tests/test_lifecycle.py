@@ -37,7 +37,8 @@ class LifecycleTest(InstallTest):
         sets = self.plane.objects("statefulsets")
         return {name.removeprefix("vigil-"): each["spec"]["replicas"] for name, each in sets.items()}
 
-    def previous_chart(self, version: str = "0.4.0") -> Path:
+    def previous_chart(self) -> Path:
+        version = "0.9.0"
         archive = subprocess.check_output(["git", "archive", releases()[version] + ":deploy/helm/vigil"], cwd=CLONE)
         subprocess.run(["tar", "-x"], input=archive, cwd=self.directory(version), check=True)
         return self.directory(version)
@@ -147,7 +148,7 @@ class DefaultsTest(LifecycleTest):
         self.assertIn("no record of their mode", self.preview("image.tag=next", status=1))
 
     def test_the_sentinels_of_an_earlier_chart_stay(self) -> None:
-        self.deploy("image.tag=first", chart=self.previous_chart("0.9.0"))
+        self.deploy("image.tag=first", chart=self.previous_chart())
         eventually("six pods", lambda: len(self.plane.pods()) == 6)
         for option in "--reuse-values", "--reset-then-reuse-values", "--reset-values":
             self.assertIn('mode: "sentinel"', self.deploy("image.tag=next", option, "--dry-run=server"))
@@ -191,7 +192,7 @@ class DefaultsTest(LifecycleTest):
 
     def test_an_upgrade_refuses_copies_that_share_a_machine(self) -> None:
         self.start_scheduler("one")
-        self.deploy(WITNESS, chart=self.previous_chart("0.9.0"))
+        self.deploy(WITNESS, chart=self.previous_chart())
         self.assertEqual(self.machines(2), ["one", "one"])
         self.assertIn("share the machine one", self.deploy(WITNESS, status=1))
         self.deploy(f"{WITNESS},antiAffinity=soft")
@@ -247,15 +248,11 @@ class SilentNodesTest(LifecycleTest):
         self.deploy(f"{GROUP},group.shards=1", "--no-hooks")
         self.assertEqual(self.sizes(), {"server": 3})
 
-    def test_a_rollback_to_the_previous_chart_keeps_the_shards(self) -> None:
+    def test_the_previous_chart_is_upgraded_and_rolled_back(self) -> None:
         self.deploy(GROUP, chart=self.previous_chart())
         self.deploy(GROUP, "--reuse-values")
         self.helm("rollback", "vigil", "1")
         self.assertIn("group.shards=1 first", self.deploy(f"{GROUP},group.shards=2,updateGuard=false", status=1))
-        self.deploy(f"{GROUP},group.shards=2")
-        self.await_size_guard()
-        self.assertIn(UNDRAINED, self.helm("rollback", "vigil", "1", status=1))
-        self.assertEqual(self.sizes(), {"server": 3, "shard-1": 3})
 
     def test_an_atomic_upgrade_that_removes_nothing_rolls_back(self) -> None:
         self.deploy(GROUP)
@@ -264,8 +261,8 @@ class SilentNodesTest(LifecycleTest):
 
 
 class UpdateGuardTest(LifecycleTest):
-    def update_after_an_uninstall(self, chart: Path) -> dict[str, str]:
-        self.deploy(GROUP, chart=chart)
+    def update_after_an_uninstall(self) -> dict[str, str]:
+        self.deploy(GROUP)
         self.await_policy("vigil-server.default", loaded=True)
         self.uninstall()
         self.await_policy("vigil-server.default", loaded=False)
@@ -300,15 +297,9 @@ class UpdateGuardTest(LifecycleTest):
         eventually("the update", lambda: self.plane.pods().get("vigil-server-2") != old["vigil-server-2"])
 
     def test_min_ready_seconds_hold_after_an_uninstall(self) -> None:
-        old = self.update_after_an_uninstall(CHART)
+        old = self.update_after_an_uninstall()
         for name in old:
             self.plane.report_ready(name, seconds=0 if name == "vigil-server-0" else 600)
-        self.assert_update_waits(old)
-
-    def test_it_holds_where_the_previous_chart_has_ended_the_watch(self) -> None:
-        old = self.update_after_an_uninstall(self.previous_chart())
-        for name in "vigil-server-1", "vigil-server-2":
-            self.plane.report_ready(name, seconds=600)
         self.assert_update_waits(old)
 
 

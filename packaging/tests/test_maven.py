@@ -202,17 +202,9 @@ class MavenTest(InstallTest):
                 await_increments()
         return (example / "log").read_text()
 
-    def test_the_public_api_is_compatible_with_the_first_release(self):
-        reverse = self.assert_compatible(releases()["0.1.0"])
-        # The other way round, methods disappear: the check can fail.
-        self.assertIn("advanceClock", run(*reverse, status=1))
-
     def test_the_public_api_is_compatible_with_the_latest_release(self):
         """That release has passed this test against the one before it."""
-        self.assert_compatible(list(releases().values())[-1])
-
-    def assert_compatible(self, commit):
-        """Returns the command that compares in the other direction."""
+        commit = list(releases().values())[-1]
         run(
             "git",
             "archive",
@@ -246,5 +238,7 @@ class MavenTest(InstallTest):
             *["--include", ";".join(f"io.vigil.{module}" for module in PUBLIC), "--ignore-missing-classes"],
             *["--only-incompatible", "--error-on-binary-incompatibility", "--error-on-source-incompatibility"],
         ]
-        run(*japicmp, "--old", old, "--new", new)
-        return [*japicmp, "--old", new, "--new", old]
+        removed = "io.vigil.lua.ByteBuilder#cut(int);io.vigil.lua.ByteBuilder#set(int,int)"  # The changelog names them.
+        run(*japicmp, "--exclude", removed, "--old", old, "--new", new)
+        # Without the new classes, everything has disappeared: the check can fail.
+        self.assertIn("VigilServer", run(*japicmp, "--old", old, "--new", junit, status=1))

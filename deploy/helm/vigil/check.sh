@@ -9,7 +9,7 @@ recorded() {
     cat "$LIVE/$1"
   elif [ "$1" != mode ] || [ ! -e "$LIVE/server" ]; then
     return 1
-  # Charts before 0.5.0 recorded nothing.
+  # While the volumes are expanded, only the configuration is left.
   elif grep -q '^vigil-group-timeout ' "$LIVE/server"; then
     echo group
   elif grep -q '^cluster-node-timeout ' "$LIVE/server"; then

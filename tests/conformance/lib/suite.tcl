@@ -66,7 +66,7 @@ proc make_tree {name} {
     exec cp -r [file join $source_folder tests] $tree
     file mkdir [file join $tree tests tmp] [file join $tree tests sentinel tmp] [file join $tree tests cluster tmp]
     skip_aof_annotations $tree
-    if {$options(valkey)} {valkey::adapt $tree}
+    if {$options(valkey)} {valkey::adapt $tree} else {set ::env(VIGIL_REDIS_VERSION) 7}
     # Some cases look for keys and error texts in the log.
     if {!$options(stock)} {exec printf {\nhide-user-data-from-log no\n} >> [file join $tree tests assets default.conf]}
     if {$options(replica)} {replica::admit_shard_channels $tree}

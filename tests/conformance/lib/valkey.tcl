@@ -9,10 +9,9 @@ proc valkey::check_options {chosen} {
 }
 
 proc valkey::adapt {tree} {
-    # Redis has neither directive, and Vigil's clusters have one database.
-    set version [expr {$::options(stock) ? "" : "vigil-redis-version 8"}]
-    replace_in $tree assets/default.conf {enable-debug-assert yes} $version
-    replace_in $tree instances.tcl {enable-debug-assert yes} $version
+    # Redis lacks this directive, and Vigil's clusters have one database.
+    replace_in $tree assets/default.conf {enable-debug-assert yes} {}
+    replace_in $tree instances.tcl {enable-debug-assert yes} {}
     replace_in $tree support/cluster_util.tcl { cluster-databases 16} {}
     # The setup of each cluster waits until its replicas have an offset, which the first ping gives them.
     replace_in $tree support/cluster_util.tcl {cluster-enabled yes} {cluster-enabled yes repl-ping-replica-period 1}
@@ -25,9 +24,6 @@ proc valkey::adapt {tree} {
     # Tcl begins a TLS handshake only with the first command, which can be later than Vigil allows while other nodes start.
     set connected {dict set srv "client" $client}
     replace_in $tree test_helper.tcl $connected [join [list $connected {if {$::tls && $::singledb} {::tls::handshake [$client channel]}}] \n]
-    foreach path [glob [file join $tree tests assets minimal*.conf]] {
-        cases::write_script $path "[cases::read_script $path]\n$version\n"
-    }
 }
 
 # Applies the lines of tests/conformance/valkey/wording that name the file.

@@ -9,8 +9,6 @@
 #define GROW_LATER      1  /* a longer lease applies only to renewals appended after its view */
 #define SHRINK_AT_ONCE  2  /* a shorter one also to the running lease and to a renewal under way */
 #define STORED_LENGTH   3  /* a voter that starts reports a whole lease of its stored view */
-#define OLDER_VOTER     4  /* the lease is shortest while a voter of an older release is attached */
-#define UPGRADED_VOTER  5  /* or one whose view has lost the length there, until the next view */
 
 #ifndef WITHOUT
 #define WITHOUT 0
@@ -30,49 +28,39 @@ chan stream = [3] of { byte };  /* a renewal, or the length in a new view */
 /* The primary. */
 byte length = SHORTEST;
 byte leaseAge, leaseLength, renewalAge, renewalLength;
-bool renewing, acknowledged, stripped;
+bool renewing, acknowledged;
 
 /* The voter. */
 byte stored = SHORTEST;
 byte reported;
-bool older;
-
-#define VIEW_ON_ITS_WAY (len(stream) > (renewing && !acknowledged))
-#define ALLOWED ((older && RULE(OLDER_VOTER)) || stripped -> SHORTEST : length)
 
 inline resize(next) {
   length = next;
   stream!length;
-  stripped = false;
   leaseLength = (RULE(SHRINK_AT_ONCE) -> MIN(leaseLength, length) : leaseLength);
   renewalLength = (RULE(SHRINK_AT_ONCE) -> MIN(renewalLength, length) : renewalLength)
 }
 
 active proctype group() {
   byte entry;
-  if
-  :: older = true
-  :: skip
-  fi;
   do
   :: d_step { nfull(stream) && length < LONGEST -> resize(length + 1) }
   :: d_step { nfull(stream) && length > SHORTEST -> resize(length - 1) }
-  :: d_step { nfull(stream) && !renewing -> stream!RENEWAL; renewing = true; renewalAge = 0; renewalLength = ALLOWED }
+  :: d_step { nfull(stream) && !renewing -> stream!RENEWAL; renewing = true; renewalAge = 0; renewalLength = length }
   :: d_step {
       stream?entry ->
-      stored = (entry == RENEWAL || older -> stored : entry);
+      stored = (entry == RENEWAL -> stored : entry);
       reported = MAX(reported, stored);
       acknowledged = acknowledged || entry == RENEWAL
     }
   :: d_step {
       acknowledged ->
       leaseAge = renewalAge;
-      leaseLength = (RULE(GROW_LATER) -> renewalLength : ALLOWED);
+      leaseLength = (RULE(GROW_LATER) -> renewalLength : length);
       renewing = false;
       acknowledged = false
     }
   :: reported = (RULE(STORED_LENGTH) -> stored : SHORTEST)  /* a restart */
-  :: d_step { older -> older = false; stripped = RULE(UPGRADED_VOTER) && length > SHORTEST && !VIEW_ON_ITS_WAY }
   :: d_step {
       leaseAge = MIN(leaseAge + 1, LONGEST);
       renewalAge = MIN(renewalAge + 1, LONGEST);

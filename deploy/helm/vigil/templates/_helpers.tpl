@@ -15,7 +15,7 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
-{{/* group.shards, which the values of an earlier release lack. */}}
+{{/* group.shards, or 0 without it. */}}
 {{- define "vigil.shards" -}}
 {{ (.Values.group).shards | default 0 | int }}
 {{- end }}
@@ -89,7 +89,6 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "vigil.config.common" -}}
 protected-mode no
 vigil-http-port 9121
-vigil-redis-version 8
 {{- if .Values.tls.enabled }}
 port 0
 tls-cert-file /etc/vigil-tls/tls.crt

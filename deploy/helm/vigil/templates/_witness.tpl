@@ -8,7 +8,7 @@ data nodes' controller ever stops one. Turning the witness on or off leaves thei
 {{ if (.Values.group).witness }}true{{ end }}
 {{- end }}
 
-{{/* Its values as JSON. Those of an earlier release lack the defaults. */}}
+{{/* Its values as JSON, with their defaults. */}}
 {{- define "vigil.witness.values" -}}
 {{- $resources := dict "requests" (dict "cpu" "50m" "memory" "256Mi") "limits" (dict "memory" "256Mi") }}
 {{- $own := .Values.witness | default dict }}

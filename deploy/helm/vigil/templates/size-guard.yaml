@@ -1,6 +1,6 @@
 {{- /*
-Refuses an upgrade, rollback or sync that would remove pods without having run the drain hook, as with --no-hooks or a
-revision of an earlier chart. Helm deletes nothing once an update has failed. It also refuses another mode, which
+Refuses an upgrade, rollback or sync that would remove pods without having run the drain hook, as with --no-hooks.
+Helm deletes nothing once an update has failed. It also refuses another mode, which
 `helm template` renders for a group whose values name none.
 
 The last hook leaves a receipt with the size that was drained to. It is a Secret because the API server always watches those.
@@ -40,16 +40,10 @@ spec:
   variables:
     - {name: old, expression: oldObject.metadata.annotations}
     - {name: set, expression: "request.kind.kind == 'StatefulSet'"}
-    - {name: annotated, expression: "has(object.metadata.annotations) && 'vigil.io/pods' in object.metadata.annotations"}
-    # Earlier charts have no annotations.
     - name: pods
-      expression: >-
-        variables.set ? int(object.spec.replicas) :
-        variables.annotated ? int(object.metadata.annotations['vigil.io/pods']) : size(object.data['server-addresses'].split(','))
+      expression: "variables.set ? int(object.spec.replicas) : int(object.metadata.annotations['vigil.io/pods'])"
     - name: shards
-      expression: >-
-        variables.annotated ? int(object.metadata.annotations['vigil.io/shards']) :
-        variables.set || object.data['vigil.conf'].contains('vigil-shards ') ? int(variables.old['vigil.io/shards']) : 1
+      expression: "int(object.metadata.annotations['vigil.io/shards'])"
   validations:
     - expression: >-
         !('vigil.io/mode' in variables.old) || !has(object.metadata.annotations) ||

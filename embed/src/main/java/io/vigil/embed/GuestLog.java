@@ -101,15 +101,6 @@ final class GuestLog implements Log {
     if (level == Level.WARNING) {
       keep(message);
     }
-    emit(level, message);
-  }
-
-  /** Logs a warning that explains no failure, and so stays out of {@link #lastWarnings}. */
-  void advise(String message) {
-    emit(Level.WARNING, message);
-  }
-
-  private void emit(Level level, String message) {
     if (logger != null) {
       logger.log(systemLevel(level), message);
     }

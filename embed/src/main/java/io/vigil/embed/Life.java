@@ -9,7 +9,6 @@ import io.vigil.core.env.Env;
 import io.vigil.core.forwarding.NearCaches;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.persist.load.DefaultAof;
-import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.proxy.ProxyConfig;
 import io.vigil.core.relay.NearCache;
 import io.vigil.core.service.Doors;
@@ -285,9 +284,6 @@ final class Life {
     parts = new Parts(transport, served, owner, shutdown, watches);
     if (killed) {
       throw new Ended();
-    }
-    if (served instanceof ServedNode) {
-      DataOrigin.warnIfVersionUnset(log::advise, settings);
     }
     served.start(
         shutdown,

@@ -248,11 +248,11 @@ class VigilServerTest {
   }
 
   @Test
-  void theLogWarnsOfRedis70sRepliesUntilAVersionIsChosen() {
-    Queue<String> lines = new ConcurrentLinkedQueue<>();
-    VigilServer.builder().log(lines::add).set("vigil-redis-version", "7").start().close();
-    assertThat(lines).noneMatch(line -> line.contains("vigil-redis-version"));
-    VigilServer.builder().log(lines::add).start().close();
-    assertThat(lines).anyMatch(line -> line.contains("# vigil-redis-version is not set"));
+  void aScriptStoresAPriceAsItIsWritten() {
+    try (VigilServer server = VigilServer.start();
+        Jedis client = new Jedis(server.host(), server.port())) {
+      client.eval("redis.call('SET', 'price', 19.99)");
+      assertThat(client.get("price")).isEqualTo("19.99");
+    }
   }
 }

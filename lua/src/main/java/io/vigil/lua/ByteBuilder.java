@@ -85,16 +85,6 @@ public final class ByteBuilder {
     return bytes.length;
   }
 
-  /** Takes bytes off the end. */
-  public void cut(int newSize) {
-    size = newSize;
-  }
-
-  /** Overwrites one byte. */
-  public void set(int index, int value) {
-    bytes[index] = (byte) value;
-  }
-
   /** What was built, as a new string of Lua, which replaces the builder in the account. */
   public LuaString toLuaString() {
     call.engine.release(bytes.length);

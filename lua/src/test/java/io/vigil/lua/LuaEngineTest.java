@@ -24,23 +24,6 @@ class LuaEngineTest {
     scripts = new Scripts(translateAfter);
   }
 
-  /** Vigil itself calls none of set, cut and name, but they are released API. */
-  @Test
-  void aHostsFunctionHasANameAndCanEditWhatItBuilds() {
-    NativeFunction function =
-        scripts.engine.function(
-            "edit",
-            call -> {
-              ByteBuilder text = new ByteBuilder(call, 4);
-              text.add("cart");
-              text.set(0, 'b');
-              text.cut(3);
-              return call.one(text.toLuaString());
-            });
-    assertThat(function.name()).isEqualTo("edit");
-    assertThat(scripts.engine.run(function)).containsExactly(LuaString.of("bar"));
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -8,7 +8,6 @@ import io.vigil.core.env.Disk;
 import io.vigil.core.env.Env;
 import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.persist.load.DefaultAof;
-import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.persist.store.Persistence;
 import io.vigil.core.service.Doors;
 import io.vigil.core.service.Served;
@@ -178,7 +177,6 @@ final class ServerProcess {
     SystemWarnings.backlog(log, settings.tcpBacklog.getInt());
     if (!sentinel) {
       log.warning("Server initialized");
-      DataOrigin.warnIfVersionUnset(log::warning, settings);
       SystemWarnings.smallMemory(log, host.physicalMemoryBytes());
     }
     Signals.install(interrupt -> onSignal(transport, interrupt), () -> Failure.aborted(log));

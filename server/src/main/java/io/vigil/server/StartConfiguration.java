@@ -46,8 +46,8 @@ final class StartConfiguration {
       settings.port.adjust(SENTINEL_PORT);
       settings.protectedMode.adjust(false);
     }
-    if (variable("VIGIL_REDIS_VERSION", "7", "8").equals("8")) {
-      settings.vigilRedisVersion.defaultTo("8");
+    if (variable("VIGIL_REDIS_VERSION", "7", "8").equals("7")) {
+      settings.vigilRedisVersion.defaultTo("7");
     }
     String protection = variable("VIGIL_PROTECTED_MODE", "yes", "no", "private");
     if ("no".equals(protection)) {

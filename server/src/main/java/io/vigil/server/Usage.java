@@ -1,5 +1,6 @@
 package io.vigil.server;
 
+import io.vigil.core.base.RedisVersion;
 import io.vigil.core.base.Version;
 
 /** What the options that only print something say. */
@@ -29,7 +30,7 @@ final class Usage {
       case "-v", "--version" -> {
         System.out.println(
             "Redis server v="
-                + Version.REDIS
+                + RedisVersion.V8.text()
                 + " sha=00000000:0 malloc=vigil-"
                 + Version.VIGIL
                 + " bits=64 build=0");

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -26,14 +26,15 @@ final class AddressProperties extends PropertySource<ConfigurableApplicationCont
 
   private final Map<String, Function<Endpoint, Object>> values = new HashMap<>();
   private final boolean redirects;
-  private final AtomicReference<String> warning;
+  private final String warning;
+  private final AtomicBoolean read = new AtomicBoolean();
   private volatile Endpoint endpoint;
 
   private AddressProperties(
       ConfigurableApplicationContext context, boolean redirects, String warning) {
     super(NAME, context);
     this.redirects = redirects;
-    this.warning = new AtomicReference<>(warning);
+    this.warning = warning;
     values.put(PREFIX + "host", Endpoint::host);
     values.put(PREFIX + "port", Endpoint::port);
     values.put(PREFIX + "ssl.enabled", any -> false);
@@ -48,20 +49,25 @@ final class AddressProperties extends PropertySource<ConfigurableApplicationCont
     return ADDRESS.stream().anyMatch(name -> VigilProperties.isSet(context.getEnvironment(), name));
   }
 
-  static void install(ConfigurableApplicationContext context) {
-    install(context, true, null);
-  }
-
   /**
    * @param redirects false leaves the configured values
    * @param warning logged when the application first reads the host or port; may be null
    */
-  static void install(ConfigurableApplicationContext context, boolean redirects, String warning) {
+  static AddressProperties install(
+      ConfigurableApplicationContext context, boolean redirects, String warning) {
     context.getEnvironment().getPropertySources().remove(NAME);
-    context
-        .getEnvironment()
-        .getPropertySources()
-        .addFirst(new AddressProperties(context, redirects, warning));
+    var properties = new AddressProperties(context, redirects, warning);
+    context.getEnvironment().getPropertySources().addFirst(properties);
+    return properties;
+  }
+
+  boolean redirects() {
+    return redirects;
+  }
+
+  /** Whether the application has read the host or port. */
+  boolean wasRead() {
+    return read.get();
   }
 
   private void replaceIfSet(String property, Function<Endpoint, Object> value) {
@@ -95,11 +101,11 @@ final class AddressProperties extends PropertySource<ConfigurableApplicationCont
     if (value == null) {
       return null;
     }
-    if (warning.get() != null && ADDRESS.contains(property) && isApplicationReading()) {
-      String text = warning.getAndSet(null);
-      if (text != null) {
-        Log.warn(text);
-      }
+    if (ADDRESS.contains(property)
+        && isApplicationReading()
+        && !read.getAndSet(true)
+        && warning != null) {
+      Log.warn(warning);
     }
     if (redirects && endpoint == null && source.isActive() && !isCreatingEndpoint()) {
       endpoint = source.getBean(Endpoint.class);

@@ -23,6 +23,9 @@ import org.springframework.util.ClassUtils;
 final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleton {
   private static final boolean HAS_REDISSON =
       ClassUtils.isPresent("org.redisson.Redisson", ClientCheck.class.getClassLoader());
+  private static final String REMEDY =
+      " Remove them, so that they resolve to the proxy, and give any second Redis properties of its"
+          + " own.";
   private static final String ADVICE =
       " To use Vigil, configure a standalone client with the host and port of Boot's"
           + " RedisConnectionDetails bean (DataRedisConnectionDetails in Boot 4), or remove the"
@@ -40,6 +43,10 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
   /** The clients of other servers, by bean name. */
   private final Map<String, Destination> elsewhere = new ConcurrentSkipListMap<>();
 
+  /** True if {@code spring.data.redis.host} or {@code port} names a server, outside a test. */
+  private final boolean namesServer;
+
+  private final AddressProperties address;
   private volatile boolean reached;
 
   ClientCheck(ConfigurableApplicationContext context) {
@@ -51,28 +58,26 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
     if (HAS_REDISSON) {
       clients.addAll(RedissonAdapter.names(context));
     }
-    installAddress();
+    namesServer = !isTest && AddressProperties.areConfigured(context);
+    boolean redirects = !namesServer || clients.stream().noneMatch(wiring::isAutoConfigured);
+    String warning =
+        "The application reads spring.data.redis.host or port. "
+            + (redirects
+                ? "They lead to vigil.nodes, not to the configured server."
+                : "They do not lead to Vigil.")
+            + REMEDY;
+    address = AddressProperties.install(context, redirects, namesServer ? warning : null);
   }
 
-  private void installAddress() {
-    String subject = "The application reads spring.data.redis.host or port. ";
-    if (wiring.hostMayBeAnotherServer(clients)) {
-      AddressProperties.install(
-          context,
-          isTest,
-          subject
-              + "In production they do not lead to Vigil: other clients get the address of"
-              + " vigil.nodes from Boot, so these properties may describe a second Redis."
-              + ADVICE);
-    } else if (!isTest && AddressProperties.areConfigured(context)) {
-      AddressProperties.install(
-          context,
-          true,
-          subject
-              + "They lead to vigil.nodes, not to the configured server. Remove them, and give any"
-              + " second Redis properties of its own.");
-    } else {
-      AddressProperties.install(context);
+  /** Beside another way to Vigil, the properties may as well describe a second Redis. */
+  private void checkAddressProperties() {
+    if (namesServer
+        && address.wasRead()
+        && (!address.redirects() || wiring.factories().size() > 1 || wiring.hasInjectedAddress())) {
+      throw new IllegalStateException(
+          "vigil.nodes is set, but the application reads spring.data.redis.host or port, and also"
+              + " reaches Vigil in another way, so it is unclear which server they mean."
+              + REMEDY);
     }
   }
 
@@ -154,7 +159,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
                   : "bypasses the proxy, so a failover could fail or repeat its commands"));
     } else {
       elsewhere.put(name, destination);
-      if (!reached && elsewhere.keySet().containsAll(clients) && !mayHaveOtherClient()) {
+      if (!reached && elsewhere.keySet().containsAll(clients)) {
         throw refusal(
             elsewhere.entrySet().stream()
                 .map(each -> "bean '" + each.getKey() + "' connects to " + each.getValue())
@@ -162,11 +167,6 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
       }
       Log.warn("The " + client + "connects to " + destination + ", not to Vigil.");
     }
-  }
-
-  /** A client of an unknown type may use Vigil. A test must not risk the real server for that. */
-  private boolean mayHaveOtherClient() {
-    return wiring.asksForAddress() || (!isTest && wiring.readsPropertiesBeside(clients));
   }
 
   private IllegalStateException refusal(String reason) {
@@ -189,6 +189,7 @@ final class ClientCheck implements EarlyPostProcessor, SmartInitializingSingleto
         postProcessAfterInitialization(context.getBean(name), name);
       }
     }
+    checkAddressProperties();
     List<String> unknown =
         clients.stream().filter(wiring::isHandWritten).filter(not(checked::containsKey)).toList();
     if (!reached && !unknown.isEmpty()) {

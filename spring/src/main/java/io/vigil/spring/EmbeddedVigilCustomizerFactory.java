@@ -39,7 +39,8 @@ final class EmbeddedVigilCustomizerFactory implements ContextCustomizerFactory {
           beans,
           TestDeployment.BEAN,
           new RootBeanDefinition(TestDeployment.class, () -> new TestDeployment(options, context)));
-      AddressProperties.install(context); // Already now, for the conditions of the beans.
+      // Already now, for the conditions of the beans.
+      AddressProperties.install(context, true, null);
       Supplier<TestDeployment> deployment = () -> context.getBean(TestDeployment.class);
       expose(beans, "vigilEndpoint", Endpoint.class, () -> deployment.get().endpoint());
       if (options.group()) {

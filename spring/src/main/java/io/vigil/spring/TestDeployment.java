@@ -48,10 +48,7 @@ final class TestDeployment implements AutoCloseable {
     } else {
       // What vigil-group implies: the replies of Redis 8, and writes that survive a kill.
       VigilServer.Builder builder =
-          VigilServer.builder()
-              .set("vigil-redis-version", "8")
-              .set("appendonly", "yes")
-              .set("appendfsync", "always");
+          VigilServer.builder().set("appendonly", "yes").set("appendfsync", "always");
       configure(builder::set, builder::password);
       server = builder.start();
       group = null;

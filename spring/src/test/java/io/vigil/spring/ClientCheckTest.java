@@ -3,13 +3,12 @@ package io.vigil.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.ReadFrom;
-import io.vigil.embed.VigilProxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
@@ -26,8 +25,6 @@ class ClientCheckTest {
   private static final int OTHER = 3;
 
   @AutoClose private final Warnings warnings = new Warnings();
-
-  record AsksForProxy(ObjectProvider<VigilProxy> proxy) {}
 
   private static Endpoint endpoint(Duration timeout, Duration clientTimeout) {
     var settings = new RedisSettings(null, null, 0, timeout, null);
@@ -82,7 +79,6 @@ class ClientCheckTest {
   @Test
   void theStartFailsIfNoClientCanUseVigil() {
     assertFails(application(at(OTHER), at(OTHER)), "no Redis client uses Vigil");
-    assertWarns(application(at(OTHER)).withBean(AsksForProxy.class), "not to Vigil");
   }
 
   @Test
@@ -117,14 +113,20 @@ class ClientCheckTest {
   }
 
   @Test
-  void thePortLeadsToVigilUnlessTheApplicationAsksForTheProxy() {
+  void thePortLeadsToVigil() {
     String port = "spring.data.redis.port";
     application(at(PROXY))
         .run(context -> assertThat(context.getEnvironment().getProperty(port)).isEqualTo("1"));
-    application(at(PROXY))
-        .withBean(AsksForProxy.class)
-        .run(context -> assertThat(context.getEnvironment().getProperty(port)).isEqualTo("3"));
-    assertThat(warnings.text()).contains("They lead to vigil.nodes", "do not lead to Vigil");
+    assertThat(warnings.text()).contains("They lead to vigil.nodes");
+  }
+
+  record ReadsPort(@Value("${spring.data.redis.port}") int port) {}
+
+  @Test
+  void thePortIsAmbiguousBesideASecondFactory() {
+    application(at(PROXY), at(PROXY)).run(context -> assertThat(context).hasNotFailed());
+    assertFails(
+        application(at(PROXY), at(PROXY)).withBean(ReadsPort.class), "unclear which server");
   }
 
   @Test

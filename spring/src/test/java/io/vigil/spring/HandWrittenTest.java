@@ -297,6 +297,11 @@ class HandWrittenTest {
             "spring.data.redis.port=" + old.port());
   }
 
+  private ApplicationContextRunner withoutHost(Class<?>... configurations) {
+    return production(configurations)
+        .withPropertyValues("spring.data.redis.host=", "spring.data.redis.port=");
+  }
+
   private ApplicationContextRunner test(Class<?>... configurations) {
     var customizer =
         new EmbeddedVigilCustomizerFactory().createContextCustomizer(SliceCases.class, List.of());
@@ -305,10 +310,17 @@ class HandWrittenTest {
   }
 
   @Test
-  void aFactoryKeepsItsServerIfASetterTakesTheProxy() {
-    production(ProxyBySetter.class, OwnLettuce.class).run(HandWrittenTest::increment);
-    assertThat(count(old.uri())).isEqualTo("1");
-    assertThat(log).contains("not to Vigil");
+  void theStartFailsIfTheHostMayBeASecondRedis() {
+    for (var application :
+        List.of(
+            production(OwnLettuce.class, ProxyBySetter.class),
+            production(OwnLettuce.class, MainFromBean.class),
+            production(OwnLettuce.class, MainFromContext.class),
+            production(PlainJedis.class),
+            production(PlainJedis.class).withPropertyValues(StarterTest.choose("redisson")),
+            production(OnlyRedisson.class))) {
+      assertFails(application, "unclear which server they mean");
+    }
   }
 
   private static Long increment(ApplicationContext context) {
@@ -394,51 +406,40 @@ class HandWrittenTest {
   }
 
   @Test
-  void aSecondFactoryKeepsItsServer() {
-    for (var application :
-        List.of(
-            production(OwnLettuce.class, MainFromBean.class),
-            production(OwnLettuce.class, MainFromContext.class),
-            production(OwnLettuce.class, MainFromProperties.class)
-                .withPropertyValues("own.port=" + old.port()))) {
-      application.run(
-          context -> {
-            increment(context);
-            new StringRedisTemplate(context.getBean("own", RedisConnectionFactory.class))
-                .opsForValue()
-                .increment("n", 10);
-          });
-    }
-    assertThat(count(group.uriWithPassword())).isEqualTo("3");
-    assertThat(count(old.uri())).isEqualTo("30");
+  void aSecondFactoryWithItsOwnPropertiesKeepsItsServer() {
+    withoutHost(OwnLettuce.class, MainFromBean.class)
+        .withPropertyValues("own.port=" + old.port())
+        .run(
+            context -> {
+              increment(context);
+              new StringRedisTemplate(context.getBean("own", RedisConnectionFactory.class))
+                  .opsForValue()
+                  .increment("n", 10);
+            });
+    assertThat(count(group.uriWithPassword())).isEqualTo("1");
+    assertThat(count(old.uri())).isEqualTo("10");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"lettuce", "redisson"})
-  void aPlainClientBesideBootsKeepsItsServerWithAWarning(String client) {
+  void aPlainClientBesideBootsReachesVigilIfNoOtherServerIsNamed(String client) {
     production().withPropertyValues(StarterTest.choose(client)).run(HandWrittenTest::increment);
-    assertThat(log).doesNotContain("The application reads");
-    for (var application : List.of(production(PlainJedis.class), test(PlainJedis.class))) {
-      log.setLength(0);
+    for (var application : List.of(withoutHost(PlainJedis.class), test(PlainJedis.class))) {
       application
           .withPropertyValues(StarterTest.choose(client))
           .run(context -> context.getBean(PlainJedis.class).increment());
-      assertThat(log).containsOnlyOnce("do not lead to Vigil");
     }
-    assertThat(count(group.uriWithPassword())).isEqualTo("1");
-    assertThat(count(old.uri())).isEqualTo("10");
+    assertThat(log).doesNotContain("The application reads");
+    assertThat(count(group.uriWithPassword())).isEqualTo("11");
+    assertThat(count(old.uri())).isNull();
   }
 
   @Test
-  void redissonMovesOnlyIfSpringUsesItToo() {
+  void redissonMovesIfSpringUsesItToo() {
     production(OnlyRedisson.class)
         .withPropertyValues(StarterTest.choose("redisson"))
         .run(HandWrittenTest::increment);
-    production(OnlyRedisson.class)
-        .run(context -> context.getBean(RedissonClient.class).getAtomicLong("n").addAndGet(10));
     assertThat(count(group.uriWithPassword())).isEqualTo("1");
-    assertThat(count(old.uri())).isEqualTo("10");
-    assertThat(log).containsOnlyOnce("'client' connects to " + old.address());
   }
 
   @Test
@@ -454,10 +455,12 @@ class HandWrittenTest {
 
   @Test
   void factoriesThatAreNotPlainBeansAreReported() {
-    for (Class<?> shape :
-        List.of(InsideTemplate.class, FromFactoryBean.class, OfUnknownType.class)) {
+    for (Class<?> shape : List.of(FromFactoryBean.class, OfUnknownType.class)) {
       production(shape).run(context -> assertThat(context).hasNotFailed());
     }
+    withoutHost(InsideTemplate.class)
+        .withPropertyValues("own.port=" + old.port())
+        .run(context -> assertThat(context).hasNotFailed());
     assertThat(log)
         .containsOnlyOnce("'template' connects to " + old.address())
         .containsOnlyOnce("cannot tell whether the beans [own]");

@@ -34,9 +34,6 @@ function extent({ primaries }) {
 
 const where = (now) => (isGroup(now) ? extent(now) : `on ${address(now.source)}`);
 
-/** A group's nodes of release 0.4.0 do not record these figures. */
-const newer = (note) => (now) => (now.clients === undefined ? "needs all nodes upgraded" : note(now));
-
 function lookups(now, before) {
   if (isGroup(now)) return hitRate(now.hits, now.misses);
   const [hits, misses] = ["hits", "misses"].map((name) => ratio(now, before, name, "atMs"));
@@ -93,7 +90,7 @@ const charts = [
     color: "#14a38b",
     format: count,
     whole: true,
-    note: newer(where),
+    note: where,
     value: (now) => now.keyCount ?? null,
   },
   {
@@ -101,7 +98,7 @@ const charts = [
     color: "#4c7bf4",
     format: count,
     whole: true,
-    note: newer((now) => `connected ${where(now)}`),
+    note: (now) => `connected ${where(now)}`,
     value: (now) => now.clients ?? null,
   },
   {
@@ -109,14 +106,14 @@ const charts = [
     color: "#9a6cf0",
     format: percent,
     max: 100,
-    note: newer(() => "reads that found their key"),
+    note: () => "reads that found their key",
     value: lookups,
   },
   {
     title: "Evictions",
     color: "#dd8a1c",
     format: count,
-    note: newer((now) => `keys/s ${where(now)}`),
+    note: (now) => `keys/s ${where(now)}`,
     value: evictions,
   },
   nearChart("Near cache hits", "#4c7bf4", "reads/s that proxies answer", "nearHitsPerMinute"),

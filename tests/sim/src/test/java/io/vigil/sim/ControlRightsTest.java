@@ -115,7 +115,7 @@ class ControlRightsTest {
     node.require("SET", "key", "value");
 
     assertThat(call(node, "replica", "REPLCONF FENCE 1 LEADER " + ID))
-        .isEqualTo("NOPERM this user has no permissions to run the 'replicaof' command");
+        .isEqualTo("NOPERM User replica has no permissions to run the 'replicaof' command");
     assertThat(call(node, "replica", "REPLCONF CATCHUP 1 HOST 10.0.0.2 PORT 6379"))
         .startsWith("NOPERM");
     String voter = "REPLCONF VOTER " + ID + ",,,,0,0,0,0,";
@@ -200,7 +200,8 @@ class ControlRightsTest {
     assertThat(call(primary, "app", "PUBLISH " + leaving + " " + runId)).startsWith("NOPERM");
     SimClient app = login(primary, "app");
     String script = "return redis.call('publish', ARGV[1], ARGV[2])";
-    assertThat(app.call("EVAL", script, "0", leaving, runId)).contains("can't publish");
+    assertThat(app.call("EVAL", script, "0", leaving, runId))
+        .contains("No permissions to access a channel");
     app.call("MULTI");
     assertThat(app.call("PUBLISH", leaving, runId)).startsWith("NOPERM");
     for (String command : List.of("SYNC-MEMBERS mymaster x", "TIMELINE mymaster 1")) {

@@ -244,7 +244,7 @@ class NodeAuthTest {
   }
 
   @Test
-  void onlyAnOperatorCanBringBackThePlainLogin() throws IOException {
+  void nothingBringsBackThePlainLogin() throws IOException {
     scenario.run(500);
     third.kill();
     strangerAt(third, "+UNKNOWN", "+OK");
@@ -253,10 +253,6 @@ class NodeAuthTest {
     old.call("AUTH", OLD);
     scenario.run(2_000);
     assertNoSecretOverheard();
-
-    as(OLD, second, "CONFIG", "SET", "vigil-group-legacy-auth", "yes");
-    scenario.run(2_000);
-    assertThat(overheard).contains(OLD);
   }
 
   @Test

@@ -29,12 +29,11 @@ class ShardScanTest extends ShardFixture {
   }
 
   @Test
-  void aCursorFromAnotherShardEpochOrReleaseStartsOver() {
+  void aCursorFromAnotherShardOrEpochStartsOver() {
     start(2);
     client = proxy(0).connect();
     run("SADD B " + String.join(" ", names));
     String cursor = step("SSCAN B", "0", 500);
-    assertThat(Long.parseLong(cursor) >>> 48).as("no epoch's tag in 0.6.0").isZero();
     removeSecondShard();
     assertStartsOver(cursor);
 

@@ -2,10 +2,7 @@ package io.vigil.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.vigil.admin.client.RedisConnection;
-import io.vigil.admin.discovery.Access;
 import io.vigil.admin.discovery.Connector;
-import io.vigil.admin.discovery.Monitor;
 import io.vigil.admin.tool.CliExit;
 import io.vigil.admin.tool.ConnectionOptions;
 import io.vigil.admin.tool.Environment;
@@ -13,7 +10,6 @@ import io.vigil.admin.tool.Options;
 import io.vigil.backup.importer.Importer;
 import io.vigil.backup.restore.Losses;
 import io.vigil.core.rdb.VersionCheck;
-import io.vigil.core.resp.Reply;
 import io.vigil.transport.ProcessList;
 import io.vigil.transport.SerialHeap;
 import io.vigil.transport.SystemText;
@@ -170,33 +166,6 @@ public final class ImportMain {
 
   /** Neither side is sent the other's password, or one that is meant for vigil-cli. */
   static Connector connector(String side, Options given, Context context) throws IOException {
-    // redis-cli takes a lone name before the @ for the password, and other clients for the user.
-    Connector asUser = connector(side, given, context, true);
-    String user = asUser.access().get().login().user();
-    if (user == null
-        || given.has("--" + side + "-user")
-        || !given.text("--" + side).matches("\\w+://[^:]+@.*")) {
-      return asUser;
-    }
-    Connector asPassword = connector(side, given, context, false);
-    return logsIn(asPassword, side.equals("from") ? given.text("--name") : null)
-        ? asPassword
-        : asUser;
-  }
-
-  private static boolean logsIn(Connector connector, String groupName) {
-    try (Monitor monitor = new Monitor(connector, groupName, System::currentTimeMillis);
-        RedisConnection primary =
-            connector.open(monitor.awaitPrimaries(Access.TIMEOUT_MS).getFirst().address())) {
-      byte[] password = connector.access().get().login().password();
-      return primary.call(RedisConnection.authentication(null, password)) instanceof Reply.Simple;
-    } catch (IOException e) {
-      return false; // The import reports a failure that the other login meets too.
-    }
-  }
-
-  private static Connector connector(
-      String side, Options given, Context context, boolean mayNameUser) throws IOException {
     String option = "--" + side;
     Options.require(
         given.text(option).matches("(?i)(redis|valkey)s?://(.*@)?[^@/?]+(/0?)?"),
@@ -214,12 +183,9 @@ public final class ImportMain {
     boolean hasSecret =
         !secret.isEmpty() || !context.environment().getOrDefault(variable + "_FILE", "").isEmpty();
     if (options.password != null && hasSecret) {
+      // redis-cli takes a lone name before the @ for the password, and other clients for the user.
       String word = new String(options.password, UTF_8);
-      boolean isUser =
-          mayNameUser
-              && options.user == null
-              && !word.equals(secret)
-              && !given.has(option + "-user");
+      boolean isUser = options.user == null && !word.equals(secret) && !given.has(option + "-user");
       options.user = isUser ? word : options.user;
       options.password = isUser || word.isEmpty() ? null : options.password;
     }

@@ -41,7 +41,7 @@ public final class IndexRecord {
 
   public static final String PREFIX = FIELD + ":";
 
-  /** Of the same length. Vigil 0.4.0 ignores it, but would fail on an unknown kind of record. */
+  /** For the records of a graph. It has the length of {@link #PREFIX}. */
   private static final String GRAPH_PREFIX = "vigil-graph:";
 
   private IndexRecord() {}

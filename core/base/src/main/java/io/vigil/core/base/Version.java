@@ -5,7 +5,7 @@ public final class Version {
   /** Our own version: {@code vigil_version} of INFO. */
   public static final String VIGIL = "0.10.0";
 
-  /** The release that INFO and HELLO report by default; see {@link RedisVersion}. */
+  /** The release that files and tools name, and that {@link RedisVersion#V7} reports. */
   public static final String REDIS = "7.2.4";
 
   private Version() {}
@@ -21,6 +21,6 @@ public final class Version {
 
   /** The line that {@code --version} prints. */
   public static String line() {
-    return "vigil " + VIGIL + " (answers as Redis " + REDIS + ")";
+    return "vigil " + VIGIL + " (answers as Redis " + RedisVersion.V8.text() + ")";
   }
 }

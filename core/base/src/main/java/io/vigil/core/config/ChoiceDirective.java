@@ -15,7 +15,6 @@ public final class ChoiceDirective extends Directive {
   private final String invalidChoice;
   private String initial;
   private String value;
-  private boolean isChosen;
   private List<String> synonym = List.of();
   private List<String> exclusive = List.of();
   private String exclusiveError;
@@ -53,12 +52,6 @@ public final class ChoiceDirective extends Directive {
   public void defaultTo(String choice) {
     initial = choice;
     value = choice;
-    isChosen = true;
-  }
-
-  /** False while it has its built-in default only because nothing has set it. */
-  public boolean isChosen() {
-    return isChosen;
   }
 
   /** The chosen word or words, separated by a blank. */
@@ -108,7 +101,6 @@ public final class ChoiceDirective extends Directive {
     List<String> sorted = new ArrayList<>(choices);
     sorted.retainAll(chosen);
     value = sorted.isEmpty() ? choices.get(0) : String.join(" ", sorted);
-    isChosen = true;
     return null;
   }
 

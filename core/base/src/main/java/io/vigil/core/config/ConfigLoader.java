@@ -54,13 +54,14 @@ public final class ConfigLoader {
   private static final List<String> OTHERS =
       List.of("include", "rename-command", "user", "loadmodule", "sentinel");
 
-  /** Directives of older versions that are read and forgotten. */
+  /** Former directives, which are read and ignored so that stored files still load. */
   private static final List<String> FORGOTTEN =
       List.of(
           "list-max-ziplist-entries",
           "list-max-ziplist-value",
           "lua-replicate-commands",
-          "events-per-io-thread");
+          "events-per-io-thread",
+          "vigil-group-legacy-auth");
 
   private final ConfigRegistry registry;
   private final Settings settings;

@@ -41,7 +41,6 @@ final class GroupSettings {
     require(settings.clusterEnabled, "no", () -> "elects its own primary (see vigil-shards)");
     require(settings.vigilMinSentinelsToWrite, "0", () -> "has no Sentinels");
     suggest(settings.vigilHandOverAtShutdown, "yes");
-    suggest(settings.vigilRedisVersion, "8");
     settings.replBacklogBytes.automate();
     applyReplicaOf();
     applyPorts();

@@ -635,12 +635,6 @@ public final class Settings {
       groupWide(flag("vigil-group-open-discovery", true));
 
   /**
-   * Lets a node of a group send its password to peers that cannot prove that they know it. Only an
-   * upgrade from an early release needs this, as the changelog describes.
-   */
-  public final FlagDirective vigilGroupLegacyAuth = flag("vigil-group-legacy-auth", false);
-
-  /**
    * What survives a failover: with {@code users}, a primary's changes of ACL users; with {@code
    * yes}, and always in a group, all users, loaded scripts and group-wide settings.
    */
@@ -679,7 +673,7 @@ public final class Settings {
    * names, ACL rules and errors.
    */
   public final ChoiceDirective vigilRedisVersion =
-      groupWide(choice("vigil-redis-version", "7", "7", "8"));
+      groupWide(choice("vigil-redis-version", "8", "7", "8"));
 
   /**
    * Sentinels that must grant a primary a lease before it accepts writes. {@code auto} needs a

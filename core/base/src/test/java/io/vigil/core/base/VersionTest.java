@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class VersionTest {
   @Test
   void lineNamesBothVersions() {
-    assertThat(Version.line()).isEqualTo("vigil " + Version.VIGIL + " (answers as Redis 7.2.4)");
+    assertThat(Version.line()).isEqualTo("vigil " + Version.VIGIL + " (answers as Redis 8.8.0)");
   }
 
   /** Clients compare the version that Redis announces number by number. */

@@ -249,6 +249,11 @@ class GroupSettingsTest {
   }
 
   @Test
+  void aRewrittenFileOfAnEarlierReleaseLoads() throws Exception {
+    assertThat(load(LOCAL + "vigil-group-legacy-auth yes\n", "")).isEmpty();
+  }
+
+  @Test
   void rewriteKeepsChoicesAndOmitsImpliedValuesAndTheRole() throws Exception {
     load(LOCAL + "appendonly yes\n", "vigil-redis-version 7");
     settings.replicaOf.adjust("127.0.0.1", 6380);

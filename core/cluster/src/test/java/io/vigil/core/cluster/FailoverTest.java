@@ -112,9 +112,7 @@ final class FailoverTest {
     assertThat(net.members.subList(6, 8)).allMatch(candidate -> candidate.self().isPrimary());
   }
 
-  /**
-   * Redis and older releases give no second vote, like the voter that is paused after its first.
-   */
+  /** Redis gives no second vote, like the voter that is paused after its first. */
   @Test
   void aLateVoteStillCountsAfterARetry() {
     net.form(5, 2, "cluster-node-timeout", "15000");

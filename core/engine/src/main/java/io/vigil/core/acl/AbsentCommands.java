@@ -13,20 +13,10 @@ final class AbsentCommands {
       Pattern.compile(
           "-(v(add|card|dim|emb|getattr|info|ismember|links|randmember|range|rem|setattr|sim)|cluster\\|migration|(json|_?ft|ts|bf|cf|cms|topk|tdigest)\\.[a-z_|]{1,40})");
 
-  private static final Pattern NEW_GRANT =
-      Pattern.compile(
-          "\\+(v(add|card|dim|emb|getattr|info|ismember|links|randmember|range|rem|setattr|sim)"
-              + "|_?ft\\..*|@search)");
-
   private AbsentCommands() {}
 
   static boolean isDenial(CommandTable table, String rule) {
     String lower = rule.toLowerCase(Locale.ROOT);
     return DENIAL.matcher(lower).matches() && table.declared(lower.substring(1)) == null;
-  }
-
-  /** Whether a rule grants what release 0.3.0 lacks, so that it would not load the rule. */
-  static boolean isNewGrant(String rule) {
-    return NEW_GRANT.matcher(rule).matches();
   }
 }

@@ -112,9 +112,6 @@ final class RuleText {
       return asGiven(selector);
     }
     List<String> summary = new Description(selector).words();
-    if (summary.stream().anyMatch(AbsentCommands::isNewGrant)) {
-      return asGiven(selector); // A file must still load after a rollback.
-    }
     selector.commandRules().stream()
         .filter(rule -> AbsentCommands.isDenial(table, rule))
         .forEach(summary::add);

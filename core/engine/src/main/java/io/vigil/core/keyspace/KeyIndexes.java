@@ -13,11 +13,6 @@ public interface KeyIndexes {
   /** Stands for indexes among the codes of the types in use. */
   int TYPE_CODE = ValueType.CODES;
 
-  /** The same for indexes whose definitions Vigil 0.4.0 would refuse. */
-  String EXTENDED_NAME = "ft_index1";
-
-  int EXTENDED_CODE = TYPE_CODE + 1;
-
   interface Factory {
     KeyIndexes create(Database database);
   }
@@ -31,8 +26,6 @@ public interface KeyIndexes {
   }
 
   boolean isEmpty();
-
-  boolean hasExtended();
 
   /** A key has been written, deleted or loaded. This moves no record. */
   void changed(byte[] key, int offset, int length);

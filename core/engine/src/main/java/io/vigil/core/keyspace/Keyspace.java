@@ -129,7 +129,7 @@ public final class Keyspace {
   public int storedTypes;
 
   /** Stands for field TTLs in {@link #storedTypes}. */
-  public static final int FIELD_TTLS_CODE = KeyIndexes.EXTENDED_CODE + 1;
+  public static final int FIELD_TTLS_CODE = KeyIndexes.TYPE_CODE + 1;
 
   /** False until the first search index. A field, because every write asks. */
   public boolean usesIndexes;
@@ -665,7 +665,6 @@ public final class Keyspace {
   public BitSet typesInUse() {
     BitSet codes = new BitSet();
     codes.set(KeyIndexes.TYPE_CODE, hasIndexes());
-    codes.set(KeyIndexes.EXTENDED_CODE, hasIndexes() && indexes().hasExtended());
     for (Database database : databases) {
       database.contents().sizes.addTypesTo(codes);
     }

@@ -305,8 +305,7 @@ public abstract class Link implements ConnectionEvents {
       opened = true;
       stopWatch();
       heard();
-      proof =
-          prover == null ? null : prover.begin(dialed, connection.remoteAddress(), speaksFirst());
+      proof = prover == null ? null : prover.begin(dialed, connection.remoteAddress());
       expectBytes();
       if (proof == null) {
         onOpened();
@@ -334,12 +333,11 @@ public abstract class Link implements ConnectionEvents {
     NodeProof ended = proof;
     proof = null;
     proofLine = null;
-    Prover.Outcome outcome = prover.ended(dialed, ended);
-    if (outcome == Prover.Outcome.REJECTED) {
-      abort(ended.problem());
-    } else {
-      skipsAuth = outcome == Prover.Outcome.READY;
+    if (prover.ended(dialed, ended)) {
+      skipsAuth = true;
       onOpened();
+    } else {
+      abort(ended.problem());
     }
   }
 

@@ -158,8 +158,7 @@ public final class NodeProof {
       return "it cannot prove that it knows this node's password";
     }
     if (!challenged && (reply.equals("+UNKNOWN") || reply.startsWith("-WRONGPASS"))) {
-      return "it runs without vigil-group, or Vigil 0.3.0, which needs vigil-group-legacy-auth yes"
-          + " on this node";
+      return "it runs without vigil-group";
     }
     String shown = reply.substring(1, Math.min(reply.length(), SHOWN_CHARACTERS));
     return shown.replaceAll("[^ -~]", "?");

@@ -26,9 +26,7 @@ public final class RdbFormat {
   /** That of Redis 8.10, which introduced hash templates. */
   static final int TEMPLATES_VERSION = 15;
 
-  /**
-   * That of Redis 8.8. It holds every type that Vigil has, and release 0.5.0 reads no later one.
-   */
+  /** That of Redis 8.8. It holds every type that Vigil has. */
   public static final int ALL_TYPES_VERSION = 14;
 
   /** What {@link RdbWriter} writes: that of Redis 7.0, which every later server reads. */

@@ -607,7 +607,6 @@ public final class Sessions {
     session.wasIdle = settings.timeoutSeconds.get() > 0 && isIdle(session);
     if (wasIdle && session.wasIdle) {
       log.verbose("Closing idle client");
-      // After "idle", a router of release 0.4.0 resends whatever has no reply.
       session.close(session.connection().written().isEmpty() ? "idle" : "idle with unread replies");
       return;
     }

@@ -26,6 +26,7 @@ class AccessControlTest {
   private AccessControl access(String options) throws ConfigError {
     Env env = new ManualEnv().env(disk);
     Settings settings = new Settings(env.host());
+    settings.vigilRedisVersion.defaultTo("7"); // The expected rules are summarized.
     new ConfigLoader(new ConfigRegistry(settings), disk, env.host(), env.log(), false)
         .load(null, null, options);
     CommandTable table = new CommandTable((context, flags) -> null);

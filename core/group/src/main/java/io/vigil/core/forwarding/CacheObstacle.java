@@ -13,7 +13,6 @@ enum CacheObstacle {
   OUTSIDE_REPLICA,
   /** A MONITOR client or outside replica that waits for the leases to end. */
   WAITING_FOLLOWER,
-  OLDER_NODE,
   /** Another node has a MONITOR client or an outside replica. */
   FOLLOWED_NODE;
 
@@ -28,9 +27,6 @@ enum CacheObstacle {
       }
       return node.replication.primary.hasAsyncReplica() ? OUTSIDE_REPLICA : WAITING_FOLLOWER;
     }
-    if (leadership != null && leadership.unguardedFollower() != null) {
-      return OLDER_NODE;
-    }
     return leadership != null && leadership.exposingFollower() != null ? FOLLOWED_NODE : null;
   }
 
@@ -42,8 +38,6 @@ enum CacheObstacle {
       case MONITOR_CLIENT -> client(node.services.monitors().first()) + " uses MONITOR";
       case OUTSIDE_REPLICA -> "a replica outside the group follows from " + outsideReplica(node);
       case WAITING_FOLLOWER -> "a MONITOR client or a replica outside the group is starting";
-      case OLDER_NODE ->
-          "the node " + leadership.unguardedFollower() + " runs release 0.7.0 or older";
       case FOLLOWED_NODE ->
           "a MONITOR client or a replica outside the group follows the node "
               + leadership.exposingFollower();

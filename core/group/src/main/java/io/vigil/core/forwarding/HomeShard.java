@@ -69,9 +69,6 @@ public record HomeShard(Forwarding node, LocalSlots slots) implements Router.Hom
       return groupHash();
     }
     Welcome welcome = node.relay.welcome();
-    if (welcome != null && welcome.group().isEmpty()) {
-      return null; // Its primary runs release 0.4.0.
-    }
     return welcome == null || welcome.shardMap().isEmpty() ? "" : welcome.group();
   }
 

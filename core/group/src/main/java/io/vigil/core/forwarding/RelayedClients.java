@@ -100,9 +100,7 @@ final class RelayedClients {
       throw new CommandError("TRYAGAIN The primary has not heard from this node yet");
     }
     // A removed node, or whoever has read the traffic, may know a node's secret.
-    if (node.group.knowsProcess(relayId)
-        && !session.isNodeLink()
-        && !node.dialer().prover().acceptsLegacyAuth()) {
+    if (node.group.knowsProcess(relayId) && !session.isNodeLink()) {
       throw new CommandError("NOAUTH A node of the group must log in before it forwards clients");
     }
     boolean isOutsider = !greeting.isNode() || !node.group.knowsProcess(relayId);

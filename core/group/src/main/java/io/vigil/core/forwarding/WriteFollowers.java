@@ -2,8 +2,6 @@ package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Arguments;
 import io.vigil.core.consensus.Leadership;
-import io.vigil.core.consensus.Status;
-import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.session.Session;
 
 /**
@@ -42,7 +40,8 @@ final class WriteFollowers {
     }
     boolean mayBeCached = !node.leads() && !node.caches.prefixes().isEmpty();
     long waitMs = mayBeCached ? REPLICA_WAIT_MS : node.caches.longestLeaseMs();
-    if (waitMs == 0 || !(command.is(0, "MONITOR") || showsWritesEarly(session))) {
+    if (waitMs == 0
+        || !(command.is(0, "MONITOR") || node.replication.primary.of(session).isAsync())) {
       return false;
     }
     waiting++;
@@ -58,12 +57,5 @@ final class WriteFollowers {
               waiting--;
             });
     return true;
-  }
-
-  /** A member of release 0.7.0 does too. On a replica it only copies data, and need not wait. */
-  private boolean showsWritesEarly(Session session) {
-    Replica replica = node.replication.primary.of(session);
-    Status member = replica.voter() == null ? null : Status.parse(replica.voter());
-    return member == null ? replica.isAsync() : node.leads() && !member.has(Status.GUARDS_CACHES);
   }
 }

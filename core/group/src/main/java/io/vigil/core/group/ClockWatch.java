@@ -85,7 +85,6 @@ final class ClockWatch {
         .orElse(0);
   }
 
-  /** Release 0.3.0 sends no time. */
   private List<Peer> peers() {
     return group.roster.peers().stream()
         .filter(peer -> peer.isMember() && peer.heartbeat().time() != null)

@@ -140,6 +140,11 @@ record Founders(
   }
 
   private FoundingVerdict conflictAtFormation() {
+    String older =
+        names(peer -> peer.status() != null && !peer.status().isSupported() && peer.isAlive());
+    if (!older.isEmpty()) {
+      return Kind.TOO_OLD.with(older);
+    }
     String plain =
         names(peer -> peer.status() != null && peer.heartbeat() == null && peer.isAlive());
     if (!plain.isEmpty()) {
@@ -153,10 +158,6 @@ record Founders(
     List<Address> witnesses = all().filter(this::isWitness).map(Founder::address).toList();
     if (witnesses.size() > 1) {
       return Kind.TWO_WITNESSES.with(witnesses.get(0), witnesses.get(1));
-    }
-    String older = replying(peer -> !peer.status().has(Status.KNOWS_WITNESSES));
-    if (!witnesses.isEmpty() && !older.isEmpty()) {
-      return Kind.TOO_OLD_FOR_WITNESS.with(older);
     }
     List<Founder> holders = all().filter(each -> each.data != null).sorted(FIRST).toList();
     for (Founder other : holders) {

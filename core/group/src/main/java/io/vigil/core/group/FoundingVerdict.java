@@ -27,7 +27,7 @@ record FoundingVerdict(Kind kind, List<Object> details) implements Objection {
         "vigil-group differs on %s from this node's (%s). A new group needs the same addresses on"
             + " every node"),
     TWO_WITNESSES("%s and %s are both witnesses. Give all nodes the same vigil-group-witness line"),
-    TOO_OLD_FOR_WITNESS("%s runs a release before 0.9.0, which cannot form a group with a witness"),
+    TOO_OLD("%s runs a release before 0.9.0. Upgrade it to 0.9.0 first"),
     UNRELATED_DATA(
         "%s and %s have unrelated data. Keep those of one node, and restart the others with an"
             + " empty data directory"),

@@ -140,7 +140,7 @@ public final class GroupHealth {
 
   private static Voter absent(String key, String name, boolean replies) {
     Voter.State state = replies ? Voter.State.RECOVERING : Voter.State.SILENT;
-    return new Voter(key, name, state, false, false, Vitals.UNKNOWN);
+    return new Voter(key, name, state, false, false, Vitals.NONE);
   }
 
   /** A node from before a forced election would not vote by this view. */

@@ -36,6 +36,7 @@ final class GroupManager implements Manager {
           + " tls-port on every node, and only then list those ports in vigil-group";
 
   private final Group group;
+  private final ReleaseCheck releases;
   private Timer timer;
   private long dueMs = Long.MAX_VALUE;
 
@@ -46,6 +47,7 @@ final class GroupManager implements Manager {
 
   GroupManager(Group group) {
     this.group = group;
+    this.releases = new ReleaseCheck(group);
   }
 
   @Override
@@ -327,7 +329,9 @@ final class GroupManager implements Manager {
   @Override
   public boolean replied(Address from, Status reply) {
     group.roster.reported(from, reply);
-    return group.identities.replied(from, reply) && accepts(reply);
+    return releases.objectionTo(reply).isEmpty()
+        && group.identities.replied(from, reply)
+        && accepts(reply);
   }
 
   @Override
@@ -358,9 +362,9 @@ final class GroupManager implements Manager {
 
   @Override
   public Optional<Objection> objectionTo(Status peer) {
-    return group
-        .identities
+    return releases
         .objectionTo(peer)
+        .or(() -> group.identities.objectionTo(peer))
         .or(() -> group.witness.objectionTo(peer))
         .or(() -> group.sites.objectionTo(siteOf(peer)))
         .or(() -> group.sharding.objectionTo(peer));

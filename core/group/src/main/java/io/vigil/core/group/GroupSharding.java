@@ -66,7 +66,7 @@ public final class GroupSharding {
         ? Optional.empty()
         : Optional.of(
             () ->
-                "The group is a shard, so its nodes need release 0.4.0 or later, vigil-shards, and"
+                "The group is a shard, so its nodes need vigil-shards and"
                     + " vigil-shards-database "
                     + slots.substring(0, dot)
                     + ".");

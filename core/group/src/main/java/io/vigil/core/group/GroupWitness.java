@@ -7,7 +7,6 @@ import io.vigil.core.consensus.Status;
 import io.vigil.core.consensus.View;
 import io.vigil.core.group.health.Vitals;
 import io.vigil.core.replication.InfoLines;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,44 +14,9 @@ import java.util.Optional;
  * the witness. The others go by its status and the view, so the line can change one node at a time.
  */
 public final class GroupWitness {
-  /** Why a node may not take part. */
-  enum Conflict implements Objection {
-    SECOND_WITNESS(
-        "the group already has a witness. Give all nodes the same vigil-group-witness line. To move"
-            + " the witness, first run CONSISTENCY REMOVE for the old one"),
-    OLDER_VOTER("a witness can join only once all data nodes run release 0.9.0 or later"),
-    OLDER_NODE("a group with a witness needs release 0.9.0 or later on every node");
-
-    private final String text;
-
-    Conflict(String text) {
-      this.text = text;
-    }
-
-    /** {@code voters} has the last statuses of the view's voters, as far as they are known. */
-    static Optional<Conflict> of(Status node, View view, List<Status> voters) {
-      View.Voter witness = view.witness();
-      if (!node.has(Status.WITNESS)) {
-        boolean isOlder = witness != null && !node.has(Status.KNOWS_WITNESSES);
-        return isOlder ? Optional.of(OLDER_NODE) : Optional.empty();
-      }
-      if (witness != null) {
-        boolean isSame = witness.id().equals(node.id()) || witness.name().equals(node.nodeId());
-        return isSame ? Optional.empty() : Optional.of(SECOND_WITNESS);
-      }
-      boolean hasOlder =
-          voters.stream()
-              .anyMatch(
-                  each ->
-                      !each.has(Status.KNOWS_WITNESSES) && !each.nodeId().equals(node.nodeId()));
-      return hasOlder ? Optional.of(OLDER_VOTER) : Optional.empty();
-    }
-
-    @Override
-    public String text() {
-      return text;
-    }
-  }
+  private static final String SECOND_WITNESS =
+      "the group already has a witness. Give all nodes the same vigil-group-witness line. To move"
+          + " the witness, first run CONSISTENCY REMOVE for the old one";
 
   private final Group group;
   private final WitnessAddress line;
@@ -105,28 +69,23 @@ public final class GroupWitness {
 
   /** Why that node must neither replicate nor get a vote. */
   Optional<Objection> objectionTo(Status node) {
-    View view = group.view();
-    if (view.witness() == null && !node.has(Status.WITNESS)) {
-      return Optional.empty();
-    }
-    List<Status> voters =
-        group.roster.peers().stream()
-            .filter(peer -> view.contains(peer.id()))
-            .map(Peer::status)
-            .toList();
-    return Conflict.of(node, view, voters).map(Objection.class::cast);
+    return isSecond(node, group.view()) ? Optional.of(() -> SECOND_WITNESS) : Optional.empty();
+  }
+
+  /** True if that node is a witness, and the view has another. */
+  static boolean isSecond(Status node, View view) {
+    View.Voter witness = view.witness();
+    return node.has(Status.WITNESS)
+        && witness != null
+        && !witness.id().equals(node.id())
+        && !witness.name().equals(node.nodeId());
   }
 
   /** What keeps this node, if it is a witness, from its primary; otherwise empty. */
   String hint() {
-    if (!isThisNode()) {
-      return "";
-    }
-    if (group.roster.anyMember(peer -> peer.status().has(Status.WITNESS))) {
-      return ", but " + Conflict.SECOND_WITNESS.text;
-    }
-    boolean hasOlder = group.roster.anyMember(peer -> !peer.status().has(Status.KNOWS_WITNESSES));
-    return hasOlder ? ", but " + Conflict.OLDER_VOTER.text : "";
+    boolean hasRival =
+        isThisNode() && group.roster.anyMember(peer -> peer.status().has(Status.WITNESS));
+    return hasRival ? ", but " + SECOND_WITNESS : "";
   }
 
   /** True if the group has no primary because only a missing node has the latest writes. */

@@ -17,15 +17,12 @@ import java.util.List;
  * @param primary the one that it hears, or null
  * @param data null unless it holds data from before the group
  * @param outsidePrimary see {@link OutsidePrimary#address}
- * @param time null from release 0.3.0
- * @param limits none from release 0.3.0
+ * @param time null if it is out of range
  * @param shards see {@link GroupSharding#line}
  * @param readPort 0 for none
  * @param site its {@code vigil-group-site}, or empty
  * @param requestedSwitch see {@link SiteSwitch#requested}
- * @param vitals unknown up to release 0.5.0
  * @param announced its {@code replica-announced}
- * @param shuttingDown false up to release 0.5.0
  */
 record Heartbeat(
     String runId,
@@ -45,7 +42,7 @@ record Heartbeat(
     Vitals vitals,
     boolean announced,
     boolean shuttingDown) {
-  private static final int FIELDS = 9;
+  private static final int FIELDS = 18;
   private static final int MAX_PORT = 65_535;
   private static final String NO_DATA = "-";
 
@@ -85,10 +82,13 @@ record Heartbeat(
     }
   }
 
-  /** Null if the sender is no node of a group. Fields that a later version appends are ignored. */
+  /**
+   * Null unless the sender is a group's node that this one can work with. Further fields are
+   * ignored.
+   */
   static Heartbeat of(Status status) {
     String[] fields = status.note().split(";", -1);
-    if (fields.length < FIELDS) {
+    if (fields.length < FIELDS || !status.isSupported()) {
       return null;
     }
     long priority = Position.number(fields[1]);
@@ -108,17 +108,15 @@ record Heartbeat(
         Address.parse(fields[5]),
         data,
         Address.parse(fields[8]),
-        fields.length > FIELDS ? Time.parse(fields[FIELDS]) : null,
-        MemoryLimits.parse(fields.length > FIELDS + 1 ? fields[FIELDS + 1] : ""),
-        fields.length > FIELDS + 2 ? fields[FIELDS + 2] : "",
-        fields.length > FIELDS + 3 ? port(fields[FIELDS + 3]) : 0,
-        fields.length > FIELDS + 5 && SiteName.isValid(fields[FIELDS + 4])
-            ? fields[FIELDS + 4]
-            : "",
-        fields.length > FIELDS + 5 ? Position.number(fields[FIELDS + 5]) : 0,
-        fields.length > FIELDS + 6 ? Vitals.parse(fields[FIELDS + 6]) : Vitals.UNKNOWN,
-        fields.length <= FIELDS + 7 || !fields[FIELDS + 7].equals("0"),
-        fields.length > FIELDS + 8 && fields[FIELDS + 8].equals("1"));
+        Time.parse(fields[9]),
+        MemoryLimits.parse(fields[10]),
+        fields[11],
+        port(fields[12]),
+        SiteName.isValid(fields[13]) ? fields[13] : "",
+        Position.number(fields[14]),
+        Vitals.parse(fields[15]),
+        !fields[16].equals("0"),
+        fields[17].equals("1"));
   }
 
   private static int port(String text) {

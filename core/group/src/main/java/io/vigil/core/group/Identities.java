@@ -185,7 +185,7 @@ final class Identities {
     };
   }
 
-  /** False too for a node without {@code vigil-group}, and for the PSYNC of release 0.3.0. */
+  /** False too for a node without {@code vigil-group}. */
   private boolean isOtherProcess(Status peer) {
     Heartbeat said = group.roster.heartbeatOf(peer);
     return said != null && !said.runId().equals(group.runId);

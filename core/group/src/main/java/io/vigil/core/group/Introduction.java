@@ -25,7 +25,7 @@ record Introduction(
 
   record Reminder(String voterId, LogPosition acknowledged) {}
 
-  /** Null from release 0.3.0. Fields that a later version appends are ignored. */
+  /** Null outside a group. Fields that a later version appends are ignored. */
   static Introduction of(Status status) {
     String[] fields = status.introduction().split(";", -1);
     if (fields.length < FIELDS

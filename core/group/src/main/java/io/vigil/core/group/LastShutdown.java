@@ -26,7 +26,7 @@ final class LastShutdown {
 
   /**
    * The markers' texts. The last holder's is the Unix time until which a start counts as part of a
-   * rollout, or empty from 0.6.0.
+   * rollout. A file that 0.6.0 has stored is empty.
    */
   private final Map<Sidecar, String> marks = new EnumMap<>(Sidecar.class);
 

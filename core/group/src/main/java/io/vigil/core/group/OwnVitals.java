@@ -175,7 +175,6 @@ final class OwnVitals {
       // A busy peer's heartbeat may be late, which says nothing against the last test.
       boolean late = peer.isReachable() && probes.containsKey(peer.heartbeat().runId());
       if (!(peer.isMember() || late)
-          || !peer.heartbeat().vitals().isKnown()
           || (remote && group.consensus().leadership() == null)
           || running.containsKey(peer.heartbeat().runId())) {
         continue;

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 /**
  * Asks the other members whether this node may change its CA. Each answers for the files that it is
  * ready to load, so nodes that all get a new CA switch together. A member that gives no answer does
- * not object: it is down, runs an older release, or has just switched.
+ * not object: it is down, or has just switched.
  */
 public final class TrustSurvey {
   private static final long TIMEOUT_MS = 10_000;

@@ -20,7 +20,7 @@ record CommonSite(String name, long generations, long rollbacks) {
   /** A rollback that fails may pause clients, so each waits twice as long as the last. */
   private static final int MOST_DOUBLINGS = 8;
 
-  /** A shard that has slots. {@code sites} is null if it does not reply, or runs release 0.5.0. */
+  /** A shard that has slots. {@code sites} is null if it does not reply. */
   record ShardState(String id, long generation, SiteReport sites) {}
 
   /** What the first group's primary should do. */

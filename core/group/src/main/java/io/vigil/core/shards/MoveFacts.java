@@ -5,10 +5,9 @@ import io.vigil.core.observe.InfoFields;
 import java.util.List;
 
 /**
- * What a source tells the target in the last two words of ESTABLISH. Release 0.4.0 requires two
- * words there, sends STRONG and its id, and reads neither.
+ * What a source tells the target in the last two words of ESTABLISH.
  *
- * @param bytes what the slots take of the source's data limit; 0 if it does not say
+ * @param bytes what the slots take of the source's data limit
  * @param observed true if a backup follows the source
  * @param sites the names of the source's two sites, or empty
  * @param activeSite one of them, or empty
@@ -19,8 +18,8 @@ record MoveFacts(long bytes, boolean observed, String sites, String activeSite) 
   /** Beyond any memory, and far from an overflow. */
   private static final long MOST_BYTES = 1L << 56;
 
-  static MoveFacts parse(String word, String text) {
-    InfoFields fields = InfoFields.pairs(word.equals(WORD) ? text : "", ",");
+  static MoveFacts parse(String text) {
+    InfoFields fields = InfoFields.pairs(text, ",");
     return new MoveFacts(
         Arithmetic.clamp(fields.number("bytes"), 0, MOST_BYTES),
         fields.is("observed", "1"),

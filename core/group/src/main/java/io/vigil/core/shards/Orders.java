@@ -260,7 +260,7 @@ final class Orders {
     for (int at = 6; at < words.size() - 2; at += 2) {
       slots.or(slots(words.get(at) + "-" + words.get(at + 1)));
     }
-    MoveFacts facts = MoveFacts.parse(words.get(words.size() - 2), Sequences.last(words));
+    MoveFacts facts = MoveFacts.parse(Sequences.last(words));
     ShardMap map = node.map();
     String source = words.get(2);
     if (!guard().mayTake(source, node.own.groupId(), slots)) {
@@ -304,7 +304,6 @@ final class Orders {
         node.own.isSettled() ? new BitSet() : node.own.stored(),
         failed ? last.failedSlot() : -1,
         withSizes ? sizes() : null,
-        false,
         consensus.view().epoch(),
         SiteReport.of(consensus.view(), node.group.sites()));
   }

@@ -316,10 +316,7 @@ final class Planning {
   private String layout(ShardMap map) {
     return map.encode()
         + node.entries.note(Shares.BASIS)
-        + links().stream()
-            .map(
-                link -> link.report.ledger().shardId() + link.report.fit() + link.report.outdated())
-            .toList();
+        + links().stream().map(link -> link.report.ledger().shardId() + link.report.fit()).toList();
   }
 
   private double[] fills(ShardMap map) {

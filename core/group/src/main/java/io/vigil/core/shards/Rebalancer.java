@@ -142,7 +142,7 @@ final class Rebalancer {
     all.forEach(link -> loads.put(link.id, link.report.load()));
     Map<String, Integer> stored = Shares.parse(node.entries.note(Shares.NOTE));
     Map<String, Integer> noted = Shares.parse(node.entries.note(Shares.BASIS));
-    // Release 0.4.0 keeps no basis.
+    // Stored shares may have no basis yet.
     Map<String, Integer> basis = noted.keySet().equals(stored.keySet()) ? noted : stored;
     Map<String, Integer> ideal = Shares.ideal(map, loads);
     boolean sameShards =
@@ -181,11 +181,6 @@ final class Rebalancer {
     if (!source.report.fit() || !target.report.fit()) {
       waitingFor = Planning.offline((source.report.fit() ? target : source).name());
       planning.discard(waitingFor);
-      return;
-    }
-    if (source.report.outdated()) {
-      waitingFor =
-          "an upgrade of the shard " + source.name() + ": release 0.4.0 can lose writes in a move";
       return;
     }
     ShardHost.Load load = target.report.load();

@@ -27,9 +27,6 @@ import java.util.TreeMap;
  * @param stored unless it is settled, the slots of which it has keys
  * @param failedSlot the one to blame for {@code failure}, or -1
  * @param sizes null unless they were asked for and are known
- * @param outdated true for release 0.4.0, whose exports lose some of the writes made meanwhile
- * @param epoch 0 up to release 0.5.0
- * @param sites null up to release 0.5.0
  */
 record ShardReport(
     String id,
@@ -47,7 +44,6 @@ record ShardReport(
     BitSet stored,
     int failedSlot,
     SizeReport sizes,
-    boolean outdated,
     long epoch,
     SiteReport sites) {
 
@@ -84,31 +80,15 @@ record ShardReport(
   /** Fields that a later version appends are ignored. */
   static ShardReport decode(byte[] bytes) throws Malformed {
     Fields in = Fields.of(bytes);
-    ShardReport head = decodeHead(in);
-    if (in.remaining() == 0) { // Release 0.4.0 ends here.
-      long spreadBytes = Math.max(0, head.load.usedBytes() - head.load.wholeBytes());
-      return head.with(-1, SizeReport.even(spreadBytes, head.slots()), true, 0, null);
-    }
-    int failedSlot = (int) Math.min(in.number(), KeySlot.COUNT) - 1;
-    SizeReport sizes = in.flag() ? SizeReport.decode(in, head.slots()) : null;
-    return in.remaining() == 0
-        ? head.with(failedSlot, sizes, false, 0, null)
-        : head.with(failedSlot, sizes, false, in.number(), SiteReport.decode(in));
-  }
-
-  private ShardReport with(
-      int slot, SizeReport known, boolean old, long itsEpoch, SiteReport itsSites) {
+    String id = in.text();
+    List<Address> nodes = nodes(in.text());
+    long version = in.number();
+    SlotLedger ledger = ledger(in.text());
     return new ShardReport(
-        id, nodes, version, ledger, settled, fit, digest, map, move, failure, load, voterKeys,
-        stored, slot, known, old, itsEpoch, itsSites);
-  }
-
-  private static ShardReport decodeHead(Fields in) throws Malformed {
-    return new ShardReport(
-        in.text(),
-        nodes(in.text()),
-        in.number(),
-        ledger(in.text()),
+        id,
+        nodes,
+        version,
+        ledger,
         in.flag(),
         in.flag(),
         in.text(),
@@ -119,11 +99,10 @@ record ShardReport(
             in.number(), in.number(), in.number(), in.number(), in.number(), in.flag()),
         voterKeys(in),
         slots(in.text()),
-        -1,
-        null,
-        false,
-        0,
-        null);
+        (int) Math.min(in.number(), KeySlot.COUNT) - 1,
+        in.flag() ? SizeReport.decode(in, ledger.owned().cardinality()) : null,
+        in.number(),
+        SiteReport.decode(in));
   }
 
   private static List<Address> nodes(String text) throws Malformed {

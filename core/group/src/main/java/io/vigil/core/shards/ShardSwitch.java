@@ -26,9 +26,6 @@ import java.util.function.Consumer;
 record ShardSwitch(Shards node) implements SiteSwitch.Runner {
   private static final String CHECK = "CAN-SWITCH";
 
-  /** The reply of that release to FORCE on a site that serves. */
-  private static final String IGNORED_BY_0_5_0 = "OK already active";
-
   /** Stands for this node's shard among the ids. */
   private static final String OWN = "";
 
@@ -75,21 +72,9 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
     }
     boolean force = phase == Phase.FORCE;
     List<String> words = List.of("SWITCH", node.own.groupId(), site, force ? "FORCE" : "-");
-    return new Message(
-        words, site, !force, SWITCH_MS, force ? ShardSwitch::readForced : SwitchOutcome::of);
+    return new Message(words, site, !force, SWITCH_MS, SwitchOutcome::of);
   }
 
-  static SwitchOutcome readForced(Reply reply) {
-    SwitchOutcome outcome = SwitchOutcome.of(reply);
-    return outcome.text().equals(IGNORED_BY_0_5_0)
-        ? SwitchOutcome.failed(
-            "ERR It serves in that site, but release 0.5.0 cannot overrule the other one. If that"
-                + " was promoted later, keep the link down, upgrade this shard and repeat the"
-                + " command. Otherwise this shard needs nothing")
-        : outcome;
-  }
-
-  /** Release 0.5.0 does not know the question, and decides when it gets the order. */
   private static SwitchOutcome readCheck(Reply reply) {
     String[] words = (reply instanceof Reply.Bulk bulk ? bulk.text() : "").split(" ", 2);
     for (SwitchOutcome.Kind kind : SwitchOutcome.Kind.values()) {
@@ -97,7 +82,7 @@ record ShardSwitch(Shards node) implements SiteSwitch.Runner {
         return new SwitchOutcome(kind, words[1]);
       }
     }
-    return SwitchOutcome.OK;
+    return SwitchOutcome.of(reply);
   }
 
   /** The command may be repeated for the sake of other shards. */

@@ -28,13 +28,6 @@ record SizeReport(long[] bytes, String largest) {
         slots.stream().mapToLong(sizes::bytes).toArray(), key == null ? "" : name(key));
   }
 
-  /** For a shard of release 0.4.0, which knows only its total. */
-  static SizeReport even(long totalBytes, int slots) {
-    long[] bytes = new long[slots];
-    Arrays.fill(bytes, totalBytes / Math.max(1, slots));
-    return new SizeReport(bytes, "");
-  }
-
   private static String name(byte[] key) {
     String text = new String(key, StandardCharsets.ISO_8859_1);
     int open = text.indexOf('{');

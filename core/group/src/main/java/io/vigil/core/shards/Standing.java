@@ -91,10 +91,8 @@ final class Standing {
     }
     String id = relay.shardId();
     boolean isMember =
-        id == null // Release 0.4.0 does not say.
-            ? map != null && map.shards().size() > 1
-            : (map != null && map.find(id) != null)
-                || (node.coordinator != null && node.coordinator.succession.isOrphan(id));
+        (map != null && map.find(id) != null)
+            || (node.coordinator != null && node.coordinator.succession.isOrphan(id));
     return isMember ? null : "TRYAGAIN This node's group is not a shard of the deployment";
   }
 

@@ -13,7 +13,7 @@ final class Totals {
   static final String REQUEST = "TOTALS";
   private static final long VALID_MS = 3_000;
 
-  /** After an error, as from a primary of release 0.4.0. */
+  /** After an error. */
   private static final long RETRY_MS = 2_000;
 
   private final Shards node;

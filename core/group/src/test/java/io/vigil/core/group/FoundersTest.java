@@ -43,6 +43,7 @@ class FoundersTest {
           a/new,        b/new,                  sought,    SOUGHT
           a/new,        b/new,                  listening, LISTENING
           a/new,        b/new/list=other,       ,          LISTS_DIFFER
+          a/new,        b/new/old,              ,          TOO_OLD
           a/new,        b/new/id=a,             ,          SAME_ID
           a/new,        b/new/unnamed,          ,          OTHERS_UNNAMED
           a,            b/group=other,          remembers, OTHER_GROUP

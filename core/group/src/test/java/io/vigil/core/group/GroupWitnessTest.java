@@ -3,7 +3,6 @@ package io.vigil.core.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.consensus.View;
-import io.vigil.core.group.GroupWitness.Conflict;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,26 +12,19 @@ class GroupWitnessTest {
   @CsvSource(
       textBlock =
           """
-          # the view's witness, the node that asks, the voters, conflict
-           , c/witness/id=new, a b,
-           , c/witness/id=new, a b/old,   OLDER_VOTER
-           , c/witness/id=new, a b c/old,
-           , b/old,            a c,
-          c, b/old,            a c/witness, OLDER_NODE
-          c, c/witness/id=new, a b,
-          c, x/witness/id=c,   a b,
-          c, b/witness,        a c/witness, SECOND_WITNESS
-          c, c,                a b,
+          # the view's witness, the node that asks, whether it is a second one
+           , c/witness/id=new, false
+          c, c/witness/id=new, false
+          c, x/witness/id=c,   false
+          c, b/witness,        true
+          c, b,                false
           """)
-  void aGroupHasOneWitnessAndNoOlderNodeBesideIt(
-      String witness, String node, String voters, Conflict expected) {
+  void aGroupHasOneWitness(String witness, String node, boolean expected) {
     List<View.Voter> members =
         Nodes.VIEW.voters().stream()
             .map(each -> new View.Voter(each.id(), each.name(), each.id().equals(witness)))
             .toList();
     View view = new View("group", 5, 1, members, "");
-    var statuses = Nodes.all(voters).stream().map(Peer::status).toList();
-    assertThat(Conflict.of(Nodes.one(node).status(), view, statuses).orElse(null))
-        .isEqualTo(expected);
+    assertThat(GroupWitness.isSecond(Nodes.one(node).status(), view)).isEqualTo(expected);
   }
 }

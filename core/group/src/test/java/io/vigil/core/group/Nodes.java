@@ -87,7 +87,7 @@ final class Nodes {
         (isNew ? "" : "" + Status.ACTIVE + Status.FORMED)
             + (words.contains("partial") || words.contains("witness") ? "" : Status.COMPLETE)
             + (words.contains("witness") ? Status.WITNESS : "")
-            + (words.contains("old") ? "" : Status.KNOWS_WITNESSES)
+            + (words.contains("old") ? "" : Status.BASELINE)
             + (words.contains("withholds") ? Status.WITHHOLDS : "")
             + (words.contains("leads") ? Status.LEADING : "")
             + (words.contains("unfit") ? Status.UNFIT : "")
@@ -113,7 +113,7 @@ final class Nodes {
             0,
             "",
             0,
-            Vitals.UNKNOWN,
+            Vitals.NONE,
             true,
             false);
     var told =

@@ -106,7 +106,7 @@ class ShardLossTest {
     var report =
         new ShardReport(
             "", List.of(), 1, ledger, settled, true, "", "", move, "", null, null, null, -1, null,
-            false, 0, null);
+            0, null);
     var answer = new ShardLink.Answer(report, 5, fact.equals("awaiting"), !fact.equals("behind"));
     assertThat(answer.isFinalAfter(fact.equals("early") ? 5 : 4)).isEqualTo(expected);
   }
@@ -139,7 +139,7 @@ class ShardLossTest {
     SlotLedger ledger = SlotLedger.parse(parts[0].replace('-', ','));
     BitSet stored = slots(settled ? "" : parts[1]);
     return new ShardReport(
-        text, List.of(), 1, ledger, settled, true, "", "", "", "", null, null, stored, -1, null,
-        false, 0, null);
+        text, List.of(), 1, ledger, settled, true, "", "", "", "", null, null, stored, -1, null, 0,
+        null);
   }
 }

@@ -9,7 +9,6 @@ import io.vigil.core.base.Latin1;
 import io.vigil.core.base.SlotRanges;
 import io.vigil.core.cluster.strong.SlotLedger;
 import io.vigil.core.resp.Fields.Malformed;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -31,7 +30,7 @@ class ShardMessagesTest {
     BitSet stored = SlotRanges.parse("70-79");
     return new ShardReport(
         "id", nodes, 2, ledger, flags, flags, "digest", "map", "", "full", load, keys, stored, 7,
-        null, false, 9, sites);
+        null, 9, sites);
   }
 
   @ParameterizedTest
@@ -45,21 +44,12 @@ class ShardMessagesTest {
   }
 
   @Test
-  void aReportMayEndOnlyWhereThoseOfReleases040And050Do() {
+  void aReportThatIsCutShortIsMalformed() {
     byte[] bytes = report(true).encode();
-    List<ShardReport> older = new ArrayList<>();
     for (int length = 0; length < bytes.length; length++) {
-      try {
-        older.add(ShardReport.decode(Arrays.copyOf(bytes, length)));
-      } catch (Malformed cut) {
-        assertThat(cut).hasMessageContaining("cut short");
-      }
+      byte[] cut = Arrays.copyOf(bytes, length);
+      assertThatThrownBy(() -> ShardReport.decode(cut)).hasMessageContaining("cut short");
     }
-    assertThat(older).extracting(ShardReport::outdated).containsExactly(true, false);
-    long[] sizes = new long[3];
-    older.getFirst().sizes().copyTo(sizes, report(true).ledger().owned());
-    assertThat(sizes).as("the spread database's 200 bytes").containsExactly(100, 100, 0);
-    assertThat(older.getLast().sites()).isNull();
   }
 
   @ParameterizedTest
@@ -70,12 +60,9 @@ class ShardMessagesTest {
   }
 
   @Test
-  void theFactsOfAMoveSurviveEncodingAndRelease040SendsNone() {
+  void theFactsOfAMoveSurviveEncoding() {
     MoveFacts facts = new MoveFacts(7, true, "east/west", "west");
-    List<String> words = facts.words();
-    assertThat(MoveFacts.parse(words.getFirst(), words.getLast())).isEqualTo(facts);
-    assertThat(MoveFacts.parse("STRONG", words.getLast()))
-        .isEqualTo(new MoveFacts(0, false, "", ""));
+    assertThat(MoveFacts.parse(facts.words().getLast())).isEqualTo(facts);
   }
 
   @Test

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.group.SwitchOutcome;
 import io.vigil.core.group.SwitchOutcome.Kind;
-import io.vigil.core.resp.Reply;
 import io.vigil.core.shards.SwitchRounds.Phase;
 import io.vigil.core.shards.SwitchRounds.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,20 +54,5 @@ class ShardSwitchTest {
             "west", List.of(new Result(Phase.CHECK, "a", "a", SwitchOutcome.ALREADY_ACTIVE)));
     assertThat(rounds.concerns(phase, "a")).isEqualTo(concerned);
     assertThat(rounds.concerns(phase, "joined later")).isTrue();
-  }
-
-  @Test
-  void aForceThatAnOlderShardIgnoresIsAnError() {
-    SwitchOutcome outcome = ShardSwitch.readForced(new Reply.Simple("OK already active"));
-
-    assertThat(outcome.hasFailed()).isTrue();
-    assertThat(outcome.text()).startsWith("ERR").contains("upgrade this shard");
-  }
-
-  @Test
-  void aShardWithNothingToOverruleSucceeds() {
-    Reply reply = new Reply.Simple("OK already active, and left as it is");
-
-    assertThat(ShardSwitch.readForced(reply).hasFailed()).isFalse();
   }
 }

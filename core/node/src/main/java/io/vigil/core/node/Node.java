@@ -46,7 +46,6 @@ import io.vigil.core.persist.backup.Backup;
 import io.vigil.core.persist.load.AofTruncation;
 import io.vigil.core.persist.load.DataLoader;
 import io.vigil.core.persist.load.FunctionFiles;
-import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.persist.store.DataSet;
 import io.vigil.core.persist.store.FileWatch;
 import io.vigil.core.persist.store.KeyspaceSnapshot;
@@ -266,7 +265,6 @@ public final class Node {
     if (sharedUsers != null && purpose != Persistence.Purpose.SLOTS) {
       sharedUsers.addTo(facts);
     }
-    data.origin().server().ifPresent(server -> facts.put(DataOrigin.RDB_FIELD, server));
     return facts;
   }
 
@@ -358,7 +356,6 @@ public final class Node {
             new PersistenceSection(env.clock(), sessions, keyspace, loading, persistence, aof),
             stats,
             new ReplicationInfo(replication));
-    observed.info.section("server", out -> data.origin().writeInfo(out, settings));
     observed.info.section("search", search::writeInfo);
     observed.onReset(keyspace.stats()::reset);
     observed.onReset(io::reset);

@@ -1,7 +1,6 @@
 package io.vigil.core.node;
 
 import io.vigil.core.eviction.MemoryReclaim;
-import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.replication.primary.Replica;
 import io.vigil.core.search.Search;
 import io.vigil.core.session.MemoryDemand;
@@ -91,16 +90,6 @@ final class SearchConditions implements Search.Conditions {
   public boolean askForGraph(String index, int field) {
     return node.replication.replica.acknowledgeWith(
         List.of("GRAPH", index, "FIELD", Integer.toString(field)));
-  }
-
-  @Override
-  public String olderReplica() {
-    return node.replication.primary.replicas().stream()
-        .filter(each -> each.formats().isVigil() && each.listeningPort() != 0)
-        .filter(each -> !each.formats().hasModuleType(KeyIndexes.EXTENDED_NAME))
-        .map(Replica::name)
-        .findFirst()
-        .orElse(null);
   }
 
   @Override

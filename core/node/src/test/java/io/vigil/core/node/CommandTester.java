@@ -56,7 +56,12 @@ public final class CommandTester {
     world.dataLimitBytes = dataLimitBytes;
     this.disk = disk;
     Env env = world.env(disk);
-    config = new ConfigRegistry(new Settings(env.host()));
+    Settings settings = new Settings(env.host());
+    if (!options.contains("vigil-group ")) {
+      // The tests of single commands expect Redis 7.0's replies, unless they choose a version.
+      settings.vigilRedisVersion.defaultTo("7");
+    }
+    config = new ConfigRegistry(settings);
     try {
       new ConfigLoader(config, disk, env.host(), env.log(), false).load(null, null, options);
     } catch (ConfigError wrong) {

@@ -12,15 +12,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A Sentinel watches two scripted nodes, on which an application may be able to publish hellos. */
 class RelayedHelloTest {
   private static final String PRIMARY = "10.0.0.1:6379";
   private static final String REPLICA = "10.0.0.2:6379";
   private static final String STOCK = "";
-  private static final String VIGIL = "vigil_version:0.6.0\r\n";
+  private static final String VIGIL = "vigil_version:0.9.0\r\n";
   private static final String HELLO =
       "10.0.1.2,26379," + "a".repeat(40) + ",7,mymaster,10.0.0.2,6379,7";
 
@@ -91,10 +89,9 @@ class RelayedHelloTest {
     return node.sentinel().primaryAddress("mymaster");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {STOCK, "vigil_version:0.1.0\r\n"})
-  void anUnguardedPrimaryOrItsReplicaCannotRelayASwitch(String version) throws Refused {
-    start(version, following(VIGIL));
+  @Test
+  void anUnguardedPrimaryOrItsReplicaCannotRelayASwitch() throws Refused {
+    start(STOCK, following(VIGIL));
     assertThat(primaryAfterHelloThrough(PRIMARY)).isEqualTo(PRIMARY);
     assertThat(primaryAfterHelloThrough(REPLICA)).isEqualTo(PRIMARY);
     assertThat(connect().raw("SENTINEL", "MASTER", "mymaster"))

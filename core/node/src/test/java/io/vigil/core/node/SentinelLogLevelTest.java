@@ -50,8 +50,8 @@ class SentinelLogLevelTest {
 
   @Test
   void aPatternFindsTheLevelOnlyAsRedis8() {
-    assertThat(config("GET *")).contains("announce-ip").doesNotContain("loglevel");
-    registry.set(List.of("vigil-redis-version", "8"), new ConfigRegistry.SetContext(false, false));
     assertThat(config("GET *")).contains("loglevel");
+    registry.set(List.of("vigil-redis-version", "7"), new ConfigRegistry.SetContext(false, false));
+    assertThat(config("GET *")).contains("announce-ip").doesNotContain("loglevel");
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.vigil.core.node.CommandTester;
-import io.vigil.core.node.TestClient;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.vector.Encoding;
 import java.util.Arrays;
@@ -184,26 +183,5 @@ class VectorTypesTest {
     tester.run("HSET", "a", "v", hex(bits));
     assertThat(run("FT.INFO i")).contains("not finite");
     assertThat(search("i", KNN, hex(bits)).toString()).contains("not finite");
-  }
-
-  @Test
-  void anOlderReplicaNeverGetsANewType() {
-    TestClient replica = olderReplica();
-    assertThat(create("i", "FLAT", Encoding.FLOAT32, 1, "L2")).isEqualTo("+OK\r\n");
-    String alter = "FT.ALTER i SCHEMA ADD w VECTOR FLAT 6 TYPE INT8 DIM 1 DISTANCE_METRIC L2";
-    assertThat(List.of(run(alter), create("j", "FLAT", Encoding.INT8, 1, "L2")))
-        .allMatch(reply -> reply.contains(":7000 cannot hold this index"));
-    assertThat(replica.takeText()).contains("FULLRESYNC");
-    run("CLIENT KILL TYPE replica");
-    assertThat(run(alter)).isEqualTo("+OK\r\n");
-    assertThat(olderReplica().takeText()).contains("Upgrade the replica");
-  }
-
-  private TestClient olderReplica() {
-    TestClient replica = tester.connect();
-    replica.call("REPLCONF listening-port 7000 capa rdb12 capa vigil-types=ft_index0".split(" "));
-    replica.send("PSYNC", "?", "-1").pump();
-    tester.world().advanceMs(200);
-    return replica;
   }
 }

@@ -194,7 +194,6 @@ class JoiningTest {
   void onlyGroupsInTheMapMayForward() {
     ShardNode shard = net.start("b").following(first);
     assertThat(shard.objectionToRelay(true, first.id)).isEmpty();
-    assertThat(shard.objectionToRelay(true, null)).as("release 0.4.0").isEmpty();
     assertThat(shard.objectionToRelay(true, "stranger")).contains("not a shard");
   }
 

@@ -59,9 +59,6 @@ public final class PlayedShard {
   boolean hasLine = true;
   boolean hasSizes = true;
 
-  /** As release 0.4.0, which lacks the last seven fields of a report. */
-  boolean outdated;
-
   /** Unless it is empty, an export fails: any, or only one with {@link #failedSlot}. */
   String failure = "";
 
@@ -258,8 +255,8 @@ public final class PlayedShard {
     return switch (words[0]) {
       case "POLL", "COPY", "GRANT", "MOVE", "RETURN" -> {
         obey(words);
-        byte[] report = report(words[3].equals(Orders.SIZES) && !outdated).encode();
-        yield bulk(new String(report, 0, report.length - (outdated ? 7 : 0), ISO_8859_1));
+        byte[] report = report(words[3].equals(Orders.SIZES)).encode();
+        yield bulk(new String(report, ISO_8859_1));
       }
       case "JOIN" -> bulk("OK");
       case "TOTALS" -> bulk("");
@@ -386,7 +383,6 @@ public final class PlayedShard {
         stored,
         failedSlot,
         sizes,
-        false,
         epoch,
         sites);
   }

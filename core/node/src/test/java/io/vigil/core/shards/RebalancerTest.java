@@ -124,21 +124,6 @@ class RebalancerTest {
   }
 
   @Test
-  void aReleaseThatLosesWritesInMovesGivesNoSlot() {
-    second.own("8000-16383");
-    second.outdated = true;
-    first.leading(second);
-    net.run(200);
-    assertThat(first.waitingFor()).startsWith("an upgrade of the shard b:6379");
-    assertThat(moves()).isEmpty();
-    second.outdated = false;
-    second.own("8000-16383");
-    poll();
-    assertThat(moves()).containsExactly("16192-16383");
-    assertThat(measurements()).as("its estimated sizes are replaced").isEqualTo(2);
-  }
-
-  @Test
   void aFullerShardGivesHalfTheDifferenceAndGetsNoSlotBack() {
     first.leading(second);
     Arrays.fill(second.slotBytes, 9000, 9004, 70 * MIB);

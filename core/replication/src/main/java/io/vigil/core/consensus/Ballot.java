@@ -95,7 +95,7 @@ final class Ballot {
     if (candidate.has(Status.RECOVERS)) {
       return Answer.GRANT;
     }
-    // Release 0.4.0 stands even under a view that the operator has overruled.
+    // No ordinary election may continue a view that the operator has overruled.
     boolean outbids =
         candidate.has(Status.FORMED) && Generations.separate(candidate.position().epoch(), epoch);
     return own.isAmnesic() || outbids ? Answer.ONLY_FOR_RECOVERY : Answer.GRANT;

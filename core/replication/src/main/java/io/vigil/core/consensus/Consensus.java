@@ -473,8 +473,7 @@ public final class Consensus {
     flag(flags, Status.LONG_LEASE, view.leaseMs() > ReadLease.MIN_MS);
     flag(flags, Status.EXPOSES_WRITES, handshakes.exposesWrites);
     flag(flags, Status.WITNESS, isWitness());
-    flags.append(Status.KNOWS_WITNESSES).append(Status.GUARDS_CACHES);
-    flags.append(Status.FITS_LEASE).append(Status.GIVES_WAY).append(manager.flags());
+    flags.append(Status.BASELINE).append(Status.GIVES_WAY).append(manager.flags());
     flag(flags, Status.GRANTED, granted);
     flag(flags, Status.SETTLED, steady.isSettled());
     long promised = Math.max(voter.promised(), view.isActive() ? view.epoch() : 0);

@@ -104,8 +104,8 @@ final class Formation {
   }
 
   /**
-   * The group that ACCEPT-LOSS continues on a node that remembers none. Nodes of release 0.6.0 give
-   * way only within their group, so it is the backup's if possible.
+   * The group that ACCEPT-LOSS continues on a node that remembers none. It is the backup's if
+   * possible.
    */
   String forcedGroup() {
     if (isBackupOfPeers()) {

@@ -70,9 +70,6 @@ public final class Leadership {
   private long[] offsets;
   private int ownIndex;
 
-  /** True if one of those links is to a node that would report only the shortest lease. */
-  private boolean hasOlderVoter;
-
   Leadership(Consensus node, View marker, long leaseEndsMs) {
     this.node = node;
     this.log = node.log;
@@ -151,12 +148,9 @@ public final class Leadership {
     if (roundTripMs == LinkDelay.UNKNOWN) {
       return;
     }
-    long leaseMs = hasOlderVoter ? ReadLease.MIN_MS : ReadLease.fit(view.leaseMs(), roundTripMs);
+    long leaseMs = ReadLease.fit(view.leaseMs(), roundTripMs);
     if (leaseMs != view.leaseMs()) {
-      String reason =
-          hasOlderVoter
-              ? "a voter runs an older release, or has its view from one"
-              : "a round trip to a majority takes " + roundTripMs + " ms";
+      String reason = "a round trip to a majority takes " + roundTripMs + " ms";
       node.env.log().notice("The read lease is now " + leaseMs + " ms: " + reason + ".");
       append(view.withLease(leaseMs));
       node.stepSoon();
@@ -169,18 +163,6 @@ public final class Leadership {
   public long lendableMs(long nowMs) {
     // A renewal is an entry in the log, which stands still during a long command.
     return !log.isBusy() && holdsLease(nowMs) ? Math.min(lease.leftMs(nowMs), MAX_LENT_MS) : 0;
-  }
-
-  /** A follower whose release shows writes before the caches do, or null. It may be down. */
-  public Address unguardedFollower() {
-    for (AttachedReplica each : followers.values()) {
-      Status status = each.status();
-      if (!status.has(Status.GUARDS_CACHES)
-          && (each.link().isOpen() || node.view().contains(status.id()))) {
-        return each.link().address();
-      }
-    }
-    return null;
   }
 
   /** A connected follower that reports {@link Status#EXPOSES_WRITES}, or null. */
@@ -260,23 +242,13 @@ public final class Leadership {
     links = new ReplicaLink[voters.size()];
     offsets = new long[voters.size()];
     ownIndex = -1;
-    hasOlderVoter = false;
     for (int i = 0; i < links.length; i++) {
       AttachedReplica follower = followers.get(voters.get(i).id());
       links[i] = follower == null ? null : follower.link();
       ownIndex = voters.get(i).id().equals(node.voter.id()) ? i : ownIndex;
-      hasOlderVoter |= follower != null && !knowsLease(follower.status());
     }
     witness.indexVoters();
-    lease.resize(hasOlderVoter ? ReadLease.MIN_MS : node.view().leaseMs());
-  }
-
-  /** True if a node that attached with this status has the view's lease, or gets it from here. */
-  private boolean knowsLease(Status follower) {
-    return follower.has(Status.FITS_LEASE)
-        && (node.view().leaseMs() == ReadLease.MIN_MS
-            || follower.has(Status.LONG_LEASE)
-            || new LogPosition(epoch, viewOffset).isAfter(follower.position()));
+    lease.resize(node.view().leaseMs());
   }
 
   /** Ends a batch of commands. */

@@ -33,7 +33,7 @@ final class Peers {
   /** A peer that has closed its link and lives is connected again by then. */
   private static final long RECONNECT_MS = 100;
 
-  /** In the form of a Pub/Sub message, which a link takes at any time and release 0.3.0 ignores. */
+  /** In the form of a Pub/Sub message, which a link takes at any time . */
   static final byte[] BUSY_SIGNAL = Ascii.bytes("*3\r\n$7\r\nmessage\r\n$4\r\nbusy\r\n$0\r\n\r\n");
 
   /** Precedes the run id in the error with which a loading node answers a heartbeat. */
@@ -82,7 +82,7 @@ final class Peers {
 
     private Status sent;
 
-    /** It runs Redis, Valkey or an older Vigil. */
+    /** It runs Redis or Valkey. */
     private boolean unsupported;
 
     /** Its last reply was an error: it is there, but loading or not letting this node in. */

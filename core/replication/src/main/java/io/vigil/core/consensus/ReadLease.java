@@ -13,7 +13,6 @@ import io.vigil.core.base.Arithmetic;
  * <p>Its length is in the {@link View}, so a voter has stored it before it acknowledges a renewal.
  */
 final class ReadLease {
-  /** Also the only length that release 0.4.0 knows. */
   static final long MIN_MS = 200;
 
   private static final long MAX_MS = 2_000;

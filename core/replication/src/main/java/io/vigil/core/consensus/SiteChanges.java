@@ -43,7 +43,7 @@ record SiteChanges(View view, Attendance nodes) {
     return next.equals(sites()) ? null : view.withSites(next);
   }
 
-  /** Release 0.4.0 would drop the sites from the view, so every voter must report its own. */
+  /** Sites begin once every voter has reported its own. */
   private Sites first() {
     List<Sites.Member> online = online();
     List<Sites.Member> voters = votersAmong(online);

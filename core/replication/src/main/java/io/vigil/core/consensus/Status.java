@@ -81,25 +81,17 @@ public record Status(
   /** It has set damaged files aside, which may hold more than any other copy. */
   static final char DAMAGED = 'd';
 
-  /** It reports read leases of its view's length, which release 0.4.0 does not. */
-  static final char FITS_LEASE = 'e';
-
-  /**
-   * Its view has a longer read lease, which release 0.4.0 drops when it stores or passes one on.
-   */
+  /** Its view has a longer read lease. Only a primary of 0.9.0 reads this. */
   static final char LONG_LEASE = 'k';
 
   /** Its group was forced on a restored node that did not know which group its peers are in. */
   static final char REPLACEMENT = 'p';
 
-  /** See {@link SteadyState}. Releases up to 0.6.0 never say so, and are asked for no renewal. */
+  /** See {@link SteadyState}. */
   static final char SETTLED = 'z';
 
-  /** It joins a {@link #REPLACEMENT} of its group, which release 0.6.0 does not. */
+  /** It joins a {@link #REPLACEMENT} of its group. */
   public static final char GIVES_WAY = 'j';
-
-  /** It shows its readers no write before the near caches do, unlike releases up to 0.7.0. */
-  public static final char GUARDS_CACHES = 'h';
 
   /** It shows uncommitted writes to a replica outside its group, or to a MONITOR client. */
   static final char EXPOSES_WRITES = 'i';
@@ -107,8 +99,8 @@ public record Status(
   /** It stores a position but no data, so it is never {@link #COMPLETE} and never stands. */
   public static final char WITNESS = 't';
 
-  /** As a primary it can commit with a {@link #WITNESS}, unlike releases up to 0.8.0. */
-  public static final char KNOWS_WITNESSES = 'm';
+  /** What every node reports since 0.9.0, and what that release requires of its peers. */
+  public static final String BASELINE = "mhe";
 
   private static final int FIELDS = 9;
 
@@ -217,6 +209,11 @@ public record Status(
 
   private String otherFlags() {
     return flags.replace(String.valueOf(SETTLED), "");
+  }
+
+  /** False if the sender runs a release before 0.9.0. */
+  public boolean isSupported() {
+    return BASELINE.chars().allMatch(flag -> has((char) flag));
   }
 
   public boolean has(char flag) {

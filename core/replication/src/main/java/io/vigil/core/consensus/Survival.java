@@ -3,7 +3,7 @@ package io.vigil.core.consensus;
 import io.vigil.core.propagation.Position;
 
 /**
- * The part of a {@link Status} that matters after a loss. Release 0.4.0 sends none.
+ * The part of a {@link Status} that matters after a loss.
  *
  * @param lossEpoch see {@link View#loss}
  * @param sharedState see {@link LatestSharedState#position}

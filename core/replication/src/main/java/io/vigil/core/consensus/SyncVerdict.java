@@ -9,7 +9,7 @@ public enum SyncVerdict implements Objection {
   SOURCE_INCOMPLETE("the primary's data are incomplete"),
   OTHER_GROUP("the primary holds no data of the replica's strongly consistent group"),
   REPLICA_AHEAD("the replica has newer data"),
-  NO_WITNESS_FEED("a witness follows only an elected primary of release 0.9.0 or later"),
+  NO_WITNESS_FEED("a witness follows only an elected primary"),
   ID_TAKEN("another node has the same voter id; delete the .voter file in a copied data directory");
 
   private final String text;
@@ -33,8 +33,7 @@ public enum SyncVerdict implements Objection {
   }
 
   private static SyncVerdict compare(Status replica, Status source) {
-    if (replica.has(Status.WITNESS)
-        && (source == null || !source.has(Status.LEADING) || !source.has(Status.KNOWS_WITNESSES))) {
+    if (replica.has(Status.WITNESS) && (source == null || !source.has(Status.LEADING))) {
       return NO_WITNESS_FEED;
     }
     if (source == null) {

@@ -28,6 +28,9 @@ public final class ReplicaFormats {
   /** Precedes the names of the module types that a Vigil can hold, separated by commas. */
   private static final String MODULE_TYPES = "vigil-types=";
 
+  /** A primary of 0.9.0 requires this of a replica for some indexes. */
+  private static final String ALL_INDEXES = "ft_index1";
+
   private String moduleTypes = "";
   private boolean vigil;
   private int redisVersion = RdbFormat.WRITTEN_VERSION;
@@ -39,8 +42,7 @@ public final class ReplicaFormats {
     return types.moduleTypes().stream()
         .map(type -> type.valueType().redisName())
         .collect(
-            Collectors.joining(
-                ",", MODULE_TYPES, "," + KeyIndexes.TYPE_NAME + "," + KeyIndexes.EXTENDED_NAME));
+            Collectors.joining(",", MODULE_TYPES, "," + KeyIndexes.TYPE_NAME + "," + ALL_INDEXES));
   }
 
   public boolean isVigil() {

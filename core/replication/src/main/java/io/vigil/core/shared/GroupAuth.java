@@ -3,10 +3,8 @@ package io.vigil.core.shared;
 import io.vigil.core.acl.AccessControl;
 import io.vigil.core.command.common.Invocation;
 import io.vigil.core.command.common.Services;
-import io.vigil.core.config.Settings;
 import io.vigil.core.link.Credentials;
 import io.vigil.core.role.Replication;
-import io.vigil.core.session.Session;
 import io.vigil.core.spec.CommandSpec;
 import java.util.List;
 
@@ -20,48 +18,35 @@ final class GroupAuth {
   private final AccessControl access;
   private final Replication node;
 
-  GroupAuth(
-      NodeFile file, Entries entries, Services services, Settings settings, Replication node) {
+  GroupAuth(NodeFile file, Entries entries, Services services, Replication node) {
     this.access = services.access();
     this.entries = entries;
     this.node = node;
     keys = new VoterKeys(file, entries, access, node, services.env().entropy());
-    prover = new NodeProver(keys, file, services, settings, node);
+    prover = new NodeProver(keys, file, services, node);
     logins = new NodeLogins(keys, prover, services, node);
 
     node.links.prover = prover;
   }
 
   /** The command table's contents, with AUTH accepting proofs. */
-  List<CommandSpec> adapt(List<CommandSpec> commands, NodeKeys legacy) {
-    return commands.stream()
-        .map(spec -> spec.name().equals("auth") ? auth(spec, legacy) : spec)
-        .toList();
+  List<CommandSpec> adapt(List<CommandSpec> commands) {
+    return commands.stream().map(spec -> spec.name().equals("auth") ? auth(spec) : spec).toList();
   }
 
-  private CommandSpec auth(CommandSpec plain, NodeKeys legacy) {
+  private CommandSpec auth(CommandSpec plain) {
     return plain.withHandler(
         context -> {
           Invocation in = (Invocation) context;
-          if (in.count() == 3 && in.text(1).equals(Credentials.NODE_USER) && logins.run(in)) {
-            return;
-          }
-          plain.handler().run(context);
-          Session session = in.session();
-          if (legacy.hasPresentedKey(session)
-              && !session.needsAuthentication()
-              && session.identity().name().equals(prover.user())) {
-            prover.dialedByLegacyNode();
+          boolean isNode = in.count() == 3 && in.text(1).equals(Credentials.NODE_USER);
+          if (!isNode || !logins.run(in)) {
+            plain.handler().run(context);
           }
         });
   }
 
   String selfName() {
     return prover.selfName();
-  }
-
-  boolean acceptsLegacyAuth() {
-    return prover.acceptsLegacyAuth();
   }
 
   /** {@code inEffect}: the shared entries are complete and loaded. */

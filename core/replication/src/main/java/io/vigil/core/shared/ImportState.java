@@ -50,7 +50,7 @@ public record ImportState(String id, Phase phase, int fence) {
         : null;
   }
 
-  /** The state that closes a target for a restore. Nodes of 0.6.0 take it for an import's. */
+  /** The state that closes a target for a restore. */
   public static ImportState ofRestore(String id) {
     return new ImportState(ServiceState.RESTORE_ID_PREFIX + id, Phase.COPYING, 0);
   }

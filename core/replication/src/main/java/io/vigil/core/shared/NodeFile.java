@@ -20,7 +20,7 @@ import java.util.TreeMap;
  *   checksum of the rest
  *   key
  *   entry digest [digest ...]      any of these counts as unchanged
- *   config:vigil-note-NAME words   in a group; 0.3.0 drops it as a directive that it lacks
+ *   config:vigil-note-NAME words   in a group
  * </pre>
  */
 final class NodeFile {

@@ -9,8 +9,6 @@ import io.vigil.core.command.common.Services;
 import io.vigil.core.config.Settings;
 import io.vigil.core.env.Clock;
 import io.vigil.core.replication.primary.Replica;
-import io.vigil.core.role.GroupMember;
-import io.vigil.core.role.Replication;
 import io.vigil.core.session.Session;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,36 +22,23 @@ import java.util.TreeMap;
  * replicates, the primary shares the key's hash, and the key alone then authenticates as the link's
  * user on every node.
  *
- * <p>A key outlasts passwords, so it lasts only while its node is a member that INFO shows: a voter
- * of a self-managed group, and elsewhere a replica that is connected or has lately been.
+ * <p>A key outlasts passwords, so it lasts only while its node is a replica that is connected or
+ * has lately been.
  *
- * <p>A self-managed group uses these keys only until all its voters have {@link VoterKeys}.
+ * <p>A self-managed group accepts none of these keys. It has {@link VoterKeys} instead.
  */
 final class NodeKeys {
   private static final int MOST_KEYS = 64;
   private static final long DEPARTED_MS = 10_000;
 
-  /** Outside a self-managed group, a node keeps its key for this long without replicating. */
+  /** A node keeps its key for this long without replicating. */
   private static final long ABSENT_MS = 3_600_000;
 
-  /** The value of a key's entry; {@code voterId} is empty outside a self-managed group. */
-  private record Holder(String user, String voterId) {
-    static Holder parse(String value) {
-      String[] words = value.split(" ", -1);
-      return new Holder(words[0], words.length > 1 ? words[1] : "");
-    }
-
-    String encode() {
-      return voterId.isEmpty() ? user : user + " " + voterId;
-    }
-  }
-
-  private record Departed(Holder holder, long untilMs) {}
+  private record Departed(String user, long untilMs) {}
 
   private final Entries entries;
   private final AccessControl access;
   private final Settings settings;
-  private final Replication node;
   private final Clock clock;
   final String ownEntry;
 
@@ -69,22 +54,15 @@ final class NodeKeys {
   /** Since when this primary has missed the node of each key. */
   private final Map<String, Long> absentSinceMs = new LinkedHashMap<>();
 
-  /** The keys in effect, which stay while the entries are reloaded. */
-  private final Map<String, Holder> accepted = new TreeMap<>();
+  /** The users of the keys in effect, which stay while the entries are reloaded. */
+  private final Map<String, String> accepted = new TreeMap<>();
 
-  NodeKeys(
-      Entries entries,
-      Services services,
-      Settings settings,
-      Replication node,
-      String ownKey,
-      GroupAuth group) {
+  NodeKeys(Entries entries, Services services, Settings settings, String ownKey, GroupAuth group) {
     this.group = group;
     this.clock = services.env().clock();
     this.entries = entries;
     this.access = services.access();
     this.settings = settings;
-    this.node = node;
     this.ownEntry = entryOf(ownKey);
   }
 
@@ -121,13 +99,9 @@ final class NodeKeys {
   /** The user that the key of {@code session} stands for, if it may still replicate, or null. */
   User userOf(Session session) {
     String entry = presented.get(session);
-    Holder holder = entry == null || isRetired() ? null : accepted.get(entry);
-    User user = holder == null ? null : access.user(holder.user);
+    String holder = entry == null || group != null ? null : accepted.get(entry);
+    User user = holder == null ? null : access.user(holder);
     return user != null && user.isEnabled() && user.mayRun("psync") ? user : null;
-  }
-
-  private boolean isRetired() {
-    return group != null && !group.acceptsLegacyAuth();
   }
 
   /** The address of the replica that has the key of {@code session}, or else the session's host. */
@@ -147,13 +121,9 @@ final class NodeKeys {
     return presented.getOrDefault(session, "");
   }
 
-  boolean hasPresentedKey(Session session) {
-    return presented.containsKey(session);
-  }
-
   void forget(Session session) {
     String entry = presented.remove(session);
-    Holder holder = entry == null ? null : holderOf(session);
+    String holder = entry == null ? null : holderOf(session);
     if (holder != null && !accepted.containsKey(entry) && departed.size() < MOST_KEYS) {
       departed.put(entry, new Departed(holder, clock.monotonicMs() + DEPARTED_MS));
     }
@@ -164,45 +134,34 @@ final class NodeKeys {
     absentSinceMs.clear();
   }
 
-  private Holder holderOf(String entry) {
-    return Holder.parse(entries.get(entry));
+  private String holderOf(String entry) {
+    return entries.get(entry).split(" ", -1)[0]; // A group has stored a voter id after the user.
   }
 
-  /** Null unless the session is a replica's link. */
-  private Holder holderOf(Session session) {
-    if (!(session.peer() instanceof Replica replica)
+  /** The session's user; null unless it is a replica's link. */
+  private String holderOf(Session session) {
+    if (!(session.peer() instanceof Replica)
         || session.needsAuthentication()
         || !session.identity().mayRun("psync")) {
       return null;
     }
-    return new Holder(session.identity().name(), isInGroup() ? GroupMember.voterId(replica) : "");
-  }
-
-  private boolean isInGroup() {
-    return settings.vigilGroup.isSet();
-  }
-
-  private boolean mayHoldKey(Holder holder) {
-    return !isRetired()
-        && access.user(holder.user) != null
-        && (!isInGroup() || node.isMember(holder.voterId));
+    return session.identity().name();
   }
 
   /** The keys of this node and of its replicas. */
-  private Map<String, Holder> connected() {
-    Map<String, Holder> holders = new LinkedHashMap<>();
-    offer(holders, ownEntry, new Holder(ownUser(), isInGroup() ? node.voterId() : ""));
+  private Map<String, String> connected() {
+    Map<String, String> holders = new LinkedHashMap<>();
+    offer(holders, ownEntry, ownUser());
     presented.forEach((session, entry) -> offer(holders, entry, holderOf(session)));
     return holders;
   }
 
-  /** Adds a key if it may be kept; a voter has only one. */
-  private void offer(Map<String, Holder> holders, String entry, Holder holder) {
-    if (holder != null
+  /** Adds a key if it may be kept. */
+  private void offer(Map<String, String> holders, String entry, String holder) {
+    if (group == null
+        && holder != null
         && holders.size() < MOST_KEYS
-        && mayHoldKey(holder)
-        && (!isInGroup()
-            || holders.values().stream().noneMatch(each -> each.voterId.equals(holder.voterId)))) {
+        && access.user(holder) != null) {
       holders.putIfAbsent(entry, holder);
     }
   }
@@ -210,15 +169,15 @@ final class NodeKeys {
   /** The records that add the keys of new members and remove all that may not be kept. */
   List<SharedRecord> changes() {
     long nowMs = clock.monotonicMs();
-    Map<String, Holder> kept = connected();
+    Map<String, String> kept = connected();
     departed.values().removeIf(each -> each.untilMs < nowMs);
-    departed.forEach((entry, each) -> offer(kept, entry, each.holder));
+    departed.forEach((entry, each) -> offer(kept, entry, each.user));
     List<String> absent = new ArrayList<>(entries.names(Kind.NODE_KEY));
     absent.removeAll(kept.keySet());
     absentSinceMs.keySet().retainAll(absent);
     List<SharedRecord> changes = new ArrayList<>();
     for (String entry : absent) {
-      if (isInGroup() || nowMs - absentSinceMs.computeIfAbsent(entry, any -> nowMs) < ABSENT_MS) {
+      if (nowMs - absentSinceMs.computeIfAbsent(entry, any -> nowMs) < ABSENT_MS) {
         offer(kept, entry, holderOf(entry));
       }
       if (!kept.containsKey(entry)) {
@@ -227,8 +186,8 @@ final class NodeKeys {
     }
     kept.forEach(
         (entry, holder) -> {
-          if (!holder.encode().equals(entries.get(entry))) {
-            changes.add(new SharedRecord(entry, holder.encode()));
+          if (!holder.equals(entries.get(entry))) {
+            changes.add(new SharedRecord(entry, holder));
           }
         });
     if (group != null) {
@@ -239,7 +198,7 @@ final class NodeKeys {
 
   /** The records that remove the keys of all nodes that are not connected. */
   List<SharedRecord> revocations() {
-    Map<String, Holder> connected = connected();
+    Map<String, String> connected = connected();
     List<SharedRecord> records = new ArrayList<>();
     entries.names(Kind.NODE_KEY).stream()
         .filter(name -> !connected.containsKey(name))

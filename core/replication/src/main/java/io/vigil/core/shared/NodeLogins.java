@@ -78,7 +78,7 @@ final class NodeLogins {
     services.sessions().onDeparture(this::forget);
   }
 
-  /** Runs {@code AUTH "vigil node" message}; false if the message is a key of 0.3.0. */
+  /** Runs {@code AUTH "vigil node" message}; false if the message is no part of a proof. */
   boolean run(Invocation in) {
     String start = in.arguments().text(2, "hello ".length());
     if (!start.equals("hello ") && !start.equals("proof ")) {

@@ -5,7 +5,6 @@ import io.vigil.core.acl.PortableUsers;
 import io.vigil.core.acl.User;
 import io.vigil.core.base.Address;
 import io.vigil.core.command.common.Services;
-import io.vigil.core.config.Settings;
 import io.vigil.core.env.Env;
 import io.vigil.core.link.NodeProof;
 import io.vigil.core.link.ProofKeys;
@@ -20,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** What a group's node proves on the links that it dials, and when it may use plain AUTH. */
+/** What a group's node proves on the links that it dials. */
 final class NodeProver implements Prover {
   /** The digest of the configured password, once the links' user has had it. */
   private static final String ACCEPTED = "accepted-password";
@@ -34,20 +33,15 @@ final class NodeProver implements Prover {
   private final NodeFile file;
   private final AccessControl access;
   private final Env env;
-  private final Settings settings;
   private final Replication node;
 
   /** Begins this process's nonces, so that it recognizes a connection from itself. */
   private final String noncePrefix;
 
-  /** The peers whose last proof has ended in plain AUTH. */
-  private final Set<Address> legacyPeers = new LinkedHashSet<>();
-
   /** The peers whose refusal has been logged. */
   private final Set<Address> logged = new LinkedHashSet<>();
 
   private long refusedMs = Long.MIN_VALUE / 2;
-  private boolean dialedByLegacyNode;
 
   /**
    * The user of this node's key while its files introduce another {@code masteruser}, or null. The
@@ -61,33 +55,29 @@ final class NodeProver implements Prover {
   /** The user with which the link to the primary has logged in. */
   private String linkUser;
 
-  NodeProver(
-      VoterKeys keys, NodeFile file, Services services, Settings settings, Replication node) {
+  NodeProver(VoterKeys keys, NodeFile file, Services services, Replication node) {
     this.keys = keys;
     this.file = file;
     this.access = services.access();
     this.env = services.env();
-    this.settings = settings;
     this.node = node;
     this.noncePrefix = env.entropy().nextId();
   }
 
   @Override
-  public NodeProof begin(Address dialed, String socketAddress, boolean speaksFirst) {
-    boolean isOutsider = node.followsOutsider() && dialed.equals(node.role.primary());
-    if (isOutsider || (speaksFirst && legacyPeers.remove(dialed) && sendsLegacyAuth())) {
+  public NodeProof begin(Address dialed, String socketAddress) {
+    if (node.followsOutsider() && dialed.equals(node.role.primary())) {
       return null;
     }
     return new NodeProof(
-        ownSecrets(), crypto, noncePrefix + env.entropy().nextId(), dialed, socketAddress);
+        secrets(), crypto, noncePrefix + env.entropy().nextId(), dialed, socketAddress);
   }
 
   @Override
-  public Outcome ended(Address dialed, NodeProof proof) {
-    legacyPeers.remove(dialed);
+  public boolean ended(Address dialed, NodeProof proof) {
     if (proof.problem() == null || (isOpen(user()) && proof.isAdmitted())) {
       logged.remove(dialed);
-      return Outcome.READY;
+      return true;
     }
     Voters voters = new Voters(node);
     long forcedEpoch = proof.forcedEpoch(voters.group());
@@ -99,18 +89,14 @@ final class NodeProver implements Prover {
       formerRefused = proof.user().equals(formerUser);
     }
     boolean isFull = Phrase.TOO_MANY_CLIENTS.begins(proof.problem());
-    if (!isFull && sendsLegacyAuth()) {
-      legacyPeers.add(dialed);
-      return Outcome.LEGACY;
-    }
     if (!isFull && isOpen(user())) {
-      return Outcome.READY;
+      return true;
     }
     refusedMs = env.clock().monotonicMs();
     if (logged.add(dialed)) {
       env.log().warning("Cannot log in to the node at " + dialed + ": " + proof.problem());
     }
-    return Outcome.REJECTED;
+    return false;
   }
 
   @Override
@@ -126,10 +112,6 @@ final class NodeProver implements Prover {
 
   @Override
   public NodeProof.Secrets secrets() {
-    return sendsLegacyAuth() ? null : ownSecrets();
-  }
-
-  private NodeProof.Secrets ownSecrets() {
     return new NodeProof.Secrets(user(), currentPassword(), keys.own(), keys.trusted());
   }
 
@@ -219,23 +201,5 @@ final class NodeProver implements Prover {
   /** This node's address in its group, or empty while that is unknown. */
   String selfName() {
     return new Voters(node).ownName();
-  }
-
-  // ---- the logins of 0.3.0
-
-  private boolean sendsLegacyAuth() {
-    return settings.vigilGroupLegacyAuth.get()
-        || keys.isUpgrading()
-        || (dialedByLegacyNode && !keys.isKeyed());
-  }
-
-  @Override
-  public boolean acceptsLegacyAuth() {
-    return settings.vigilGroupLegacyAuth.get() || !keys.isKeyed();
-  }
-
-  /** A node that knows the password has logged in as 0.3.0 does, so an empty node may answer. */
-  void dialedByLegacyNode() {
-    dialedByLegacyNode = true;
   }
 }

@@ -131,11 +131,9 @@ public final class SharedState implements SharedStore {
     file = new NodeFile(services.env(), config.settings());
     node.links.nodeKey = file.key();
     auth =
-        config.settings().vigilGroup.isSet()
-            ? new GroupAuth(file, entries, services, config.settings(), node)
-            : null;
+        config.settings().vigilGroup.isSet() ? new GroupAuth(file, entries, services, node) : null;
     level = auth == null ? null : new DurabilityLevel(services.env(), node, entries, data);
-    keys = new NodeKeys(entries, services, config.settings(), node, file.key(), auth);
+    keys = new NodeKeys(entries, services, config.settings(), file.key(), auth);
     edits = new FileEdits(file, live, config.settings(), services.log());
     importRun = new ImportRun(this, node);
     notices = new EditNotices(this, services.env(), node);
@@ -163,7 +161,7 @@ public final class SharedState implements SharedStore {
     node.sharedRequests(commands::takeEdit, commands::check, commands::takeFiles);
     List<CommandSpec> shared = new ArrayList<>(commands.adapt(specs));
     shared.add(importRun.spec());
-    return auth == null ? shared : auth.adapt(shared, keys);
+    return auth == null ? shared : auth.adapt(shared);
   }
 
   /** Once, before the data are loaded. */

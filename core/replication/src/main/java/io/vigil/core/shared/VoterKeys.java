@@ -26,6 +26,7 @@ final class VoterKeys {
   private static final String OWN = "own-keys";
   private static final String TRUSTED = "trusted-keys";
   private static final String STAGE = "stage";
+  private static final String KEYED = "KEYED";
   private static final String PASSWORDS = "passwords";
 
   /** A node that has missed more password changes than this needs the current password. */
@@ -35,15 +36,6 @@ final class VoterKeys {
 
   /** {@code voterId} is empty for a key that is trusted before it is published. */
   record Holder(String user, String voterId) {}
-
-  private enum Stage {
-    /** It has neither run 0.3.0 nor seen a key of every voter. */
-    NEW,
-    /** Its file is from 0.3.0, which other voters may still run. */
-    UPGRADING,
-    /** Every voter has had a key. This is final. */
-    KEYED
-  }
 
   private final NodeFile file;
   private final Entries entries;
@@ -57,7 +49,7 @@ final class VoterKeys {
   /** On the primary: the entry that each replica has offered, by voter id. */
   private final Map<String, String> offered = new LinkedHashMap<>();
 
-  private Stage stage;
+  private boolean keyed;
 
   /** The next own key, which the group must not learn before the file has it; or null. */
   private NodeKey unsaved;
@@ -73,9 +65,8 @@ final class VoterKeys {
     own = new ArrayList<>(ownIn(file.notes));
     if (own.isEmpty()) {
       own.add(NodeKey.generate(entropy));
-      stage = file.digests.isEmpty() ? Stage.NEW : Stage.UPGRADING;
     } else {
-      stage = Stage.valueOf(file.notes.get(STAGE).get(0));
+      keyed = file.notes.get(STAGE).contains(KEYED);
     }
     trusted.putAll(trustedIn(file.notes));
     note();
@@ -112,7 +103,7 @@ final class VoterKeys {
   private void note() {
     Stream<NodeKey> keys = Stream.concat(Stream.ofNullable(unsaved), own.stream()).limit(MOST_OWN);
     file.notes.put(OWN, keys.map(key -> key.privateKey() + ":" + key.publicKey()).toList());
-    file.notes.put(STAGE, List.of(stage.name()));
+    file.notes.put(STAGE, List.of(keyed ? KEYED : "NEW"));
     List<String> words = new ArrayList<>();
     trusted.forEach((key, holder) -> words.add(key + ":" + holder.voterId + ":" + holder.user));
     file.notes.put(TRUSTED, words);
@@ -150,13 +141,9 @@ final class VoterKeys {
         .anyMatch(each -> !each.voterId.isEmpty() && each.user.equals(user));
   }
 
-  /** True once every voter has had a key, which ends the logins of 0.3.0. */
+  /** True once every voter has had a key. This is final. */
   boolean isKeyed() {
-    return stage == Stage.KEYED;
-  }
-
-  boolean isUpgrading() {
-    return stage == Stage.UPGRADING && !voters.names().isEmpty();
+    return keyed;
   }
 
   /** Trusts a node that has logged in, so that a password change may precede the first entries. */
@@ -193,7 +180,7 @@ final class VoterKeys {
         && published
         && !voters.names().isEmpty()
         && voters.names().keySet().stream().allMatch(this::hasKey)) {
-      stage = Stage.KEYED;
+      keyed = true;
       trusted.values().removeIf(holder -> holder.voterId.isEmpty());
     }
     if (published && user != null) {

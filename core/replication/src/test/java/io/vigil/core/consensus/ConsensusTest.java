@@ -8,7 +8,6 @@ import static io.vigil.core.consensus.ConsensusState.OFF;
 import static io.vigil.core.consensus.ConsensusState.SERVING;
 import static io.vigil.core.consensus.ConsensusState.SYNCING;
 import static io.vigil.core.consensus.Status.BUSY;
-import static io.vigil.core.consensus.Status.FITS_LEASE;
 import static io.vigil.core.consensus.Status.GRANTED;
 import static io.vigil.core.consensus.Status.LEADING;
 import static io.vigil.core.consensus.Trace.address;
@@ -351,7 +350,7 @@ class ConsensusTest {
   /** Leaves a with a lease of 1,000 ms, of which 300 have passed. */
   private void holdLongLease() {
     serve();
-    FakeReplica b = a.attach(status("b", 2, 2, 110, FITS_LEASE));
+    FakeReplica b = a.attach(status("b", 2, 2, 110));
     assertThat(holdsLease()).isFalse();
     a.write();
     resizeLease(1_000);
@@ -376,40 +375,10 @@ class ConsensusTest {
     holdLongLease();
     resizeLease(200);
     assertThat(holdsLease()).isFalse();
-    a.attach(status("c", 2, 2, 110, FITS_LEASE)).acknowledge(a.log.offset);
-    assertThat(holdsLease()).isTrue();
-    a.pass(200);
-    assertThat(holdsLease()).isFalse();
-  }
-
-  @Test
-  void aVoterOfAnOlderReleaseLimitsTheLease() {
-    holdLongLease();
-    a.write();
     a.attach(status("c", 2, 2, 110)).acknowledge(a.log.offset);
     assertThat(holdsLease()).isTrue();
     a.pass(200);
     assertThat(holdsLease()).isFalse();
-  }
-
-  @Test
-  void soDoesOneWhoseViewAnOlderReleaseHasStored() {
-    holdLongLease();
-    a.attach(status("c", 2, 2, 140, FITS_LEASE, Status.LONG_LEASE));
-    assertThat(holdsLease()).isTrue();
-    a.attach(status("c", 2, 2, 140, FITS_LEASE));
-    assertThat(holdsLease()).isFalse();
-  }
-
-  @Test
-  void aFollowerOfAnOlderReleaseCountsAgainstNearCachesUntilItIsUpgraded() {
-    serve();
-    a.attach(status("b", 2, 2, 110, Status.GUARDS_CACHES));
-    assertThat(a.node.leadership().unguardedFollower()).isNull();
-    a.attach(status("c", 2, 2, 110, FITS_LEASE)).close("it restarts");
-    assertThat(a.node.leadership().unguardedFollower()).isNotNull();
-    a.attach(status("c", 2, 2, 110, Status.GUARDS_CACHES));
-    assertThat(a.node.leadership().unguardedFollower()).isNull();
   }
 
   @Test

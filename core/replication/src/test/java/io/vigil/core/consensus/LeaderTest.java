@@ -4,7 +4,6 @@ import static io.vigil.core.consensus.ConsensusState.NO_QUORUM;
 import static io.vigil.core.consensus.ConsensusState.OFF;
 import static io.vigil.core.consensus.ConsensusState.SERVING;
 import static io.vigil.core.consensus.ConsensusState.SYNCING;
-import static io.vigil.core.consensus.Status.FITS_LEASE;
 import static io.vigil.core.consensus.Status.LEADING;
 import static io.vigil.core.consensus.Status.LONG_LEASE;
 import static io.vigil.core.consensus.Status.NEW;
@@ -267,11 +266,8 @@ class LeaderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"nothing, 200", "c is offline, 300", "c is offline and older, 200"})
+  @CsvSource({"nothing, 200", "c is offline, 300"})
   void theLeaseIsThreeRoundTripsToTheNearestOnlineMajority(String trouble, long leaseMs) {
-    if (trouble.contains("older")) {
-      c.without(FITS_LEASE);
-    }
     a.inGroup().lead();
     if (trouble.contains("offline")) {
       a.replica("c").close("lost");

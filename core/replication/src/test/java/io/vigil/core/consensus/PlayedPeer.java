@@ -2,7 +2,6 @@ package io.vigil.core.consensus;
 
 import static io.vigil.core.consensus.Status.ACTIVE;
 import static io.vigil.core.consensus.Status.COMPLETE;
-import static io.vigil.core.consensus.Status.FITS_LEASE;
 import static io.vigil.core.consensus.Status.FORMED;
 import static io.vigil.core.consensus.Status.GRANTED;
 import static io.vigil.core.consensus.Status.SETTLED;
@@ -60,7 +59,7 @@ final class PlayedPeer {
     this.name = name;
     id = id(name);
     nodeId = address(name).toString();
-    with(STRONG, ACTIVE, FORMED, COMPLETE, FITS_LEASE);
+    with(STRONG, ACTIVE, FORMED, COMPLETE);
   }
 
   PlayedPeer up() {

@@ -131,9 +131,9 @@ class WitnessTest {
     a.nominate();
     assertThat(a.node.isElecting()).isFalse();
 
-    a.b.up().at(2, 50).with(Status.LEADING);
-    assertThat(a.handshake(a.b.status())).contains("release 0.9.0");
-    assertThat(a.handshake(a.b.with(Status.KNOWS_WITNESSES).status())).isNull();
+    a.b.up().at(2, 50);
+    assertThat(a.handshake(a.b.status())).contains("only an elected primary");
+    assertThat(a.handshake(a.b.with(Status.LEADING).status())).isNull();
     assertThat(a.node.handshakes().acknowledgement()).isZero();
 
     a.log.offset = 50;

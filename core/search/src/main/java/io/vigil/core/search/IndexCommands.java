@@ -149,7 +149,6 @@ final class IndexCommands {
     if (!call.origin().mustObey()) {
       requireRoomForIndex(call);
       Search.requireRights(call, schema, KeyFlag.ACCESS);
-      search.requireReplicasHold(schema);
       if (search.lookUp(schema.name()) != null) {
         throw new CommandError(
             (call.redisVersion() == RedisVersion.V8 ? "SEARCH_INDEX_EXISTS " : "")
@@ -177,9 +176,6 @@ final class IndexCommands {
     if (!call.origin().mustObey()
         || index.schema().indexOf(call.text(call.is(5, "AS") ? 6 : 4)) < 0) {
       Schema wider = SchemaParser.alter(index.schema(), call.arguments());
-      if (!call.origin().mustObey()) {
-        search.requireReplicasHold(wider);
-      }
       index.extend(wider);
       index.build.begin();
       search.builder.begin(call, call.arguments(), index);

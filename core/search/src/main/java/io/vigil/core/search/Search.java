@@ -70,9 +70,6 @@ public final class Search implements KeyIndexes.Factory {
     /** Asks this node's primary; false without a link to it. */
     boolean askForGraph(String index, int field);
 
-    /** The name of a replica that can hold only the indexes of Vigil 0.4.0, or null. */
-    String olderReplica();
-
     /** There is something new to save, which took so long to compute. */
     void changed(long nanos);
 
@@ -245,15 +242,6 @@ public final class Search implements KeyIndexes.Factory {
   static void requireRights(DataInvocation call, Schema schema, KeyFlag use) {
     if (!hasRights(call, schema, use)) {
       throw DENIED;
-    }
-  }
-
-  /** Otherwise the replica would be cut off, which could cost a group its majority. */
-  void requireReplicasHold(Schema schema) {
-    String replica = schema.isExtended() ? conditions.olderReplica() : null;
-    if (replica != null) {
-      throw new CommandError(
-          "ERR the replica " + replica + " cannot hold this index. Upgrade it first");
     }
   }
 

@@ -27,8 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores under memory limits and failovers, after a total loss, and from older archives. */
 @Tag("slow")
@@ -277,11 +275,10 @@ class BackupRestoreIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", PreviousRelease.LATEST})
-  void anArchiveOfAnEarlierReleaseIsRestoredAndContinued(PreviousRelease release)
-      throws IOException {
-    String launcher = Path.of(release.server()).resolveSibling("launch") + "";
+  @Test
+  void anArchiveOfTheLatestReleaseIsRestoredAndContinued() throws IOException {
+    String launcher =
+        Path.of(PreviousRelease.of(PreviousRelease.LATEST).server()).resolveSibling("launch") + "";
     try (DataNode node = DataNode.ours(folder);
         DataNode other = DataNode.ours(folder);
         BackupTool running = tool) {

@@ -65,7 +65,7 @@ class AccessControlClientIT {
       assertThat(client.set("app:1", "x")).isEqualTo("OK");
       assertThatThrownBy(() -> client.set("other", "x"))
           .isInstanceOf(JedisAccessControlException.class)
-          .hasMessageContaining("one of the keys used as arguments");
+          .hasMessageContaining("No permissions to access a key");
       assertThatThrownBy(client::flushAll)
           .isInstanceOf(JedisAccessControlException.class)
           .hasMessageContaining("'flushall' command");

@@ -127,6 +127,7 @@ class DifferentialIT {
 
   Subject ours() throws IOException {
     DataNode node = DataNode.oursWithFullHeap(folder, OPTIONS);
+    node.call("CONFIG", "SET", "vigil-redis-version", "7");
     return new Subject(node.port(), node::close);
   }
 

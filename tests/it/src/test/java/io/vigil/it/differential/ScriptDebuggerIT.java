@@ -92,7 +92,7 @@ class ScriptDebuggerIT {
   void theStockClientSeesTheSame(String mode) throws Exception {
     Files.writeString(folder.resolve("script.lua"), SCRIPT);
     Files.writeString(folder.resolve("said"), SAID);
-    try (DataNode ours = DataNode.ours(folder);
+    try (DataNode ours = DataNode.ours(folder, "--vigil-redis-version", "7");
         DataNode stock = DataNode.stock(folder)) {
       String seen = debug(stock, mode);
       assertThat(seen).contains("script aborted for user request");

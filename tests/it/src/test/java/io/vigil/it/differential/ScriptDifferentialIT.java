@@ -32,7 +32,7 @@ class ScriptDifferentialIT {
 
   @Test
   void generatedScriptsAreAnsweredTheSame() throws Exception {
-    try (DataNode ours = DataNode.ours(folder, "--save", "");
+    try (DataNode ours = DataNode.ours(folder, "--save", "", "--vigil-redis-version", "7");
         DataNode stock = DataNode.stock(folder, "--save", "")) {
       for (String[] command : ScriptGenerator.DATA) {
         ours.call(command);

@@ -314,32 +314,12 @@ class ImportIT {
   }
 
   @Test
-  void theLogAndTheCheckWarnOfOlderReplies() throws IOException {
-    Path file =
-        Files.writeString(
-            folder.resolve("new.rdb"),
-            "REDIS0011\372\11redis-ver\0057.4.1\377" + "\0".repeat(8),
-            StandardCharsets.ISO_8859_1);
-    try (DataNode newer = DataNode.ours(folder, "--vigil-redis-version", "8");
-        DataNode unset = DataNode.ours(folder)) {
-      unset.awaitOutput("vigil-redis-version is not set");
-      assertThat(newer.output()).doesNotContain("vigil-redis-version");
-      assertThat(tool.expect(0, file.toString(), "--check")).doesNotContain("the data come from");
-      target("CONFIG SET vigil-redis-version 7");
-      assertThat(tool.expect(0, file.toString(), "--check"))
-          .contains("the data come from Redis 7.4.1");
-      assertThat(tool.expect(0, newer, "--check", "--scan")).contains("Set vigil-redis-version 8");
-      assertThat(tool.expect(0, source, "--check")).doesNotContain("the data come from");
-    } finally {
-      target("CONFIG SET vigil-redis-version 8");
-    }
-  }
-
-  @Test
-  void aLoneNameInTheUriIsThePasswordIfTheServerTakesIt() throws IOException {
+  void aLoneNameInTheUriIsThePasswordUnlessTheEnvironmentHasAnother() throws IOException {
     write("CONFIG SET requirepass secret");
-    tool.environment.put("VIGIL_FROM_AUTH", "outdated");
     assertThat(tool.expect(0, "redis://secret@127.0.0.1:" + source.port(), "--check"))
+        .contains("has passed");
+    tool.environment.put("VIGIL_FROM_AUTH", "secret");
+    assertThat(tool.expect(0, "redis://default@127.0.0.1:" + source.port(), "--check"))
         .contains("has passed");
   }
 

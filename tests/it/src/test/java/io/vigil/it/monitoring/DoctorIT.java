@@ -126,7 +126,7 @@ class DoctorIT {
     ok(primary, "ACL SETUSER only on");
     onAll(group.servers(), "ACL SETUSER app on >s3cret ~* +@all");
     ok(replica, "ACL SETUSER app resetpass >0ther");
-    ok(replica, "CONFIG SET maxmemory-policy allkeys-lru maxclients 99 vigil-redis-version 8");
+    ok(replica, "CONFIG SET maxmemory-policy allkeys-lru maxclients 99 vigil-redis-version 7");
     ok(group.replicas().getLast().port(), "ACL SETUSER default -acl|list -function|list");
     assertThat(
             expect(

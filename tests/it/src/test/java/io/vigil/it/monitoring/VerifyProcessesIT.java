@@ -48,7 +48,7 @@ class VerifyProcessesIT {
         assertThat(verify(primary).expect(1))
             .containsOnlyOnce("db0 ")
             .contains("db0 \"quiet\": value differs")
-            .contains(stock.port() + ": not compared: it is not Vigil 0.3 or later")
+            .contains(stock.port() + ": not compared: it is not Vigil")
             .endsWith("1 identical, 1 different, 1 not compared\n");
         assertThat(load.writes()).isGreaterThan(writes);
       }

@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The append-only file of real processes: killed ones, and stock Redis on the same files. */
 @Tag("extended")
 class AppendOnlyFileIT {
+  private static final List<String> AS_REDIS_7 = List.of("VIGIL_REDIS_VERSION=7");
+
   private static final int WRITERS = 4;
 
   @TempDir Path folder;
@@ -90,7 +92,7 @@ class AppendOnlyFileIT {
             List.of("--appendonly", "yes", "--save", "", "--aof-use-rdb-preamble", dataFile));
     String digest;
     List<String> beside;
-    try (DataNode ours = DataNode.ours(folder, options.toArray(String[]::new))) {
+    try (DataNode ours = DataNode.oursWith(AS_REDIS_7, folder, options.toArray(String[]::new))) {
       options.addAll(List.of("--dir", ours.folder().toString()));
       write(ours, "a:");
       ours.call("BGREWRITEAOF");
@@ -107,7 +109,7 @@ class AppendOnlyFileIT {
       write(stock, "c:");
       digest = stock.digest();
     }
-    try (DataNode ours = DataNode.ours(folder, options.toArray(String[]::new))) {
+    try (DataNode ours = DataNode.oursWith(AS_REDIS_7, folder, options.toArray(String[]::new))) {
       assertThat(ours.digest()).isEqualTo(digest);
       assertThat(beside(ours)).isEqualTo(beside);
     }

@@ -354,7 +354,7 @@ class StartIT {
     for (String option : List.of("-v", "--version")) {
       try (ServerProcess server = ServerProcess.start(folder, option)) {
         assertThat(server.awaitExit()).isZero();
-        assertThat(server.output()).contains("Redis server v=7.2.4 ").contains("vigil ");
+        assertThat(server.output()).contains("Redis server v=8.8.0 ").contains("vigil ");
       }
     }
   }

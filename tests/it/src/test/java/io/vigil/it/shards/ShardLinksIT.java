@@ -7,8 +7,6 @@ import io.vigil.it.Await;
 import io.vigil.it.Certificates;
 import io.vigil.it.GroupProcesses;
 import io.vigil.it.Ports;
-import io.vigil.it.PreviousRelease;
-import io.vigil.it.Resp;
 import io.vigil.it.ServerProcess;
 import io.vigil.it.Tool;
 import java.io.IOException;
@@ -52,31 +50,6 @@ class ShardLinksIT {
       try (ServerProcess proxy = second.startProxy(proxyPort, files)) {
         proxy.awaitReady();
         assertThat(GroupProcesses.ask(proxyPort, "EXISTS", "a", "b").utf8()).isEqualTo("2");
-      }
-    }
-  }
-
-  @Test
-  void aProxyWithoutARouterIsRefusedOnceThereAreSeveralShards() throws IOException {
-    Path launcher = Path.of(PreviousRelease.of("0.3.0").server()).resolveSibling("../vigil");
-    int port = Ports.block(1);
-    try (GroupProcesses first = new GroupProcesses(folder, 1);
-        GroupProcesses second = new GroupProcesses(folder, 1)) {
-      join(first, first);
-      try (ServerProcess proxy = first.startProxy(launcher, port)) {
-        proxy.awaitReady();
-        Await.until(
-            "the proxy forwards",
-            Await.PATIENCE,
-            () -> GroupProcesses.ask(port, "MSET", "a", "1", "b", "2").utf8().equals("OK"));
-
-        join(second, first);
-        awaitTwoShards(() -> GroupProcesses.ask(portOf(first), "SHARDS", "STATUS").utf8());
-        Await.until(
-            "the refusal",
-            Await.PATIENCE,
-            () -> Resp.ask(port, "PING").utf8().contains("upgrade the proxy"));
-        assertThat(GroupProcesses.ask(portOf(first), "EXISTS", "a", "b").utf8()).isEqualTo("2");
       }
     }
   }

@@ -155,10 +155,10 @@ class SitesIT {
   @Test
   @Tag("slow")
   @Tag("peer")
-  void aGroupFromBeforeSitesIsUpgradedAndGetsAStandby() throws Exception {
+  void aGroupWithoutSitesIsUpgradedAndGetsAStandby() throws Exception {
     try (SiteProcesses sites = new SiteProcesses(folder, 3)) {
       for (int port : sites.east) {
-        sites.startWithoutSite(port, PreviousRelease.of("0.4.0").server());
+        sites.startWithoutSite(port, PreviousRelease.of(PreviousRelease.LATEST).server());
       }
       int count = 0;
       for (int port : sites.east) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("peer")
 class ClusterMigrationIT extends RollingMigration {
   @ParameterizedTest
-  @ValueSource(strings = {"REDIS_8", "VALKEY_9", "0.1.0", PreviousRelease.LATEST})
+  @ValueSource(strings = {"REDIS_8", "VALKEY_9", PreviousRelease.LATEST})
   void cluster(String origin) throws IOException {
     migrateCluster(program(origin), SERVER, 1);
   }

@@ -22,12 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrades groups and shards with a password, and their proxies, from earlier releases. Every node
- * and proxy carries a writer and a subscriber throughout.
+ * Upgrades groups and shards with a password, and their proxies, from the latest release. Every
+ * node and proxy carries a writer and a subscriber throughout.
  */
 @Tag("extended")
 class RollingUpgradeIT {
@@ -55,15 +53,14 @@ class RollingUpgradeIT {
 
   @Test
   void aGroupIsUpgradedNodeByNode() throws IOException {
-    GroupProcesses group = startGroup(PreviousRelease.of(PreviousRelease.LATEST));
+    GroupProcesses group = startGroup();
     int primary = group.awaitWhole();
     for (int port : group.ports) {
-      loads.add(new UpgradeLoad(port, "", false));
+      loads.add(new UpgradeLoad(port, ""));
     }
     awaitProgress("the start");
     int first = group.otherThan(primary);
     upgrade(first);
-    // The older primary would refuse this from a node.
     assertThat(GroupProcesses.ask(first, "SLOWLOG", "RESET").utf8()).isEqualTo("OK");
     handOver(first);
     upgrade(group.otherThan(first));
@@ -73,25 +70,23 @@ class RollingUpgradeIT {
     }
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("slow")
-  @ValueSource(strings = {"0.3.0", "0.5.0", PreviousRelease.LATEST})
-  void aGroupFailsOverBetweenReleases(PreviousRelease release) throws IOException {
-    upgradeGroup(release);
+  void aGroupFailsOverBetweenReleases() throws IOException {
+    upgradeGroup();
   }
 
   @Test
   @Tag("slow")
   void aMemoryGroupFailsOverBetweenReleases() throws IOException {
-    upgradeGroup(PreviousRelease.of(PreviousRelease.LATEST), "--vigil-group-durability", "memory");
+    upgradeGroup("--vigil-group-durability", "memory");
   }
 
   @Test
   @Tag("slow")
   void aGroupGetsAWitnessAndRollsBack() throws IOException {
-    PreviousRelease release = PreviousRelease.of(PreviousRelease.LATEST);
-    GroupProcesses group = startGroup(release);
-    startProxiesAndLoad(release, "");
+    GroupProcesses group = startGroup();
+    startProxiesAndLoad("");
     for (int port : group.ports) {
       upgrade(port);
     }
@@ -108,21 +103,20 @@ class RollingUpgradeIT {
     group.withWitness(0);
     restart(witness, Programs.server());
     for (int port : group.ports) {
-      restart(port, release.server());
+      restart(port, previous());
     }
     handOver(witness);
     upgradeProxyAndVerify();
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("slow")
-  @ValueSource(strings = {"0.4.0", PreviousRelease.LATEST})
-  void twoShardsFailOverBetweenReleases(PreviousRelease release) throws IOException {
-    String previous = release.server();
+  void twoShardsFailOverBetweenReleases() throws IOException {
+    String previous = previous();
     try (ShardProcesses shards = new ShardProcesses(folder, PATIENT)) {
       shards.start(2, previous);
       groups.addAll(List.of(shards.shard(0), shards.shard(1)));
-      startProxiesAndLoad(release, "{a}", "{b}");
+      startProxiesAndLoad("{a}", "{b}");
       shards.await(
           "keys on both shards",
           status ->
@@ -133,9 +127,6 @@ class RollingUpgradeIT {
       for (GroupProcesses group : groups) {
         upgrade(group.ports.getFirst());
         handOver(group.ports.getFirst());
-        if (group == shards.shard(0) && release.version().equals("0.4.0")) {
-          assertSlotsStayOnOldShard(shards);
-        }
       }
       for (GroupProcesses group : groups) {
         handOver(group.ports.get(1));
@@ -150,32 +141,26 @@ class RollingUpgradeIT {
     }
   }
 
-  /** Its exports would lose writes. */
-  private static void assertSlotsStayOnOldShard(ShardProcesses shards) throws IOException {
-    shards.remove(shards.shard(1));
-    shards.await("a drain that waits", status -> status.text("waiting_for").contains("an upgrade"));
-    String old = "127.0.0.1:" + shards.shard(1).ports.getFirst();
-    int primary = shards.shard(0).ports.getFirst();
-    assertThat(GroupProcesses.ask(primary, "SHARDS", "KEEP", old).utf8()).isEqualTo("OK");
-    shards.awaitBalanced(2);
+  private static String previous() throws IOException {
+    return PreviousRelease.of(PreviousRelease.LATEST).server();
   }
 
-  private GroupProcesses startGroup(PreviousRelease release, String... options) throws IOException {
+  private GroupProcesses startGroup(String... options) throws IOException {
     GroupProcesses group = new GroupProcesses(folder).with(PATIENT).with(options);
     groups.add(group);
     for (int port : group.ports) {
-      group.start(port, release.server());
+      group.start(port, previous());
     }
     return group;
   }
 
-  private void upgradeGroup(PreviousRelease release, String... options) throws IOException {
-    String previous = release.server();
-    GroupProcesses group = startGroup(release, options);
+  private void upgradeGroup(String... options) throws IOException {
+    String previous = previous();
+    GroupProcesses group = startGroup(options);
     int last = group.awaitWhole();
     int first = group.otherThan(last);
     int second = group.otherThan(first);
-    startProxiesAndLoad(release, "");
+    startProxiesAndLoad("");
 
     handOver(second);
     handOver(last);
@@ -193,12 +178,11 @@ class RollingUpgradeIT {
     upgradeProxyAndVerify();
   }
 
-  private void startProxiesAndLoad(PreviousRelease release, String... hashTags) throws IOException {
+  private void startProxiesAndLoad(String... hashTags) throws IOException {
     GroupProcesses group = groups.getFirst();
     oldProxy = Ports.block(2);
     int newProxy = oldProxy + 1;
-    proxies.add(
-        group.startProxy(Path.of(release.server()).resolveSibling("launch"), oldProxy, PATIENT));
+    proxies.add(group.startProxy(Path.of(previous()).resolveSibling("launch"), oldProxy, PATIENT));
     proxies.add(group.startProxy(newProxy, PATIENT));
     for (ServerProcess proxy : proxies) {
       proxy.awaitReady();
@@ -211,7 +195,7 @@ class RollingUpgradeIT {
     groups.forEach(each -> ports.addAll(each.ports));
     for (int port : ports) {
       for (String hashTag : hashTags) {
-        loads.add(new UpgradeLoad(port, hashTag, release.version().equals("0.3.0")));
+        loads.add(new UpgradeLoad(port, hashTag));
       }
     }
     awaitProgress("the start");

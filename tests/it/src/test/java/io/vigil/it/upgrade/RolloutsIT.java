@@ -71,7 +71,7 @@ class RolloutsIT {
       start(port, previous, FORMER);
     }
     group.awaitWhole();
-    group.ports.forEach(port -> loads.put(port, new UpgradeLoad(port, "", false)));
+    group.ports.forEach(port -> loads.put(port, new UpgradeLoad(port, "")));
     loads.values().forEach(load -> load.awaitProgress("the start"));
 
     rollOut("the upgrade", FORMER, CHANGED);

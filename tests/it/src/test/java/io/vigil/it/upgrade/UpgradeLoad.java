@@ -25,7 +25,6 @@ final class UpgradeLoad implements AutoCloseable {
   private static final int PAUSE_WITH_SHARDS_MS = 100;
 
   final int port;
-  private final boolean mayDrop;
   private final int pauseMs;
   private final NavigableSet<Long> acknowledged = new ConcurrentSkipListSet<>();
   private final String name;
@@ -37,9 +36,7 @@ final class UpgradeLoad implements AutoCloseable {
   private volatile long written;
   private volatile long received;
 
-  /** {@code mayDrop} is for release 0.3.0, which drops messages in a failover. */
-  UpgradeLoad(int port, String hashTag, boolean mayDrop) {
-    this.mayDrop = mayDrop;
+  UpgradeLoad(int port, String hashTag) {
     this.port = port;
     this.pauseMs = hashTag.isEmpty() ? PAUSE_MS : PAUSE_WITH_SHARDS_MS;
     this.name = hashTag + "through-" + port;
@@ -135,7 +132,7 @@ final class UpgradeLoad implements AutoCloseable {
       }
       long number = Long.parseLong(value);
       Long expected = acknowledged.higher(Math.max(subscribedAt, received));
-      if (!mayDrop && expected != null && expected < number) {
+      if (expected != null && expected < number) {
         faults.add("message " + expected + " was dropped; the next was " + number);
       }
       received = number;

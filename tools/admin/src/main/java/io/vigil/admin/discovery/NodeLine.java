@@ -69,7 +69,7 @@ public record NodeLine(
                   : Address.of(line.group(3), Long.parseLong(line.group(4))),
               flags,
               line.group(6).equals("-") ? null : line.group(6),
-              Math.max(0, Long.parseLong(line.group(7))), // Release 0.3.0 can say -1 for "never".
+              Long.parseLong(line.group(7)),
               new BigInteger(line.group(8)).longValue(), // It is unsigned.
               line.group(9),
               slots(line.group(10)),

@@ -65,9 +65,6 @@ enum Check {
       "Give every data node the same appendonly, appendfsync and save, and run CONFIG REWRITE."),
   VERSIONS_DIFFER(
       "Finish the upgrade or migration, and set the same vigil-redis-version on every node."),
-  OLDER_REPLIES(
-      "Put vigil-redis-version 8 into the configuration of every node, or 7 to keep these replies."
-          + " CONFIG SET applies it without a restart."),
   USERS_DIFFER(
       "Compare ACL GETUSER on both, repeat ACL SETUSER or DELUSER on every data node, and save the"
           + " ACL."),

@@ -1,7 +1,6 @@
 package io.vigil.admin.doctor;
 
 import io.vigil.admin.discovery.Member;
-import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.shared.ImportState;
 
 /** Finds data that are not served as their users expect. */
@@ -10,16 +9,6 @@ final class DataChecks {
 
   static void run(Group group, Report report) {
     for (Member node : group.nodes()) {
-      if (DataOrigin.repliesAs70(node.info) && node.info.has(DataOrigin.INFO_FIELD)) {
-        String text =
-            "The data come from %s, but with vigil-redis-version 7 a node %s."
-                .formatted(node.info.text(DataOrigin.INFO_FIELD), DataOrigin.EFFECT);
-        if (node.info.is("vigil_redis_version_chosen", "1")) {
-          report.note(text);
-        } else {
-          report.warning(Check.OLDER_REPLIES, node, text);
-        }
-      }
       ImportState state = ImportState.parse(node.info.text(ImportState.FIELD));
       if (state != null && state.isRestore()) {
         report.critical(

@@ -6,7 +6,7 @@ import io.vigil.core.observe.InfoFields;
 record HealthChecks(Group group, Report report) {
   private static final String OBSTACLE = "vigil_group_failover_obstacle";
 
-  /** The primary comes first, and a replica speaks for one that runs an older release. */
+  /** The primary comes first. */
   void run() {
     group.nodesAndWitnesses().stream()
         .map(node -> node.info)

@@ -11,22 +11,10 @@ import org.junit.jupiter.api.Test;
 class DataChecksTest {
   private static Report examine(String fields) {
     Member node = new Member(Address.of("a", 1));
-    node.info = InfoFields.parse("run_id:1\nvigil_version:0.7.0\n" + fields);
+    node.info = InfoFields.parse("run_id:1\n" + fields);
     Report report = new Report(false);
     DataChecks.run(new Group("orders", node, List.of(), List.of()), report);
     return report;
-  }
-
-  @Test
-  void olderRepliesAreAWarningUntilSomebodyChoosesThem() {
-    String origin = "vigil_data_origin:Redis 7.4.1\n";
-    assertThat(examine(origin + "redis_version:7.2.4").text())
-        .contains("older-replies", "Redis 7.4.1");
-    assertThat(examine(origin + "redis_version:8.8.0").exitCode()).isZero();
-    assertThat(examine("redis_version:7.2.4").exitCode()).isZero();
-    Report chosen = examine(origin + "redis_version:7.2.4\nvigil_redis_version_chosen:1");
-    assertThat(chosen.exitCode()).isZero();
-    assertThat(chosen.text()).contains("Redis 7.4.1");
   }
 
   @Test

@@ -4,7 +4,6 @@ import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.restore.ExportedFile;
 import io.vigil.backup.restore.SlotCoverage;
 import io.vigil.core.base.KeySlot;
-import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.rdb.ModuleId;
 import io.vigil.core.rdb.ModuleValue;
 import io.vigil.core.rdb.RdbEntry;
@@ -26,7 +25,6 @@ final class Inventory implements RdbVisitor, ValueVisitor {
   private static final int KEY_BYTES = 16;
 
   final Definitions definitions = new Definitions();
-  final DataOrigin origin = new DataOrigin();
   long keys;
   int lastDatabase;
 
@@ -60,7 +58,6 @@ final class Inventory implements RdbVisitor, ValueVisitor {
 
   @Override
   public void aux(String name, String value) {
-    origin.aux(name, value);
     coverage.aux(name, value);
     try {
       ExportedFile.checkField(image.name, name, value, omissions::add);

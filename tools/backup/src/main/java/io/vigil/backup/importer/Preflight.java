@@ -3,8 +3,6 @@ package io.vigil.backup.importer;
 import io.vigil.admin.discovery.Primary;
 import io.vigil.backup.archive.Units;
 import io.vigil.backup.restore.Losses;
-import io.vigil.core.observe.InfoFields;
-import io.vigil.core.persist.store.DataOrigin;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,12 +113,6 @@ final class Preflight {
     report.say(
         "Found %s, in %s of RDB data."
             .formatted(Units.count(inventory.keys, "key"), Units.size(images.size())));
-    InfoFields targetInfo = target.side.primaries().getFirst().sample().info();
-    (primaries.isEmpty()
-            ? inventory.origin.server()
-            : DataOrigin.of(primaries.getFirst().sample().info()))
-        .flatMap(server -> DataOrigin.warning(server, targetInfo))
-        .ifPresent(report::sayOnce);
     target.check(inventory, findings);
     targetRights.check(inventory.definitions);
     findings.check(() -> target.requireNoLastCopy(images, inventory.keys));

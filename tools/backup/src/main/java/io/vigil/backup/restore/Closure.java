@@ -54,7 +54,7 @@ final class Closure {
     }
     for (Sample node : router.primaries().getFirst().members()) {
       if (!node.info().has(ImportState.FIELD)) {
-        return node.address() + " does not run Vigil 0.7.0 or later";
+        return node.address() + " does not run Vigil";
       }
     }
     for (Primary primary : router.primaries()) {

@@ -141,9 +141,6 @@ public final class Dataset implements Closeable {
   /** The users, scripts and settings of the source, if it replicated them. */
   public final SharedValues shared = new SharedValues();
 
-  /** The Redis 7.2 or later, or the Valkey, that wrote its files; otherwise null. */
-  String origin;
-
   private final Path file;
   private final DataOutputStream out;
   private final List<Entry> large = new ArrayList<>();

@@ -36,8 +36,8 @@ final class NoteTarget {
     for (Primary primary : router.primaries()) {
       // A replica may become the primary during the restore.
       for (Sample node : primary.members()) {
-        if (node.info().text("vigil_version").matches("|0\\.[1-6]\\..*")) {
-          return node.address() + " does not run Vigil 0.7.0 or later";
+        if (!node.info().has("vigil_version")) {
+          return node.address() + " does not run Vigil";
         }
       }
       byte[] key = bytes(Transfer.unusedKey(slot -> true)); // Rights are checked before slots.

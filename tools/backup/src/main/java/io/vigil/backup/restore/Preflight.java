@@ -26,7 +26,6 @@ final class Preflight {
   private static final long LOWEST_LIMIT = 1 << 20;
 
   private static final long DEFAULT_BULK_LIMIT = 512 << 20;
-  private static final List<String> WITHOUT_PARTS = List.of("", "0.1.0", "0.2.0", "0.3.0");
 
   private final Router router;
 
@@ -125,10 +124,7 @@ final class Preflight {
   /** Replicas run RESTORE-PARTS too, so each must be known to have it. */
   private boolean allJoinParts() {
     return router.primaries().stream()
-        .allMatch(
-            primary ->
-                primary.allNodes(
-                    node -> !WITHOUT_PARTS.contains(node.info().text("vigil_version"))));
+        .allMatch(primary -> primary.allNodes(node -> node.info().has("vigil_version")));
   }
 
   private String denial(Address address, List<List<byte[]>> commands) throws IOException {

@@ -97,7 +97,6 @@ public final class Restoration implements Closeable {
       Replay.Input input = file.copyTo(Files.createDirectory(directory.resolve("r")));
       atMs = Math.max(atMs, file.savedMs);
       dataset.shared.merge(file.shared);
-      dataset.origin = file.origin.server().orElse(dataset.origin);
       replay(
           input,
           request,

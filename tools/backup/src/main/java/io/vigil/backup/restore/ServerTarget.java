@@ -11,7 +11,6 @@ import io.vigil.backup.archive.Source;
 import io.vigil.backup.archive.Units;
 import io.vigil.backup.capture.Sources;
 import io.vigil.core.observe.InfoFields;
-import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.rdb.DumpPayload;
 import io.vigil.core.shared.SharedValues;
 import java.io.IOException;
@@ -105,10 +104,6 @@ public final class ServerTarget implements AutoCloseable {
           "the target has an unfinished restore. Repeat that first, without --keys");
     } else if (closure.isUnfinished()) {
       notes.accept("The target has an unfinished restore, which this one replaces.");
-    }
-    if (dataset.origin != null) {
-      DataOrigin.warning(dataset.origin, router.primaries().getFirst().sample().info())
-          .ifPresent(notes);
     }
     if (replacesAll) {
       router.retry(() -> closes = canClose());

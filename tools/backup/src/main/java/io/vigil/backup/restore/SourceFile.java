@@ -2,7 +2,6 @@ package io.vigil.backup.restore;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.base.SharedRecord;
-import io.vigil.core.persist.store.DataOrigin;
 import io.vigil.core.rdb.RdbEntry;
 import io.vigil.core.rdb.RdbException;
 import io.vigil.core.rdb.RdbReader;
@@ -25,7 +24,6 @@ final class SourceFile implements RdbVisitor {
   private final Consumer<String> omissions;
   private final SlotCoverage coverage;
   final SharedValues shared = new SharedValues();
-  final DataOrigin origin = new DataOrigin();
   long savedMs;
   private int databases = 1;
 
@@ -75,7 +73,6 @@ final class SourceFile implements RdbVisitor {
 
   @Override
   public void aux(String name, String value) {
-    origin.aux(name, value);
     coverage.aux(name, value);
     try {
       ExportedFile.checkField(path.toString(), name, value, omissions);

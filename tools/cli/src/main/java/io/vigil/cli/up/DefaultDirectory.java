@@ -67,17 +67,6 @@ final class DefaultDirectory {
     return sharded.size() == 1 ? sharded.getFirst() : plain.resolveSibling(shardsPrefix + shards);
   }
 
-  /** The existing plain group that has the port of this default directory of shards, or null. */
-  static Path plainGroupOf(Path base, Path shards) {
-    if (!base.equals(shards.getParent())) {
-      return null;
-    }
-    String name = shards.getFileName().toString();
-    Path plain =
-        base.resolve(name.replaceFirst("-shards-\\d+$", name.contains("-sites") ? "" : "-group"));
-    return isUsed(plain) && !hasProperty(plain, "shards=.*") ? plain : null;
-  }
-
   private static boolean isUsed(Path directory) {
     return Files.exists(directory.resolve("group.properties"));
   }

@@ -296,7 +296,7 @@ final class GroupFolder implements Closeable {
     storeShards();
   }
 
-  static void deleteTree(Path top) throws IOException {
+  private static void deleteTree(Path top) throws IOException {
     if (Files.exists(top)) {
       try (Stream<Path> files = Files.walk(top)) {
         for (Path file : files.toList().reversed()) {
@@ -304,14 +304,6 @@ final class GroupFolder implements Closeable {
         }
       }
     }
-  }
-
-  /** Points the configuration of a copied node at its own data. */
-  static void setDirectory(Path configuration, Path data) throws IOException {
-    String rest =
-        Files.readString(configuration, StandardCharsets.ISO_8859_1)
-            .replaceAll("(?im)^\\s*dir\\s.*", "");
-    write(configuration, rest + "\ndir " + quoted(data.toString()) + "\n");
   }
 
   private void storeShards() throws IOException {
@@ -550,7 +542,6 @@ final class GroupFolder implements Closeable {
     text.append("port ").append(node.port()).append('\n');
     text.append("dir ").append(quoted(node.directory().toString())).append('\n');
     text.append("repl-diskless-sync-delay 0\n");
-    text.append("vigil-redis-version 8\n");
     if (selfManaged) {
       text.append("vigil-group");
       layout.groupOf(node).forEach(each -> text.append(' ').append(each.address()));
@@ -598,7 +589,6 @@ final class GroupFolder implements Closeable {
     text.append("bind ").append(Member.HOST).append('\n');
     text.append("port ").append(sentinel.port()).append('\n');
     text.append("dir ").append(quoted(sentinel.directory().toString())).append('\n');
-    text.append("vigil-redis-version 8\n");
     if (password != null) {
       text.append("requirepass ").append(quoted(password)).append('\n');
       text.append("sentinel sentinel-pass ").append(quoted(password)).append('\n');

@@ -55,7 +55,7 @@ public final class UpMain {
 
   private static int run(UpOptions options, PrintStream out, PrintStream err, CountDownLatch done) {
     Announcer announcer = new Announcer(out);
-    try (GroupFolder folder = open(options, announcer)) {
+    try (GroupFolder folder = GroupFolder.open(options)) {
       checkPorts(folder, announcer);
       folder.prepare();
       Supervisor supervisor = new Supervisor(options, folder, announcer);
@@ -83,11 +83,6 @@ public final class UpMain {
       err.println("vigil up: interrupted");
       return FAILURE;
     }
-  }
-
-  private static GroupFolder open(UpOptions options, Announcer announcer) throws IOException {
-    PlainGroupCopy.seed(options, Installation.stateDirectory(), announcer);
-    return GroupFolder.open(options);
   }
 
   private static void explainDefaults(GroupFolder folder, Announcer announcer) {

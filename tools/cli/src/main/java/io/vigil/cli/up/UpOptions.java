@@ -185,26 +185,6 @@ record UpOptions(
         : DefaultDirectory.forAnyMode(base, port);
   }
 
-  /** The same options without shards, for the group in that directory. */
-  UpOptions forPlainGroup(Path plain) {
-    return new UpOptions(
-        selfManaged,
-        classic,
-        witness,
-        -1,
-        cluster,
-        replicas,
-        standby,
-        sentinels,
-        port,
-        plain,
-        password,
-        consistency,
-        durability,
-        serverCommand,
-        sentinelCommand);
-  }
-
   static String consistency(String name, String value) {
     if (!value.equals("async") && !value.equals("strong")) {
       throw new UpException(name + " must be async or strong, not '" + value + "'.");

@@ -96,9 +96,7 @@ final class Peer implements Closeable {
       long waitedNanos = System.nanoTime() - startNanos;
       if (!failure.code().equals("TRYAGAIN") || waitedNanos > BUSY_LIMIT.toNanos()) {
         throw new IOException(
-            Phrase.UNKNOWN_REPLCONF.isIn(failure.text())
-                ? "it is not Vigil 0.3 or later"
-                : failure.text());
+            Phrase.UNKNOWN_REPLCONF.isIn(failure.text()) ? "it is not Vigil" : failure.text());
       }
       if (!noted && waitedNanos > Duration.ofSeconds(1).toNanos()) {
         noted = true;

@@ -3,8 +3,6 @@ package io.vigil.cli.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,33 +15,6 @@ class DefaultDirectoryTest {
     Path directory = Files.createDirectory(base.resolve("6379"));
     Files.writeString(
         directory.resolve("group.properties"), "port=6379\ncluster=" + primaries + "\n");
-  }
-
-  @Test
-  void newShardsGrowFromACopyOfThePlainGroup() throws IOException {
-    Path plain = base.resolve("6379-group");
-    Path shards = base.resolve("6379-shards-2");
-    String line = "--server-command s --sentinel-command s --group --shards 2 --dir " + shards;
-    UpOptions options = UpOptions.parse(line.split(" "));
-    try (GroupFolder folder = GroupFolder.open(options.forPlainGroup(plain))) {
-      folder.prepare();
-    }
-    Files.writeString(plain.resolve("node-6379/dump.rdb"), "keys");
-    Announcer quiet = new Announcer(new PrintStream(OutputStream.nullOutputStream()));
-
-    PlainGroupCopy.seed(UpOptions.parse((line + " --durability memory").split(" ")), base, quiet);
-    assertThat(shards).as("with options that the group does not have").doesNotExist();
-
-    PlainGroupCopy.seed(options, base, quiet);
-    try (GroupFolder folder = GroupFolder.open(options)) {
-      folder.prepare();
-    }
-    assertThat(shards.resolve("node-6379/dump.rdb")).hasContent("keys");
-    assertThat(shards.resolve("node-6379/vigil.conf"))
-        .content()
-        .contains("vigil-shards", shards.toString())
-        .doesNotContain(plain.toString());
-    assertThat(plain.resolve("node-6379/vigil.conf")).content().doesNotContain("shards");
   }
 
   @Test

@@ -21,7 +21,7 @@ import java.util.Map;
  *   candidate --PSYNC--> sibling                  only if that is ahead
  * </pre>
  *
- * <p>All waits are bounded, and nodes that cannot be fenced (Redis, older Vigil) are skipped.
+ * <p>All waits are bounded, and nodes that cannot be fenced (Redis, Valkey) are skipped.
  */
 final class Fencing {
   private static final int RENEW_MS = 500;

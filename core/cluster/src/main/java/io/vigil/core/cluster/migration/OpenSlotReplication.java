@@ -196,7 +196,7 @@ public final class OpenSlotReplication {
     primaryReplicates |= (flags & VALKEY_LIGHT_HEADER) != 0;
   }
 
-  /** A promoted Redis or older Vigil has no marks, and would never say that one has ended. */
+  /** A promoted Redis has no marks, and would never say that one has ended. */
   private void dropUnconfirmed() {
     if (!server.isLinked()) {
       linkedMs = context.nowMs();

@@ -249,7 +249,7 @@ public final class SlotCopy implements ValueTarget, SnapshotRun.Done {
     }
     byte[] payload = DumpPayload.of(value, entry.rdbVersion);
     value.clear();
-    // Release 0.4.0 logs a newer payload inside a script, whose replay drops an expired key.
+    // The TTL of a newer payload follows it, since replicas may get that in a script.
     boolean expiresLater =
         entry.deadlineMs != Database.NO_DEADLINE && entry.rdbVersion > RdbFormat.WRITTEN_VERSION;
     ReplyWriter arguments = commands.command(5, "RESTORE");

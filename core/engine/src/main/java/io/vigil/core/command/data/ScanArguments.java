@@ -71,8 +71,7 @@ public record ScanArguments(byte[] pattern, int count, boolean withoutValues) {
       epoch += TAGS / 2; // Differs from the replicas' tag, and from those of nearby epochs.
     }
     if (call.keyspace().isSharded()) {
-      // Shards often have equal epochs. The high bits stay zero, so that a node of 0.6.0 starts
-      // over.
+      // Shards often have equal epochs.
       return (call.services().role().groupId().hashCode() + epoch) & ElementTable.SHARD_TAG_MASK;
     }
     return epoch == 0 ? 0 : (epoch % TAGS + 1) << CURSOR_BITS;

@@ -1,6 +1,5 @@
 package io.vigil.core.persist.load;
 
-import io.vigil.core.base.Sequences;
 import io.vigil.core.persist.store.FileStamp;
 import io.vigil.core.persist.store.SaveRecord.Entry;
 import io.vigil.core.propagation.Position;
@@ -30,7 +29,7 @@ enum FileSource {
     if (known != null) {
       return known.copy() == null ? OWN : COPY;
     }
-    return followsDowngrade(file, recorded) ? OWN : COPY;
+    return COPY;
   }
 
   /**
@@ -62,17 +61,5 @@ enum FileSource {
             .filter(each -> each.digest().equals(file.digest()))
             .findFirst()
             .orElse(null);
-  }
-
-  /** Releases up to 0.6.0 save without updating the record that a later one has left. */
-  private static boolean followsDowngrade(FileStamp file, List<Entry> recorded) {
-    if (file.position() == null || file.has(Position.RECORDED)) {
-      return false;
-    }
-    Entry last = recorded.isEmpty() ? new Entry("", 0, "", null, 0) : Sequences.last(recorded);
-    return file.seconds() >= last.seconds()
-        && (last.group().isEmpty()
-            ? file.has(Position.MANAGED)
-            : last.group().equals(file.group()));
   }
 }

@@ -37,8 +37,6 @@ public final class DataSet {
   /** Null until the node binds it. */
   private SharedStore shared;
 
-  private DataOrigin origin = new DataOrigin();
-
   public DataSet(Keyspace keyspace, DataTypes types, LibraryStore libraries, Log log) {
     this.types = types;
     this.libraries = libraries;
@@ -54,10 +52,6 @@ public final class DataSet {
   /** True when there is no key and no search index. */
   public boolean isEmpty() {
     return keyspace.size() == 0 && !keyspace.hasIndexes();
-  }
-
-  public DataOrigin origin() {
-    return origin;
   }
 
   /** Keys of all databases. */
@@ -124,7 +118,6 @@ public final class DataSet {
     private final Keyspace beside = keyspace.beside();
     private final LibraryStore.Loading newLibraries = libraries.loadBeside();
     private final List<SharedRecord> records = new ArrayList<>();
-    private final DataOrigin newOrigin = new DataOrigin();
     private final ValueLoader value = new ValueLoader(types, this::hasRoom);
 
     /** With no old data to serve, the load may compact and use the overdraft. */
@@ -138,7 +131,6 @@ public final class DataSet {
 
     @Override
     public void aux(String name, String text) {
-      newOrigin.aux(name, text);
       ValueNote note = name.equals(ValueNote.FIELD) && open != null ? ValueNote.parse(text) : null;
       if (note != null) {
         beside.database(open.database()).applyNote(note.key(), note.content());
@@ -278,7 +270,6 @@ public final class DataSet {
         keyspace.indexes().loaded();
       }
       newLibraries.commit();
-      origin = newOrigin;
       if (shared != null) {
         shared.replace(records);
       }

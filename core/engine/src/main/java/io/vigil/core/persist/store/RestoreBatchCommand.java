@@ -126,7 +126,7 @@ public final class RestoreBatchCommand {
         words.length(key),
         expiryMs <= 0 ? Database.NO_DEADLINE : expiryMs);
     if (in.origin().mustObey()) {
-      return; // A primary of 0.6.0 sends whole batches, which the AOF must mirror.
+      return; // An AOF or archive of 0.6.0 has whole batches, which stay as they are.
     }
     in.alsoPropagate(
         RESTORE,

@@ -7,7 +7,6 @@ import static io.vigil.core.spec.CommandFlag.WRITE;
 import static io.vigil.core.spec.CommandSpec.command;
 import static io.vigil.core.spec.KeySpec.key;
 
-import io.vigil.core.base.Ascii;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.command.data.DataInvocation;
 import io.vigil.core.command.data.LongCommands;
@@ -169,10 +168,6 @@ public final class RestorePartsCommand implements LongCommands.Work, RdbVisitor 
     }
     in.preventPropagation();
     in.alsoPropagate(arguments);
-    if (in.origin() == Origin.SLOT_SOURCE) {
-      // Without room, a replica of release 0.4.0 skips the value. This fails there, so it syncs.
-      in.alsoPropagate(Ascii.bytes("RENAME"), key, key);
-    }
     in.reply().ok();
     in.endUnit();
   }

@@ -41,8 +41,6 @@ class FileSourceTest {
     "a file from Redis,              other, 60,  ,   , saved,  COPY",
     "a backup from 0.6.0,            other, 40, g, m,  saved,  COPY",
     "a foreign file from 0.6.0,      other, 60, h, m,  saved,  COPY",
-    "a save during a downgrade,      other, 60, g, m,  saved,  OWN",
-    "the first save in a downgrade,  other, 60, g, m,  empty,  OWN",
     "a node that never saved,        other, 60, g, md, empty,  COPY",
     "a second start from a copy,     last,  50, g, md, copied, COPY",
     "an upgrade from 0.6.0,          other, 50, g, m,  used,   OWN",

@@ -87,8 +87,7 @@ public record PrimaryVerdict(Trouble trouble, List<Voter> successors) {
     Vitals own = primary.vitals();
     Vitals its = candidate.vitals();
     boolean fit =
-        its.isKnown()
-            && !group.isUnfitToLead(candidate.key())
+        !group.isUnfitToLead(candidate.key())
 
             // The probes of a node that hardly runs time out by themselves.
             && (trouble == Trouble.SLOW_CPU || primary.pathTo(candidate).works())

@@ -116,7 +116,7 @@ public record SpareVerdict(Outcome outcome, List<Voter> voters, int needed, List
       List<Voter> voters, Function<Vitals, Delay> figure, long leastMs, long mostMs) {
     long limitMs = mostMs;
     for (Voter each : voters) {
-      if (each.canVote() && each.vitals().isKnown()) {
+      if (each.canVote()) {
         limitMs = Math.min(limitMs, FACTOR * figure.apply(each.vitals()).peakMs());
       }
     }
@@ -127,7 +127,7 @@ public record SpareVerdict(Outcome outcome, List<Voter> voters, int needed, List
     if (voter.state() == Voter.State.RECOVERING) {
       return new Defect(voter, Kind.CATCHING_UP, 0, "");
     }
-    if (primary == null || !primary.vitals().isKnown()) {
+    if (primary == null) {
       return null;
     }
     long commitDelayMs = primary.vitals().commitDelayMs();

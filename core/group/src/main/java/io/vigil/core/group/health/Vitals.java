@@ -53,11 +53,6 @@ public record Vitals(
       new Vitals(
           "", Delay.NONE, Delay.NONE, 0, 0, Collections.emptyMap(), 0, Collections.emptyMap());
 
-  /** Stands for a node of release 0.5.0 or earlier, which measures nothing. */
-  public static final Vitals UNKNOWN =
-      new Vitals(
-          "?", Delay.NONE, Delay.NONE, 0, 0, Collections.emptyMap(), 0, Collections.emptyMap());
-
   private static final int FIELDS = 10;
   private static final int KEY_LENGTH = 8;
 
@@ -89,15 +84,11 @@ public record Vitals(
     return alarms;
   }
 
-  public boolean isKnown() {
-    return !has('?');
-  }
-
-  /** {@link #UNKNOWN} for malformed text. Fields that a later version appends are ignored. */
+  /** {@link #NONE} for malformed text. Fields that a later version appends are ignored. */
   public static Vitals parse(String text) {
     String[] fields = text.split("/", -1);
     if (fields.length < FIELDS) {
-      return UNKNOWN;
+      return NONE;
     }
     try {
       Map<String, Path> paths = new LinkedHashMap<>();
@@ -120,7 +111,7 @@ public record Vitals(
           number(fields[8]),
           lagsMs);
     } catch (NumberFormatException malformed) {
-      return UNKNOWN;
+      return NONE;
     }
   }
 

@@ -36,11 +36,8 @@ public record Voter(
     return state != State.SILENT && state != State.RECOVERING;
   }
 
-  /** An older release can neither run nor answer a test, so its heartbeats have to do. */
   Path pathTo(Voter other) {
-    return vitals.isKnown() && other.vitals.isKnown()
-        ? vitals.paths().getOrDefault(other.key, Path.UNTESTED)
-        : new Path(Path.Result.PASSED, 0);
+    return vitals.paths().getOrDefault(other.key, Path.UNTESTED);
   }
 
   /** A follower dials its primary, and a candidate the voter from which it catches up. */

@@ -5,10 +5,7 @@ import io.vigil.core.observe.InfoFields;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What the charts show for one time. A sum is left out if a node has not supplied its term, as one
- * of release 0.4.0 does not for keys, clients, lookups and evictions.
- */
+/** What the charts show for one time. A sum is left out if a node has not supplied its term. */
 final class ChartPoint {
   private final long timeMs;
   private final List<InfoFields> nodes = new ArrayList<>();

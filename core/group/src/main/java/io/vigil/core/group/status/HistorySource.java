@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /** The asking end of the {@link HistoryExchange}: copies a node's observations into a history. */
 final class HistorySource {
-  /** A node of release 0.3.0 refuses the request, and counts that as an error. */
+  /** A node that refuses the request counts that as an error. */
   private static final long RETRY_MS = 60_000;
 
   final GroupHistory history;
@@ -47,7 +47,7 @@ final class HistorySource {
             .toList();
     refused = lines.size() < 2;
     if (refused) {
-      // A login may succeed a moment later, but a version stays.
+      // A login may succeed a moment later, unlike a refused command.
       boolean lasts = reply.isError("ERR");
       refusedMs = clock.monotonicMs() - (lasts ? 0 : RETRY_MS);
       return;

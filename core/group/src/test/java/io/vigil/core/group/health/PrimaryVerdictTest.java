@@ -21,7 +21,6 @@ class PrimaryVerdictTest {
           p.fsync=2000 ab.fsyncPeak=300,      NONE,         ''
           p.fsync=2000 b.state=SILENT,        NONE,         ''
           p.fsync=2000 a.>b=NO_CONNECTION,    NONE,         ''
-          p.fsync=2000 ab.vitals=,            NONE,         ''
           p.fsync=100,                        NONE,         ''
           p.delay=100,                        SLOW_CPU,     ab
           p.delayPeak=5000,                   NONE,         ''

@@ -38,7 +38,6 @@ class SpareVerdictTest {
           pab,   a.>b=NO_ECHO,                 TOO_FEW_SPARES, a:loses-packets b:loses-packets
           pab,   pa.>b=NO_CONNECTION,          TOO_FEW_SPARES, b:takes-no-connections
           pab,   pa.>b=REFUSED b.lag=9000,     TOO_FEW_SPARES, b:login-refused
-          pab,   p.vitals= ab.>p=UNTESTED,     YES,            ''
           pab,   b.vitals=/x//////// b.lag=-1, TOO_FEW_SPARES, b:catching-up
           pabcd, d.flags=f,                    YES,            d:disk-failing
           pabcd, c.state=SILENT d.lag=9000,    TOO_FEW_SPARES, c:unreachable d:lagging

@@ -17,7 +17,6 @@ class SwitchVerdictTest {
           abc | a.state=SILENT                      | YES          | bc  | ''
           abc | a.>b=NO_ECHO a.>c=NO_ECHO           | YES          | bc  | ''
           abc | ab.priority=0                       | YES          | c   | ''
-          abc | abc.vitals=old                      | YES          | abc | ''
           a   | p.state=LEADING                     | NO_PRIMARY   | ''  | hears no primary
           a   | a.lag=2500                          | NOT_IN_SYNC  | ''  | a is 2.5 s behind
           abc | a.state=SILENT b.state=RECOVERING   | NOT_IN_SYNC  | ''  | a does not reply; b has not

@@ -6,7 +6,6 @@ import static io.vigil.core.node.StorageTester.POSITION;
 import static io.vigil.core.node.StorageTester.started;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.vigil.core.node.RdbFiles;
 import io.vigil.core.node.StorageTester;
 import io.vigil.core.node.StrictDisk;
 import io.vigil.core.persist.load.DataLoader.Origin;
@@ -154,23 +153,6 @@ class CopiedRdbTest {
     start();
     disk.put("dump.rdb", withKey("v".repeat(20_000) + 2));
     assertThat(start().origin).isEqualTo(Origin.COPY);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"-1, COPY", "0, OWN_FILES"})
-  void aFileOfAnEarlierReleaseIsOwnUnlessItPrecedesTheRecord(int laterSeconds, Origin expected) {
-    StorageTester node = start();
-    node.loader.damagedFiles().recordManaged(true);
-    node.world.runTurns();
-    disk.put(
-        "dump.rdb",
-        RdbFiles.of(
-            writer -> {
-              writer.aux("redis-ver", "7.2.4");
-              writer.aux("ctime", "" + (disk.nowMs / 1000 + laterSeconds));
-              writer.aux(Position.RDB_FIELD, POSITION.with(Position.MANAGED, true).encode());
-            }));
-    assertThat(start().origin).isEqualTo(expected);
   }
 
   @ParameterizedTest

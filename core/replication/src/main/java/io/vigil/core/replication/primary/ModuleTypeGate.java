@@ -73,7 +73,6 @@ final class ModuleTypeGate {
       }
     }
     uses.add(new Use(KeyIndexes.TYPE_NAME, KeyIndexes.TYPE_CODE));
-    uses.add(new Use(KeyIndexes.EXTENDED_NAME, KeyIndexes.EXTENDED_CODE));
     uses.add(new Use("hash field TTLs", Keyspace.FIELD_TTLS_CODE));
     for (Use use : uses) {
       unused |= 1 << use.code;

@@ -236,10 +236,7 @@ public final class Replica implements Peer {
     return observes;
   }
 
-  /**
-   * False if it would take the data of an unfinished restore for whole, as Redis does, and releases
-   * up to 0.6.0 do outside a group.
-   */
+  /** False if it would take the data of an unfinished restore for whole, as Redis does. */
   boolean followsRestores(boolean inGroup) {
     boolean isCurrent = position != null && position.has(Position.RECORDED);
     return !onlyDataFile && (observes || isCurrent || (inGroup && voter != null));

@@ -168,11 +168,6 @@ public final class Catalog implements KeyIndexes {
   }
 
   @Override
-  public boolean hasExtended() {
-    return indexes.values().stream().anyMatch(SearchIndex::isExtended);
-  }
-
-  @Override
   public void changed(byte[] key, int offset, int length) {
     forEachCovering(key, offset, length, SearchIndex::update);
   }

@@ -9,7 +9,6 @@ import io.vigil.core.env.Log;
 import io.vigil.core.keyspace.Contents;
 import io.vigil.core.keyspace.Database;
 import io.vigil.core.keyspace.ItemStream;
-import io.vigil.core.keyspace.KeyIndexes;
 import io.vigil.core.keyspace.Structure;
 import io.vigil.core.search.aggregate.Cursors;
 import io.vigil.core.search.schema.Field;
@@ -55,7 +54,6 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
 
   private List<DocumentType.Path> paths = List.of();
   private Schema schema;
-  private boolean isExtended;
   private boolean isDropped;
   private long workUnits;
   private long heapBytes;
@@ -92,8 +90,6 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
     int known = paths.size();
     paths = wider.fields().stream().map(this::parsePath).toList();
     schema = wider;
-    isExtended = wider.isExtended();
-    contents.keyspace.storedTypes |= isExtended ? 1 << KeyIndexes.EXTENDED_CODE : 0;
     for (int i = known; i < paths.size(); i++) {
       Field field = wider.fields().get(i);
       ranges.add(
@@ -128,10 +124,6 @@ public final class SearchIndex extends Structure implements Cursors.Owner {
 
   public Schema schema() {
     return schema;
-  }
-
-  boolean isExtended() {
-    return isExtended;
   }
 
   public DocumentType documentType() {

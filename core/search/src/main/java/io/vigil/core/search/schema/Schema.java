@@ -2,7 +2,6 @@ package io.vigil.core.search.schema;
 
 import io.vigil.core.base.Numbers;
 import io.vigil.core.search.text.Stopwords;
-import io.vigil.core.vector.Encoding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -30,13 +29,6 @@ public record Schema(
       }
     }
     return -1;
-  }
-
-  /** True if Vigil 0.4.0 would refuse it. */
-  public boolean isExtended() {
-    return !analysis.equals(Analysis.DEFAULT)
-        || fields.stream()
-            .anyMatch(field -> field.vector() != null && field.vector().type() != Encoding.FLOAT32);
   }
 
   public boolean isStopword(String word) {

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * The hello channel of one data node. Where applications can publish there, a hello does not
  * introduce a Sentinel to one that would send it a password. The newcomer must know one already:
- * Redis, Valkey and older Vigil Sentinels show that when they log in to send their hello directly.
- * Two that both wait for this use two more messages, which the others ignore:
+ * Redis and Valkey Sentinels show that when they log in to send their hello directly. Two that both
+ * wait for this use two more messages, which the others ignore:
  *
  * <pre>
  *   vigil-challenge id nonce

@@ -81,7 +81,7 @@ public final class InfoReport {
     return report;
   }
 
-  /** False for stock nodes and Vigil 0.1.0, which have no group id, epoch or fence. */
+  /** False for stock nodes, which have no group id, epoch or fence. */
   public boolean knowsPositions() {
     return !restartCheck.isEmpty();
   }
@@ -172,7 +172,7 @@ public final class InfoReport {
       case "slave_priority" -> priority = (int) Numbers.longOr(value, 100);
       case "slave_repl_offset" -> offset = Numbers.longOr(value, 0);
       case "vigil_min_sentinels_to_write" -> needsLease = true;
-      case "vigil_version" -> guardsHellos = !value.equals("0.1.0"); // 0.2.0 reports that too
+      case "vigil_version" -> guardsHellos = true;
       case "vigil_held_answers" -> holdsReplies = true;
       case "vigil_min_replicas_to_answer" -> publishesInSyncSet = value.equals("auto");
       case "master_replid" -> replicationId = value;

@@ -19,7 +19,6 @@ public final class NodeIdentity {
   private boolean checked;
   private boolean introduced;
   private boolean introductionRefused;
-  private boolean downAfterRefused;
   private long toldDownAfterMs;
   private long toldAtMs;
 
@@ -43,7 +42,6 @@ public final class NodeIdentity {
     checked = false;
     introduced = false;
     introductionRefused = false;
-    downAfterRefused = false;
     toldDownAfterMs = 0;
     knewGroup = node.primary().groupId != null;
   }
@@ -155,22 +153,16 @@ public final class NodeIdentity {
     }
   }
 
-  /**
-   * For the node's check after a stall. Releases up to 0.2.0 refuse it, and are not asked again.
-   */
+  /** For the node's check after a stall. */
   private void tellDownAfter(InfoReport report) {
     String groupId = node.primary().groupId;
     long nowMs = node.sentinel.nowMs();
     boolean due = toldDownAfterMs != node.downAfterMs() || nowMs - toldAtMs >= REPEAT_MS;
-    if (due
-        && report.knowsPositions()
-        && groupId != null
-        && !downAfterRefused
-        && !introductionRefused) {
+    if (due && report.knowsPositions() && groupId != null && !introductionRefused) {
       toldDownAfterMs = node.downAfterMs();
       toldAtMs = nowMs;
       node.link.send(
-          reply -> downAfterRefused = reply.isError("ERR"),
+          reply -> {},
           node.command("REPLCONF"),
           "GROUP",
           groupId,
