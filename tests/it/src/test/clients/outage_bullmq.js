@@ -8,6 +8,11 @@ const connection = nodes.length > 1 ? { name: "orders", sentinels: nodes } : nod
 const report = (kind, value) => console.log(`${client} ${kind} ${value}`);
 const onError = (error) => report("connection", error);
 
+async function work(job) {
+  report("job", job.data.number);
+  await sleep(100);
+}
+
 async function produce() {
   const queue = new Queue(client, { connection }).on("error", onError);
   for (let number = 1; ; number++) {
@@ -20,7 +25,7 @@ async function produce() {
 }
 
 if (role === "worker") {
-  new Worker(client, async (job) => report("job", job.data.number), { connection }).on("error", onError);
+  new Worker(client, work, { connection }).on("error", onError);
 } else {
   produce();
 }

@@ -28,6 +28,7 @@ def report(kind: str, value: object) -> None:
 
 def work(number: int) -> None:
     report("job", number)
+    time.sleep(0.2)
 
 
 def report_dropped_job(record: logging.LogRecord) -> bool:

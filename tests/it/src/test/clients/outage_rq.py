@@ -21,6 +21,7 @@ def report(kind: str, value: object) -> None:
 
 def work(number: int) -> None:
     report("job", number)
+    time.sleep(0.5)
 
 
 def connect() -> Redis:

@@ -17,7 +17,10 @@ class Work
   include Sidekiq::Job
   sidekiq_options queue: CLIENT
 
-  def perform(number) = report("job", number)
+  def perform(number)
+    report("job", number)
+    sleep 0.8
+  end
 end
 
 nodes = PORTS.split(",").map { |port| {host: "127.0.0.1", port: port.to_i} }

@@ -108,7 +108,8 @@ public final class VigilGroup implements AutoCloseable {
         String timeout = "vigil-group-client-timeout";
         builder.set(timeout, settings.values().get(timeout));
       }
-      proxy = builder.start();
+      String errors = "vigil-group-outage-errors";
+      proxy = builder.set(errors, settings.values().get(errors)).start();
     }
     return proxy;
   }

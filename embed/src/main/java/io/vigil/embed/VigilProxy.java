@@ -174,9 +174,8 @@ public final class VigilProxy implements AutoCloseable {
     }
 
     /**
-     * Sets how long any command waits without a primary. By default, commands fail after 5 s.
-     * Subscribers and stream listeners wait for five minutes, as do sent and blocking commands
-     * while the network is silent.
+     * Sets how long a command that has not run waits for a primary: by default 5 s, or 20 s while
+     * the network is silent. With {@code vigil-group-outage-errors yes}, it limits all commands.
      */
     public Builder clientTimeout(Duration timeout) {
       if (timeout.compareTo(Duration.ofMillis(100)) < 0

@@ -39,6 +39,7 @@ final class TestDeployment implements AutoCloseable {
         VigilProperties.bind(environment, "vigil.client-timeout", Duration.class, Duration.ZERO);
     if (options.group()) {
       VigilGroup.Builder builder = VigilGroup.builder().selfManaged();
+      builder.set("vigil-group-outage-errors", "yes");
       if (!clientTimeout.isZero()) {
         builder.set("vigil-group-client-timeout", Long.toString(clientTimeout.toMillis()));
       }

@@ -33,6 +33,7 @@ record VigilProperties(
   VigilProxy.Builder builder() {
     VigilProxy.Builder builder =
         checked("vigil.nodes", String.join(",", nodes), VigilProxy::builder);
+    builder.set("vigil-group-outage-errors", "yes"); // Lettuce would queue commands for a minute.
     if (clientTimeout != null) {
       checked("vigil.client-timeout", clientTimeout, builder::clientTimeout);
     }

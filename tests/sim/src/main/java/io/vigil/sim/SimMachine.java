@@ -15,6 +15,7 @@ import io.vigil.core.lifecycle.ShutdownSequence;
 import io.vigil.core.node.Node;
 import io.vigil.core.node.SentinelNode;
 import io.vigil.core.proxy.Proxy;
+import io.vigil.core.relay.Failures;
 import io.vigil.core.resp.Reply;
 import io.vigil.core.service.Served;
 import io.vigil.core.service.ServedNode;
@@ -31,6 +32,9 @@ import java.util.List;
  * proxy.
  */
 final class SimMachine {
+  /** A node without a primary closes no new connection sooner. */
+  private static final long OUTAGE_CLOSE_MS = 250;
+
   static final int SERVER_PORT = 6379;
   static final int SENTINEL_PORT = 26379;
   private static final String CONFIG_FILE = "/vigil.conf";
@@ -242,7 +246,13 @@ final class SimMachine {
 
   /** Runs one command on a new connection; see {@link SimClient#call}. */
   String call(String... command) {
-    return SimClient.text(reply(command));
+    long startMs = scenario.nowMs();
+    String reply = SimClient.text(reply(command));
+    if (!reply.equals(SimClient.CLOSED) || scenario.nowMs() - startMs < OUTAGE_CLOSE_MS) {
+      return reply;
+    }
+    String why = SimClient.text(reply(Failures.WHY)); // As vigil-cli asks.
+    return why.startsWith("MASTERDOWN") ? why : reply;
   }
 
   /** Runs a command that must reply OK. */

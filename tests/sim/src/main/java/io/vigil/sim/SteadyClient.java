@@ -237,6 +237,12 @@ final class SteadyClient {
       return pending.isEmpty() ? Counter.CLOSED_AT_TIME_LIMIT : Counter.UNKNOWN_AT_TIME_LIMIT;
     }
     if (!pending.isEmpty()
+        && pending.getFirst().request != null
+        && pending.getFirst().request.isBlockingPop()
+        && scenario.nowMs() - pending.getFirst().atMs >= Channel.LATE_MS) {
+      return Counter.CLOSED_AT_TIME_LIMIT; // A late pop is not started.
+    }
+    if (!pending.isEmpty()
         && workload.elections() - pending.getFirst().elections >= MAX_PRIMARIES) {
       return Counter.UNKNOWN_AFTER_THREE_PRIMARIES;
     }

@@ -28,12 +28,17 @@ class DepartedClientTest implements GroupFixture {
   private SimMachine start(Endpoint endpoint, long timeoutMs) {
     if (endpoint == Endpoint.REPLICA) {
       replicas.getFirst().require("CONFIG", "SET", "vigil-group-client-timeout", "" + timeoutMs);
+      replicas.getFirst().require("CONFIG", "SET", "vigil-group-outage-errors", "yes");
       return replicas.getFirst();
     }
     List<Address> nodes =
         group.nodes().stream().map(node -> new Address(node.address(), node.port())).toList();
     SimMachine proxy =
-        scenario.proxy("10.0.1." + ++proxies, nodes, "vigil-group-client-timeout " + timeoutMs);
+        scenario.proxy(
+            "10.0.1." + ++proxies,
+            nodes,
+            "vigil-group-client-timeout " + timeoutMs,
+            OutageTest.ERRORS);
     scenario.run(300);
     return proxy;
   }

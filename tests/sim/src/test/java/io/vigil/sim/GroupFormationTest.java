@@ -246,7 +246,7 @@ class GroupFormationTest {
 
   @Test
   void aRestartedPrimaryServesNothingWithoutAnElection() {
-    OneLineGroup formed = OneLineGroup.start(scenario, 3);
+    OneLineGroup formed = OneLineGroup.start(scenario, 3, "vigil-group-client-timeout 5000");
     SimMachine old = formed.primary();
     old.require("SET", "key", "old");
     formed.awaitSuccessor(old.kill(), 400).require("SET", "key", "new");

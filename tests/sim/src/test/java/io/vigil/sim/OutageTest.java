@@ -11,21 +11,26 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client waits for the true reply or gets an error, so that its library repeats no write. */
+/**
+ * With {@code vigil-group-outage-errors}, a client waits for the true reply or gets an error, so
+ * that its library repeats no write. {@link FateTest} has the default.
+ */
 class OutageTest implements GroupFixture {
-  private static final String DEADLINE = "vigil-group-client-timeout 5000";
+  static final String ERRORS = "vigil-group-outage-errors yes";
+  static final String ERRORS_IN_TIME = ERRORS + "\nvigil-group-client-timeout 5000";
 
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = startGroup(scenario, "busy-reply-threshold 100");
+  private final OneLineGroup group =
+      startGroup(scenario, "busy-reply-threshold 100", ERRORS_IN_TIME);
   private final SimMachine primary = group.primary();
   private final List<SimMachine> replicas = group.others(primary);
 
   private SimMachine proxy(String... config) {
-    return Entry.PROXY.of(scenario, group, config);
+    return Entry.PROXY.of(scenario, group, ERRORS, String.join("\n", config));
   }
 
   private SimMachine machine(Entry entry) {
-    return entry.of(scenario, group, DEADLINE);
+    return entry.of(scenario, group, ERRORS_IN_TIME);
   }
 
   private RawClient connect(SimMachine machine) {
@@ -207,7 +212,7 @@ class OutageTest implements GroupFixture {
 
   @Test
   void anUnsentCommandFailsInTimeAndLeavesTheConnectionOpen() {
-    SimMachine proxy = proxy();
+    SimMachine proxy = proxy(ERRORS_IN_TIME);
     RawClient client = connect(proxy);
     dropPacketsTo(proxy, 8_000);
     scenario.run(4_000);
@@ -221,7 +226,7 @@ class OutageTest implements GroupFixture {
   @Test
   void aSetTimeoutEndsTheWaitAndKeepsTheLogin() {
     primary.require("CONFIG", "SET", "requirepass", "secret");
-    SimMachine proxy = proxy(DEADLINE);
+    SimMachine proxy = proxy(ERRORS_IN_TIME);
     RawClient client = connect(proxy);
     client.call("AUTH secret", "SELECT 3");
     dropPacketsTo(proxy, 8_000);

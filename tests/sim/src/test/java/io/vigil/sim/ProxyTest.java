@@ -3,6 +3,7 @@ package io.vigil.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vigil.core.base.Address;
+import io.vigil.core.relay.Failures;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -122,13 +123,15 @@ class ProxyTest implements GroupFixture {
   }
 
   @Test
-  void withoutAMajorityClientsGetAnErrorUntilItReturns() {
+  void withoutAMajorityClientsAreClosedUntilItReturns() {
     SimMachine proxy = proxyFor(group.nodes());
     RawClient client = new RawClient(scenario, proxy);
     assertThat(client.call("INCR n")).isEqualTo(":1");
     replicas.forEach(SimMachine::kill);
     scenario.run(1_500);
-    assertThat(client.send("INCR n").read(3_500))
+    assertThat(client.send("INCR n").read(3_500)).isEmpty();
+    assertThat(client.isClosed()).isTrue();
+    assertThat(new RawClient(scenario, proxy).write(RawClient.encode(Failures.WHY)).read(100))
         .startsWith("-MASTERDOWN No primary: no node that this proxy reaches is the primary; ");
     replicas.forEach(SimMachine::start);
     group.awaitWhole();
@@ -150,8 +153,7 @@ class ProxyTest implements GroupFixture {
     assertThat(client.read(6_000)).startsWith("-INDOUBT");
     assertThat(machine.proxy().healthProblem()).contains("no node that this proxy reaches");
     for (int i = 0; i < 2; i++) {
-      assertThat(new RawClient(scenario, machine).send("GET n").read(3_500))
-          .startsWith("-MASTERDOWN");
+      assertThat(new RawClient(scenario, machine).send("GET n").read(3_500)).isEmpty();
     }
     assertThat(machine.proxy().errors().countOf("INDOUBT")).isEqualTo(1);
     assertThat(machine.proxy().errors().countOf("MASTERDOWN")).isEqualTo(2);

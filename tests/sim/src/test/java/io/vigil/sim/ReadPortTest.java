@@ -22,7 +22,8 @@ class ReadPortTest implements GroupFixture {
   static final String LINE = "vigil-group-read-port " + PORT;
 
   private final Scenario scenario = new Scenario(1);
-  private final OneLineGroup group = startGroup(scenario, LINE, "databases 2");
+  private final OneLineGroup group =
+      startGroup(scenario, LINE, "databases 2", OutageTest.ERRORS_IN_TIME);
   private final SimMachine primary = group.primary();
   private final SimMachine replica = group.others(primary).getFirst();
 

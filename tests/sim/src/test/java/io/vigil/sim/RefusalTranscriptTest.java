@@ -61,7 +61,9 @@ class RefusalTranscriptTest {
     for (Entry entry : Entry.values()) {
       record(lines, entry.name(), cause, entry, "");
     }
-    record(lines, "PROXY_WITH_TIMEOUT", cause, Entry.PROXY, "vigil-group-client-timeout 5000");
+    for (Entry entry : Entry.values()) {
+      record(lines, entry + " with errors", cause, entry, OutageTest.ERRORS_IN_TIME);
+    }
     Path recording = Path.of("src/test/resources/refusals", cause + ".txt");
     if ("yes".equals(System.getenv("VIGIL_WRITE_PAGES"))) {
       Files.write(recording, lines);
@@ -80,7 +82,7 @@ class RefusalTranscriptTest {
   private static List<String> play(GroupFixture fixture, Cause cause, Entry entry, String config) {
     Scenario scenario = new Scenario(1);
     scenario.network.splitsMessages = false;
-    OneLineGroup group = fixture.startGroup(scenario);
+    OneLineGroup group = fixture.startGroup(scenario, config);
     SimMachine primary = group.primary();
     primary.require("ACL", "SETUSER", "app", "on", ">p", "~*", "&*", "+@all");
     SimMachine machine = entry.of(scenario, group, config);
@@ -102,7 +104,7 @@ class RefusalTranscriptTest {
     if (cause == Cause.DELETED_USER) {
       operator.send("ACL DELUSER app");
     }
-    scenario.run(10_000);
+    scenario.run(config.isEmpty() && cause == Cause.LOST_PACKETS ? 23_000 : 10_000);
     clients.forEach(Transcript::listen);
     clients.forEach(client -> client.send(2));
     scenario.run(2_000);

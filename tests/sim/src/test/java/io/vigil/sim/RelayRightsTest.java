@@ -42,7 +42,7 @@ class RelayRightsTest {
   }
 
   private RawClient greet(String secret, boolean asNode) {
-    String greeting = new Greeting(secret, 0, asNode, 0, null).encode();
+    String greeting = new Greeting(secret, 0, asNode, Frame.REVISION, null).encode();
     return new RawClient(scenario, primary)
         .write(RawClient.encode("AUTH", Greeting.USER, greeting));
   }
@@ -61,6 +61,12 @@ class RelayRightsTest {
     return link.read(50);
   }
 
+  /** Gives the primary the lease under which it runs the link's commands. */
+  private void ping(RawClient link) {
+    framing.begin().number(0).number(60_000);
+    framing.send(link.connection, Frame.PING, 0);
+  }
+
   private long offset() {
     return primary.node().stream().offset();
   }
@@ -68,6 +74,7 @@ class RelayRightsTest {
   /** The channel's number is also the id that it asks for. */
   private void open(
       RawClient link, long number, ConnectionState state, long done, long output, String input) {
+    ping(link);
     new Opening(
             number,
             "1.2.3.4:5",
@@ -79,8 +86,7 @@ class RelayRightsTest {
             done,
             output,
             Wait.NONE,
-            offset(),
-            false)
+            offset())
         .encode(framing.begin().number(number));
     framing.send(link.connection, Frame.OPEN, 0);
     ByteQueue fields = framing.begin().number(number).number(done).number(output);
@@ -175,6 +181,7 @@ class RelayRightsTest {
       link.read(10);
       long keepFrom = random.nextInt(3) * 20L;
       long done = keepFrom + random.nextInt(2) * random.nextInt(40);
+      ping(link);
       ConnectionState state = state(null, random.nextInt(2) * ConnectionState.IN_TRANSACTION, null);
       new Opening(
               1,
@@ -187,8 +194,7 @@ class RelayRightsTest {
               done,
               random.nextInt(30),
               Wait.NONE,
-              offset(),
-              false)
+              offset())
           .encode(framing.begin().number(1 + round / 6));
       framing.send(link.connection, Frame.OPEN, 0);
       for (long sent = keepFrom; sent < keepFrom + 400; ) {

@@ -348,6 +348,8 @@ class ResumptionTest implements GroupFixture {
   @Test
   void withoutAMajorityCommandsAreRefusedUnlessInDoubt() {
     SimMachine last = replicas.getFirst();
+    last.require(
+        "CONFIG", "SET", "vigil-group-outage-errors", "yes", "vigil-group-client-timeout", "5000");
     RawClient writing = new RawClient(scenario, last);
     RawClient reading = new RawClient(scenario, last);
     RawClient later = new RawClient(scenario, last);

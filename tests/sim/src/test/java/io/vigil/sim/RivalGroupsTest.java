@@ -135,7 +135,7 @@ final class RivalGroupsTest {
     String line =
         "vigil-group %s:6379 %s:6379 node4.sim:6379\n"
             .formatted(first.address(), old.getFirst().address());
-    first.config("protected-mode no\n" + line);
+    first.config("protected-mode no\nvigil-group-client-timeout 5000\n" + line);
     force(0);
     if (majority) {
       group.add(line);
@@ -148,7 +148,7 @@ final class RivalGroupsTest {
   /** Restores the backup on {@code first}, and starts the listed nodes that are new. */
   private void rebuildAs(String numbers) {
     String line = "vigil-group" + numbers.replaceAll("\\d", " node$0.sim:6379") + "\n";
-    first.config("protected-mode no\n" + line);
+    first.config("protected-mode no\nvigil-group-client-timeout 5000\n" + line);
     preload();
     force(0);
     while (numbers.contains("" + (group.nodes().size() + 1))) {
@@ -246,7 +246,8 @@ final class RivalGroupsTest {
     formAndStop(3, "own");
     force(0);
     var addresses = group.nodes().stream().map(each -> new Address(each.address(), 6379)).toList();
-    SimMachine proxy = scenario.proxy("10.0.1.1", addresses, "vigil-group-client-timeout 3000");
+    SimMachine proxy =
+        scenario.proxy("10.0.1.1", addresses, "vigil-group-client-timeout 3000", OutageTest.ERRORS);
     assertThat(getThrough(proxy)).endsWith("new");
     startAndExpectOnePrimary(group.nodes());
     assertThat(getThrough(proxy)).startsWith("-MASTERDOWN").contains("leads another group");

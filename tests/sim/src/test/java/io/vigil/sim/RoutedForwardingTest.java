@@ -16,8 +16,7 @@ class RoutedForwardingTest {
   class Outage extends OutageTest implements GroupFixture.Routed {}
 
   @Nested
-  @Tag("slow")
-  class WorkerOutage extends WorkerOutageTest implements GroupFixture.Routed {}
+  class Fate extends FateTest implements GroupFixture.Routed {}
 
   @Nested
   @Tag("slow")

@@ -48,7 +48,7 @@ class RouterBatchTest extends ShardFixture {
   @Test
   @Tag("extended")
   void withoutAPrimaryReadsAreRefusedAndASentWriteIsInDoubt() {
-    start(2, "vigil-group-client-timeout 3000");
+    start(2, "vigil-group-client-timeout 3000", OutageTest.ERRORS);
     RawClient reader = connect(replica(0));
     RawClient writer = connect(replica(0));
     groups.shard(1).forEach(node -> node.pause(20_000));
@@ -63,7 +63,7 @@ class RouterBatchTest extends ShardFixture {
   @Test
   @Tag("extended")
   void aDeposedPrimaryKeepsAClientWhoseWriteIsInDoubt() {
-    start(2, "vigil-group-client-timeout 3000");
+    start(2, "vigil-group-client-timeout 3000", OutageTest.ERRORS);
     SimMachine primary = groups.primary(0);
     RawClient client = connect(primary);
     call(client, "GET B", "GET A");

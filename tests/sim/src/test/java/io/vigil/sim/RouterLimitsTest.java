@@ -112,7 +112,7 @@ class RouterLimitsTest extends ShardFixture {
 
   @Test
   void theSilenceOfAFrozenShardCountsTowardsTheClientTimeout() {
-    start(2, "vigil-group-timeout 4000", "vigil-group-client-timeout 5000");
+    start(2, "vigil-group-timeout 4000", OutageTest.ERRORS_IN_TIME);
     RawClient client = connect(replica(0));
     assertThat(call(client, "GET B")).isEqualTo("$-1");
     groups.shard(1).forEach(node -> node.pause(30_000));
@@ -240,10 +240,11 @@ class RouterLimitsTest extends ShardFixture {
   @ValueSource(strings = {"SELECT 1", "AUTH default word", "HELLO 3"})
   void anUnservedChangeOfTheConnectionClosesIt(String command) {
     start(1);
-    RawClient client = connect(proxy(0));
+    RawClient client =
+        connect(scenario.proxy("10.0.1.1", ShardedGroups.addresses(0), OutageTest.ERRORS));
     assertThat(call(client, "INCR A")).isEqualTo(":1");
     groups.shard(0).forEach(SimMachine::kill);
-    assertThat(client.send(command).read(5_000)).startsWith("-MASTERDOWN ");
+    assertThat(client.send(command).read(7_000)).startsWith("-MASTERDOWN ");
     assertThat(client.isClosed()).isTrue();
   }
 

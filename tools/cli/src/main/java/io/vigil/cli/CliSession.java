@@ -11,6 +11,7 @@ import io.vigil.core.resp.Reply;
 import io.vigil.transport.SystemErrors;
 import io.vigil.transport.TlsClient;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -105,7 +106,7 @@ final class CliSession {
       return false;
     }
     try {
-      connection = open();
+      connection = open(options.connectTimeoutMs).withoutReadTimeout();
       askedForHints = false;
     } catch (IOException e) {
       if (!quiet) {
@@ -118,7 +119,7 @@ final class CliSession {
     try {
       return authenticate(connection) && select() && switchProtocol();
     } catch (IOException e) {
-      err.println(ioError(e));
+      err.println(explained(ioError(e), e));
       disconnect();
       return false;
     }
@@ -138,16 +139,32 @@ final class CliSession {
     }
   }
 
-  private RedisConnection open() throws IOException {
+  /** Returns {@code message}, and the server's reason if it has closed for lack of a primary. */
+  private String explained(String message, IOException failure) {
+    if (!(failure instanceof EOFException)) {
+      return message;
+    }
+    try (RedisConnection other = open(OutageQuestion.TIMEOUT_MS)) {
+      byte[] password = options.password;
+      String why =
+          OutageQuestion.ask(
+              other,
+              password == null ? null : RedisConnection.authentication(options.user, password));
+      return why == null ? message : message + "\n" + why;
+    } catch (IOException unreachable) {
+      return message; // The server is gone, which the message says.
+    }
+  }
+
+  private RedisConnection open(int timeoutMs) throws IOException {
     if (tls == null) {
       tls = options.tlsClient();
     }
     if (tls == null) {
-      return RedisConnection.openWithoutTls(options.address(), options.connectTimeoutMs)
-          .withoutReadTimeout();
+      return RedisConnection.openWithoutTls(options.address(), timeoutMs);
     }
     if (options.address() instanceof Address.Tcp tcp) {
-      return RedisConnection.open(tcp, tls, options.connectTimeoutMs).withoutReadTimeout();
+      return RedisConnection.open(tcp, tls, timeoutMs);
     }
     throw new IOException("TLS is not supported over a Unix socket");
   }
@@ -280,7 +297,7 @@ final class CliSession {
       disconnect();
       return true;
     }
-    err.println("Error: " + reason(e));
+    err.println(explained("Error: " + reason(e), e));
     disconnect();
     return false;
   }
@@ -472,7 +489,7 @@ final class CliSession {
     if (!inTransaction) {
       return connection.call("COMMAND", "DOCS");
     }
-    try (RedisConnection beside = open()) {
+    try (RedisConnection beside = open(options.connectTimeoutMs).withoutReadTimeout()) {
       authenticate(beside);
       return beside.call("COMMAND", "DOCS");
     }

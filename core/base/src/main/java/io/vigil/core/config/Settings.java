@@ -587,12 +587,12 @@ public final class Settings {
   public final NumberDirective vigilGroupTimeoutMs =
       number("vigil-group-timeout", 100, 3_600_000, 1000);
 
-  /**
-   * Milliseconds for which the clients of a group's node wait while it has no primary. They then
-   * get MASTERDOWN or INDOUBT, and without shards are disconnected.
-   */
+  /** Milliseconds for which commands wait for a primary; if unset, 20000 in a silent network. */
   public final NumberDirective vigilGroupClientTimeoutMs =
       number("vigil-group-client-timeout", 100, 3_600_000, 5000);
+
+  /** Without a primary, a command that has not run gets MASTERDOWN, not a closed connection. */
+  public final FlagDirective vigilGroupOutageErrors = flag("vigil-group-outage-errors", false);
 
   /**
    * Glob patterns for the client libraries that refuse a replica, as CLIENT SETINFO names them.

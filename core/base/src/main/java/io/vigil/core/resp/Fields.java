@@ -105,9 +105,4 @@ public final class Fields {
   public String text() throws Malformed {
     return new String(bytes(), StandardCharsets.ISO_8859_1);
   }
-
-  /** See {@link #numberOr}. */
-  public String textOr(String absent) throws Malformed {
-    return remaining() == 0 ? absent : text();
-  }
 }

@@ -69,6 +69,9 @@ public final class ClientInput {
 
   private boolean suspendedReading;
 
+  /** Null outside a group, and during the first input. */
+  private Pipeline pipeline;
+
   /** The client has closed its sending side. */
   private boolean ended;
 
@@ -102,6 +105,10 @@ public final class ClientInput {
       memory.linkReceived(length);
       tap.received(buffer, offset, length);
       return;
+    }
+    if (session.attachment() != null && isIdle()) {
+      pipeline = pipeline == null ? new Pipeline() : pipeline;
+      pipeline.inputBegins(session, length);
     }
     receivedBytes += length;
     if (parser == sessions.silentParser()) {
@@ -654,6 +661,18 @@ public final class ClientInput {
   /** True if some of a further command has been read. */
   public boolean hasMore() {
     return postponed != null || parser.pendingBytes() > 0 || parser.isSkipping();
+  }
+
+  /** True if a library that resends whole pipelines would repeat an answered write. */
+  public boolean followsWrite() {
+    return !isIdle() && session.output().writesEnd > (pipeline == null ? 0 : pipeline.outputStart);
+  }
+
+  private boolean isIdle() {
+    return !hasMore()
+        && !session.isBlocked()
+        && !connection.written().isHeld()
+        && (session.attachment() == null || !session.attachment().isBusy());
   }
 
   /** True if no further input will be parsed. */

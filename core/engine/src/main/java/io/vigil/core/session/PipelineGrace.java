@@ -7,7 +7,7 @@ package io.vigil.core.session;
  */
 public final class PipelineGrace {
   /** Neither libraries nor networks split a pipeline into smaller parts. */
-  private static final int PART_BYTES = 1024;
+  static final int PART_BYTES = 1024;
 
   static final long PAUSE_MS = 500;
   private static final int MAX_PAUSES = 2;

@@ -157,7 +157,7 @@ public final class Forwarding
     subscribers = new Subscribers(this);
     table =
         new ReplyTable(
-            sessions.budget(), env.log(), propagation::transactionStart, subscribers::epochBegins);
+            sessions.budget(), env.log(), propagation::transactionStart, subscribers::closeLocal);
     recorder = new Recorder(propagation, table);
     restorer = new Restorer(services);
     trackers = new Trackers(services);
@@ -356,11 +356,6 @@ public final class Forwarding
   /** A READONLY client's scan changes nodes whenever {@link #cachedPrefixes} changes. */
   public boolean sharesScans() {
     return cached.wasEverSet() && replication.consensus().leadership() != null;
-  }
-
-  /** Sets whether relays that do not know of shards are refused. */
-  public void requireRouters(boolean required) {
-    relayed.requireRouters(required);
   }
 
   /** The function gives the error for a proxy or another group's node, or null to accept it. */
@@ -574,6 +569,11 @@ public final class Forwarding
   }
 
   @Override
+  public boolean isNetworkSilent() {
+    return group.isNetworkSilent();
+  }
+
+  @Override
   public String problem() {
     return group.waitingFor();
   }
@@ -581,7 +581,7 @@ public final class Forwarding
   @Override
   public Route route(Session session, Arguments command) {
     Route route = routes.of(session, command);
-    if (route == Route.DIAGNOSTIC && !relay.carriesDiagnostics()) {
+    if (route == Route.DIAGNOSTIC && relay.welcome() == null) {
       return Route.LOCAL;
     }
     // Until the load ends, this node knows only the users of its configuration.

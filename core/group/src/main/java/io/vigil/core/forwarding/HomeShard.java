@@ -103,7 +103,7 @@ public record HomeShard(Forwarding node, LocalSlots slots) implements Router.Hom
   @Override
   public boolean holdsWrites(Session client) {
     if (!node.serves()) {
-      return node.relay.isHeld(client) && node.relay.heldMs() < MAX_HOLD_MS;
+      return node.relay.switchHold.holds(client) && node.relay.switchHold.heldMs() < MAX_HOLD_MS;
     }
     Consensus consensus = node.replication.consensus();
     return (consensus.isHandingOver() || !consensus.isServing())

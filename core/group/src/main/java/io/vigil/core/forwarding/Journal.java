@@ -8,12 +8,12 @@ import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.relay.Attempts;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.EpochEnd;
+import io.vigil.core.relay.Fate;
 import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Route;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.relay.Wait;
-import io.vigil.core.relay.Worker;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.router.Bypass;
 import io.vigil.core.session.BlockedReason;
@@ -495,8 +495,10 @@ final class Journal implements Bypass {
     return state.isPlain() && state.equals(doneState) ? state : null;
   }
 
-  Worker worker() {
-    return gapEnd > input.start() ? Worker.NONE : Worker.of(state, input);
+  /** Of the commands whose effects may or may not survive. */
+  Fate fate() {
+    long ranEnd = answered.isEmpty() ? done : answered.done(answered.size() - 1);
+    return gapEnd > input.start() ? Fate.WRITE : Fate.ofWrites(input, ranEnd);
   }
 
   /** True if a command that has stopped this node is unanswered. */

@@ -31,6 +31,9 @@ final class LatePops {
             spec.handler().run(context);
           } else if (resumed.waitedMs() > 0 || !findsKey(in)) {
             in.reply().nullArray(); // Its keys were empty when it blocked, or are now.
+          } else if (resumed.closesIfLate()) {
+            in.session().input().suspend(null, false); // Its input must not count as done.
+            in.session().closeAfterReply("its timeout passed without a primary");
           } else {
             throw new CommandError(
                 "MASTERDOWN The command was not applied: its timeout passed without a primary");

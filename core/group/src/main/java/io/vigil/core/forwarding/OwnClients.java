@@ -10,7 +10,6 @@ import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Suspicion;
 import io.vigil.core.relay.Wait;
-import io.vigil.core.relay.Worker;
 import io.vigil.core.resp.Fields.Malformed;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.CommandRunner;
@@ -156,8 +155,9 @@ final class OwnClients {
           }
         });
     listed.clear();
-    node.relay.awaitSwitch(
-        node.group.health().hasSentinelClients(), node.group.health().resendingLibraries());
+    if (node.group.health().hasSentinelClients()) {
+      node.relay.switchHold.begin(node.group.health().resendingLibraries());
+    }
     node.replication.gate.forget(
         session -> session.attachment() instanceof Journal && !session.isClosing());
   }
@@ -196,8 +196,7 @@ final class OwnClients {
   }
 
   private boolean hasWaitedEnough(Journal journal) {
-    return node.relay.hasTimedOut()
-        && (node.relay.hasOutlastedRetention() || journal.worker() == Worker.NONE);
+    return node.relay.hasTimedOut() && !node.relay.failures.waits(journal.session, journal.fate());
   }
 
   private void forward(Journal journal, long survivingOffset) {
@@ -234,12 +233,6 @@ final class OwnClients {
   private void refuse(Journal journal, String reason, ConnectionState state) {
     Session session = journal.session;
     Refusal refusal = new Refusal(session, reason);
-    if (journal.worker() == Worker.WAITS) {
-      node.sessions.inDoubt().reportUnanswered(session, reason);
-      session.connection().close(reason);
-      session.closed(reason);
-      return;
-    }
     if (!journal.list(refusal)) {
       close(session, reason);
       return;
@@ -252,8 +245,9 @@ final class OwnClients {
     }
     if (journal.routed == null) {
       long epoch = journal.frozenEpoch;
-      node.relay.takeOver(session, epoch, state, new byte[0], Wait.NONE, 0, new Attempts()).grace =
-          grace;
+      node.relay
+          .takeOver(session, epoch, state, new byte[0], Wait.NONE, 0, new Attempts())
+          .keep(grace);
     }
     session.input().resume();
     session.pushed();
@@ -268,7 +262,7 @@ final class OwnClients {
 
   /** Serves the clients that this node has forwarded, as another primary would resume them. */
   void adopt() {
-    node.relay.awaitSwitch(false, library -> false);
+    node.relay.switchHold.cancel();
     node.relay.closeOutdated(node.lossEpoch());
     boolean known =
         node.relay.repliesAreKnown(node.table.has(node.relayId), node.table.generation());
@@ -300,7 +294,7 @@ final class OwnClients {
       objection = malformed.getMessage();
     }
     if (objection == null && from == null) {
-      objection = Relay.REPLY_LOST;
+      objection = channel.replyLost();
     }
     boolean hasReplies = objection == null;
     if (hasReplies) {

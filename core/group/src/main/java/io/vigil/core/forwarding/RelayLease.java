@@ -13,14 +13,9 @@ final class RelayLease {
 
   private static final int SILENT_CHECKS = 3;
 
-  private final boolean makesPromises;
   private long endsMs;
   private long revokedMs;
   private int silentChecks;
-
-  RelayLease(long revision) {
-    makesPromises = revision > 0;
-  }
 
   boolean isHeld(long nowMs) {
     return nowMs < endsMs;
@@ -28,9 +23,6 @@ final class RelayLease {
 
   void heard() {
     silentChecks = 0;
-    if (!makesPromises) {
-      endsMs = Long.MAX_VALUE;
-    }
   }
 
   void renew(long pongMs, long lengthMs) {

@@ -1,18 +1,16 @@
 package io.vigil.core.forwarding;
 
 import io.vigil.core.base.Ascii;
-import io.vigil.core.base.Invariant;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.env.Timers.Timer;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Departure;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Framing;
 import io.vigil.core.relay.Greeting;
-import io.vigil.core.relay.NotRun;
 import io.vigil.core.relay.Opening;
-import io.vigil.core.relay.Relay;
 import io.vigil.core.relay.Welcome;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
@@ -40,15 +38,10 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   final String relayId;
 
-  /** See {@link Frame#REVISION}. */
-  final long revision;
-
   /** Null for a node of this group. */
   Greeting outsider;
 
-  /** Null for a relay of release 0.5.0 or earlier, whose subscribers each get their own copy. */
   final MessageFeed feed;
-
   final RunningReport running = new RunningReport();
 
   /** Null unless it is a proxy that has been told prefixes to cache. */
@@ -61,7 +54,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
   private final Map<Long, RelayedConnection> channels = new LinkedHashMap<>();
   private final ArrayDeque<RelayedConnection> senders = new ArrayDeque<>();
 
-  private final RelayLease lease;
+  private final RelayLease lease = new RelayLease();
   private final Set<RelayedConnection> awaitingLease = new LinkedHashSet<>();
   private final long openedMs;
   private Timer leaseTimer;
@@ -88,11 +81,9 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     this.session = session;
     this.relayId = relayId;
     this.trusted = greeting.isNode();
-    this.revision = greeting.revision();
-    this.lease = new RelayLease(revision);
     this.openedMs = node.nowMs();
     this.heardMs = openedMs;
-    this.feed = revision >= Frame.FEED_REVISION ? new MessageFeed(node, this) : null;
+    this.feed = new MessageFeed(node, this);
   }
 
   boolean isTrusted() {
@@ -101,7 +92,6 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   boolean mayCache() {
     return !trusted
-        && revision >= Frame.CACHE_REVISION
         && channels.values().stream().anyMatch(each -> !each.session.needsAuthentication());
   }
 
@@ -127,7 +117,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   long bufferBytes() {
     return channels.values().stream().mapToLong(RelayedConnection::heapBytes).sum()
-        + (feed == null ? 0 : feed.heapBytes());
+        + feed.heapBytes();
   }
 
   Connection connection() {
@@ -151,7 +141,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
 
   private void pinged(Fields in) throws Malformed {
     long nowMs = node.nowMs();
-    lease.renew(in.numberOr(0), in.numberOr(0));
+    lease.renew(in.number(), in.number());
     boolean held = holdsLease(nowMs);
     begin()
         .number(node.table.generation())
@@ -261,12 +251,11 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (channels.containsKey(number)) {
       throw new Malformed("a channel is opened twice");
     }
-    if (feed != null) {
-      feed.order(null);
-    }
+    feed.order(null);
     Resumption from = node.resume(relayId, number, opening);
     if (from == null) {
-      sendClosed(number, Relay.REPLY_LOST, node.table.entry(relayId, number).done);
+      CloseCode lost = CloseCode.REPLY_LOST;
+      sendClosed(number, lost, lost.text, node.table.entry(relayId, number).done);
       return;
     }
     RelayedConnection channel = new RelayedConnection(node, this, number, opening, from);
@@ -277,7 +266,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       if (opening.received() == 0 && from.done() == 0) {
         sendError(number, opening, refusal);
       }
-      sendClosed(number, refusal.strip(), from.done());
+      sendClosed(number, CloseCode.OTHER, refusal.strip(), from.done());
       return;
     }
     channels.put(number, channel);
@@ -325,8 +314,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     if (!ending.isEmpty()) {
       endClosedChannels(committed);
     }
-    boolean feeds = feed != null && welcomed;
-    if (feeds) {
+    if (welcomed) {
       running.reportScript(node, connection());
       feed.endBatch();
     }
@@ -338,7 +326,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
         channel.flush();
       }
     }
-    if (feeds && hadRoom && !session.isClosing()) {
+    if (welcomed && hadRoom && !session.isClosing()) {
       feed.send(committed);
     }
     wasFull |= !hasRoom();
@@ -370,20 +358,15 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
               table.generation(),
               table.has(relayId),
               table.epochEnds(),
-              Frame.REVISION,
               node.nowMs() - openedMs,
               node.lossEpoch(),
               node.groupHash(),
               trusted ? node.watchers.shardMap() : "")
           .encode(begin());
       send(Frame.WELCOME, 0);
-      if (feed != null) {
-        connection().whileBusy(running);
-      }
+      connection().whileBusy(running);
       checkLease();
-      if (revision >= 1) {
-        node.rollCall.add(this);
-      }
+      node.rollCall.add(this);
     }
   }
 
@@ -413,18 +396,18 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     awaitingLease.remove(channel);
     if (reason == null) {
       forget(channel.number);
-    } else if (channel.hasMoved()) {
-      // It stays logged in: if this frame is lost, the channel is resumed.
-      sendClosed(channel.number, NotRun.MOVED.text, channel.ranEnd());
-    } else {
-      Invariant.check(!reason.equals(NotRun.MOVED.text), "a reason would be read as a promise");
-      node.relayed.logOut(relayId, channel.number);
-      sendClosed(channel.number, reason, channel.ranEnd());
+      return;
     }
+    // One that has moved stays logged in: if this frame is lost, the channel is resumed.
+    if (channel.closeCode != CloseCode.MOVED) {
+      node.relayed.logOut(relayId, channel.number);
+    }
+    sendClosed(channel.number, channel.closeCode, reason, channel.ranEnd());
   }
 
-  private void sendClosed(long number, String reason, long ranEnd) {
-    begin().number(number).text(reason).number(ranEnd);
+  private void sendClosed(long number, CloseCode code, String reason, long ranEnd) {
+    String text = code == CloseCode.OTHER ? reason : code.text;
+    begin().number(number).text(text).number(ranEnd).number(code.ordinal());
     send(Frame.CLOSED, 0);
   }
 
@@ -443,15 +426,13 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
       close("the relay is silent");
     }
     channels.values().forEach(channel -> channel.tick(mayRecord));
-    if (feed != null) {
-      feed.tick();
-    }
+    feed.tick();
   }
 
-  /** Tells the relay which blocking commands have taken nothing, so that they are not in doubt. */
-  void settlePops() {
+  /** Tells the relay which commands have had no effect, so that they are not in doubt. */
+  void settle() {
     for (RelayedConnection channel : channels.values()) {
-      if (revision >= Frame.SETTLED_REVISION && channel.isSettledPop()) {
+      if (channel.isSettled()) {
         ReplyTable.Entry entry = node.table.entry(relayId, channel.number);
         begin().number(channel.number).number(entry == null ? 0 : entry.done);
         send(Frame.SETTLED, 0);
@@ -488,9 +469,7 @@ final class RelayLink implements Peer, Attachment, ClientInput.Tap, Framing.Rece
     List<RelayedConnection> open = List.copyOf(channels.values());
     channels.clear();
     open.forEach(channel -> channel.drop(reason));
-    if (feed != null) {
-      feed.discard();
-    }
+    feed.discard();
   }
 
   /** Like a replica's, the link is exempt from the limits, pauses and evictions of clients. */

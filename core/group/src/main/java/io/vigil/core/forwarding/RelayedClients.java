@@ -42,9 +42,6 @@ final class RelayedClients {
   private static final long GENERATION_MASK = (1L << 48) - 1;
   private static final ByteString LINK_NAME = ByteString.of("vigil-relay");
 
-  private static final String NO_ROUTER =
-      "This group is one of several shards: upgrade the proxy or node that forwards to it";
-
   private record Closed(String relayId, long channel) {}
 
   final BlockPool blocks = new BlockPool(64);
@@ -61,7 +58,6 @@ final class RelayedClients {
 
   private RelayedConnection longRunning;
   private RelayedConnection starting;
-  private boolean needsRouters;
 
   /** Why a proxy or another group's node may not forward to this one, or null. */
   Function<Greeting, String> objectionToOutsider = greeting -> null;
@@ -87,11 +83,11 @@ final class RelayedClients {
         || (session.connection().written().writtenBytes() > 0 && !session.isNodeLink())) {
       throw new CommandError("ERR This is not the greeting of a relay of this version");
     }
+    if (greeting.revision() < Frame.REVISION) {
+      throw new CommandError("ERR This proxy or node " + Frame.TOO_OLD);
+    }
     if (!node.leads() || node.epoch() < greeting.epoch()) {
       throw new CommandError("TRYAGAIN This node is not the primary");
-    }
-    if (needsRouters && greeting.revision() < Frame.SHARDS_REVISION) {
-      throw new CommandError("ERR " + NO_ROUTER);
     }
     String relayId = Greeting.idOf(greeting.secret());
     if (greeting.isNode()
@@ -131,15 +127,6 @@ final class RelayedClients {
         .anyMatch(other -> Greeting.shareClientIds(relayId, other));
   }
 
-  void requireRouters(boolean required) {
-    needsRouters = required;
-    for (RelayLink link : List.copyOf(links)) {
-      if (required && link.revision < Frame.SHARDS_REVISION) {
-        link.close(NO_ROUTER);
-      }
-    }
-  }
-
   void reviewOutsiders() {
     for (RelayLink link : List.copyOf(links)) {
       String objection = link.outsider == null ? null : objectionToOutsider.apply(link.outsider);
@@ -155,7 +142,7 @@ final class RelayedClients {
 
   /** This node no longer serves. The relays resume their clients wherever the primary is next. */
   void closeAll() {
-    links.forEach(RelayLink::settlePops);
+    links.forEach(RelayLink::settle);
     node.recorder.discard();
     List.copyOf(links).forEach(link -> link.close("this node no longer serves"));
     closed.clear();

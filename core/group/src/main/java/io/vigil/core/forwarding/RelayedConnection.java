@@ -6,6 +6,7 @@ import io.vigil.core.base.ByteString;
 import io.vigil.core.base.OutputBuffer;
 import io.vigil.core.env.Connection;
 import io.vigil.core.pubsub.Outlet;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.NotRun;
@@ -19,7 +20,6 @@ import io.vigil.core.session.Attachment;
 import io.vigil.core.session.BlockedReason;
 import io.vigil.core.session.Session;
 import io.vigil.core.session.SubscriptionLog;
-import io.vigil.core.spec.CommandFlag;
 import io.vigil.core.spec.Identity;
 
 /**
@@ -55,6 +55,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   Session session;
   boolean awaitsRecord;
   boolean awaitsSending;
+  CloseCode closeCode = CloseCode.OTHER;
 
   /** The command has answered, although its session is still blocked. */
   boolean finishing;
@@ -78,7 +79,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   private long credited;
   private long waitingAt = -1;
 
-  /** The offset of the stream in the last checkpoint of a subscriber. */
+  /** The offset of the stream whose commit the last checkpoint needs, or 0. */
   private long queuedOffset;
 
   private boolean repeatsCheckpoint;
@@ -122,7 +123,6 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   private boolean closesAfterFlush;
   private boolean active;
   private String closeReason;
-  private NotRun promise;
   private long ranEnd;
 
   RelayedConnection(
@@ -155,7 +155,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     session.attach(this);
     inbox.restartAt(from.keepFrom());
     unacknowledged.restartAt(from.received());
-    writeReplies(from, link.feed == null ? MissedReplies.LAST : MissedReplies.FIRST);
+    writeReplies(from, MissedReplies.FIRST);
     stateSince = state == from.state() ? 0 : from.done();
     subscriptionEnd = stateSince;
     if (from.presumed()) {
@@ -164,7 +164,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     }
     state = from.state();
     replay = Replay.of(from, 0);
-    if (link.feed != null && state.subscriptions() != null) {
+    if (state.subscriptions() != null) {
       replayFrom = from.messagesFrom();
       wasSubscribed = true;
       repeatsCheckpoint = true; // The relay delivers nothing before it.
@@ -259,10 +259,8 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     inputAt.commandBegins(
         session.input().consumedBytes(), session.parser().commandLength(), session.inTransaction());
     outputAt.commandBegins();
-    if (link.feed != null) {
-      link.feed.order(this);
-      beginReply();
-    }
+    link.feed.order(this);
+    beginReply();
     link.running.begin(number, inputAt.commandEnd());
     if (awaitsRecord && readsFrom == NO_READS && !session.inTransaction() && replay == null) {
       readsFrom = inputAt.commandStart();
@@ -292,9 +290,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       }
     }
     link.running.end(session.blockedReason() == BlockedReason.RUNNING);
-    if (link.feed != null) {
-      trackSubscriptions(subscriptions);
-    }
+    trackSubscriptions(subscriptions);
     noteChange();
     if (silent) {
       needs = Long.MAX_VALUE;
@@ -509,10 +505,6 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     if (pacing.givesUp(outputAt.sent(), outputAt.isAtLimit())) {
       session.input().resume();
     }
-    if (tracksMessages(state) && queuedOffset < node.offset() && unsent.isEmpty()) {
-      repeatsCheckpoint = true; // The logs of messages do not reach far back.
-      flush();
-    }
     if (active) {
       active = false;
       return;
@@ -555,7 +547,8 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     BlockedReason reason = session.blockedReason();
     boolean waits = reason == BlockedReason.KEYS || reason == BlockedReason.WAIT;
     if (waits && mustNotBlock) {
-      session.dismiss(Relay.MUST_NOT_BLOCK);
+      closeCode = closeReason == null ? CloseCode.MUST_NOT_BLOCK : closeCode;
+      session.dismiss(CloseCode.MUST_NOT_BLOCK.text);
     } else if (waits && unsent.isEmpty() && waitingAt != inputAt.done()) {
       ByteString resolved = Wait.resolvedCommandOf(session);
       if (resolved != null && output.isHeld()) {
@@ -601,18 +594,13 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     return closesAfterFlush || session.input().isThrottled() || (!paused && inbox.isEmpty());
   }
 
-  /** True if messages are part of its output, which is so only without a feed. */
-  private boolean tracksMessages(ConnectionState at) {
-    return at.subscriptions() != null && link.revision > 0 && link.feed == null;
-  }
-
   @Override
   public MessageFeed outlet() {
     return link.feed;
   }
 
   private boolean usesFeed() {
-    return link.feed != null && (wasSubscribed || (session != null && session.isSubscribed()));
+    return wasSubscribed || (session != null && session.isSubscribed());
   }
 
   private void noteChange() {
@@ -638,7 +626,6 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     }
   }
 
-  /** A subscriber's checkpoint needs the offset before which it has all messages, and names it. */
   void queueCheckpoint(boolean starting) {
     if (resumedAt != null) {
       // Its commands count as answered only with the last part of their replies.
@@ -646,13 +633,9 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
       return;
     }
     advance(starting);
-    boolean subscribes = tracksMessages(state);
-    if (subscribes && node.propagation.isInUnit() && output.isHeld()) {
-      return; // The messages of a running script are not in the stream yet.
-    }
     if (inputAt.hasUnqueued() || outputAt.hasUnqueued() || repeatsCheckpoint) {
       repeatsCheckpoint = false;
-      queuedOffset = needs != 0 || subscribes ? node.offset() : 0;
+      queuedOffset = needs != 0 ? node.offset() : 0;
       queue(inputAt.done(), inputAt.keepFrom());
       wasSubscribed = state.subscriptions() != null;
       inputAt.markQueued();
@@ -688,9 +671,6 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
         frame = Frame.SUBSCRIBER_CHECKPOINT;
         fields.number(replayFrom);
         replayFrom = 0;
-      } else if (tracksMessages(reached)) {
-        frame = Frame.SUBSCRIBER_CHECKPOINT;
-        fields.number(unsent.needs(0));
       }
       fields.number(unsent.done(0)).number(unsent.done(0) - unsent.keepFrom(0));
       fields.bytes(reached == sentState ? null : reached.encode(sentState));
@@ -741,28 +721,21 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
     flush();
   }
 
-  /** True if its last command is a blocking one, and the table has all of its effects. */
-  boolean isSettledPop() {
+  /** True if the table has all of its effects, and no command may still have one. */
+  boolean isSettled() {
     BlockedReason reason = session.blockedReason();
-    return !awaitsRecord
-        && (reason == null || reason == BlockedReason.KEYS)
-        && session.lastCommand() != null
-        && session.lastCommand().spec().has(CommandFlag.BLOCKING);
+    return !awaitsRecord && reason != BlockedReason.RUNNING && reason != BlockedReason.WORK;
   }
 
   @Override
-  public void notRun(NotRun value) {
-    promise = value;
+  public void notRun(NotRun promise) {
+    closeCode = promise == NotRun.MOVED ? CloseCode.MOVED : closeCode;
   }
 
-  /** True if it ends before a command for another shard, and all earlier replies have been sent. */
-  boolean hasMoved() {
-    return promise == NotRun.MOVED && closesAfterFlush;
-  }
-
+  /** The relay applies {@code timeout}, since only it sees the client read. */
   @Override
   public boolean isExemptFromTimeout() {
-    return link.revision >= Frame.TIMEOUT_REVISION;
+    return true;
   }
 
   /** Once its session has been closed: where the input ends that may have had an effect. */
@@ -798,6 +771,7 @@ final class RelayedConnection implements Connection, Attachment, NotRun.Receiver
   public void close(String reason) {
     noteRanEnd(false);
     closeReason = reason;
+    closeCode = CloseCode.OTHER; // The codes promise that all earlier replies have been sent.
     closesAfterFlush = false;
     link.addEnding(this);
   }

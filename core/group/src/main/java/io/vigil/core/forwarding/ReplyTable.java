@@ -39,10 +39,7 @@ final class ReplyTable implements SharedState.RelayRecords {
   private static final int SCRIPT = 8;
   private static final int FLUSH_SCRIPTS = 9;
 
-  /**
-   * Begins a {@link ReplyOrder} in the place of a relay's id. Release 0.5.0 passes over that, and
-   * would drop its table for an unknown operation.
-   */
+  /** Begins a {@link ReplyOrder} in the place of a relay's id. */
   private static final char ORDER = '#';
 
   private static final int ENTRY_BYTES = 240;

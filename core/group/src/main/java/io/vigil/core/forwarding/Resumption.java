@@ -55,9 +55,7 @@ record Resumption(
         opening.received(),
         new MissedReplies(entry.output, opening.received(), entry.order),
         Wait.NONE,
-        opening.messagesApart() && opening.messagesFrom() > 0
-            ? opening.messagesFrom()
-            : entry.messagesFrom);
+        opening.messagesFrom() > 0 ? opening.messagesFrom() : entry.messagesFrom);
   }
 
   /** Writes the missed replies that precede the message with that number. */

@@ -31,10 +31,7 @@ final class RollCall implements RemoteClients {
   private static final int STAND_IN_BYTES = 1024;
 
   private final Forwarding node;
-
-  /** The links whose relays know these frames. Those of release 0.3.0 do not. */
   private final Set<RelayLink> links = new LinkedHashSet<>();
-
   private final Set<RelayLink> awaited = new LinkedHashSet<>();
 
   /** They still owe an earlier report, and are not asked again before it has come. */

@@ -9,6 +9,7 @@ import io.vigil.core.config.ConfigRegistry;
 import io.vigil.core.config.Directive;
 import io.vigil.core.group.sentinel.SentinelFacade;
 import io.vigil.core.link.Credentials;
+import io.vigil.core.relay.Failures;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.Route;
 import io.vigil.core.router.LocalSlots;
@@ -45,7 +46,8 @@ final class Routes {
       return inner == null || inner.spec().has(CommandFlag.READONLY) ? Route.READ : Route.WRITE;
     }
     if (command == null) {
-      return Replay.isRefused(arguments) || LocalSlots.isScript(arguments)
+      boolean asksWhy = Failures.asksWhy(arguments) && !session.needsAuthentication();
+      return Replay.isRefused(arguments) || LocalSlots.isScript(arguments) || asksWhy
           ? Route.READ
           : Route.PROBE;
     }

@@ -9,7 +9,6 @@ import io.vigil.core.propagation.KeyspaceEvents;
 import io.vigil.core.relay.ConnectionState;
 import io.vigil.core.relay.Opening;
 import io.vigil.core.relay.Relay;
-import io.vigil.core.relay.Worker;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
@@ -56,7 +55,6 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   /** Until then, subscribers that have waited for a primary may still need older messages. */
   private long resumedByMs = Long.MIN_VALUE;
 
-  private boolean recordsEvents;
   private long replayedOffset;
   private Timer timer;
 
@@ -131,10 +129,9 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     }
   }
 
-  /** Tells the replicas that this primary records its events, which release 0.3.0 does not. */
+  /** Without this, a replica of release 0.9.0 would distrust the messages of the epoch. */
   void announce() {
     node.propagation.control("PING", PREFIX);
-    recordsEvents = true;
   }
 
   /** Takes a PING of the primary; false if it carries no event. */
@@ -149,9 +146,7 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     int length = words.length(1) - PREFIX.length();
     Fields fields = new Fields().view(words.array(1), words.offset(1) + PREFIX.length(), length);
     try {
-      if (length == 0) {
-        recordsEvents = true;
-      } else {
+      if (length > 0) {
         byte[] channel = fields.bytes();
         int left = fields.remaining();
         add(false, channel, fields.array(), fields.skip(left), left);
@@ -215,15 +210,6 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     timer = log.isEmpty() ? null : node.env.timers().schedule(TRIM_MS, this::trim);
   }
 
-  /** The stream has a new primary from here on. */
-  void epochBegins() {
-    if (!recordsEvents) {
-      log.restartAt(node.offset() + 1);
-    }
-    recordsEvents = false;
-    closeLocal();
-  }
-
   /** This node has not seen the stream before {@code offset}. */
   void restartAt(long offset) {
     log.restartAt(offset);
@@ -232,7 +218,7 @@ final class Subscribers implements KeyspaceEvents.Recorder {
   }
 
   /** A connection that stays on this node for Sentinel events has no offset to continue from. */
-  private void closeLocal() {
+  void closeLocal() {
     node.sessions.forEach(
         session -> {
           if (Routes.hearsSentinelEvents(session)
@@ -253,10 +239,7 @@ final class Subscribers implements KeyspaceEvents.Recorder {
     boolean covered =
         log.covers(from.messagesFrom(), from.state().subscriptions())
             && from.messagesFrom() <= node.offset() + 1;
-    // Celery can stop taking jobs if its control channels are closed right after a long wait.
-    return from.state().subscriptions() == null
-            || covered
-            || Worker.of(from.state(), new ByteQueue()) == Worker.WAITS
+    return from.state().subscriptions() == null || covered
         ? null
         : "it may have missed messages that the primary no longer has";
   }
@@ -266,7 +249,7 @@ final class Subscribers implements KeyspaceEvents.Recorder {
    * come either before or after that.
    */
   boolean isAmbiguous(Opening opening, Resumption from, ReplyTable.Entry entry) {
-    if (!opening.messagesApart() || from.state() == opening.state()) {
+    if (from.state() == opening.state()) {
       return false;
     }
     SubscriptionLog changed =

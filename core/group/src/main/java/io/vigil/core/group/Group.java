@@ -9,6 +9,7 @@ import io.vigil.core.consensus.Manager;
 import io.vigil.core.consensus.View;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Log;
+import io.vigil.core.relay.Outcome;
 import io.vigil.core.replication.InfoLines;
 import io.vigil.core.role.Replication;
 import io.vigil.core.session.Session;
@@ -183,6 +184,14 @@ public final class Group {
   /** This node's address in the group, or null until it has found itself. */
   public Address self() {
     return roster.self();
+  }
+
+  /** True if nodes are out of reach that could make a majority with those that reply. */
+  public boolean isNetworkSilent() {
+    List<Peer> peers = roster.peers();
+    long gone = peers.stream().filter(peer -> peer.contact().isGone()).count();
+    long missing = peers.stream().filter(Peer::isOverdue).count();
+    return Outcome.isSilence(peers.size() + 1L, missing - gone, gone);
   }
 
   /** All nodes, this one included. */

@@ -12,6 +12,8 @@ import io.vigil.core.consensus.Status;
  * @param leftMs how much more silence makes it count as failed; 0 or less if it does
  */
 record Peer(Contact contact, Heartbeat heartbeat, long silentMs, long leftMs) {
+  private static final long OVERDUE_MS = 2_000;
+
   Address address() {
     return contact.address();
   }
@@ -41,6 +43,11 @@ record Peer(Contact contact, Heartbeat heartbeat, long silentMs, long leftMs) {
 
   boolean isAlive() {
     return !contact.isGone() && leftMs > 0;
+  }
+
+  /** True if it has failed, or has been silent for longer than heartbeats ever pause. */
+  boolean isOverdue() {
+    return !isAlive() || silentMs >= OVERDUE_MS;
   }
 
   /** True if it belongs to this node's group and its link is working. */

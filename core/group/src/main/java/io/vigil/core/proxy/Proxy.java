@@ -236,6 +236,11 @@ public final class Proxy implements Relay.Site, Router.Home {
   }
 
   @Override
+  public boolean isNetworkSilent() {
+    return directory.first().isNetworkSilent();
+  }
+
+  @Override
   public String problem() {
     return directory.first().problem("proxy");
   }

@@ -15,7 +15,7 @@ public final class ProxyConfig {
   public static final String DIRECTIVES =
       "port|bind|bind-source-addr|unixsocket(perm|group)?|tls-(?!auth-clients-user|cluster).*"
           + "|maxclients|tcp-backlog|tcp-keepalive|shutdown-timeout|loglevel|logfile|log-format"
-          + "|vigil-group-client-timeout";
+          + "|vigil-group-(client-timeout|outage-errors)";
 
   private static final int DEFAULT_PORT = 6379;
 

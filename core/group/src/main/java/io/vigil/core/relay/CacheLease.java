@@ -89,9 +89,7 @@ final class CacheLease extends CacheTable.Lease {
   /** The primary counts them as uses of the key, so that eviction spares it. */
   @Override
   void reportHits(CacheTable.Entry entry, long nowMs) {
-    if (entry.unreportedHits > 0
-        && nowMs >= entry.nextReportMs
-        && link.welcome().revision() >= Frame.CACHE_USE_REVISION) {
+    if (entry.unreportedHits > 0 && nowMs >= entry.nextReportMs) {
       // Threads that race may have counted past the limit.
       int hitCount = Math.min(entry.unreportedHits, CachedRead.MAX_REPORTED_HITS);
       link.begin().number(entry.database).bytes(entry.key.array()).number(hitCount);

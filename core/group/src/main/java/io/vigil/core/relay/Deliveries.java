@@ -128,7 +128,7 @@ final class Deliveries {
     List<Channel> receivers = new ArrayList<>();
     for (Range range : ranges) {
       for (Channel channel : range.audience.members) {
-        if ((range.replayedAt == 0 || range.replayedAt >= channel.replayFrom)
+        if ((range.replayedAt == 0 || range.replayedAt >= channel.transfer.replayFrom)
             && channel.number != range.excluded
             && !channel.session.isClosing()
             && !channel.session.isClosingAfterReply()) {

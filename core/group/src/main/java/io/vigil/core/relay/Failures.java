@@ -7,121 +7,149 @@ import static io.vigil.core.relay.ConnectionState.SILENT;
 import static io.vigil.core.relay.ConnectionState.TRACKING;
 import static io.vigil.core.relay.ConnectionState.WATCHING;
 
-import io.vigil.core.relay.OutageVerdict.Policy;
-import io.vigil.core.relay.OutageVerdict.Work;
+import io.vigil.core.base.Arguments;
+import io.vigil.core.relay.Outcome.Outage;
+import io.vigil.core.session.PipelineGrace;
 import io.vigil.core.session.Refusal;
 import io.vigil.core.session.Session;
 import io.vigil.core.spec.Routing.Kind;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.List;
+import java.util.function.Predicate;
 
 /**
- * Handles the clients whose commands a relay cannot finish: they wait, get errors, or are closed.
- * After errors, a node closes them so that they try another, and a proxy keeps them if their
- * connection's state is certain.
+ * Carries out the {@link Outcome} for the clients whose commands a relay cannot finish. After
+ * errors, a node closes them so that they try another, and a proxy keeps them if their connection's
+ * state is certain.
  */
-final class Failures {
+public final class Failures {
+  /** A request that gets the error for an outage under any setting, and is otherwise unknown. */
+  public static final String WHY = "vigil why";
+
   /** After an instant close, some libraries reconnect in a busy loop, and phpredis hangs. */
-  private static final long MIN_WAIT_MS = 250;
+  private static final long MIN_AGE_MS = 250;
 
   private final Relay relay;
   private final Relay.Site site;
-
-  /** Its next connection logs in before it names its library, and must get no error either. */
-  boolean hasClosedWorker;
 
   Failures(Relay relay, Relay.Site site) {
     this.relay = relay;
     this.site = site;
   }
 
+  public static boolean asksWhy(Arguments command) {
+    return command.count() == 1 && command.is(0, "VIGIL WHY");
+  }
+
+  /** For a client whose held replies this node cannot release: true if it goes on waiting. */
+  public boolean waits(Session session, Fate fate) {
+    return Outcome.of(fate, outage(session, fate)) == Outcome.WAIT;
+  }
+
+  private Outage outage(Session session, Fate fate) {
+    var settings = relay.sessions.settings();
+    // An error keeps the client with the shards that serve, but only a reply can deliver a job.
+    boolean delays =
+        fate != Fate.POP
+            && fate != Fate.BLOCKED_POP
+            && session.connection() instanceof Channel.Routed lane
+            && lane.delaysOtherShards();
+    return new Outage(
+        relay.reach.outageMs(relay.nowMs()),
+        relay.reach.isSilent(relay.nowMs()),
+        delays || settings.vigilGroupClientTimeoutMs.isAssigned(),
+        delays || settings.vigilGroupOutageErrors.get());
+  }
+
   /** Call while the relay {@linkplain Relay#hasTimedOut has timed out}. */
-  void timeOut(Channel channel, boolean leased, boolean silent) {
-    if (channel.session.connection() instanceof Channel.Routed lane && lane.outlastsOutage()) {
+  void timeOut(Channel channel) {
+    Session session = channel.session;
+    if ((session.connection() instanceof Channel.Routed lane && lane.outlastsOutage())
+        || (channel.hasSentWrite() && relay.reach.isLeased(relay.nowMs()))) {
       return;
     }
-    Set<Kind> kinds = kinds(channel);
-    Worker worker = worker(channel, kinds);
-    boolean onProxy = !site.isNode() && !relay.hasOutlastedRetention();
-    Policy policy = policy(channel);
-    Work work = work(channel, kinds, policy);
-    var client = new OutageVerdict.Snapshot(policy, work, worker, onProxy, silent, leased);
-    if (OutageVerdict.of(client) == OutageVerdict.WAIT) {
+    Fate fate = fate(channel);
+    Outage outage = outage(session, fate);
+    fate = fate == Fate.NOT_RUN ? quietFate(channel, outage) : fate;
+    boolean mayWait =
+        channel.ending.isOpen()
+            && channel.isWhole()
+            && !channel.state.has(TRACKING | MONITOR | INCOMPLETE);
+    Outcome outcome =
+        mayWait ? Outcome.of(fate, outage) : Outcome.withoutWaiting(fate, outage.givesErrors());
+    if (outcome == Outcome.WAIT) {
       return;
     }
     String reason = NotRun.REFUSED.text;
-    boolean closesWorker = isClosedInstead(channel, worker, kinds);
+    boolean errors = outcome == Outcome.ERRORS || hasOnly(channel, Failures::asksWhy);
     // Libraries subscribe again after a close, but an error ends their listeners for good.
-    if (channel.isBusy() && !closesWorker && !kinds.equals(EnumSet.of(Kind.SUBSCRIPTION))) {
-      String error = "MASTERDOWN No primary: " + relay.problem();
-      refuse(channel, reason, new Refusal(channel.session, reason, error), true);
-    } else if (relay.nowMs() - channel.session.lastInteractionMs() >= MIN_WAIT_MS) {
-      hasClosedWorker |= closesWorker;
-      if (!closesWorker) {
-        NotRun.REFUSED.declareFor(channel.session); // A router would keep a worker, and fail it.
+    if (errors && channel.isBusy() && !hasOnly(channel, Kind.SUBSCRIPTION)) {
+      refuse(channel, reason, new Refusal(session, reason, relay.outageError()), true);
+    } else if (relay.nowMs() - client(channel).createdMs() >= MIN_AGE_MS) {
+      if (channel.isBusy()) {
+        session.pushWriter().countError(relay.outageError());
+      }
+      if (errors) {
+        NotRun.REFUSED.declareFor(session); // A router then keeps its client.
       }
       channel.abandon();
       detachAndClose(channel, reason);
     }
   }
 
-  private Policy policy(Channel channel) {
-    if (channel.isFinishing() || channel.state.has(TRACKING | MONITOR | INCOMPLETE)) {
-      return Policy.DISMISS;
-    }
-    boolean hasDeadline =
-        relay.hasOutlastedRetention()
-            || (!site.isNode() && relay.sessions.settings().vigilGroupClientTimeoutMs.isAssigned())
-            || !channel.isWhole()
-            || (channel.session.connection() instanceof Channel.Routed lane
-                && lane.delaysOtherShards());
-    return hasDeadline ? Policy.EXPIRE : Policy.OUTLAST;
+  private static Session client(Channel channel) {
+    return channel.session.client() == null ? channel.session : channel.session.client();
   }
 
-  private static Work work(Channel channel, Set<Kind> kinds, Policy policy) {
+  private static Fate fate(Channel channel) {
+    Fate fate = channel.unanswered.fate();
+    if (!channel.isBusy() || !dependsOnAnswered(channel)) {
+      return fate;
+    }
+    return switch (fate) {
+      case NOT_RUN -> Fate.REST_NOT_RUN;
+      case BLOCKED_POP -> Fate.POP;
+      default -> fate;
+    };
+  }
+
+  /** True if resending would repeat an answered write, or lack an answered MULTI or WATCH. */
+  private static boolean dependsOnAnswered(Channel channel) {
+    return channel.ending.grace != null
+        || client(channel).input().followsWrite()
+        || channel.state.has(IN_TRANSACTION)
+        || (channel.state.has(WATCHING) && channel.unanswered.hasWrite())
+        || (channel.session.connection() instanceof Channel.Routed lane && lane.hasAnsweredMulti());
+  }
+
+  /** Of a client that could resend all. A node's subscriber leaves, since another may serve it. */
+  private Fate quietFate(Channel channel, Outage outage) {
+    if (!channel.isBusy() && (channel.state.isPlain() || channel.state.has(IN_TRANSACTION))) {
+      return Fate.IDLE;
+    }
     // A subscriber's PING must not cost it the messages that the next primary replays.
-    boolean pings = channel.subscribes() && kinds.equals(EnumSet.of(Kind.ANY));
-    if (!channel.isBusy() || (pings && policy == Policy.OUTLAST)) {
-      boolean isFree = channel.state.isPlain() || channel.state.has(IN_TRANSACTION);
-      return isFree ? Work.NOTHING : Work.IDLE_WITH_STATE;
-    }
-    if (channel.hasSentWrite()) {
-      return Work.SENT_WRITE;
-    }
+    boolean pings = !site.isNode() && channel.subscribes() && hasOnly(channel, Kind.ANY);
+    // An error would end a stream's listener for good.
+    boolean readsStream =
+        outage.givesErrors()
+            && hasOnly(channel, Kind.BLOCKING)
+            && hasOnly(channel, each -> each.is(0, "XREAD") || each.is(0, "XREADGROUP"));
     boolean listens =
-        channel.subscribes() || (channel.servedEpoch > 0 && kinds.contains(Kind.BLOCKING));
-    return listens || channel.hasSentCommand() ? Work.READING : Work.UNSENT;
+        channel.isBusy() ? (pings || readsStream) && !outage.hasDeadline() : !site.isNode();
+    return listens ? Fate.LISTENING : Fate.NOT_RUN;
   }
 
-  private Worker worker(Channel channel, Set<Kind> kinds) {
-    boolean isHandshake =
-        channel.servedEpoch == 0
-            && channel.state.libraryName() == null
-            && EnumSet.of(Kind.LOGIN, Kind.STATE, Kind.ANY).containsAll(kinds);
-    return hasClosedWorker && isHandshake && channel.isBusy() && channel.isWhole()
-        ? Worker.RECONNECTS
-        : channel.worker();
+  /** True unless the client gets an error for a command that turns out not to have run. */
+  boolean closesIfNotRun(Channel channel) {
+    return !dependsOnAnswered(channel) && !outage(channel.session, Fate.NOT_RUN).givesErrors();
   }
 
-  /** True for a worker that gets a close where other clients get errors. */
-  private static boolean isClosedInstead(Channel channel, Worker worker, Set<Kind> kinds) {
-    boolean mayResend =
-        !(channel.hasUnknownOutcome() || channel.followsWrite())
-            || kinds.equals(EnumSet.of(Kind.BLOCKING));
-    return worker == Worker.WAITS || (worker == Worker.RECONNECTS && mayResend);
+  private boolean hasOnly(Channel channel, Kind kind) {
+    return hasOnly(channel, command -> site.kindOf(command) == kind);
   }
 
-  /** True if all of its unanswered commands are blocking ones. */
-  boolean onlyBlocks(Channel channel) {
-    return kinds(channel).equals(EnumSet.of(Kind.BLOCKING));
-  }
-
-  private Set<Kind> kinds(Channel channel) {
-    Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-    if (channel.isWhole()) {
-      channel.forEachUnanswered(command -> kinds.add(site.kindOf(command)));
-    }
-    return kinds;
+  private static boolean hasOnly(Channel channel, Predicate<Arguments> wanted) {
+    List<Boolean> results = channel.unanswered.map(wanted::test);
+    return !results.isEmpty() && !results.contains(false);
   }
 
   /**
@@ -132,35 +160,45 @@ final class Failures {
    * @return true if the channel can be opened again
    */
   boolean fail(Channel channel, String reason, boolean mayStay) {
-    // At a shutdown, as with Redis, a blocked worker is only closed, so that it goes on elsewhere.
-    if (channel.hasUnknownOutcome()
-        || (mayStay && channel.followsWrite() && !channel.isFinishing())) {
-      if (!isClosedInstead(channel, channel.worker(), kinds(channel))) {
-        return refuse(channel, reason, new Refusal(channel.session, reason), mayStay);
-      }
+    Session session = channel.session;
+    boolean errors =
+        channel.unanswered.isInDoubt()
+            ? Outcome.withoutWaiting(fate(channel), !closesIfNotRun(channel)) == Outcome.ERRORS
+            : mayStay && channel.ending.isOpen() && followsWrite(session);
+    if (errors) {
+      return refuse(channel, reason, new Refusal(session, reason), mayStay);
+    }
+    if (channel.unanswered.isInDoubt()) {
       channel.abandon();
     }
     detachAndClose(channel, reason);
     return false;
   }
 
+  /** A router looks after its own client's pipeline. */
+  private static boolean followsWrite(Session session) {
+    return session.client() == null && session.input().followsWrite();
+  }
+
   private boolean refuse(Channel channel, String reason, Refusal refusal, boolean mayStay) {
     Session session = channel.session;
-    if (channel.hasStoppedPrimary()) {
+    if (channel.unanswered.hasStoppedPrimary()) {
       relay.warnOfStop(session);
     }
     if (session.isClosing()
         || !channel.list(refusal)
         || session.connection().written().isOverflown()) {
-      if (!session.isClosing() && (channel.hasUnknownOutcome() || channel.followsWrite())) {
+      if (!session.isClosing() && (channel.unanswered.isInDoubt() || followsWrite(session))) {
         relay.sessions.inDoubt().reportUnanswered(session, reason);
       }
       detachAndClose(channel, reason);
       return false;
     }
     if (mayStay && !refusal.isInTransaction() && keepsState(channel)) {
-      channel.grace = site.isNode() ? refusal.keep(channel.grace) : null;
-      if (!site.isNode() || channel.grace != null) {
+      boolean closesLater = site.isNode() || !outage(session, Fate.NOT_RUN).givesErrors();
+      PipelineGrace grace = closesLater ? refusal.keep(channel.ending.grace) : null;
+      if (!site.isNode() || grace != null) {
+        channel.keep(grace);
         channel.skipUnanswered();
         session.pushed();
         return !session.isClosing();
@@ -171,11 +209,12 @@ final class Failures {
     }
     relay.remove(channel);
     session.attach(null);
-    if (channel.isFinishing() || (session.client() != null && channel.isStreaming())) {
+    if (!channel.ending.isOpen()
+        || (session.client() != null && channel.unanswered.isStreaming())) {
       refusal.close();
       session.pushed();
     } else {
-      channel.refusal = refusal;
+      channel.ending.refusal = refusal;
       refusal.closeAfterRest();
     }
     return false;
@@ -185,9 +224,9 @@ final class Failures {
   private boolean keepsState(Channel channel) {
     return channel.session.client() == null
         && channel.isWhole()
-        && !channel.isFinishing()
+        && channel.ending.isOpen()
         && !channel.state.has(WATCHING | IN_TRANSACTION | SILENT | TRACKING | MONITOR | INCOMPLETE)
-        && kinds(channel).stream().noneMatch(Failures::changesState);
+        && channel.unanswered.map(site::kindOf).stream().noneMatch(Failures::changesState);
   }
 
   private static boolean changesState(Kind kind) {

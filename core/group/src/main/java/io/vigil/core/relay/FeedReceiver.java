@@ -55,7 +55,7 @@ final class FeedReceiver {
   private final Relay relay;
   private final ArrayDeque<Entry> batch = new ArrayDeque<>();
   private final Set<Channel> deferred = new LinkedHashSet<>();
-  private final List<Channel> resumed = new ArrayList<>();
+  private final List<Transfer> resumed = new ArrayList<>();
   private long chargedBytes;
 
   // The message that is arriving. The name is null between messages.
@@ -265,11 +265,11 @@ final class FeedReceiver {
   }
 
   /** A checkpoint is applied; {@code replayFrom} is 0 unless it is a resumed subscriber's first. */
-  void update(Channel channel, long replayFrom) {
-    audiences.update(channel);
+  void update(Transfer transfer, long replayFrom) {
+    audiences.update(transfer.channel);
     if (replayFrom != 0) {
-      channel.replayFrom = replayFrom;
-      resumed.add(channel);
+      transfer.replayFrom = replayFrom;
+      resumed.add(transfer);
     }
   }
 
@@ -288,7 +288,7 @@ final class FeedReceiver {
       }
       deliveries.flush();
       if (!(entry instanceof ChannelFrame each)) {
-        resumed.forEach(channel -> channel.replayFrom = Long.MAX_VALUE);
+        resumed.forEach(transfer -> transfer.replayFrom = Long.MAX_VALUE);
         resumed.clear();
       } else if (each.channel.number == each.number) {
         relay.delivered(end); // Its output may have redirected invalidations.

@@ -29,7 +29,7 @@ public enum Frame {
   PING(6),
   /**
    * Channel. Its client has run a command on the relay's node, so it is not idle. If 1 follows, it
-   * also withdraws a {@link #FINISH}, which releases before 0.9.0 ignore.
+   * also withdraws a {@link #FINISH}.
    */
   ACTIVE(7),
   /** The proxy's time, a {@link CachedRead#bucket}. The next read of such a key is to be cached. */
@@ -62,10 +62,7 @@ public enum Frame {
   CREDIT(19),
   /** Channel, resolved command or null. Its first unanswered command waits for keys or replicas. */
   WAITING(20),
-  /**
-   * Channel, reason, the end of the input that may have run. Two reasons are reserved, {@link
-   * NotRun#MOVED} and {@link Relay#REPLY_LOST}.
-   */
+  /** Channel, reason, the end of the input that may have run, {@link CloseCode}. */
   CLOSED(21),
   /**
    * The generation of the reply table, the link's age, whether the lease has lapsed, {@code
@@ -73,8 +70,8 @@ public enum Frame {
    */
   PONG(22),
   /**
-   * Channel, {@link Opening#messagesFrom}, and the rest of a {@link #CHECKPOINT}. From {@link
-   * #FEED_REVISION} on it is part of a batch, and only a resumed subscriber's first has an offset.
+   * Channel, {@link Opening#messagesFrom}, and the rest of a {@link #CHECKPOINT}. It is part of a
+   * batch, and only a resumed subscriber's first has an offset.
    */
   SUBSCRIBER_CHECKPOINT(23),
   /**
@@ -91,7 +88,7 @@ public enum Frame {
   RUNNING(27),
   /** Channel, the end of its last input that has had an effect. It precedes the link's end. */
   SETTLED(28),
-  /** Asks for every {@link #CLIENT} and {@link #DENIAL}. Needs {@link Greeting#revision} 1. */
+  /** Asks for every {@link #CLIENT} and {@link #DENIAL}. */
   ROLL_CALL(29),
   /** The id of a client that was reported without a channel. */
   KILL(30),
@@ -109,35 +106,10 @@ public enum Frame {
   /** Database, key, and how many hits it has had since its last such frame. */
   CACHE_USE(36);
 
-  /**
-   * Of the protocol. Release 0.3.0 has revision 0: it ignores fields at the end of a frame, and
-   * lacks the lease, the roll call and resuming without a gap.
-   */
+  /** Of the protocol. Either side refuses an earlier one, and ignores fields at a frame's end. */
   public static final long REVISION = 7;
 
-  /** From this revision on, a router stands in front of the relay. */
-  public static final long SHARDS_REVISION = 2;
-
-  /** From this revision on, the relay applies {@code timeout} to its clients, not the primary. */
-  public static final long TIMEOUT_REVISION = 3;
-
-  /** From this revision on, the primary answers {@link Relay#SPOOL}. */
-  public static final long SPOOL_REVISION = 3;
-
-  /** From this revision on, a message crosses the link once, and {@link #RUNNING} is sent. */
-  public static final long FEED_REVISION = 4;
-
-  /** From this revision on, the primary runs SLOWLOG, COMMANDLOG and HOTKEYS for other nodes. */
-  public static final long DIAGNOSTICS_REVISION = 5;
-
-  /** From this revision on, a proxy has a {@link NearCache}. */
-  public static final long CACHE_REVISION = 6;
-
-  /** From this revision on, the primary takes {@link #CACHE_USE}. */
-  public static final long CACHE_USE_REVISION = 7;
-
-  /** From this revision on, the relay takes {@link #SETTLED}. */
-  public static final long SETTLED_REVISION = 7;
+  public static final String TOO_OLD = "runs a release before 0.9.0: upgrade it to 0.9.0 first";
 
   /** The most input or output in one frame, so that channels take turns. */
   public static final int CHUNK_BYTES = 32 * 1024;

@@ -13,7 +13,7 @@ import java.util.HexFormat;
  * @param epoch the latest that the relay has been welcomed in
  * @param isNode whether the relay claims to be a node of the group, whose run id is that hash
  * @param revision see {@link Frame#REVISION}
- * @param shardId see {@link Relay.Site#shardId}; null also from release 0.4.0
+ * @param shardId see {@link Relay.Site#shardId}
  */
 public record Greeting(String secret, long epoch, boolean isNode, long revision, String shardId) {
   /** No user can have a name with a space. */

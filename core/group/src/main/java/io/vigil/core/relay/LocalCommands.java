@@ -40,7 +40,7 @@ final class LocalCommands {
       ConnectionState next = channel.state.updatedFrom(session);
       if (next != channel.state && next.isPlain() && changesState(session)) {
         channel.state = next;
-        if (channel.link != null) {
+        if (channel.transfer != null) {
           relay.remove(channel); // The next command opens it anew.
         }
       }

@@ -18,9 +18,9 @@ import java.util.TreeMap;
  * @param nodes the group's addresses; empty if only authenticated clients may know them
  * @param busy true for the repetitions during a slow command
  * @param sharding null without {@code vigil-shards}, and in those repetitions
- * @param lossEpoch see {@link Welcome#lossEpoch}; 0 in those repetitions, and up to release 0.5.0
+ * @param lossEpoch see {@link Welcome#lossEpoch}; 0 in those repetitions
  * @param promised the epoch that a node with {@code vigil-group-site} has promised; {@link
- *     #NO_SITE} for other nodes, in those repetitions, and up to release 0.5.0
+ *     #NO_SITE} for other nodes, and in those repetitions
  */
 public record NodeReport(
     String group,
@@ -39,7 +39,7 @@ public record NodeReport(
    * @param slots its shard's, as {@link io.vigil.core.base.SlotRanges#text}
    * @param clusterPort 0 for none
    * @param map the shard map; empty if it has none, has sent it before, or keeps addresses private
-   * @param first false if its group is not the first; release 0.4.0 does not say
+   * @param first false if its group is not the first
    * @param promotions the epoch of each shard's latest forced promotion, by its id
    * @param splitsMset {@code vigil-shards-split-mset}; true up to release 0.9.0, which always did
    */
@@ -52,7 +52,7 @@ public record NodeReport(
       boolean splitsMset) {
     private static Sharding of(Reply reply) {
       return reply instanceof Reply.Array(List<Reply> fields)
-              && fields.size() >= 3
+              && fields.size() >= 5
               && fields.get(0) instanceof Reply.Bulk slots
               && fields.get(1) instanceof Reply.Int port
               && fields.get(2) instanceof Reply.Bulk map
@@ -60,7 +60,7 @@ public record NodeReport(
               slots.text(),
               (int) port.value(),
               map.text(),
-              fields.size() == 3 || !fields.get(3).equals(new Reply.Int(0)),
+              !fields.get(3).equals(new Reply.Int(0)),
               promotionsIn(fields),
               fields.size() <= 5 || !fields.get(5).equals(new Reply.Int(0)))
           : null;
@@ -68,7 +68,7 @@ public record NodeReport(
 
     private static Map<String, Long> promotionsIn(List<Reply> fields) {
       Map<String, Long> epochs = new TreeMap<>();
-      if (fields.size() > 4 && fields.get(4) instanceof Reply.Array(List<Reply> pairs)) {
+      if (fields.get(4) instanceof Reply.Array(List<Reply> pairs)) {
         for (int at = 0; at + 1 < pairs.size(); at += 2) {
           if (pairs.get(at) instanceof Reply.Bulk id
               && pairs.get(at + 1) instanceof Reply.Int epoch) {

@@ -14,7 +14,7 @@ public enum NotRun {
    */
   REFUSED("there is no primary");
 
-  /** For the log. That of {@link #MOVED} is also its encoding in {@link Frame#CLOSED}. */
+  /** For the log. */
   public final String text;
 
   /** A connection that takes the promise towards the client's router. */

@@ -17,7 +17,6 @@ import io.vigil.core.resp.Fields.Malformed;
  * @param blocked concerns the next command
  * @param messagesFrom a subscriber has been given the messages before this offset of the
  *     replication stream, and no others; 0 if that is unknown
- * @param messagesApart its messages have come apart from its output, so recorded replies have none
  */
 public record Opening(
     long clientId,
@@ -30,8 +29,7 @@ public record Opening(
     long done,
     long received,
     Wait blocked,
-    long messagesFrom,
-    boolean messagesApart) {
+    long messagesFrom) {
 
   /** An address must not break a line of CLIENT LIST, the log or MONITOR. */
   private static final String NOT_IN_ADDRESS = "[^!-~]";
@@ -46,7 +44,8 @@ public record Opening(
     out.bytes(state.encode(null)).number(presumed ? 1 : 0).text(password);
     out.number(keepFrom).number(done - keepFrom).number(received).number(blocked.waitedMs());
     Wait.encodeResolved(out, blocked.resolved());
-    out.number(messagesFrom).number(messagesApart ? 1 : 0).number(blocked.delayedMs());
+    out.number(messagesFrom).number(1); // Release 0.9.0 needs this flag to replay messages.
+    out.number(blocked.delayedMs()).number(blocked.closesIfLate() ? 1 : 0);
   }
 
   /** A state that would take more than {@code maxStateBytes} of heap is incomplete. */
@@ -62,8 +61,9 @@ public record Opening(
     long received = position(in);
     long waitedMs = in.number();
     ByteString resolved = Wait.decodeResolved(in);
-    long messagesFrom = in.numberOr(0);
-    boolean messagesApart = in.numberOr(0) != 0;
+    long messagesFrom = in.number();
+    in.flag();
+    Wait blocked = new Wait(waitedMs, resolved, in.number(), in.numberOr(0) != 0);
     return new Opening(
         clientId,
         remote,
@@ -74,9 +74,8 @@ public record Opening(
         keepFrom,
         done,
         received,
-        new Wait(waitedMs, resolved, in.numberOr(0)),
-        messagesFrom,
-        messagesApart);
+        blocked,
+        messagesFrom);
   }
 
   private static long position(Fields in) throws Malformed {

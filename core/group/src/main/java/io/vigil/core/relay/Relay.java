@@ -4,7 +4,6 @@ import io.vigil.core.acl.AclLog;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Arguments;
 import io.vigil.core.base.Arithmetic;
-import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.env.Env;
 import io.vigil.core.env.Timers.Timer;
@@ -18,14 +17,12 @@ import io.vigil.core.session.Session;
 import io.vigil.core.session.Sessions;
 import io.vigil.core.spec.Identity;
 import io.vigil.core.spec.Routing;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Runs its clients' commands on the primary of a group, each exactly once and in order, through any
@@ -43,51 +40,25 @@ public final class Relay implements CommandRunner {
 
   public static final String DATA_LOST = "the group has lost data that it may have used";
 
-  /** The reason in a {@link Frame#CLOSED} after which the client can go on with other commands. */
-  public static final String REPLY_LOST =
-      "its command has been applied, but the reply was not recorded";
-
-  /**
-   * The reason in a {@link Frame#CLOSED} for a command that blocks after a {@link Frame#FINISH}.
-   */
-  public static final String MUST_NOT_BLOCK = "its node shuts down";
-
   /** For how long the primary keeps an absent relay's replies and messages, and a proxy waits. */
   public static final long RETENTION_MS = 300_000;
 
-  private static final String SWITCHES = "its library would resend its commands to the new primary";
-
-  private static final long TICK_MS = 250;
   private static final long FIRST_REDIAL_MS = 5;
   private static final long MAX_REDIAL_MS = 100;
   static final int MIN_OUTPUT_WINDOW = 4 * 1024;
   private static final int MAX_OUTPUT_WINDOW = 512 * 1024;
-  private static final long AVAILABLE = Long.MAX_VALUE;
-  private static final long NOT_HELD = Long.MIN_VALUE;
 
-  /** What a silent link leaves of the client timeout for another dial. */
-  private static final long LAST_DIAL_MS = 1_000;
-
-  /** The lease must outlast several ticks, however short the timeout is. */
-  private static final long MIN_PROMISE_MS = 1_000;
-
-  /** For how long after it was read a command may still start, once its client may have gone. */
-  private static final long PROMPT_MS = 1_000;
-
-  /** For how long Sentinel clients may take to leave a former primary; see {@link #awaitSwitch}. */
-  private static final long SWITCH_MS = 500;
-
+  public final Failures failures;
+  public final SwitchHold switchHold = new SwitchHold(this);
   final Sessions sessions;
   final Roster roster;
-  final Failures failures;
+  final Reach reach;
   private final Env env;
   private final Site site;
   private final String secret;
 
   /** The channels that have been opened, or wait to be. */
   private final Map<Long, Channel> channels = new LinkedHashMap<>();
-
-  private final ArrayDeque<Channel> backlog = new ArrayDeque<>();
 
   /** The clients that have left since the last link, for the next primary to count. */
   private final List<Departure> departures = new ArrayList<>();
@@ -108,28 +79,6 @@ public final class Relay implements CommandRunner {
   /** Why the last link to {@link #primary} has failed, or null. */
   private String failure;
 
-  /** That link was refused, or closed by the primary, and did not just fall silent. */
-  private boolean primaryIsGone;
-
-  /** When the primary was last either in reach or silent. */
-  private long notGoneMs = Long.MIN_VALUE / 2;
-
-  private long unavailableSinceMs;
-
-  /** Until then a primary may rely on this relay to keep the clients whose commands it has. */
-  private long promisedUntilMs = Long.MIN_VALUE;
-
-  /** The clients that had connected by then are held back; see {@link #awaitSwitch}. */
-  private long heldSinceMs = NOT_HELD;
-
-  private Predicate<ByteString> resendsAtSwitch = library -> false;
-
-  private long lastTickMs;
-
-  /** When this process last went on after a stall. */
-  private long stallEndedMs = Long.MIN_VALUE;
-
-  private long primaryBusyMs = Long.MIN_VALUE;
   private long redialMs = FIRST_REDIAL_MS;
   private int outputWindow = MAX_OUTPUT_WINDOW;
   private Timer redial;
@@ -168,6 +117,9 @@ public final class Relay implements CommandRunner {
 
     /** True while {@link #primary} is in a slow command. Neither timeout runs then. */
     boolean isPrimaryBusy();
+
+    /** See {@link Outcome#isSilence}. */
+    boolean isNetworkSilent();
 
     /** For the error that they then get: why {@link #primary} is null. */
     String problem();
@@ -242,8 +194,7 @@ public final class Relay implements CommandRunner {
     this.secret = secret;
     this.roster = new Roster(sessions, site);
     this.failures = new Failures(this, site);
-    this.unavailableSinceMs = nowMs();
-    this.lastTickMs = nowMs();
+    this.reach = new Reach(site, nowMs());
   }
 
   // ---- commands
@@ -266,7 +217,7 @@ public final class Relay implements CommandRunner {
     if (sessions.pause().isStopping() && channel.holdsPop(command)) {
       return;
     }
-    if (channel.awaitsDiagnostics() != (route == Route.DIAGNOSTIC) && channel.isBusy()) {
+    if (channel.unanswered.areDiagnostics() != (route == Route.DIAGNOSTIC) && channel.isBusy()) {
       // Diagnostics travel alone, so that they can be taken back. Earlier replies may also change
       // the client's name or user, and with them the route.
       channel.hold(Channel.Hold.ANSWERS, command);
@@ -432,17 +383,17 @@ public final class Relay implements CommandRunner {
   }
 
   private void submit(Channel channel) {
-    if (channel.link == null && channel.number == 0) {
+    if (channel.transfer == null && channel.number == 0) {
       channel.number = ++lastNumber;
       channels.put(channel.number, channel);
     }
-    if (channel.link == null && welcome() != null && !open(channel, true)) {
+    if (channel.transfer == null && welcome() != null && !open(channel, true)) {
       return;
     }
-    if (channel.link != null) {
+    if (channel.transfer != null) {
       channel.send();
     } else if (hasTimedOut()) {
-      timeOut(channel);
+      failures.timeOut(channel);
     }
     if (link == null) {
       review();
@@ -451,15 +402,10 @@ public final class Relay implements CommandRunner {
 
   /** Opens the channel on the current link; false if its client is held back or closed instead. */
   private boolean open(Channel channel, boolean repliesAreKnown) {
-    if (isHeld(channel.session)) {
+    if (switchHold.holds(channel.session)) {
       return false;
     }
     String objection = channel.objectionToResuming(epoch, repliesAreKnown);
-    if (objection == null
-        && ((welcome().revision() == 0 && channel.listens())
-            || (!link.hasFeed() && channel.needsFeed()))) {
-      objection = "the primary's release cannot resume it without a gap";
-    }
     if (objection != null) {
       return reopen(channel, objection);
     }
@@ -521,15 +467,16 @@ public final class Relay implements CommandRunner {
 
   /** Forgets a channel, whose client has left or is served otherwise from now on. */
   public void remove(Channel channel) {
-    if (channel.link != null) {
-      channel.link.sendClose(channel.number, channel.departure);
-      channel.link.feed.audiences.remove(channel);
-      channel.useWindow(0);
-      channel.link = null;
-    } else if (channel.departure != null) {
-      departures.add(channel.departure);
+    Departure departure = channel.ending.departure;
+    if (channel.transfer != null) {
+      link.sendClose(channel.number, departure);
+      link.feed.audiences.remove(channel);
+      channel.transfer.useWindow(0);
+      channel.transfer = null;
+    } else if (departure != null) {
+      departures.add(departure);
     }
-    channel.departure = null;
+    channel.ending.departure = null;
     channels.remove(channel.number);
     channel.number = 0;
   }
@@ -621,12 +568,6 @@ public final class Relay implements CommandRunner {
     return link == null ? null : link.welcome();
   }
 
-  /** False without a primary, or with one whose release would refuse this relay's SLOWLOG. */
-  public boolean carriesDiagnostics() {
-    return welcome() != null
-        && (!site.isNode() || welcome().revision() >= Frame.DIAGNOSTICS_REVISION);
-  }
-
   /** Call when {@link Site#primary} or {@link Site#awaitsWelcome} may have changed. */
   public void review() {
     Address now = site.primary();
@@ -637,11 +578,9 @@ public final class Relay implements CommandRunner {
       redialMs = FIRST_REDIAL_MS;
       cancelRedial();
       if (now == null) {
-        becomeUnavailable();
-      } else {
-        primaryIsGone = false;
-        // Clients that come now wait for this primary, however long there has been none.
-        unavailableSinceMs = isNeeded() && !hasTimedOut() ? unavailableSinceMs : AVAILABLE;
+        reach.lost(nowMs());
+      } else if (hasTimedOut() || (channels.isEmpty() && !site.awaitsWelcome())) {
+        reach.linked(); // Clients wait for this primary, however long there has been none.
       }
     }
     if (stopped) {
@@ -649,44 +588,31 @@ public final class Relay implements CommandRunner {
     }
     // Even without channels there is a link, on which the primary asks for the roster.
     if (link == null && primary != null && redial == null) {
-      becomeUnavailable();
+      reach.lost(nowMs());
       Greeting greeting =
           new Greeting(secret, epoch, site.isNode(), Frame.REVISION, site.shardId());
       link = new Uplink(this, env.clock(), primary, greeting);
       link.dial(site.dialer(), primary, LinkPolicy.RELAY);
     }
     if (tick == null) {
-      tick = env.timers().schedule(TICK_MS, this::tick);
+      tick = env.timers().schedule(Reach.TICK_MS, this::tick);
     }
-  }
-
-  private boolean isNeeded() {
-    return !channels.isEmpty() || site.awaitsWelcome();
-  }
-
-  private void becomeUnavailable() {
-    unavailableSinceMs = Math.min(unavailableSinceMs, nowMs());
   }
 
   /** This process has been the primary or starting, so its clients have not waited yet. */
   public void restartTimeout() {
-    unavailableSinceMs = nowMs();
+    reach.linked();
+    reach.lost(nowMs());
   }
 
   /** For how long the primary has owed a welcome, or the reply to a ping. */
   public long replyDelayMs() {
-    long sinceMs = welcome() == null ? unavailableSinceMs : link.pingedMs();
-    return nowMs() - Math.min(sinceMs, nowMs());
+    return welcome() == null ? reach.outageMs(nowMs()) : Math.max(0, nowMs() - link.pingedMs());
   }
 
   /** True once clients have waited for a primary for as long as they should. */
   public boolean hasTimedOut() {
-    return unavailableSinceMs != AVAILABLE && nowMs() - unavailableSinceMs >= site.timeoutMs();
-  }
-
-  /** True once even a client that outlasts outages has waited long enough. */
-  public boolean hasOutlastedRetention() {
-    return hasTimedOut() && nowMs() - unavailableSinceMs >= RETENTION_MS;
+    return reach.hasTimedOut(nowMs());
   }
 
   /** The listener runs when the group reports a new loss of writes, before any command is sent. */
@@ -735,10 +661,8 @@ public final class Relay implements CommandRunner {
     generation = welcome.generation();
     epoch = welcome.epoch();
     failure = null;
-    primaryIsGone = false;
-    failures.hasClosedWorker = false;
     redialMs = FIRST_REDIAL_MS;
-    unavailableSinceMs = AVAILABLE;
+    reach.linked();
     updateWindow();
     channels().stream().filter(Channel::hasStrandedDiagnostics).forEach(Channel::takeBack);
     channels().forEach(channel -> open(channel, known));
@@ -746,68 +670,19 @@ public final class Relay implements CommandRunner {
     link.begin();
     link.send(Frame.RESUMED);
     channels().forEach(Channel::send);
-    if (heldSinceMs != NOT_HELD) {
-      env.timers().schedule(SWITCH_MS, this::endHold);
+    if (switchHold.isActive()) {
+      env.timers().schedule(SwitchHold.LENGTH_MS, this::endHold);
     }
     onWelcome.run();
   }
 
-  /**
-   * Holds back the commands of a former primary's clients until shortly after it has a successor.
-   * At {@code +switch-master}, some libraries close their connections and resend what is
-   * unanswered. Later connections are served, because those libraries look the successor up first.
-   *
-   * @param resends tells the names of those libraries, as far as they use the group's Sentinels
-   */
-  public void awaitSwitch(boolean expected, Predicate<ByteString> resends) {
-    heldSinceMs = expected ? nowMs() : NOT_HELD;
-    resendsAtSwitch = resends;
-  }
-
-  public boolean isHeld(Session session) {
-    return (session.client() == null ? session : session.client()).createdMs() <= heldSinceMs;
-  }
-
-  /** Requires that a client {@link #isHeld}. */
-  public long heldMs() {
-    return nowMs() - heldSinceMs;
-  }
-
-  /** A client that is late to leave would resend what runs now, so it is closed instead. */
   private void endHold() {
-    List<Session> late = new ArrayList<>();
-    sessions.forEach(
-        session -> {
-          if (isHeld(session) && resendsAtSwitch.test(session.libraryName())) {
-            late.add(session);
-          }
-        });
-    late.forEach(this::closeIfNothingRepeats);
-    heldSinceMs = NOT_HELD;
-    channels().stream().filter(channel -> channel.link == null).forEach(this::submit);
-  }
-
-  /** A subscriber stays, because it would miss messages. */
-  private void closeIfNothingRepeats(Session session) {
-    if (session.isSubscribed() || session.isMonitor()) {
-      return;
-    }
-    if (session.attachment() == null && session.peer() == null) {
-      close(session, SWITCHES);
-    } else if (session.attachment() instanceof Channel channel && channel.maySafelyResend()) {
-      close(channel, SWITCHES);
-    }
+    switchHold.end();
+    channels().stream().filter(channel -> channel.transfer == null).forEach(this::submit);
   }
 
   public void onWelcome(Runnable listener) {
     onWelcome = listener;
-  }
-
-  /** Renews {@link #promisedUntilMs}, from which the primary derives its lease. */
-  long promise() {
-    promisedUntilMs =
-        Math.max(promisedUntilMs, nowMs() + Math.max(site.timeoutMs(), MIN_PROMISE_MS));
-    return promisedUntilMs;
   }
 
   /**
@@ -817,9 +692,9 @@ public final class Relay implements CommandRunner {
    */
   public long startDeadlineMs(Session session) {
     long readMs = session.lastInteractionMs();
-    boolean afterStall = readMs - lastTickMs > PROMPT_MS || readMs <= stallEndedMs + TICK_MS;
-    boolean mayResend = afterStall || session.hasGivenUp() || isHeld(session);
-    return mayResend ? readMs - PROMPT_MS : readMs + PROMPT_MS;
+    boolean mayResend =
+        reach.followsStall(readMs) || session.hasGivenUp() || switchHold.holds(session);
+    return mayResend ? readMs - Reach.PROMPT_MS : readMs + Reach.PROMPT_MS;
   }
 
   void generation(long value) {
@@ -833,8 +708,7 @@ public final class Relay implements CommandRunner {
     }
   }
 
-  void linkFailed(String reason, boolean isGone) {
-    primaryIsGone = isGone;
+  void linkFailed(String reason) {
     if (!reason.equals(failure)) {
       env.log().verbose("Cannot forward to " + primary + ": " + reason);
     }
@@ -859,9 +733,8 @@ public final class Relay implements CommandRunner {
         link.cache.close();
       }
       link = null;
-      backlog.clear();
       channels.values().forEach(Channel::linkLost);
-      becomeUnavailable();
+      reach.lost(nowMs());
     }
   }
 
@@ -872,61 +745,36 @@ public final class Relay implements CommandRunner {
 
   private void tick() {
     tick = null;
-    stallEndedMs = nowMs() - lastTickMs > PROMPT_MS ? nowMs() : stallEndedMs;
-    lastTickMs = nowMs();
-    if (site.isPrimaryBusy()) {
-      primaryBusyMs = nowMs();
-      unavailableSinceMs = Math.max(unavailableSinceMs, primaryBusyMs);
+    reach.tick(nowMs());
+    if (link != null && reach.givesUp(link, nowMs())) {
+      linkFailed("no reply");
+    } else if (link != null) {
+      link.ping();
     }
-    if (link != null) {
-      checkLink();
-    }
-    // A node also loses its primary through silence, but a proxy only if the primary says so.
-    notGoneMs = primaryIsGone || (primary == null && !site.isNode()) ? notGoneMs : nowMs();
     updateWindow();
     boolean timedOut = hasTimedOut();
     for (Channel channel : channels()) {
       if (channel.hasStrandedDiagnostics()) {
         channel.takeBack();
-      } else if (channel.link == null && channel.isAbandoned()) {
+      } else if (channel.transfer == null && channel.isAbandoned()) {
         close(channel, Channel.ABANDONED);
       } else if (timedOut) {
-        timeOut(channel);
+        failures.timeOut(channel);
       } else {
         channel.tick();
       }
     }
-    if (timedOut && nowMs() >= promisedUntilMs) {
+    if (timedOut && !reach.isLeased(nowMs())) {
       epoch = 0; // No primary can start a command any more, and the group may be formed anew.
     }
     review();
   }
 
-  /** A new link costs its clients their WATCH and tracking, so short stalls are tolerated. */
-  private void checkLink() {
-    long heardMs = Math.max(link.lastHeardMs(), primaryBusyMs);
-    long patienceMs = Math.max(site.silenceMs(), link.primarySilenceMs);
-    long latestMs = Math.max(0, site.timeoutMs() - LAST_DIAL_MS);
-    long limitMs = Math.max(LinkPolicy.RELAY.silenceMs(), Math.min(patienceMs, latestMs));
-    if (nowMs() - heardMs <= limitMs) {
-      link.ping();
-      return;
-    }
-    linkFailed("no reply", false);
-    // The silence counts towards the client timeout, unless this process has stalled itself.
-    long waitedMs = Math.min(nowMs() - Math.max(heardMs, stallEndedMs), latestMs);
-    unavailableSinceMs = Math.min(unavailableSinceMs, nowMs() - waitedMs);
-  }
-
-  private void timeOut(Channel channel) {
-    failures.timeOut(channel, nowMs() < promisedUntilMs, nowMs() - notGoneMs < site.timeoutMs());
-  }
-
-  /** Why there is no link. */
-  String problem() {
-    return primary == null
-        ? site.problem()
-        : primary + " does not serve" + (failure == null ? "" : ": " + failure);
+  /** The error that says why there is no link. */
+  public String outageError() {
+    String detail = failure == null ? "" : ": " + failure;
+    return "MASTERDOWN No primary: "
+        + (primary == null ? site.problem() : primary + " does not serve" + detail);
   }
 
   public void stop() {
@@ -942,30 +790,19 @@ public final class Relay implements CommandRunner {
     return channels.get(number);
   }
 
-  void addToBacklog(Channel channel) {
-    if (!channel.inBacklog) {
-      channel.inBacklog = true;
-      backlog.add(channel);
-    }
-  }
-
-  void sendBacklog() {
-    for (int left = backlog.size(); left > 0 && link.hasRoom(); left--) {
-      Channel channel = backlog.remove();
-      channel.inBacklog = false;
-      channel.send();
-    }
-  }
-
   /** What all channels may be sent at once has to fit in the memory budget. */
   private void updateWindow() {
     long share = budget().slackBytes() / (4L * Math.max(channels.size(), 16));
     outputWindow = Arithmetic.clamp(share, MIN_OUTPUT_WINDOW, MAX_OUTPUT_WINDOW);
     // With the smallest window, a long reply would take hundreds of round trips.
-    long inReply = channels.values().stream().filter(Channel::isInReply).count();
+    long inReply = channels.values().stream().filter(each -> each.output.isInReply()).count();
     int wide =
         Arithmetic.clamp(budget().freeBytes() / (4 * Math.max(inReply, 4)), 0, MAX_OUTPUT_WINDOW);
-    channels.values().forEach(each -> each.longReplyWindow = each.isInReply() ? wide : 0);
+    for (Channel each : channels.values()) {
+      if (each.transfer != null) {
+        each.transfer.longReplyWindow = each.output.isInReply() ? wide : 0;
+      }
+    }
   }
 
   int outputWindow() {

@@ -44,7 +44,10 @@ public final class Roster {
     Channel channel = session.attachment() instanceof Channel own ? own : null;
     // The primary's session knows nothing of a subscription or a MONITOR on this node.
     boolean isOpen =
-        channel != null && channel.link == link && !session.isSubscribed() && !session.isMonitor();
+        channel != null
+            && channel.transfer != null
+            && !session.isSubscribed()
+            && !session.isMonitor();
     ByteQueue out = link.begin().number(isOpen ? channel.number : 0);
     out.number(Math.max(0, nowMs - session.createdMs()));
     out.number(Math.max(0, nowMs - session.lastInteractionMs()));
@@ -54,7 +57,7 @@ public final class Roster {
       String remote = session.connection().remoteAddress();
       String local = session.connection().localAddress();
       ConnectionState state = ConnectionState.INITIAL.updatedFrom(session);
-      new Opening(session.id(), remote, local, state, false, null, 0, 0, 0, Wait.NONE, 0, false)
+      new Opening(session.id(), remote, local, state, false, null, 0, 0, 0, Wait.NONE, 0)
           .encode(out);
     }
     link.send(Frame.CLIENT);

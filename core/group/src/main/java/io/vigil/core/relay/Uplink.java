@@ -2,12 +2,12 @@ package io.vigil.core.relay;
 
 import io.vigil.core.base.Address;
 import io.vigil.core.env.Clock;
-import io.vigil.core.env.IoError;
 import io.vigil.core.link.Link;
 import io.vigil.core.resp.ByteQueue;
 import io.vigil.core.resp.Fields;
 import io.vigil.core.resp.Fields.Malformed;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 
 /** A relay's connection to the primary, which carries all of its channels. */
 final class Uplink extends Link implements Framing.Receiver {
@@ -19,6 +19,7 @@ final class Uplink extends Link implements Framing.Receiver {
   private final Relay relay;
   private final Greeting greeting;
   private final Framing framing = new Framing();
+  private final ArrayDeque<Transfer> backlog = new ArrayDeque<>();
   private boolean heardFrames;
   private boolean awaitsPong;
   private long pingedMs;
@@ -47,10 +48,6 @@ final class Uplink extends Link implements Framing.Receiver {
 
   Welcome welcome() {
     return welcome;
-  }
-
-  boolean hasFeed() {
-    return welcome.revision() >= Frame.FEED_REVISION;
   }
 
   boolean hasRoom() {
@@ -85,7 +82,7 @@ final class Uplink extends Link implements Framing.Receiver {
       relay.readFloor().pinged();
       pingedMs = relay.nowMs();
       // A quarter is left for the difference between the rates of the two clocks.
-      begin().number(reportedAgeMs).number((relay.promise() - reportedAtMs) * 3 / 4);
+      begin().number(reportedAgeMs).number((relay.reach.promise(pingedMs) - reportedAtMs) * 3 / 4);
       send(Frame.PING);
       expectBytes();
     }
@@ -154,14 +151,14 @@ final class Uplink extends Link implements Framing.Receiver {
       case PONG -> {
         awaitsPong = false;
         relay.generation(in.number());
-        noteAge(in.numberOr(0));
-        if (in.numberOr(0) != 0) {
+        noteAge(in.number());
+        if (in.number() != 0) {
           ping(); // Commands wait for the lease.
         }
-        relay.idleTimeout(in.numberOr(0));
-        primarySilenceMs = in.numberOr(0);
-        relay.readFloor().ponged(welcome.epoch(), in.numberOr(0));
-        if (window.allow(in.numberOr(Long.MAX_VALUE))) {
+        relay.idleTimeout(in.number());
+        primarySilenceMs = in.number();
+        relay.readFloor().ponged(welcome.epoch(), in.number());
+        if (window.allow(in.number())) {
           relay.channels().forEach(Channel::send);
         }
       }
@@ -180,7 +177,7 @@ final class Uplink extends Link implements Framing.Receiver {
       case RESET_ACL_LOG -> relay.roster.resetAclLog();
       default -> {
         Channel channel = relay.channel(in.number());
-        if (channel != null && !(hasFeed() && feed.defers(channel, frame, in))) {
+        if (channel != null && channel.transfer != null && !feed.defers(channel, frame, in)) {
           channel.received(frame, in);
         }
       }
@@ -188,14 +185,25 @@ final class Uplink extends Link implements Framing.Receiver {
     return !isClosed();
   }
 
+  /** The transfer goes on once this link has room. */
+  void addToBacklog(Transfer transfer) {
+    if (!transfer.inBacklog) {
+      transfer.inBacklog = true;
+      backlog.add(transfer);
+    }
+  }
+
   @Override
   protected void onDrained() {
-    relay.sendBacklog();
+    for (int left = backlog.size(); left > 0 && hasRoom(); left--) {
+      Transfer transfer = backlog.remove();
+      transfer.inBacklog = false;
+      transfer.channel.send();
+    }
   }
 
   @Override
   protected void onClosed(String reason) {
-    boolean isSilence = endedAfterOutage() || error() == IoError.TIMED_OUT;
-    relay.linkFailed(reason, error() == IoError.REFUSED || (wasOpened() && !isSilence));
+    relay.linkFailed(reason);
   }
 }

@@ -14,14 +14,15 @@ import io.vigil.core.session.Session;
  * @param resolved the command in RESP, with an ID in place of each {@code $} of XREAD, which would
  *     otherwise skip the entries added meanwhile; null if it has none or is too long
  * @param delayedMs its age, if a long outage has kept it from starting; otherwise 0
+ * @param closesIfLate whether the client is closed, and gets no error, if a pop comes too late
  */
-public record Wait(long waitedMs, ByteString resolved, long delayedMs) {
+public record Wait(long waitedMs, ByteString resolved, long delayedMs, boolean closesIfLate) {
   public static final Wait NONE = new Wait(0, null);
 
   private static final int MAX_RESOLVED_BYTES = 1 << 20;
 
   public Wait(long waitedMs, ByteString resolved) {
-    this(waitedMs, resolved, 0);
+    this(waitedMs, resolved, 0, false);
   }
 
   /** How much of the command's timeout has passed. */
@@ -45,7 +46,7 @@ public record Wait(long waitedMs, ByteString resolved, long delayedMs) {
   }
 
   static ByteString decodeResolved(Fields in) throws Malformed {
-    byte[] bytes = in.remaining() == 0 ? null : in.bytesOrNull();
+    byte[] bytes = in.bytesOrNull();
     return bytes == null || bytes.length > MAX_RESOLVED_BYTES ? null : ByteString.wrap(bytes);
   }
 }

@@ -14,10 +14,9 @@ import java.util.TreeMap;
  *     back
  * @param hasReplies whether the group holds any of this relay
  * @param epochEnds those of recent epochs
- * @param revision see {@link Frame#REVISION}
  * @param ageMs of the link, on the primary's clock
  * @param lossEpoch the last that began without some acknowledged writes; 0 if none did
- * @param group as in {@link NodeReport}; empty from release 0.4.0 and earlier
+ * @param group as in {@link NodeReport}
  * @param shardMap for a node that has no data yet; empty for a proxy, or if there is none
  */
 public record Welcome(
@@ -25,7 +24,6 @@ public record Welcome(
     long generation,
     boolean hasReplies,
     SortedMap<Long, EpochEnd> epochEnds,
-    long revision,
     long ageMs,
     long lossEpoch,
     String group,
@@ -34,7 +32,7 @@ public record Welcome(
   public void encode(ByteQueue out) {
     out.number(epoch).number(generation).number(hasReplies ? 1 : 0).number(epochEnds.size());
     epochEnds.forEach((ended, end) -> end.encode(out.number(ended)));
-    out.number(revision).number(ageMs).number(lossEpoch).text(group).text(shardMap);
+    out.number(Frame.REVISION).number(ageMs).number(lossEpoch).text(group).text(shardMap);
   }
 
   static Welcome decode(Fields in) throws Malformed {
@@ -45,15 +43,10 @@ public record Welcome(
     for (long left = in.number(); left > 0; left--) {
       epochEnds.put(in.number(), EpochEnd.decode(in));
     }
+    if (in.numberOr(0) < Frame.REVISION) {
+      throw new Malformed("the primary " + Frame.TOO_OLD);
+    }
     return new Welcome(
-        epoch,
-        generation,
-        hasReplies,
-        epochEnds,
-        in.numberOr(0),
-        in.numberOr(0),
-        in.numberOr(0),
-        in.textOr(""),
-        in.textOr(""));
+        epoch, generation, hasReplies, epochEnds, in.number(), in.number(), in.text(), in.text());
   }
 }

@@ -89,6 +89,11 @@ final class Backend implements Relay.Site {
   }
 
   @Override
+  public boolean isNetworkSilent() {
+    return shard.isNetworkSilent();
+  }
+
+  @Override
   public String problem() {
     return "the shard " + shard.name() + ": " + shard.problem(isNode() ? "node" : "proxy");
   }

@@ -37,7 +37,7 @@ final class Diagnostics extends Fanout {
     Router router = client.router;
     router.backends.stream()
         .filter(Backend::isNeeded)
-        .filter(each -> (router.isNode && each.isHome()) || each.relay.carriesDiagnostics())
+        .filter(each -> (router.isNode && each.isHome()) || each.relay.welcome() != null)
         .sorted(Comparator.comparingInt(each -> each.slots.nextSetBit(0)))
         .forEach(each -> replies.put(each, null));
     if (replies.isEmpty()) {
@@ -108,7 +108,7 @@ final class Diagnostics extends Fanout {
     byte[] reply = replies.get(backend);
     return reply != null
         && !Replies.isError(reply)
-        && (!backend.isHome() || client.router.home.serves() || backend.relay.carriesDiagnostics());
+        && (!backend.isHome() || client.router.home.serves() || backend.relay.welcome() != null);
   }
 
   private static void writeReports(ByteQueue out, List<Element> reports, String omitted) {

@@ -174,6 +174,9 @@ final class Dispatch {
       if (router.gate.mayJoinSoon() && !isOverdue(request)) {
         return false;
       }
+      if (!router.gate.isKnown() && closesInstead(request)) {
+        return false;
+      }
       if (request.fanout != null) {
         request.fanout.fail(router.gate.error());
         return true;
@@ -421,12 +424,30 @@ final class Dispatch {
       return false;
     }
     client.session.pushWriter().countError(unserved(request.slot));
+    if (closesInstead(request)) {
+      return false;
+    }
     if (request.fanout != null) {
       request.fanout.fail(unserved(Request.NONE));
     } else {
       client.replies.answer(request, Replies.error(unserved(request.slot)));
     }
     return true;
+  }
+
+  /** As a relay does, it closes a client that has nothing but a command which has not run. */
+  private boolean closesInstead(Request request) {
+    boolean closes =
+        request == queue.head
+            && request.next == null
+            && request.sends == 0
+            && request.transaction == null
+            && !client.session.input().followsWrite()
+            && !router.sessions.settings().vigilGroupOutageErrors.get();
+    if (closes) {
+      client.closeAfterReplies("no shard serves its command");
+    }
+    return closes;
   }
 
   static String unserved(int slot) {

@@ -5,6 +5,7 @@ import io.vigil.core.base.KeySlot;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.Numbers;
 import io.vigil.core.relay.ConnectionState;
+import io.vigil.core.relay.Failures;
 import io.vigil.core.relay.NearCache;
 import io.vigil.core.relay.Relay;
 import io.vigil.core.session.ClientOutput.ReplyMode;
@@ -268,6 +269,9 @@ final class Intake {
         || (!command.acceptsCount(words.count()) && (transaction == null || !request.is("exec")))
         || (session.needsAuthentication() && !command.spec().has(CommandFlag.NO_AUTH))) {
       request.kind = Kind.NODE; // It gets the usual error.
+      if (Failures.asksWhy(words) && !session.needsAuthentication()) {
+        request.replacement = router.outageError();
+      }
     } else if (session.isSubscribed()
         && session.protocol() == 2
         && !command.spec().has(CommandFlag.WHILE_SUBSCRIBED)) {

@@ -74,6 +74,11 @@ public final class KnownShard {
     return finder.isPrimaryBusy();
   }
 
+  /** See {@link io.vigil.core.relay.Outcome#isSilence}. */
+  public boolean isNetworkSilent() {
+    return finder.isNetworkSilent();
+  }
+
   /** Why there is no primary; {@code asker} is "proxy" or "node". */
   public String problem(String asker) {
     return finder.problem(asker);

@@ -284,16 +284,21 @@ final class Lane implements Connection, NotRun.Receiver, Channel.Routed {
     return listens && closeReason == null && backend != client.subscriber.lead();
   }
 
-  /** Only a lane that has all of its client's commands may wait, and not for a mere read. */
+  /** Only a lane that has all of its client's commands may wait, or close that client. */
   @Override
   public boolean delaysOtherShards() {
-    Request oldest = client.queue.head;
     boolean mayWait =
         inFlight == client.dispatch.inFlight
             && client.queue.unsent == null
             && client.replies.keptBytes == 0
-            && (listens || isBlocked() || (oldest != null && oldest.replicates));
+            && (listens || inFlight > 0);
     return !mayWait && client.router.backends.stream().anyMatch(Backend::isUp);
+  }
+
+  @Override
+  public boolean hasAnsweredMulti() {
+    Request oldest = client.queue.head;
+    return oldest != null && oldest.transaction != null && oldest.kind != Kind.MULTI;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vigil.core.router;
 import io.vigil.core.base.Address;
 import io.vigil.core.base.Generations;
 import io.vigil.core.env.Clock;
+import io.vigil.core.env.IoError;
 import io.vigil.core.link.Link;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.relay.Greeting;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 /** A link on which one node sends its reports. */
 final class NodeWatch extends Link {
   private static final long PING_MS = 1_000;
+  private static final String NO_REPLY = "no reply";
 
   final Address address;
 
@@ -42,6 +44,18 @@ final class NodeWatch extends Link {
     return failure;
   }
 
+  /** True if the link has failed for another reason than silence. */
+  boolean wasTurnedAway() {
+    return failure != null
+        && !failure.equals(NO_REPLY)
+        && !endedAfterOutage()
+        && (wasOpened() ? error() != IoError.TIMED_OUT : error() == IoError.REFUSED);
+  }
+
+  boolean isOverdue(long nowMs) {
+    return awaitsReport && nowMs - lastHeardMs() >= REPLY_OVERDUE_MS;
+  }
+
   /** True during a slow command on that node, and briefly after it. */
   boolean isBusy(long nowMs) {
     return report != null && nowMs < busyUntilMs;
@@ -61,7 +75,7 @@ final class NodeWatch extends Link {
       sendCommand("PING");
       expectBytes();
     } else if (isStale(LinkPolicy.RELAY)) {
-      abort("no reply");
+      abort(NO_REPLY);
     }
   }
 

@@ -6,6 +6,7 @@ import io.vigil.core.env.Env;
 import io.vigil.core.link.Dialer;
 import io.vigil.core.link.LinkPolicy;
 import io.vigil.core.relay.NodeReport;
+import io.vigil.core.relay.Outcome;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +34,9 @@ final class PrimaryFinder {
 
   /** Why each node that is not heard has last failed. */
   private final Map<Address, String> failures = new LinkedHashMap<>();
+
+  /** Those of them that have closed or refused the last link, and are not merely silent. */
+  private final Set<Address> gone = new LinkedHashSet<>();
 
   /** The nodes that the group has named. */
   private final Set<Address> learned = new LinkedHashSet<>();
@@ -104,6 +108,15 @@ final class PrimaryFinder {
     return watch != null && watch.isBusy(env.clock().monotonicMs());
   }
 
+  boolean isNetworkSilent() {
+    long nowMs = env.clock().monotonicMs();
+    List<Address> nodes = List.copyOf(learned.isEmpty() ? listed : learned);
+    long missing =
+        nodes.stream().filter(each -> !hears(each) || watches.get(each).isOverdue(nowMs)).count();
+    long refusing = nodes.stream().filter(gone::contains).count();
+    return Outcome.isSilence(nodes.size(), missing - refusing, refusing);
+  }
+
   void observe(String groupId, long epoch) {
     if (generations.observe(groupId, epoch)) {
       choose();
@@ -141,6 +154,7 @@ final class PrimaryFinder {
       if (!wanted.contains(watch.address) && !watch.address.equals(primary)) {
         watch.close("it has left the group");
         failures.remove(watch.address);
+        gone.remove(watch.address);
         watches.remove(watch.address);
       } else if (watch.isClosed()) {
         watches.remove(watch.address);
@@ -161,6 +175,11 @@ final class PrimaryFinder {
 
   private void changed(NodeWatch watch) {
     NodeReport report = watch.report();
+    if (watch.wasTurnedAway()) {
+      gone.add(watch.address);
+    } else {
+      gone.remove(watch.address);
+    }
     if (report == null) {
       if (failures.put(watch.address, watch.failure()) == null) {
         env.log().notice("Cannot watch the node " + watch.address + ": " + watch.failure());

@@ -30,9 +30,6 @@ final class ReplyOrder {
   boolean wrote;
   boolean hasAnsweredWrite;
 
-  /** Requests have been waiting ever since a write was answered, perhaps from its pipeline. */
-  boolean followsWrite;
-
   /** Takes all output while it has any; otherwise null. */
   Spool spool;
 
@@ -200,14 +197,12 @@ final class ReplyOrder {
       if (request.mayHaveWritten()) {
         session.output().noteWrite();
         hasAnsweredWrite = true;
-        followsWrite = true;
       }
       if (request.pushes != null) {
         emit(request.pushes);
         request.pushes = null;
       }
       queue.removeHead();
-      followsWrite &= queue.head != null;
       passed.accept(request);
     }
     return queue.head != first;

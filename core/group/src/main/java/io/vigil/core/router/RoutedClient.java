@@ -564,7 +564,8 @@ final class RoutedClient implements Bypass.Client, NearCache.Client {
         return true;
       }
     }
-    return replies.spool != null || (isEnding() && replies.followsWrite && !isFinishing());
+    return replies.spool != null
+        || (isEnding() && session.input().followsWrite() && !isFinishing());
   }
 
   @Override

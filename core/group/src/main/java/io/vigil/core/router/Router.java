@@ -450,6 +450,16 @@ public final class Router implements CommandRunner {
     return unownedSinceMs != Long.MAX_VALUE && nowMs() - unownedSinceMs >= timeoutMs();
   }
 
+  /** The reply that says why some commands find no primary; null if all do. */
+  String outageError() {
+    for (Backend backend : backends) {
+      if (backend.isNeeded() && backend.isDown()) {
+        return Replies.error(backend.relay.outageError());
+      }
+    }
+    return hasLongLackedOwners() ? Replies.error(Dispatch.unserved(Request.NONE)) : null;
+  }
+
   boolean isSpread() {
     return directory.isSpread() && !gate.isClosed();
   }

@@ -35,10 +35,7 @@ final class Spool {
   /** Null if this process is a primary itself, or reaches none that can spool. */
   static Spool open(RoutedClient client) {
     Backend backend = client.router.anyUp();
-    boolean possible =
-        backend.relay.welcome() != null
-            && backend.relay.welcome().revision() >= Frame.SPOOL_REVISION
-            && !client.router.home.serves();
+    boolean possible = backend.relay.welcome() != null && !client.router.home.serves();
     return possible ? new Spool(client, backend) : null;
   }
 

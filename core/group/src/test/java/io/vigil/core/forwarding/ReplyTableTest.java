@@ -84,10 +84,10 @@ class ReplyTableTest implements Log {
   }
 
   private Resumption resume(long done, long received) throws Malformed {
-    return resume(done, received, 0, false);
+    return resume(done, received, 0, true);
   }
 
-  private Resumption resume(long done, long received, long messagesFrom, boolean apart)
+  private Resumption resume(long done, long received, long messagesFrom, boolean presumed)
       throws Malformed {
     return Resumption.of(
         new Opening(
@@ -95,14 +95,13 @@ class ReplyTableTest implements Log {
             "h:1",
             "h:2",
             state("old"),
-            !apart,
+            presumed,
             "pw",
             done,
             done,
             received,
             new Wait(5, null),
-            messagesFrom,
-            apart),
+            messagesFrom),
         table.entry("r", 1));
   }
 
@@ -138,7 +137,7 @@ class ReplyTableTest implements Log {
     assertThat(resume(0, 0))
         .extracting(Resumption::state, Resumption::presumed, Resumption::password)
         .containsExactly(state("old"), true, "pw");
-    assertThat(resume(0, 0, 0, true).presumed()).isFalse();
+    assertThat(resume(0, 0, 0, false).presumed()).isFalse();
     apply("r", progress(1, 20, state("new"), null, 0, 0, ""));
     assertThat(resume(0, 0))
         .extracting(Resumption::state, Resumption::presumed, Resumption::password)
@@ -146,15 +145,14 @@ class ReplyTableTest implements Log {
   }
 
   @Test
-  void messagesResumeBehindTheRecordUnlessTheyHaveTravelledApart() throws Malformed {
+  void messagesResumeBehindTheRecordUnlessTheRelayHasAnOffset() throws Malformed {
     streamOffset = 100;
     apply("r", progress(1, 10, state("new"), null, 0, 0, ""));
     streamOffset = 200;
     apply("r", progress(1, 20, state("new"), null, 0, 0, ""));
     assertThat(
-            Stream.of(resume(0, 0, 50, true), resume(0, 0, 0, true), resume(0, 0, 50, false))
-                .map(Resumption::messagesFrom))
-        .containsExactly(50L, 201L, 201L);
+            Stream.of(resume(0, 0, 50, true), resume(0, 0, 0, true)).map(Resumption::messagesFrom))
+        .containsExactly(50L, 201L);
     ReplyTable.Entry entry = table.entry("r", 1);
     assertThat(entry.stateKnownFrom(9)).isEqualTo(101);
     assertThat(entry.stateKnownFrom(10)).isEqualTo(201);

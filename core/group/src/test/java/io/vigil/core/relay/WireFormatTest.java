@@ -46,9 +46,8 @@ class WireFormatTest {
         position,
         position + 2,
         5,
-        new Wait(6, flags ? A : null),
-        8,
-        flags);
+        new Wait(6, flags ? A : null, 9, flags),
+        8);
   }
 
   private static Opening copy(Opening opening) throws Malformed {
@@ -89,7 +88,8 @@ class WireFormatTest {
             stream.array(),
             at,
             Math.min(size, stream.size() - at),
-            (frame, in) -> seen.add(frame + in.textOr("")) && frame != Frame.CLOSE);
+            (frame, in) ->
+                seen.add(frame + (in.remaining() == 0 ? "" : in.text())) && frame != Frame.CLOSE);
       }
       assertThat(seen).containsExactly("OPENabc", "RESUMED", "CLOSEd");
     }
@@ -127,7 +127,6 @@ class WireFormatTest {
             2,
             flags,
             new TreeMap<>(Map.of(3L, new EpochEnd(4, "a", "b"))),
-            5,
             6,
             7,
             "group",
@@ -135,6 +134,24 @@ class WireFormatTest {
     ByteQueue out = new ByteQueue();
     welcome.encode(out);
     assertThat(Welcome.decode(Fields.of(out.copy()))).isEqualTo(welcome);
+  }
+
+  @Test
+  void aPrimaryOfAnEarlierRevisionIsRefusedWithTheStep() {
+    ByteQueue old = new ByteQueue().number(1).number(2).number(0).number(0).number(6);
+    assertThatThrownBy(() -> Welcome.decode(Fields.of(old.copy())))
+        .hasMessageContaining("upgrade it to 0.9.0");
+  }
+
+  @Test
+  void aCloseIsReadByItsCodeOrFromTheLastReleaseByItsText() throws Malformed {
+    for (long code : List.of(1L, 99L)) {
+      assertThat(CloseCode.decode(Fields.of(new ByteQueue().number(code).copy()), "any words"))
+          .isEqualTo(code == 1 ? CloseCode.MOVED : CloseCode.OTHER);
+    }
+    assertThat(CloseCode.decode(Fields.of(new byte[] {0}), "moved")).isEqualTo(CloseCode.OTHER);
+    assertThat(CloseCode.decode(Fields.of(new byte[0]), "moved")).isEqualTo(CloseCode.MOVED);
+    assertThat(CloseCode.decode(Fields.of(new byte[0]), "killed")).isEqualTo(CloseCode.OTHER);
   }
 
   @Test
@@ -264,13 +281,7 @@ class WireFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "*3 $1 s :7 $1 m",
-        "*4 $1 s :7 $1 m :1",
-        "*5 $1 s :7 $1 m :1 :0",
-        "*5 $1 s :7 $1 m :1 *5 :0 :0 $1 a +x $1 b"
-      })
+  @ValueSource(strings = {"*5 $1 s :7 $1 m :1 *0", "*5 $1 s :7 $1 m :1 *5 :0 :0 $1 a +x $1 b"})
   void aShardThatSaysNoMoreCountsAsTheFirstWithoutPromotions(String sharding)
       throws ReplyReader.MalformedReply {
     assertThat(report("*5 $1 g :1 *0 :0 " + sharding).sharding())

@@ -47,7 +47,6 @@ final class ShardsMode extends GroupMode {
     guard = new GuardWiring(node, directory, () -> group.self());
     super.create(data, secret);
     guard.serve(slots);
-    slots.listen(lost -> forwarding.requireRouters(slots.isSpread()));
   }
 
   @Override

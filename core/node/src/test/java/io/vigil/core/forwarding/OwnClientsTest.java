@@ -6,8 +6,8 @@ import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.node.TestSocket;
 import io.vigil.core.node.WiredGroup;
 import io.vigil.core.relay.Channel;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.EpochEnd;
-import io.vigil.core.relay.Relay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +113,7 @@ class OwnClientsTest extends FailoverFixture {
   @Test
   void anUnfinishedTransactionBehindAWriteInDoubtIsLeftToBeResentWhole() {
     primary.configure("vigil-group-client-timeout", "1000");
+    primary.configure("vigil-group-outage-errors", "yes");
     isolatePrimary();
     TestSocket client = group.connect(primary).send("SET a 1", "MGET a b", "MULTI", "INCR n");
     group.await(() -> client.closeReason() != null);
@@ -122,6 +123,7 @@ class OwnClientsTest extends FailoverFixture {
   @Test
   void aWriteInDoubtWaitsForTheEndOfItsEpochButNotBeyondTheTimeout() {
     primary.configure("vigil-group-client-timeout", "1000");
+    primary.configure("vigil-group-outage-errors", "yes");
     TestSocket answered = group.connect(primary).send("INCR a");
     isolatePrimary();
     TestSocket writer = group.connect(primary).send("INCR n");
@@ -227,7 +229,7 @@ class OwnClientsTest extends FailoverFixture {
     isolatePrimary();
     TestSocket unrepeatable = group.connect(successor).send("MIGRATE 127.0.0.1 7000 none 0 1");
     failOver();
-    assertThat(unrecorded.closeReason()).isEqualTo(Relay.REPLY_LOST);
+    assertThat(unrecorded.closeReason()).isEqualTo(CloseCode.REPLY_LOST.text);
     assertThat(unrepeatable.closeReason()).contains("unknown");
     assertThat(immovable.read()).isEqualTo("+OK :1");
     assertThat(immovable.closeReason()).contains("cannot be moved");

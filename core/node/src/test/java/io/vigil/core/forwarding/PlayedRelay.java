@@ -65,8 +65,7 @@ final class PlayedRelay {
           done,
           output.length(),
           blocked,
-          messagesFrom,
-          greeting.revision() >= Frame.FEED_REVISION);
+          messagesFrom);
     }
 
     /** Opens the channel, and sends all input that is not done. */
@@ -132,9 +131,9 @@ final class PlayedRelay {
     }
   }
 
-  PlayedRelay(WiredGroup group, String secret, long revision) {
+  PlayedRelay(WiredGroup group, String secret) {
     this.group = group;
-    this.greeting = new Greeting(secret, 0, false, revision, null);
+    this.greeting = new Greeting(secret, 0, false, Frame.REVISION, null);
     this.id = Greeting.idOf(secret);
     connect();
   }

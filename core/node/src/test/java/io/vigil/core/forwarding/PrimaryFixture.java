@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestSocket;
 import io.vigil.core.node.WiredGroup;
-import io.vigil.core.relay.Frame;
 import org.junit.jupiter.api.AfterEach;
 
 /** A group of one node, with a client of its own and a played relay. */
@@ -21,7 +20,7 @@ abstract class PrimaryFixture {
   final CommandTester node = group.primary();
   final Forwarding forwarding = WiredGroup.forwarding(node);
   final TestSocket own = group.connect(node);
-  final PlayedRelay relay = new PlayedRelay(group, "secret", Frame.REVISION);
+  final PlayedRelay relay = new PlayedRelay(group, "secret");
 
   @AfterEach
   void aClosedLinkLeavesNoSession() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.node.TestSocket;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.FrameLog;
 import io.vigil.core.relay.Relay;
@@ -69,7 +70,7 @@ class RecordedRepliesTest extends PrimaryFixture {
       assertThat(resumeAfter(each, "SET k v")).isEqualTo("+OK");
       relay.deaf = true;
       assertThat(resumeAfter(each.sendBytes(secret), "SET k v")).isEmpty();
-      assertThat(each.closeReason).as(secret).isEqualTo(Relay.REPLY_LOST);
+      assertThat(each.closeReason).as(secret).isEqualTo(CloseCode.REPLY_LOST.text);
     }
     var harmless = relay.open();
     relay.deaf = true;
@@ -119,7 +120,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     assertThat(own.call("GET n")).isEqualTo("$-1");
     relay.send(Frame.FINISH, client.number);
     assertThat(resume(client)).isEmpty();
-    assertThat(client.closeReason).isEqualTo(Relay.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(CloseCode.REPLY_LOST.text);
   }
 
   @Test
@@ -128,7 +129,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     String longReply = "EVAL redis.call('incr','n')return(('x'):rep(ARGV[1])) 0 ";
     own.call("INCR n");
     storeBig(6 * KIB);
-    PlayedRelay other = new PlayedRelay(group, "other", Frame.REVISION);
+    PlayedRelay other = new PlayedRelay(group, "other");
     other.deaf = true;
     for (long room = 3L * third;
         room > 8 * KIB;
@@ -139,7 +140,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     assertThat(client.call("GET big", "DEL n")).endsWith("x");
     assertThat(resumeAfter(client)).isEqualTo(":1");
     resumeAfter(client, longReply + 16 * KIB);
-    assertThat(client.closeReason).isEqualTo(Relay.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(CloseCode.REPLY_LOST.text);
     other.link.hangUp();
     advanceMs(1_000);
     assertThat(forwarding.table.has(other.id)).isTrue();
@@ -152,7 +153,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     storeBig(40 * KIB);
     node.configure("client-output-buffer-limit", "normal 20000 0 0");
     assertThat(resumeAfter(client, "GETDEL big")).isEmpty();
-    assertThat(client.closeReason).isEqualTo(Relay.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(CloseCode.REPLY_LOST.text);
   }
 
   @Test
@@ -298,7 +299,7 @@ class RecordedRepliesTest extends PrimaryFixture {
     finishScript();
     relay.frames.takeOnly(Frame.WELCOME);
     relay.ping();
-    assertThat(client.open().closeReason).isEqualTo(Relay.REPLY_LOST);
+    assertThat(client.open().closeReason).isEqualTo(CloseCode.REPLY_LOST.text);
     assertThat(own.call("GET n")).isEqualTo("$1 2");
   }
 

@@ -57,6 +57,7 @@ class RelayLinkTest extends PrimaryFixture {
     assertThat(replyTo(TestClient.encode("AUTH", Greeting.USER, "nonsense"))).startsWith("-ERR");
     assertThat(replyTo(greeting(forwarding.epoch() + 1, false, Frame.REVISION)))
         .contains("not the primary");
+    assertThat(replyTo(greeting(0, false, Frame.REVISION - 1))).contains("upgrade it to 0.9.0");
     assertThat(replyTo(greeting(0, true, Frame.REVISION))).contains("not heard from");
     node.configure("slowlog-log-slower-than", "0");
     assertThat(group.connect(node).write(valid).session().name()).hasToString("vigil-relay");
@@ -65,14 +66,7 @@ class RelayLinkTest extends PrimaryFixture {
 
   @Test
   void newRulesForRelaysAlsoEndTheLinksThatBreakThem() {
-    PlayedRelay old = new PlayedRelay(group, "old", Frame.SHARDS_REVISION - 1);
-    forwarding.requireRouters(false);
-    assertThat(old.link.closeReason()).isNull();
-    forwarding.requireRouters(true);
-    assertThat(old.link.closeReason()).contains("upgrade");
-    assertThat(replyTo(greeting(0, false, Frame.SHARDS_REVISION - 1))).contains("upgrade");
-    PlayedRelay router = new PlayedRelay(group, "new", Frame.SHARDS_REVISION);
-    forwarding.requireRouters(true);
+    PlayedRelay router = new PlayedRelay(group, "new");
     forwarding.restrictRelays(greeting -> greeting.secret().equals("new") ? "ERR foreign" : null);
     assertThat(router.link.closeReason()).isEqualTo("ERR foreign");
     assertThat(replyTo(greeting(0, false, Frame.REVISION))).isEqualTo("-ERR foreign");
@@ -118,12 +112,10 @@ class RelayLinkTest extends PrimaryFixture {
   }
 
   @Test
-  void trafficExtendsOnlyTheLeaseOfARelayThatCannotPromise() {
-    var old = new PlayedRelay(group, "old", 0).open();
+  void trafficWithoutPingsDoesNotExtendTheLease() {
     for (int ms = 500; ms <= 3_000; ms += 500) {
       group.advanceMs(500);
       assertThat(client.call("PING")).isEqualTo(ms < 3_000 ? "+PONG" : "");
-      assertThat(old.call("PING")).isEqualTo("+PONG");
     }
   }
 
@@ -293,19 +285,10 @@ class RelayLinkTest extends PrimaryFixture {
   }
 
   @Test
-  void thePrimaryAppliesTheIdleTimeoutOnlyForOlderRelays() {
-    PlayedRelay old = new PlayedRelay(group, "old", Frame.TIMEOUT_REVISION - 1);
-    var idle = old.open();
-    var active = old.open();
-    var newer = new PlayedRelay(group, "new", Frame.TIMEOUT_REVISION).open();
+  void thePrimaryLeavesTheIdleTimeoutToTheRelay() {
     node.configure("timeout", "1");
-    for (int second = 0; second < 4; second++) {
-      group.advanceMs(1_000);
-      old.send(Frame.ACTIVE, active.number);
-    }
-    assertThat(idle.closeReason).isEqualTo("idle");
-    assertThat(active.session()).isNotNull();
-    assertThat(newer.session()).isNotNull();
+    group.advanceMs(4_000);
+    assertThat(client.session()).isNotNull();
   }
 
   @Test
@@ -322,8 +305,8 @@ class RelayLinkTest extends PrimaryFixture {
 
   @Test
   void whenMemoryRunsOutALinkNeedsALoggedInClientToHoldMuch() {
-    PlayedRelay stranger = new PlayedRelay(group, "new", Frame.REVISION);
-    PlayedRelay modest = new PlayedRelay(group, "modest", Frame.REVISION);
+    PlayedRelay stranger = new PlayedRelay(group, "new");
+    PlayedRelay modest = new PlayedRelay(group, "modest");
     String start =
         FrameLog.encode(Frame.PING, new ByteQueue(), "x".repeat(2_000 * KIB))
             .substring(0, 20 * KIB);

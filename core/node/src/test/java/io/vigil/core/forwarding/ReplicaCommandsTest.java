@@ -7,7 +7,6 @@ import io.vigil.core.node.CommandTester;
 import io.vigil.core.node.TestClient;
 import io.vigil.core.node.TestSocket;
 import io.vigil.core.node.WiredGroup;
-import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.Greeting;
 import io.vigil.core.relay.NodeReport;
 import io.vigil.core.relay.Relay;
@@ -116,7 +115,7 @@ class ReplicaCommandsTest extends FailoverFixture {
         () -> nodes.stream().map(node -> Applications.count(node.node().sessions())).toList();
     assertThat(counts.get()).as("each tester has one client").containsExactly(1L, 1L, 1L);
     TestSocket client = group.connect(replica).send("INCR n");
-    new PlayedRelay(group, "proxy", Frame.REVISION).open();
+    new PlayedRelay(group, "proxy").open();
     group.connect(successor).write(TestClient.encode("AUTH", Greeting.USER, NodeReport.REQUEST));
     assertThat(counts.get()).containsExactly(2L, 1L, 2L);
     assertThat(client.call("INFO"))

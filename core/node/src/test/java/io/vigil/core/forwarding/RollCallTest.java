@@ -27,8 +27,9 @@ class RollCallTest extends PrimaryFixture {
     var open = relay.open();
     var unopened = relay.unopened();
     unopened.state = FrameLog.state(ConnectionState.RESP3);
-    PlayedRelay oldest = new PlayedRelay(group, "oldest", 0);
-    var foreign = oldest.unopened();
+    PlayedRelay gone = new PlayedRelay(group, "gone");
+    var foreign = gone.unopened();
+    gone.link.hangUp();
     var unasked = relay.unopened();
     own.send("CLIENT LIST");
     advanceMs(500);
@@ -63,7 +64,7 @@ class RollCallTest extends PrimaryFixture {
 
   @Test
   void aLaterCallerGetsARollCallOfItsOwnFromAllRelays() {
-    PlayedRelay second = new PlayedRelay(group, "second", 1);
+    PlayedRelay second = new PlayedRelay(group, "second");
     advanceMs(1_000);
     own.send("CLIENT LIST");
     advanceMs(500);

@@ -6,6 +6,7 @@ import io.vigil.core.base.Ascii;
 import io.vigil.core.base.ByteString;
 import io.vigil.core.base.MemoryBudget;
 import io.vigil.core.base.SharedBytes;
+import io.vigil.core.relay.CloseCode;
 import io.vigil.core.relay.Frame;
 import io.vigil.core.relay.FrameLog;
 import io.vigil.core.relay.Relay;
@@ -172,13 +173,13 @@ class SubscribersTest extends PrimaryFixture {
   void aMissedChangeOfSubscriptionsIsResumedUnlessAMessageCouldLieOnEitherSide(
       String commands, boolean resumed) {
     resumeAfter(client, commands.split(";"));
-    assertThat(client.closeReason).isEqualTo(resumed ? null : Relay.REPLY_LOST);
+    assertThat(client.closeReason).isEqualTo(resumed ? null : CloseCode.REPLY_LOST.text);
   }
 
   @Test
   void aTransactionThatSubscribesGetsItsMessagesInItsOwnOutput() {
     subscriber(relay, "b");
-    PlayedRelay other = new PlayedRelay(group, "other", Frame.FEED_REVISION);
+    PlayedRelay other = new PlayedRelay(group, "other");
     subscriber(other, "b");
     assertThat(
             client.call(
@@ -201,45 +202,15 @@ class SubscribersTest extends PrimaryFixture {
   @Test
   void theSameHoldsAcrossASlowScriptWhoseMessagesWaitForItsEnd() {
     var joining = relay.open();
-    var old = subscriber(new PlayedRelay(group, "old", Frame.FEED_REVISION - 1), "a");
     joining.call("HELLO 3", "MULTI", "SUBSCRIBE a", SLOW_SCRIPT, "PUBLISH a late");
     startScript(() -> joining.send("EXEC"));
     assertThat(relay.takeFeed()).isEmpty();
-    assertThat(old.read()).isEmpty();
     finishScript();
-    assertThat(old.read()).contains("$1 s", "late");
-    assertThat(old.messagesFrom).isEqualTo(forwarding.offset());
     own.call("PUBLISH a after");
     assertThat(joining.read()).contains("$1 s", "late").doesNotContain("after");
     assertThat(relay.takeFeed())
         .containsSubsequence(
             "not for 2: message a s", "not for 2: message a late", "message a after");
-  }
-
-  @Test
-  void anOlderRelayGetsMessagesInEachSubscribersOutputWithAnOffset() {
-    PlayedRelay old = new PlayedRelay(group, "old", Frame.FEED_REVISION - 1);
-    var first = subscriber(old, "a");
-    old.open().send("PING");
-    assertThat(old.frames.takeTypes()).isEqualTo("CHECKPOINT");
-    assertThat(old.link.busyMessage(true)).isNull();
-    own.call("INCR n");
-    advanceMs(2_000);
-    assertThat(old.receive().takeTypes()).isEqualTo("SUBSCRIBER_CHECKPOINT");
-    assertThat(first.messagesFrom).isEqualTo(forwarding.offset());
-    old.ping();
-    old.ping();
-    old.deaf = true;
-    own.call("PUBLISH a 1");
-    first.send("SUBSCRIBE b", "INCR n");
-    own.call("PUBLISH a 2");
-    old.connect();
-    assertThat(first.open().read())
-        .isEqualTo(">3 $7 message $1 a $1 1 >3 $9 subscribe $1 b :2 :2 >3 $7 message $1 a $1 2");
-    assertThat(info("vigil_relay_buffer_bytes")).isPositive();
-    PlayedRelay oldest = new PlayedRelay(group, "oldest", 0);
-    oldest.open().send("SUBSCRIBE a");
-    assertThat(oldest.frames.takeTypes()).isEqualTo("CHECKPOINT");
   }
 
   /** Queues messages that share one payload, and that neither the stream nor the log has. */

@@ -164,18 +164,6 @@ class FeedReceiverTest extends RelayFixture {
   }
 
   @Test
-  void withoutAFeedEachCheckpointHasItsOffset() {
-    revision = Frame.FEED_REVISION - 1;
-    failOver();
-    TestSocket client = connect().send("SUBSCRIBE a");
-    subscriberCheckpoint(client, 70, state(0, "a"), "message");
-    assertThat(client.read()).isEqualTo("message");
-    assertThat(relay.readFloor().isReachedAt(epoch, 69)).isFalse();
-    failOver();
-    assertThat(takeOpening().messagesFrom()).isEqualTo(70);
-  }
-
-  @Test
   void replayedMessagesGoOnlyToThoseWhoHaveMissedThem() {
     TestSocket early = connect(state(0, "a"));
     TestSocket late = connect(state(0, "a"));
@@ -204,8 +192,8 @@ class FeedReceiverTest extends RelayFixture {
     publish("a", "1");
     subscriberCheckpoint(leaving, 0, null, "late");
     leaving.hangUp();
-    send(Frame.CLOSED, FrameLog.numbers(1).text("killed"), "");
-    send(Frame.CLOSED, FrameLog.numbers(2).text("killed"), "");
+    send(Frame.CLOSED, FrameLog.numbers(1).text("killed").number(0), "");
+    send(Frame.CLOSED, FrameLog.numbers(2).text("killed").number(0), "");
     publish("a", "2");
     answer(former, "now");
     assertThat(former.read()).isEqualTo("now");

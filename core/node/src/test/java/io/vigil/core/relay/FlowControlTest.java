@@ -163,7 +163,7 @@ class FlowControlTest extends RelayFixture {
     send(Frame.CREDIT, 1, WINDOW);
     client.send(times(28, SET));
     assertThat(takeInput().length()).as("its commands pass the window").isEqualTo(WINDOW);
-    assertThat(channel(client).hasDroppedInput()).isFalse();
+    assertThat(channel(client).unanswered.hasGap()).isFalse();
     client.send(SET);
     failOver();
     advanceMs(1_000);

@@ -37,6 +37,7 @@ class RefusedClientTest extends RelayFixture {
 
   @Test
   void aPipelineThatNeverPausesIsCutAndCounted() {
+    giveErrors();
     node = true;
     TestSocket client = connect(state(0));
     losePrimary();
@@ -65,6 +66,7 @@ class RefusedClientTest extends RelayFixture {
 
   @Test
   void aLargeRequestInARefusedTransactionIsNotForwarded() {
+    giveErrors();
     timeOut();
     TestSocket client = connect().send("MULTI");
     failOver();
@@ -79,7 +81,7 @@ class RefusedClientTest extends RelayFixture {
   void aTransactionThatFailsInALargeRequestIsRefusedToItsEnd() {
     TestSocket client = connect(state(ConnectionState.IN_TRANSACTION));
     client.send(set(TOO_LARGE_TO_KEEP), INCR, "EXEC");
-    assertThat(channel(client).isStreaming()).isTrue();
+    assertThat(channel(client).unanswered.isStreaming()).isTrue();
 
     failOver();
 

@@ -44,6 +44,7 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
   Address primary = new Address("127.0.0.1", 7000);
   long timeoutMs = 5_000;
   boolean primaryBusy;
+  boolean silent;
   boolean node;
   boolean awaitsWelcome;
 
@@ -51,7 +52,6 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
   long epoch = 1;
   long generation;
   long lossEpoch;
-  long revision = Frame.REVISION;
   boolean hasReplies;
 
   TestClient link;
@@ -158,10 +158,14 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
   void welcome() {
     acceptLink();
     ByteQueue fields = new ByteQueue();
-    new Welcome(epoch, generation, hasReplies, new TreeMap<>(), revision, 0, lossEpoch, "", "")
+    new Welcome(epoch, generation, hasReplies, new TreeMap<>(), 0, lossEpoch, "", "")
         .encode(fields);
     send(Frame.WELCOME, fields, "");
     frames().takeOnly(Frame.RESUMED);
+  }
+
+  void giveErrors() {
+    sessions.settings().vigilGroupOutageErrors.adjust(true);
   }
 
   void losePrimary() {
@@ -201,8 +205,17 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
         () -> Opening.decode(frames().takeOnly(Frame.OPEN).after(1), Long.MAX_VALUE));
   }
 
+  /** Fields that are left out are 0, or for the window of a pong unlimited. */
   void send(Frame type, long... numbers) {
-    send(type, FrameLog.numbers(numbers), "");
+    long[] all =
+        switch (type) {
+          case PONG -> new long[] {0, 0, 0, 0, 0, 0, 1L << 40};
+          case CREDIT -> new long[3];
+          case WAITING -> new long[2];
+          default -> numbers;
+        };
+    System.arraycopy(numbers, 0, all, 0, numbers.length);
+    send(type, FrameLog.numbers(all), "");
   }
 
   void send(Frame type, ByteQueue fields, String payload) {
@@ -250,7 +263,7 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
       case "STRLEN" -> Route.LOCAL_READ;
       case "PING" -> Route.PROBE;
       case "TIME" -> Route.EITHER;
-      case "SLOWLOG" -> relay.carriesDiagnostics() ? Route.DIAGNOSTIC : Route.LOCAL;
+      case "SLOWLOG" -> relay.welcome() != null ? Route.DIAGNOSTIC : Route.LOCAL;
       case "GET" -> Route.READ;
       case "MIGRATE" -> Route.UNREPEATABLE;
       default -> Route.WRITE;
@@ -281,6 +294,11 @@ abstract class RelayFixture implements Relay.Site, MemoryBudget.Usage {
   @Override
   public boolean isPrimaryBusy() {
     return primaryBusy;
+  }
+
+  @Override
+  public boolean isNetworkSilent() {
+    return silent;
   }
 
   @Override

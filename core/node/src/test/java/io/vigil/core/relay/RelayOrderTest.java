@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Local commands, refusals and a shutdown keep their places among the forwarded commands. */
@@ -97,17 +96,6 @@ class RelayOrderTest extends RelayFixture {
     assertThat(watching.read()).isEmpty();
     failOver();
     assertThat(takeInput()).isEqualTo(TestSocket.encode("SLOWLOG GET", INCR));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true, 4, +local", "true, 5, ''", "false, 4, ''"})
-  void aNodeKeepsDiagnosticsFromAPrimaryThatWouldRefuseThem(
-      boolean isNode, long next, String reply) {
-    TestSocket client = connect().send("SLOWLOG LEN");
-    node = isNode;
-    revision = next;
-    failOver();
-    assertThat(client.read()).isEqualTo(reply);
   }
 
   @Test

@@ -12,7 +12,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a relay sends to the next primary, and when it closes the client instead. */
 class RelayResumptionTest extends RelayFixture {
@@ -40,8 +39,7 @@ class RelayResumptionTest extends RelayFixture {
                 length(GET, "MULTI"),
                 "first".length(),
                 Wait.NONE,
-                0,
-                true));
+                0));
     assertThat(takeInput()).isEqualTo(TestSocket.encode("MULTI", INCR, "EXEC"));
     output(client, "sec");
     answer(client, "ond");
@@ -162,9 +160,8 @@ class RelayResumptionTest extends RelayFixture {
     assertThat(world.logged()).singleElement().asString().startsWith("Closing the relayed client");
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {0, 1})
-  void theFirstRevisionCannotResumeClientsThatListen(long next) {
+  @Test
+  void clientsThatListenAreExemptFromTheIdleTimeout() {
     node = true;
     TestSocket reader = connect().send("XREAD");
     send(Frame.WAITING, FrameLog.numbers(1).text("resolved"), "");
@@ -173,41 +170,6 @@ class RelayResumptionTest extends RelayFixture {
     TestSocket plain = connect(PLAIN);
     assertThat(listeners).allMatch(each -> channel(each).isExemptFromTimeout());
     assertThat(channel(plain).isExemptFromTimeout()).isFalse();
-    revision = next;
-    failOver();
-    assertThat(listeners).allMatch(each -> (each.closeReason() != null) == (next == 0));
-    assertThat(plain.closeReason()).isNull();
-  }
-
-  @Test
-  void aSubscribersWriteInDoubtNeedsAnotherPrimaryWithAFeed() {
-    node = true;
-    TestSocket writer = connect(state(ConnectionState.RESP3, "a")).send(INCR);
-    List<TestSocket> others =
-        List.of(
-            connect(state(ConnectionState.RESP3, "a")).send(GET),
-            connect(state(0, "a")).send(INCR),
-            connect(state(ConnectionState.RESP3)).send(INCR));
-    revision = Frame.FEED_REVISION;
-    failOver();
-    assertThat(writer.closeReason()).isNull();
-    revision--;
-    failOver();
-    assertThat(writer.closeReason()).contains("without a gap");
-    assertThat(others).allMatch(each -> each.closeReason() == null);
-  }
-
-  @Test
-  void aSubscribersWriteThatTwoReleasesHaveHadIsNotResent() {
-    TestSocket writer = connect(state(ConnectionState.RESP3, "a"));
-    revision = Frame.FEED_REVISION - 1;
-    failOver();
-    writer.send(INCR);
-    revision++;
-    failOver();
-    assertThat(takeOpening().messagesApart()).isFalse();
-    failOver();
-    assertThat(writer.read()).startsWith(inDoubt("primaries of two releases"));
   }
 
   @Test
@@ -290,6 +252,7 @@ class RelayResumptionTest extends RelayFixture {
 
   @Test
   void afterTheTimeoutANodeAnswersItsClientsAndClosesThem() {
+    giveErrors();
     node = true;
     TestSocket writer = connect().send(INCR);
     TestSocket reader = connect().send(GET, GET);
@@ -316,6 +279,7 @@ class RelayResumptionTest extends RelayFixture {
 
   @Test
   void aWriterIsKeptForAsLongAsThePrimaryWasPromised() {
+    giveErrors();
     node = true;
     TestSocket writer = connect().send(INCR);
     TestSocket reader = connect().send(GET);
@@ -335,6 +299,7 @@ class RelayResumptionTest extends RelayFixture {
 
   @Test
   void aWaitingWriteIsNotSentToAGroupThatWasFormedAnew() {
+    silent = true;
     failOver();
     TestSocket writer = connect().send(INCR);
     advanceMs(3 * timeoutMs);
@@ -458,7 +423,10 @@ class RelayResumptionTest extends RelayFixture {
     for (int number = 1; number <= 4; number++) {
       send(
           Frame.CLOSED,
-          FrameLog.numbers(number).text(number == 4 ? "killed" : NotRun.MOVED.text),
+          FrameLog.numbers(number)
+              .text("any words")
+              .number(0)
+              .number((number == 4 ? CloseCode.OTHER : CloseCode.MOVED).ordinal()),
           "");
     }
     assertThat(lanes.stream().map(RelayResumptionTest::promiseTo))
@@ -467,6 +435,7 @@ class RelayResumptionTest extends RelayFixture {
 
   @Test
   void aRouterMayResendWhatTheRelayHasNeitherSentNorAnswered() {
+    giveErrors();
     node = true;
     Session sent = lane(INCR);
     losePrimary();

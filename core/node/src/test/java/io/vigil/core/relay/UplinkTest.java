@@ -173,18 +173,12 @@ class UplinkTest extends RelayFixture {
     assertThat(relay.readFloor().isReachedAt(1, 499)).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {Frame.TIMEOUT_REVISION - 1, Frame.TIMEOUT_REVISION})
-  void thePrimaryHearsOfActivityThatItCannotSee(long primaryRevision) {
-    revision = primaryRevision;
-    failOver();
+  @Test
+  void thePrimaryHearsOfActivityThatItCannotSee() {
     TestSocket client = connect(PLAIN);
     client.send("INFO");
     advanceMs(3 * TICK_MS);
     assertThat(frames().takeTypes()).isEqualTo("ACTIVE");
-    answer(client.reads(false), "unread");
-    advanceMs(TICK_MS);
-    assertThat(frames().take(Frame.ACTIVE)).hasSize(revision == Frame.TIMEOUT_REVISION ? 0 : 1);
   }
 
   @Test

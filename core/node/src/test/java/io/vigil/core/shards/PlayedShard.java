@@ -231,7 +231,8 @@ public final class PlayedShard {
   /** See {@link io.vigil.core.relay.NodeReport}. */
   private String nodeReport() {
     String head = bulk(id) + ":" + epoch + "\r\n*0\r\n";
-    String sharding = "*3\r\n" + bulk(slots()) + ":" + clusterPort + "\r\n" + bulk(map);
+    String sharding =
+        "*5\r\n" + bulk(slots()) + ":" + clusterPort + "\r\n" + bulk(map) + ":1\r\n*0\r\n";
     return hasLine ? "*5\r\n" + head + ":0\r\n" + sharding : "*3\r\n" + head;
   }
 

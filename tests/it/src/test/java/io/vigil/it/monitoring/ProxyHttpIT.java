@@ -60,7 +60,9 @@ class ProxyHttpIT {
   @Test
   void healthFollowsTheGroupAndLivenessDoesNot() throws IOException {
     try (GroupProcesses group = new GroupProcesses(folder, 1).withoutPassword();
-        ServerProcess proxy = startProxy(group, "--vigil-group-client-timeout 200").awaitReady();
+        ServerProcess proxy =
+            startProxy(group, "--vigil-group-client-timeout 200 --vigil-group-outage-errors yes")
+                .awaitReady();
         Client client = new Client(port)) {
       assertThat(get(OTHER_ADDRESS, "/live", "none")).isEqualTo("200 live\n");
       assertThatIOException().isThrownBy(() -> new Socket(OTHER_ADDRESS, port).close());

@@ -1,5 +1,6 @@
 package io.vigil.it.outage;
 
+import static io.vigil.it.outage.Fault.FROZEN_REPLICAS;
 import static io.vigil.it.outage.Fault.KILL;
 import static io.vigil.it.outage.Fault.LOSS_70S;
 import static io.vigil.it.outage.Fault.LOSS_8S;
@@ -35,8 +36,7 @@ record Allowances(Fault fault, List<Harm> seen, Reports reports) {
           case "message-missed" -> isDisconnected(client) || givesUp(client);
           case "write-repeated" -> serverCrashes(client) || resentAfterTimeout(harm);
           case "job-repeated" -> Client.QUEUES.contains(client.library()) && mayRunTwice(harm);
-          case "job-missed" ->
-              serverCrashes(client) || givesUp(client) || droppedByWorker(harm) || popInDoubt(harm);
+          case "job-missed" -> serverCrashes(client) || givesUp(client) || droppedByWorker(harm);
           case "job-dropped", "worker-exit" -> closedDuringJob(harm);
           default -> false;
         };
@@ -63,7 +63,7 @@ record Allowances(Fault fault, List<Harm> seen, Reports reports) {
   /** The library abandons a connection or a pop whose reply is late, and with it that reply. */
   private boolean givesUp(Client client) {
     return switch (client.library()) {
-      case "sidekiq", "redisson" -> during(LOSS_8S, LOSS_70S);
+      case "sidekiq", "redisson" -> during(LOSS_8S, LOSS_70S, FROZEN_REPLICAS, LOST_MAJORITY);
       case "lettuce", "phpredis" -> during(LOSS_70S);
       // TCP keepalive ends the connection, unless a proxy on the same machine answers it.
       case "ioredis", "node-redis" -> during(LOSS_70S) && client.route() != Route.PROXY;
@@ -102,13 +102,6 @@ record Allowances(Fault fault, List<Harm> seen, Reports reports) {
       return false;
     }
     return harm.cases().size() <= count(client, "job-dropped") + count(client, "worker-exit");
-  }
-
-  /** The primary crashed before it replied to a pop, which then failed for lack of a successor. */
-  private boolean popInDoubt(Harm harm) {
-    boolean failed =
-        count(harm.client(), "job-error") > 0 || harm.client().library().equals("sidekiq");
-    return during(LOST_MAJORITY, RESTART) && failed && harm.cases().size() == 1;
   }
 
   private boolean onRedis(Harm harm) {

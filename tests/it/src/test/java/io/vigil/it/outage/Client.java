@@ -21,8 +21,8 @@ record Client(String library, Route route) {
           "redis-rb",
           "phpredis");
 
-  /** Each has a producer, whose writes are jobs, and a worker process. */
-  static final List<String> QUEUES = List.of("celery", "rq", "sidekiq", "bullmq");
+  /** Each has a producer, whose writes are jobs, and a worker process that is mostly busy. */
+  static final List<String> QUEUES = List.of("celery", "rq", "sidekiq", "bullmq", "brpop");
 
   enum Route {
     /** The control: Redis, found through its Sentinels. */

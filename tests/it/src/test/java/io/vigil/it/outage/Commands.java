@@ -32,6 +32,7 @@ final class Commands {
       case "rq" -> python("celery", "outage_rq.py");
       case "sidekiq" -> ruby("outage_sidekiq.rb");
       case "bullmq" -> List.of("node", source("outage_bullmq.js"));
+      case "brpop" -> python("redis-py", "outage_brpop.py");
       default -> throw new IllegalArgumentException(library);
     };
   }

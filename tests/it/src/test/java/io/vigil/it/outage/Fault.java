@@ -14,6 +14,8 @@ enum Fault {
   STAGGERED_RESTART,
   /** All machines crash, and start again at once. */
   RESTART,
+  /** Both replicas freeze for 8 s, which costs Vigil its majority and Redis nothing. */
+  FROZEN_REPLICAS,
   /** The applications and their proxy freeze for 12 s. */
   FREEZE,
   /** Replies are lost. Requests still arrive, so every client has a write in doubt. */

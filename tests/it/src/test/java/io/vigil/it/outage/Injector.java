@@ -32,6 +32,7 @@ record Injector(Path folder, List<Store> stores, Clients clients) {
       case LOST_MAJORITY -> onEach(store -> crash(store, store.ports().subList(0, 2), OUTAGE_MS));
       case STAGGERED_RESTART -> onEach(Injector::stopAndStartAll);
       case RESTART -> onEach(store -> crash(store, store.ports(), 0));
+      case FROZEN_REPLICAS -> onEach(Injector::freezeReplicas);
       case FREEZE -> clients.freeze(OUTAGE_MS);
       case LOSS_3S -> loseReplies(3);
       case LOSS_8S -> loseReplies(8);
@@ -79,6 +80,18 @@ record Injector(Path folder, List<Store> stores, Clients clients) {
       store.awaitWhole();
       store.stopWithCare(port);
       store.start(port);
+    }
+  }
+
+  private static void freezeReplicas(Store store) throws IOException {
+    List<Integer> replicas = new ArrayList<>(store.ports());
+    replicas.remove(Integer.valueOf(store.awaitWhole()));
+    for (int port : replicas) {
+      store.signal(port, "STOP");
+    }
+    Await.sleep(8_000);
+    for (int port : replicas) {
+      store.signal(port, "CONT");
     }
   }
 

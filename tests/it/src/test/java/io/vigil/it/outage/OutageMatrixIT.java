@@ -24,8 +24,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Nine libraries and four job queues with their default settings go through each fault at once, on
- * each {@link Route}. Redis with Sentinel is the control. The output lists every harm.
+ * Nine libraries, four job queues and a plain BRPOP loop, all with their default settings, go
+ * through each fault at once, on each {@link Route}. Redis with Sentinel is the control. The output
+ * lists every harm.
  *
  * <p>{@code VIGIL_FAULTS=KILL,FREEZE} chooses the faults, and may repeat one.
  */

@@ -123,6 +123,13 @@ final class RedisWithSentinel implements Store {
   }
 
   @Override
+  public void signal(int port, String signal) throws IOException {
+    for (ServerProcess server : machines.get(port)) {
+      server.signal(signal);
+    }
+  }
+
+  @Override
   public void stop(int port, String signal) throws IOException {
     for (ServerProcess server : machines.get(port)) {
       server.signal(signal);

@@ -34,6 +34,8 @@ interface Store extends AutoCloseable {
   /** Starts a planned failover. */
   void handOver(int primary) throws IOException;
 
+  void signal(int port, String signal) throws IOException;
+
   /** Sends a signal to the machine's servers, and waits until they have exited. */
   void stop(int port, String signal) throws IOException;
 

@@ -55,8 +55,13 @@ final class VigilGroup implements Store {
   }
 
   @Override
-  public void stop(int port, String signal) throws IOException {
+  public void signal(int port, String signal) throws IOException {
     group.process(port).signal(signal);
+  }
+
+  @Override
+  public void stop(int port, String signal) throws IOException {
+    signal(port, signal);
     group.process(port).awaitExit();
   }
 

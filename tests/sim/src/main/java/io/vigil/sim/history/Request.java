@@ -87,6 +87,10 @@ public final class Request {
     };
   }
 
+  public boolean isBlockingPop() {
+    return action == Action.BLOCKING_POP;
+  }
+
   @Override
   public String toString() {
     List<String> used = action.templates.stream().flatMap(List::stream).toList();

@@ -1,0 +1,56 @@
+package io.vigil.core.relay;
+
+/** What a client of a node, a proxy or a shard sees once the client timeout has passed. */
+public enum Outcome {
+  WAIT,
+
+  /** As when Redis is down. */
+  CLOSE,
+
+  /** INDOUBT for each command that may have run, and MASTERDOWN for the others. */
+  ERRORS;
+
+  /**
+   * A client of Redis does not notice a short silence, and a close would end a worker in the middle
+   * of its job. So the default timeout is longer while the network is only silent.
+   */
+  public static final long SILENT_TIMEOUT_MS = 20_000;
+
+  /**
+   * @param isSilent the missing nodes may only be out of reach; see {@link #isSilence}
+   * @param isTimeoutSet the client timeout is not the default
+   * @param givesErrors the client wants a reason, and with a set timeout no longer wait
+   */
+  record Outage(long lastedMs, boolean isSilent, boolean isTimeoutSet, boolean givesErrors) {
+    boolean hasDeadline() {
+      return isTimeoutSet && givesErrors;
+    }
+  }
+
+  /** True if a group's silent nodes could make a majority, beside those that are gone. */
+  public static boolean isSilence(long nodes, long silent, long gone) {
+    return silent > 0 && 2 * gone < nodes;
+  }
+
+  static Outcome of(Fate fate, Outage outage) {
+    boolean isRetained = outage.lastedMs < Relay.RETENTION_MS;
+    boolean waits =
+        switch (fate) {
+          case IDLE -> true;
+          case LISTENING -> isRetained;
+          case NOT_RUN, REST_NOT_RUN ->
+              outage.isSilent && !outage.isTimeoutSet && outage.lastedMs < SILENT_TIMEOUT_MS;
+          case BLOCKED_POP, POP -> isRetained && !outage.hasDeadline();
+          case WRITE -> outage.isSilent && isRetained && !outage.hasDeadline();
+        };
+    return waits ? WAIT : withoutWaiting(fate, outage.givesErrors);
+  }
+
+  /** For a client that cannot get its true replies. */
+  static Outcome withoutWaiting(Fate fate, boolean givesErrors) {
+    return switch (fate) {
+      case IDLE, LISTENING, NOT_RUN, BLOCKED_POP -> givesErrors ? ERRORS : CLOSE;
+      case REST_NOT_RUN, POP, WRITE -> ERRORS;
+    };
+  }
+}
